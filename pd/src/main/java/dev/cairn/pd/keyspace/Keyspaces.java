@@ -36,6 +36,9 @@ public final class Keyspaces {
   /// The one that clients take who do not choose.
   public static final String DEFAULT = "DEFAULT";
 
+  private static final String GC_TYPE = "gc_management_type";
+  private static final String GC_TYPE_IN_EFFECT = "gc_management_type_in_effect";
+  private static final String KEYSPACE_LEVEL = "keyspace_level";
   private static final int ID_MAX = 0xff_ffff;
   private static final Pattern NAME = Pattern.compile("[-A-Za-z0-9_]{1,20}");
 
@@ -149,18 +152,18 @@ public final class Keyspaces {
         next.putConfig(key, value);
       }
     });
-    var after = next.build();
-    if (hasKeyspaceLevelGc(after) != hasKeyspaceLevelGc(before)) {
-      // Stores would apply a safe point for which the keyspace's locks were not resolved.
-      throw new KeyspaceException(
-          Reason.ILLEGAL, "gc_management_type can only be chosen when a keyspace is created");
+    // A change of scope would let stores apply a safe point whose locks were not resolved.
+    next.removeConfig(GC_TYPE_IN_EFFECT);
+    if (hasKeyspaceLevelGc(next.build()) != hasKeyspaceLevelGc(before)) {
+      next.putConfig(GC_TYPE_IN_EFFECT, hasKeyspaceLevelGc(before) ? KEYSPACE_LEVEL : "unified");
     }
-    return keep(after);
+    return keep(next.build());
   }
 
   /// Whether a keyspace is configured to have its own safe points. Fixed at its creation.
   public static boolean hasKeyspaceLevelGc(KeyspaceMeta keyspace) {
-    return keyspace.getConfigOrDefault("gc_management_type", "").equals("keyspace_level");
+    String configured = keyspace.getConfigOrDefault(GC_TYPE, "");
+    return keyspace.getConfigOrDefault(GC_TYPE_IN_EFFECT, configured).equals(KEYSPACE_LEVEL);
   }
 
   private @Nullable KeyspaceMeta find(String name) {

@@ -119,12 +119,14 @@ final class GcStatesTest {
   }
 
   @Test
-  void theGcManagementTypeCannotBeChanged() {
+  void aChangedGcManagementTypeIsStoredButDoesNotChangeTheScope() {
     createKeyspace();
-    assertThatThrownBy(() -> keyspaces.configure("shop", Map.of("gc_management_type", "unified")))
-        .hasMessageContaining("when a keyspace is created");
-    assertThatThrownBy(
-            () -> keyspaces.configure("DEFAULT", Map.of("gc_management_type", "keyspace_level")))
-        .hasMessageContaining("when a keyspace is created");
+    var shop = keyspaces.configure("shop", Map.of("gc_management_type", "unified"));
+    assertThat(shop.getConfigMap())
+        .containsEntry("gc_management_type", "unified")
+        .containsEntry("gc_management_type_in_effect", "keyspace_level");
+    shop = keyspaces.configure("shop", Map.of("gc_management_type_in_effect", "unified"));
+    assertThat(Keyspaces.hasKeyspaceLevelGc(shop)).isTrue();
+    assertThat(Keyspaces.hasKeyspaceLevelGc(keyspaces.configure("DEFAULT", OWN_GC))).isFalse();
   }
 }
