@@ -25,9 +25,13 @@ import dev.cairn.raft.role.UncommittedWindow;
 /// ours, and, unless the leader itself asked for the election, that we have not heard a leader
 /// within the shortest election timeout.
 final class Elections {
+  /// A peer that avoids leadership may have the only complete log, so it cannot wait forever.
+  private static final int DEFERRED_ELECTION_TIMEOUTS = 6;
+
   private final PeerState state;
   private final RaftLog log;
   private final Replication replication;
+  private long leaderlessTicks;
 
   Elections(PeerState state, Replication replication) {
     this.state = state;
@@ -92,12 +96,18 @@ final class Elections {
     }
     // As a candidate it waits for its own vote to be durable: to stand again would make that void.
     boolean atOnce = state.role() instanceof Follower && state.leader() == 0 && decidesAlone();
-    if ((atOnce || state.electionTimedOut()) && mayStand()) {
+    leaderlessTicks = state.leader() == 0 ? leaderlessTicks + 1 : 0;
+    if ((atOnce || state.electionTimedOut()) && mayStand() && !defersCampaign()) {
       campaign();
     } else if (state.electionTimedOut() && state.leader() != 0) {
       // Who cannot stand must not believe for ever in a leader that has gone, or has removed it.
       state.become(new Follower(0), Cause.LEADER_SILENT);
     }
+  }
+
+  private boolean defersCampaign() {
+    return state.policy().avoidsLeadership()
+        && leaderlessTicks < (long) DEFERRED_ELECTION_TIMEOUTS * state.config().electionTicks();
   }
 
   /// Campaigns at once, unless a vote for itself would break a promise.
@@ -176,6 +186,9 @@ final class Elections {
   }
 
   void onTimeoutNow(TimeoutNow message) {
+    if (state.policy().avoidsLeadership()) {
+      return;
+    }
     boolean follows = state.role() instanceof Follower || state.role() instanceof PreCandidate;
     if (follows && message.from() != state.self() && mayStand()) {
       stand(true);
@@ -293,6 +306,7 @@ final class Elections {
   }
 
   private void lead() {
+    leaderlessTicks = 0;
     RaftConfig config = state.config();
     long termStart = log.lastIndex() + 1;
     long lastChange = Math.max(log.lastPendingChange(), log.lastDecidedChange());

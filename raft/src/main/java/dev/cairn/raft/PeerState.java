@@ -29,6 +29,7 @@ final class PeerState {
   private int electionTimeout;
   private int ticksWithoutLeader;
   private long roundStarted;
+  private RaftPolicy policy = RaftPolicy.NONE;
 
   PeerState(
       RaftConfig config,
@@ -56,6 +57,14 @@ final class PeerState {
 
   RaftConfig config() {
     return config;
+  }
+
+  RaftPolicy policy() {
+    return policy;
+  }
+
+  void setPolicy(RaftPolicy next) {
+    policy = next;
   }
 
   long self() {
@@ -250,5 +259,15 @@ final class PeerState {
   /// show yet; and whoever says that it knows of a change of members does so after a crash too.
   long toldCommit() {
     return Math.min(log.commit(), log.applied());
+  }
+
+  /// The commit index that a leader sends to its followers: [#toldCommit], except that a transfer
+  /// also announces a committed configuration change that the leader has not applied. The target
+  /// must apply it, and the leader's disk may be hung. No lease is allowed until the leader has
+  /// applied that change, so followers still never get ahead of lease reads.
+  long announcedCommit() {
+    return role instanceof Leader leader && leader.transfer().isActive()
+        ? Math.max(toldCommit(), Math.min(log.commit(), log.lastPendingChange()))
+        : toldCommit();
   }
 }

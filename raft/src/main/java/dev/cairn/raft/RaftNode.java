@@ -190,6 +190,29 @@ public final class RaftNode {
     return transfers.transfer(target);
   }
 
+  /// Like [#transferLeader], but tells the target to campaign even if it has not caught up. It may
+  /// lose the election. For a leader that cannot make progress anyway.
+  public boolean forceTransferLeader(long target) {
+    return transfers.force(target);
+  }
+
+  /// Whether the log holds a configuration change that this peer has not applied.
+  public boolean hasPendingChange() {
+    return log.hasPendingChange();
+  }
+
+  /// Replaces [RaftPolicy#NONE].
+  public void setPolicy(RaftPolicy policy) {
+    state.setPolicy(policy);
+  }
+
+  /// A read that [LogView#prefetch] started has finished.
+  public void onPrefetched() {
+    if (state.role() instanceof Leader leader) {
+      leader.poke();
+    }
+  }
+
   /// Asks from where on a read sees everything that was acknowledged before this call. The answer
   /// is in an output: a [ReadReady], or the id among the dropped ones.
   ///

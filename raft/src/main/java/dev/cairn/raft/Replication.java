@@ -25,7 +25,7 @@ import java.util.List;
 /// travel as one append.
 ///
 /// What others are told to be committed ends where the leader has applied, see
-/// [PeerState#toldCommit].
+/// [PeerState#announcedCommit].
 final class Replication {
   private final PeerState state;
   private final RaftLog log;
@@ -52,6 +52,7 @@ final class Replication {
       state.become(new Follower(0), Transition.Cause.QUORUM_SILENT);
       return;
     }
+    commitWhatAQuorumHas(leader);
     transfers.tick(leader);
     if (leader.tickHeartbeat(config.heartbeatTicks())) {
       startTimerRound(leader);
@@ -83,7 +84,9 @@ final class Replication {
       return;
     }
     leader.sentAll();
-    if (state.hasCommittedInTerm(leader) && leader.reads().wantsRound()) {
+    boolean asksTarget =
+        leader.transfer().isActive() && leader.transfer().round() > state.roundStarted();
+    if (asksTarget || (state.hasCommittedInTerm(leader) && leader.reads().wantsRound())) {
       startRound(leader);
     }
     for (PeerProgress progress : leader.progress().all()) {
@@ -121,7 +124,7 @@ final class Replication {
   }
 
   private boolean isCommitDue(Leader leader, PeerProgress progress) {
-    if (progress.sentCommit() >= Math.min(state.toldCommit(), progress.next() - 1)) {
+    if (progress.sentCommit() >= Math.min(state.announcedCommit(), progress.next() - 1)) {
       return false;
     }
     // A change of members and a transfer hang on what the others know to be committed: until it is
@@ -139,7 +142,9 @@ final class Replication {
       wantSnapshot(progress);
       return false;
     }
-    return sendAppend(progress, log.entries(progress.next(), state.config().maxBytesPerMessage()));
+    long maxBytes = state.config().maxBytesPerMessage();
+    return log.prefetch(progress.next(), maxBytes)
+        && sendAppend(progress, log.entries(progress.next(), maxBytes));
   }
 
   private boolean sendAppend(PeerProgress progress, List<Entry> entries) {
@@ -158,8 +163,12 @@ final class Replication {
                 prev,
                 log.term(prev),
                 entries,
-                state.toldCommit()));
-    progress.sent(prev + entries.size(), state.toldCommit(), state.roundStarted());
+                state.announcedCommit()));
+    long bytes = 0;
+    for (Entry entry : entries) {
+      bytes += entry.weight();
+    }
+    progress.sent(prev + entries.size(), state.announcedCommit(), state.roundStarted(), bytes);
     return true;
   }
 
@@ -183,7 +192,7 @@ final class Replication {
     }
     for (PeerProgress progress : leader.progress().all()) {
       if (isThere(progress)) {
-        long committed = state.toldCommit();
+        long committed = state.announcedCommit();
         long known = Math.min(progress.match(), committed);
         state
             .out()
@@ -261,6 +270,7 @@ final class Replication {
         progress.answered(message.round(), leader.timerRound(), log.lastIndex());
         leader.poke();
         confirmRounds(leader);
+        transfers.onReply(leader, progress);
         retireIfKnown(leader);
       }
     }
@@ -276,9 +286,9 @@ final class Replication {
           progress.rejected(message.index(), lastPossibleMatch(message));
         } else if (progress.accepted(message.index(), log.firstIndex())) {
           commitWhatAQuorumHas(leader);
-          transfers.tellIfComplete(leader, progress);
         }
         progress.heardCommit(message.commit(), log.firstIndex());
+        transfers.onReply(leader, progress);
         retireIfKnown(leader);
       }
     }
@@ -368,7 +378,9 @@ final class Replication {
   /// Only entries of this term are committed by counting, the ones before them with them (the Raft
   /// paper, 5.4.2).
   private void commitWhatAQuorumHas(Leader leader) {
-    long index = leader.progress().committed();
+    long quorumIndex = leader.progress().committed();
+    long index =
+        Math.min(quorumIndex, state.policy().commitLimit(quorumIndex, leader.progress()::match));
     if (index > log.commit() && log.term(index) == state.term() && log.commitTo(index)) {
       leader.uncommitted().committed(index);
       leader.poke();

@@ -4,10 +4,15 @@ import dev.cairn.raft.Message.TimeoutNow;
 import dev.cairn.raft.progress.PeerProgress;
 import dev.cairn.raft.role.Leader;
 
-/// Handing over leadership (thesis 3.10): the leader takes no more proposals, waits until the
-/// target has its whole log, tells it to stand at once, and gives up after one election timeout.
-/// From the moment it has told somebody, it has no leases in its term any more: an election so
-/// started does not wait for them.
+/// Leader transfer (thesis 3.10; docs/design/leader-transfer.md has the safety argument).
+///
+/// 1. The leader stops proposing and starts a heartbeat round.
+/// 2. The target's reply carries its applied index.
+/// 3. Once the target has the whole log and has applied the last configuration change, the leader
+///    sends TimeoutNow. It need not have applied or persisted anything itself.
+///
+/// The leader gives up after one election timeout. After TimeoutNow it takes no lease for the rest
+/// of its term, because that election does not wait for leases.
 final class Transfers {
   private final PeerState state;
 
@@ -28,20 +33,39 @@ final class Transfers {
       return false;
     }
     if (leader.transfer().target() != target) {
-      leader.transfer().begin(target);
+      leader.transfer().begin(target, state.roundStarted() + 1);
       leader.poke();
-      tellIfComplete(leader, progress);
     }
     return true;
   }
 
-  /// The peer's log has grown.
-  void tellIfComplete(Leader leader, PeerProgress progress) {
-    if (leader.transfer().target() == progress.peer()
-        && progress.match() == state.log().lastIndex()) {
-      leader.transfer().told();
-      state.out().send(new TimeoutNow(state.self(), progress.peer(), state.term()));
+  /// Like [#transfer], but sends TimeoutNow without waiting for the target.
+  boolean force(long target) {
+    if (state.role() instanceof Leader leader && begin(leader, target)) {
+      sendTimeoutNow(leader);
+      return true;
     }
+    return false;
+  }
+
+  /// A peer has replied to an append or a heartbeat.
+  void onReply(Leader leader, PeerProgress progress) {
+    if (!leader.transfer().isTargetTold() && isReady(leader, progress)) {
+      sendTimeoutNow(leader);
+    }
+  }
+
+  /// The commit index in a reply is capped at the sender's applied index.
+  private boolean isReady(Leader leader, PeerProgress progress) {
+    return leader.transfer().target() == progress.peer()
+        && progress.answeredRound() >= leader.transfer().round()
+        && progress.match() == state.log().lastIndex()
+        && progress.committed() >= leader.lastChange();
+  }
+
+  private void sendTimeoutNow(Leader leader) {
+    leader.transfer().told();
+    state.out().send(new TimeoutNow(state.self(), leader.transfer().target(), state.term()));
   }
 
   /// What the target was told may be lost, and nothing is proposed until it leads.
@@ -51,8 +75,8 @@ final class Transfers {
       leader.poke();
     }
     PeerProgress target = leader.progress().get(leader.transfer().target());
-    if (target != null) {
-      tellIfComplete(leader, target);
+    if (target != null && isReady(leader, target)) {
+      sendTimeoutNow(leader);
     }
   }
 

@@ -30,4 +30,10 @@ public interface LogView {
   /// never empty if `from < to`, so the first one may exceed the limit. `firstIndex() <= from`, `to
   /// <= lastIndex() + 1`.
   List<Entry> entries(long from, long to, long maxBytes);
+
+  /// Asked before a leader reads entries for a follower. A view that would block may start the read
+  /// elsewhere and return false; it then calls [dev.cairn.raft.RaftNode#onPrefetched] when done.
+  default boolean prefetch(long from, long to, long maxBytes) {
+    return true;
+  }
 }

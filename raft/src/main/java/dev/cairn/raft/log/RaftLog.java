@@ -186,6 +186,11 @@ public final class RaftLog {
     return slice(from, lastIndex() + 1, maxBytes);
   }
 
+  /// Whether [#entries] may be called now; see [LogView#prefetch].
+  public boolean prefetch(long from, long maxBytes) {
+    return from >= tail.offset() || view.prefetch(from, tail.offset(), maxBytes);
+  }
+
   private List<Entry> slice(long from, long to, long maxBytes) {
     if (from >= to) {
       return List.of();

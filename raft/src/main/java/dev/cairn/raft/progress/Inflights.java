@@ -1,56 +1,44 @@
 package dev.cairn.raft.progress;
 
-import java.util.Arrays;
+import java.util.ArrayDeque;
 
-/// The appends to one follower that were not answered yet, by their last index: a ring that grows
-/// up to the window's size.
+/// The unacknowledged appends to one follower, limited in number and in bytes.
 final class Inflights {
-  private static final int FIRST_SIZE = 8;
+  /// Keeps a follower behind a slow link from filling the send queue with its whole backlog.
+  private static final long BYTES_MAX = 16L << 20;
+
+  private record Append(long lastIndex, long bytes) {}
 
   private final int max;
-  private long[] lastIndexes = new long[0];
-  private int start;
-  private int count;
+  private final ArrayDeque<Append> appends = new ArrayDeque<>(0);
+  private long totalBytes;
 
   Inflights(int max) {
     this.max = max;
   }
 
   boolean isFull() {
-    return count == max;
+    return appends.size() == max || totalBytes >= BYTES_MAX;
   }
 
   int count() {
-    return count;
+    return appends.size();
   }
 
-  void add(long lastIndex) {
-    if (count == lastIndexes.length) {
-      grow();
-    }
-    lastIndexes[(start + count) % lastIndexes.length] = lastIndex;
-    count++;
+  void add(long lastIndex, long bytes) {
+    appends.addLast(new Append(lastIndex, bytes));
+    totalBytes += bytes;
   }
 
-  private void grow() {
-    long[] larger = new long[Math.min(max, Math.max(FIRST_SIZE, count * 2))];
-    for (int i = 0; i < count; i++) {
-      larger[i] = lastIndexes[(start + i) % lastIndexes.length];
-    }
-    lastIndexes = larger;
-    start = 0;
-  }
-
-  /// Everything up to this index was answered.
+  /// Everything up to this index was acknowledged.
   void freeUpTo(long index) {
-    while (count > 0 && lastIndexes[start] <= index) {
-      start = (start + 1) % lastIndexes.length;
-      count--;
+    while (!appends.isEmpty() && appends.getFirst().lastIndex() <= index) {
+      totalBytes -= appends.removeFirst().bytes();
     }
   }
 
   @Override
   public String toString() {
-    return count + " of " + max + " in " + Arrays.toString(lastIndexes);
+    return count() + " of " + max + ", " + totalBytes + " bytes";
   }
 }

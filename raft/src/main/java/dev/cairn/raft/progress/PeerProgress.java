@@ -157,6 +157,11 @@ public final class PeerProgress {
   /// An append that reaches to `last` (without entries, if that is before `next`) was sent with
   /// this commit index.
   public void sent(long last, long commit, long round) {
+    sent(last, commit, round, 0);
+  }
+
+  /// The same, counting the size of its entries against the in-flight limit.
+  public void sent(long last, long commit, long round, long bytes) {
     sentRound = round;
     sentCommit = Math.max(sentCommit, Math.min(commit, last));
     nudge = false;
@@ -165,7 +170,7 @@ public final class PeerProgress {
       case Replicating replicating -> {
         if (last >= next) {
           next = last + 1;
-          replicating.inflights().add(last);
+          replicating.inflights().add(last, bytes);
         }
       }
       case AwaitingSnapshot _ ->

@@ -53,10 +53,13 @@ public final class ProgressTable {
 
   /// Up to where a quorum's durable logs agree with the leader's.
   public long committed() {
-    return quorum.committed(peer -> {
-      PeerProgress progress = get(peer);
-      return progress == null ? 0 : progress.match();
-    });
+    return quorum.committed(this::match);
+  }
+
+  /// The peer's match index, 0 if it is not a member.
+  public long match(long peer) {
+    PeerProgress progress = get(peer);
+    return progress == null ? 0 : progress.match();
   }
 
   /// Up to where a quorum has said that it knows the log to be committed.

@@ -6,6 +6,8 @@ public final class Transfer {
   private long target;
   private int elapsed;
   private boolean told;
+  private long round;
+  private boolean targetTold;
 
   /// To whom; 0 while there is no wish.
   public long target() {
@@ -19,8 +21,25 @@ public final class Transfer {
 
   /// Begins, in place of any other.
   public void begin(long peer) {
+    begin(peer, 0);
+  }
+
+  /// The same, for a target that must first reply to the heartbeat round `askRound`.
+  public void begin(long peer, long askRound) {
     target = peer;
     elapsed = 0;
+    round = askRound;
+    targetTold = false;
+  }
+
+  /// The heartbeat round that asks the target for its applied index.
+  public long round() {
+    return round;
+  }
+
+  /// Whether the current target has been sent TimeoutNow.
+  public boolean isTargetTold() {
+    return targetTold;
   }
 
   /// Gives up.
@@ -36,6 +55,7 @@ public final class Transfer {
   /// Somebody was told to stand for election.
   public void told() {
     told = true;
+    targetTold = true;
   }
 
   /// Whether somebody was told in this term. That message may arrive at any time later, and the
