@@ -21,6 +21,12 @@ public interface Engine extends AutoCloseable, Reads {
   /// A consistent view of all families as of now. Costs nothing until read; must be closed.
   Snapshot snapshot();
 
+  /// Reads that never wait for the disk. They throw [CacheMissException] instead, as do the moves
+  /// of their cursors. The default suits an engine that keeps everything in memory.
+  default Reads cached() {
+    return this;
+  }
+
   /// An empty batch, to be filled by one thread and given to [#write].
   WriteBatch batch();
 

@@ -48,7 +48,12 @@ public final class WatchedLoops implements Loops {
 
   @Override
   public Loop open(String name, Consumer<Throwable> onFatal) {
-    var watched = new Watched(name, loops.open(name, onFatal));
+    return watch(name, loops.open(name, onFatal));
+  }
+
+  /// Watches a loop that was opened elsewhere, until the returned one is closed.
+  public Loop watch(String name, Loop loop) {
+    var watched = new Watched(name, loop);
     open.add(watched);
     return watched;
   }

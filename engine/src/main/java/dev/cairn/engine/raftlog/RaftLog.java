@@ -2,6 +2,7 @@ package dev.cairn.engine.raftlog;
 
 import java.util.List;
 import java.util.SortedSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The logs of many Raft groups, durable.
@@ -42,6 +43,18 @@ public interface RaftLog extends AutoCloseable {
   /// Entries from `from` (included) to `to` (excluded), as many as fit into `maxBytes` of payload
   /// but at least one. All of them must be there.
   List<LogEntry> entries(long group, long from, long to, long maxBytes);
+
+  /// Whether the entry at `index`, which must exist, can be read without the disk.
+  default boolean isCached(long group, long index) {
+    return true;
+  }
+
+  /// Selects [#entries] now and returns the read, which later changes to the log do not affect. It
+  /// must be run exactly once, on any thread.
+  default Supplier<List<LogEntry>> prepareRead(long group, long from, long to, long maxBytes) {
+    var entries = entries(group, from, to, maxBytes);
+    return () -> entries;
+  }
 
   /// The small note that the embedding keeps beside the group's log, or null.
   byte @Nullable [] note(long group);

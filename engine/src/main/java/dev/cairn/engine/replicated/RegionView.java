@@ -20,6 +20,11 @@ public interface RegionView {
   /// Reads of the engine as it is at each call: for single keys.
   Reads reads();
 
+  /// The same without disk I/O: see [dev.cairn.engine.Engine#cached].
+  default Reads cachedReads() {
+    return reads();
+  }
+
   /// One consistent view for several reads; to be closed. It loses data when the replica is
   /// removed, so call [#confirm] after the last read.
   Snapshot snapshot();

@@ -1,6 +1,7 @@
 package dev.cairn.engine.replicated;
 
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Reads and writes of one Region. Thread-safe; no call blocks.
 ///
@@ -16,4 +17,10 @@ public interface ReplicatedKv {
   /// holds a lease or the request is refused, else on a thread of the store's read pool, after a
   /// round of messages. Who reads [ReadFrom.Past] gets that, at once.
   void read(RegionContext context, Consumer<ReadOutcome> ready);
+
+  /// The error for any request to a Region that this store is leaving to others because of its
+  /// disk, or null. Ask before queueing a request behind work that may be stuck on that disk.
+  default @Nullable RegionError redirect(long region) {
+    return null;
+  }
 }

@@ -1,6 +1,7 @@
 package dev.cairn.engine.rocks;
 
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.engine.CacheMissException;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Cursor;
 import dev.cairn.engine.Reads;
@@ -8,9 +9,11 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
+import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
+import org.rocksdb.Status;
 
 /// Reads the database as one set of read options sees it. Owns the options. Thread-safe.
 final class Reader implements Reads, AutoCloseable {
@@ -19,6 +22,7 @@ final class Reader implements Reads, AutoCloseable {
   private final Failures failures;
   private final AtomicInteger openCursors;
   private final @Nullable Snapshot snapshot;
+  private final ReadTier tier;
   private final ReadOptions options;
 
   Reader(
@@ -26,12 +30,14 @@ final class Reader implements Reads, AutoCloseable {
       Families families,
       Failures failures,
       AtomicInteger openCursors,
-      @Nullable Snapshot snapshot) {
+      @Nullable Snapshot snapshot,
+      ReadTier tier) {
     this.db = db;
     this.families = families;
     this.failures = failures;
     this.openCursors = openCursors;
     this.snapshot = snapshot;
+    this.tier = tier;
     this.options = options();
   }
 
@@ -40,7 +46,7 @@ final class Reader implements Reads, AutoCloseable {
     try {
       return db.get(families.of(family), options, key);
     } catch (RocksDBException e) {
-      throw failures.of("read a value", e);
+      throw failure("read a value", e);
     }
   }
 
@@ -58,8 +64,13 @@ final class Reader implements Reads, AutoCloseable {
     return RocksCursor.open(db, families.of(family), options(), range, this);
   }
 
-  Failures failures() {
-    return failures;
+  RuntimeException failure(String doing, RocksDBException cause) {
+    var status = cause.getStatus();
+    return tier == ReadTier.BLOCK_CACHE_TIER
+            && status != null
+            && status.getCode() == Status.Code.Incomplete
+        ? new CacheMissException()
+        : failures.of(doing, cause);
   }
 
   AtomicInteger openCursors() {
@@ -67,7 +78,7 @@ final class Reader implements Reads, AutoCloseable {
   }
 
   private ReadOptions options() {
-    var fresh = new ReadOptions();
+    var fresh = new ReadOptions().setReadTier(tier);
     if (snapshot != null) {
       fresh.setSnapshot(snapshot);
     }

@@ -21,7 +21,7 @@ final class RocksCursor implements Cursor {
   private final ReadOptions options;
   private final @Nullable Slice lower;
   private final @Nullable Slice upper;
-  private final Failures failures;
+  private final Reader reader;
   private final AtomicInteger openCursors;
   private boolean valid;
   private boolean closed;
@@ -36,7 +36,7 @@ final class RocksCursor implements Cursor {
     this.options = options;
     this.lower = lower;
     this.upper = upper;
-    this.failures = reader.failures();
+    this.reader = reader;
     this.openCursors = reader.openCursors();
     openCursors.incrementAndGet();
   }
@@ -141,7 +141,7 @@ final class RocksCursor implements Cursor {
       try {
         iterator.status();
       } catch (RocksDBException e) {
-        throw failures.of("walk a range", e);
+        throw reader.failure("walk a range", e);
       }
     }
     return valid;

@@ -7,6 +7,7 @@ import dev.cairn.engine.Cursor;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.PutListener;
 import dev.cairn.engine.PutListeners;
+import dev.cairn.engine.Reads;
 import dev.cairn.engine.Snapshot;
 import dev.cairn.engine.SstWriter;
 import dev.cairn.engine.WriteBatch;
@@ -58,6 +59,7 @@ public final class RocksEngine implements Engine {
   private final AtomicInteger openCursors = new AtomicInteger();
   private final PutListeners puts = new PutListeners();
   private final Reader reader;
+  private final Reader cachedReader;
   private volatile boolean closed;
 
   /// Loads RocksDB itself, which takes a while. Whoever needs it meanwhile waits for it.
@@ -81,7 +83,9 @@ public final class RocksEngine implements Engine {
     if (!options.walled()) {
       durableOptions.setReadTier(ReadTier.PERSISTED_TIER);
     }
-    this.reader = new Reader(db, families, failures, openCursors, null);
+    this.reader = new Reader(db, families, failures, openCursors, null, ReadTier.READ_ALL_TIER);
+    this.cachedReader =
+        new Reader(db, families, failures, openCursors, null, ReadTier.BLOCK_CACHE_TIER);
   }
 
   /// Opens the engine in `directory` and creates it if there is none; the parent directory must
@@ -140,12 +144,18 @@ public final class RocksEngine implements Engine {
   }
 
   @Override
+  public Reads cached() {
+    checkOpen();
+    return cachedReader;
+  }
+
+  @Override
   public Snapshot snapshot() {
     checkOpen();
     org.rocksdb.Snapshot now = db.getSnapshot();
     openCursors.incrementAndGet();
     return new RocksSnapshot(
-        new Reader(db, families, failures, openCursors, now),
+        new Reader(db, families, failures, openCursors, now, ReadTier.READ_ALL_TIER),
         () -> {
           db.releaseSnapshot(now);
           openCursors.decrementAndGet();
@@ -354,6 +364,7 @@ public final class RocksEngine implements Engine {
         () -> "the engine in " + directory + " is closed under " + open + " cursors or snapshots");
     closed = true;
     reader.close();
+    cachedReader.close();
     durableOptions.close();
     writeOptions.close();
     families.close();

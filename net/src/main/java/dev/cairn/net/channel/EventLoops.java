@@ -15,6 +15,8 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -61,6 +63,13 @@ public final class EventLoops implements AutoCloseable {
   /// @param onFatal hears of an exception that a task let out; nothing runs after it
   public Loop loop(Consumer<Throwable> onFatal) {
     return new IoLoop(group.next(), onFatal);
+  }
+
+  /// A [#loop] on each of the threads.
+  public List<Loop> allLoops(Consumer<Throwable> onFatal) {
+    var loops = new ArrayList<Loop>();
+    group.forEach(thread -> loops.add(new IoLoop(thread, onFatal)));
+    return loops;
   }
 
   /// The kind of outgoing connection that fits the loops.

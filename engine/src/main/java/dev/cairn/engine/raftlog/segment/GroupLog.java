@@ -103,6 +103,10 @@ final class GroupLog {
     return slots;
   }
 
+  synchronized boolean isCached(long index) {
+    return entries.contains(index) && entries.cached(index) != null;
+  }
+
   private void checkThere(long from, long to) {
     Invariant.check(
         from < to && entries.contains(from) && entries.contains(to - 1),

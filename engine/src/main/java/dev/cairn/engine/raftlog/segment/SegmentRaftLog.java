@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -167,17 +168,30 @@ public final class SegmentRaftLog implements RaftLog {
 
   @Override
   public List<LogEntry> entries(long group, long from, long to, long maxBytes) {
+    return prepareRead(group, from, to, maxBytes).get();
+  }
+
+  @Override
+  public boolean isCached(long group, long entry) {
+    var found = index.find(group);
+    return found != null && found.isCached(entry);
+  }
+
+  @Override
+  public Supplier<List<LogEntry>> prepareRead(long group, long from, long to, long maxBytes) {
     var found = index.find(group);
     if (found == null) {
       throw new CairnException(
           ErrorCode.BUG, "group %d has no entries %d to %d".formatted(group, from, to - 1));
     }
     var slots = found.slots(from, to, maxBytes);
-    try {
-      return EntryReader.read(slots);
-    } finally {
-      slots.release();
-    }
+    return () -> {
+      try {
+        return EntryReader.read(slots);
+      } finally {
+        slots.release();
+      }
+    };
   }
 
   @Override

@@ -1,0 +1,9 @@
+package dev.cairn.engine;
+
+/// A read through [Engine#cached] needs the disk. Repeat it on a thread that may block.
+public final class CacheMissException extends RuntimeException {
+  /// Has no stack trace, since a miss is routine.
+  public CacheMissException() {
+    super("the read needs the disk", null, false, false);
+  }
+}
