@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A voter is live when its store is heard of and the leader does not report it down or pending.
 /// After the step, the live ones must be a majority of all voters. A leader is not removed: it
-/// hands over first. A new peer on a store that has come to leave is not waited for.
+/// hands over first. An operator whose target store leaves or is disconnected is cancelled, and so
+/// is one that waits for a slow store; the checkers then plan again.
 public final class QuorumGuard implements StepGuard {
   private final StoreBoard board;
 
@@ -26,14 +27,14 @@ public final class QuorumGuard implements StepGuard {
   public Verdict judge(RegionInfo region, Step step) {
     return switch (step) {
       case Step.AddLearner add ->
-          isLeaving(add.store()) ? gone(add.store()) : judgeAddition(region);
+          isGone(add.store()) ? gone(add.store()) : judgeAddition(region, add);
       case Step.Promote promote ->
-          isLeaving(promote.store()) ? gone(promote.store()) : judgePromotion(region, promote);
+          isGone(promote.store()) ? gone(promote.store()) : judgePromotion(region, promote);
       case Step.Swap swap ->
-          isLeaving(swap.voter().store()) ? gone(swap.voter().store()) : judgeSwap(region, swap);
+          isGone(swap.voter().store()) ? gone(swap.voter().store()) : judgeSwap(region, swap);
       case Step.RemovePeer remove -> judgeRemoval(region, remove);
       case Step.TransferLeader transfer ->
-          isLeaving(transfer.store()) ? gone(transfer.store()) : judgeTransfer(region, transfer);
+          isGone(transfer.store()) ? gone(transfer.store()) : judgeTransfer(region, transfer);
       // The store sees to it that no peer lags by more than a little.
       case Step.Merge _, Step.TakeOver _ -> new Verdict.Go();
       case Step.Split _ ->
@@ -46,12 +47,25 @@ public final class QuorumGuard implements StepGuard {
     return store != null && store.isLeaving();
   }
 
-  private static Verdict gone(long store) {
-    return new Verdict.Cancel("store " + store + " leaves");
+  private boolean isGone(long store) {
+    return isLeaving(store) || board.isDisconnected(store);
+  }
+
+  private Verdict gone(long store) {
+    return new Verdict.Cancel(
+        "store " + store + (isLeaving(store) ? " leaves" : " is disconnected"));
+  }
+
+  private static Verdict slow(long store) {
+    return new Verdict.Cancel("store " + store + " has a slow disk");
   }
 
   /// Without a live quorum a leader can change nothing, and would only be the last to know.
-  private Verdict judgeAddition(RegionInfo region) {
+  private Verdict judgeAddition(RegionInfo region, Step.AddLearner add) {
+    // Only once the learner exists: a slow store may be the only place for a missing replica.
+    if (board.isSlow(add.store()) && region.region().peer(add.peerId()) != null) {
+      return slow(add.store());
+    }
     return Quorum.isMajority(liveVoters(region, 0), region.voters().size())
         ? new Verdict.Go()
         : new Verdict.Wait("too few voters are live");
@@ -108,6 +122,9 @@ public final class QuorumGuard implements StepGuard {
   }
 
   private Verdict judgeTransfer(RegionInfo region, Step.TransferLeader transfer) {
+    if (board.isSlow(transfer.store())) {
+      return slow(transfer.store());
+    }
     var peer = region.region().peerOn(transfer.store());
     return peer != null && isLive(region, peer)
         ? new Verdict.Go()

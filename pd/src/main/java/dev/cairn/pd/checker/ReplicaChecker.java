@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|
 /// | no leader, or a joint change under way | none |
 /// | a learner on a store that leaves | remove-gone-learner |
+/// | a learner on a disconnected or slow store, and a better store is free | remove-stuck-learner |
 /// | a learner, and too few voters on stores that stay | promote-learner once it has caught up |
 /// | a learner, and enough of them | remove-extra-learner |
 /// | a voter on a store that leaves, more voters than wanted | remove-gone-replica |
@@ -86,6 +87,9 @@ public final class ReplicaChecker {
       if (isLeaving(learner)) {
         return Operator.on(region, "remove-gone-learner", removal(learner));
       }
+      if (!isWell(region, learner) && board.shouldReplaceLearner(learner.store(), target(region))) {
+        return Operator.on(region, "remove-stuck-learner", removal(learner));
+      }
     }
     var learner = learners.getFirst();
     long staying = region.voters().stream().filter(voter -> !isLeaving(voter)).count();
@@ -130,7 +134,8 @@ public final class ReplicaChecker {
         .filter(store -> !Rule.isSetApart(store.meta()))
         .filter(store -> region.region().peerOn(store.id()) == null)
         .min(
-            Comparator.comparingInt((Store store) -> board.peers(store.id()))
+            Comparator.comparing((Store store) -> board.isSlow(store.id()))
+                .thenComparingInt(store -> board.peers(store.id()))
                 .thenComparingLong(Store::id))
         .orElse(null);
   }

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// | a rule lacks a peer, another peer is on a store that leaves | replace-rule-gone-peer |
 /// | a rule lacks a peer | add-rule-peer |
 /// | a learner that shall vote | promote-learner once it has caught up |
+/// | such a learner on a disconnected or slow store, and a better store is free | remove-stuck-learner |
 /// | somebody leads who shall not, or a rule names who shall | fix-leader-role |
 /// | a peer that no rule wants, on a store that leaves or not keeping up | remove-orphan-peer |
 /// | one that keeps up, and so do all others | remove-orphan-peer |
@@ -153,8 +154,15 @@ public final class RuleChecker implements Placement {
   private @Nullable Operator promote(RegionInfo region, Fit fit) {
     for (var one : fit.rules()) {
       for (Peer peer : one.peers()) {
-        if (one.rule().role().votes() && peer.isLearner() && isWell(region, peer)) {
+        if (!one.rule().role().votes() || !peer.isLearner()) {
+          continue;
+        }
+        if (isWell(region, peer)) {
           return Operator.on(region, "promote-learner", new Step.Promote(peer.id(), peer.store()));
+        }
+        if (board.shouldReplaceLearner(peer.store(), target(region, one, peer))) {
+          return Operator.on(
+              region, "remove-stuck-learner", new Step.RemovePeer(peer.id(), peer.store()));
         }
       }
     }
@@ -181,6 +189,7 @@ public final class RuleChecker implements Placement {
         .filter(one -> one.rule().role() == role)
         .flatMap(one -> one.peers().stream())
         .filter(peer -> !peer.isLearner() && !region.isLeader(peer) && isWell(region, peer))
+        .filter(peer -> !board.isSlow(peer.store()))
         .findFirst()
         .orElse(null);
   }
@@ -214,7 +223,9 @@ public final class RuleChecker implements Placement {
     for (var one : fit(region, holding).rules()) {
       for (Peer peer : one.rule().location().labels().isEmpty() ? List.<Peer>of() : one.peers()) {
         var store = target(region, one, peer);
-        if (store != null && isolation(one, peer, store) > one.isolation()) {
+        if (store != null
+            && !board.isSlow(store.id())
+            && isolation(one, peer, store) > one.isolation()) {
           var steps = Step.move(peer, ids.next(), store.id());
           return Operator.of(region, Operator.Kind.REPLICA, "move-to-better-location", steps);
         }
@@ -232,7 +243,8 @@ public final class RuleChecker implements Placement {
         .filter(store -> one.rule().matches(store.meta()))
         .filter(store -> isIsolated(one, gone, store))
         .min(
-            Comparator.comparingDouble((Store store) -> -isolation(one, gone, store))
+            Comparator.comparing((Store store) -> board.isSlow(store.id()))
+                .thenComparingDouble(store -> -isolation(one, gone, store))
                 .thenComparingInt(store -> board.peers(store.id()))
                 .thenComparingLong(Store::id))
         .orElse(null);

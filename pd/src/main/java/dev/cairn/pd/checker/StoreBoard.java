@@ -28,4 +28,27 @@ public interface StoreBoard {
   default boolean mayLead(RegionInfo region, long store) {
     return true;
   }
+
+  /// Whether the store has a slow disk while some other store reports healthy ones.
+  default boolean isSlow(long id) {
+    var store = store(id);
+    return store != null
+        && store.stats().hasSlowDisk()
+        && stores().stream()
+            .anyMatch(other ->
+                other.isLive() && other.stats().slowScore() > 0 && other.stats().hasHealthyDisks());
+  }
+
+  /// Whether the store has stopped sending heartbeats, but is not given up yet.
+  default boolean isDisconnected(long id) {
+    var store = store(id);
+    return store != null && store.condition() == Store.Condition.DISCONNECTED;
+  }
+
+  /// Whether a learner on the store `current` is stuck, and would not be on `alternative`.
+  default boolean shouldReplaceLearner(long current, @Nullable Store alternative) {
+    return (isDisconnected(current) || isSlow(current))
+        && alternative != null
+        && !isSlow(alternative.id());
+  }
 }

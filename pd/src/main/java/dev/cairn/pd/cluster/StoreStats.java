@@ -23,6 +23,9 @@ public record StoreStats(
     long slowScore,
     boolean stopping,
     StoreLoad load) {
+  private static final int SUSPECT_SCORE = 20;
+  private static final int SLOW_SCORE = 80;
+
   /// Of a store that has not reported yet.
   public static final StoreStats NONE =
       new StoreStats(0, 0, 0, 0, 0, new Snapshots(0, 0, 0), false, 0, false, StoreLoad.UNKNOWN);
@@ -37,5 +40,15 @@ public record StoreStats(
   /// Whether the disk is too full to take more replicas: less than a twentieth is free.
   public boolean isLowOnSpace() {
     return capacity > 0 && available < capacity / 20;
+  }
+
+  /// Whether the slow score says that a disk is slow or hung.
+  public boolean hasSlowDisk() {
+    return slowScore >= SLOW_SCORE;
+  }
+
+  /// Whether the slow score is no higher than that of a healthy disk under load.
+  public boolean hasHealthyDisks() {
+    return slowScore < SUSPECT_SCORE;
   }
 }

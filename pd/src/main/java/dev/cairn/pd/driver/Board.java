@@ -124,10 +124,16 @@ sealed class Board implements ClusterView permits RangeBoard {
   }
 
   @Override
+  public boolean isPreemptible(long region) {
+    return scheduling.operators().isPreemptible(region);
+  }
+
+  @Override
   public boolean takesLeaders(Store store) {
     return store.condition() == Store.Condition.UP
         && store.heard()
         && !store.stats().busy()
+        && !isSlow(store.id())
         && scheduling.health().isTrusted(store.id())
         && !isEvicted(store)
         && !rejectsLeaders(store);
@@ -154,6 +160,7 @@ sealed class Board implements ClusterView permits RangeBoard {
     var snapshots = store.stats().snapshots();
     return store.takesReplicas()
         && store.withinLimit()
+        && !isSlow(store.id())
         && scheduling.health().isTrusted(store.id())
         && snapshots.receiving() + snapshots.applying()
             <= scheduling.settings().schedule().maxSnapshotCount()
@@ -170,6 +177,7 @@ sealed class Board implements ClusterView permits RangeBoard {
     var known = store(store);
     return known != null
         && !isEvicted(known)
+        && !isSlow(store)
         && !rejectsLeaders(known)
         && scheduling.placement().mayLead(region, store);
   }

@@ -14,6 +14,9 @@ import java.util.List;
 /// @param steps at least one
 public record Operator(
     long regionId, Epoch origin, Kind kind, String description, List<Step> steps) {
+  /// The description of the transfers that evict a slow store.
+  public static final String EVICT_SLOW_STORE = "evict-slow-store";
+
   public Operator {
     steps = List.copyOf(steps);
     if (steps.isEmpty()) {
@@ -81,6 +84,20 @@ public record Operator(
   /// An operator on `region` as it is.
   public static Operator of(RegionInfo region, Kind kind, String description, List<Step> steps) {
     return new Operator(region.id(), region.region().epoch(), kind, description, steps);
+  }
+
+  /// Whether it replaces the operator that is running on the same Region.
+  boolean replaces(Operator running) {
+    if (description.equals(EVICT_SLOW_STORE)) {
+      return running.isPreemptible();
+    }
+    return kind.replaces(running.kind) && (kind.isWished() || running.isPreemptible());
+  }
+
+  /// Whether the eviction of a slow store replaces it: it may be stuck on that store's disk. PD
+  /// plans its own operators again, which it cannot do for those that a user asked for.
+  boolean isPreemptible() {
+    return !kind.isWished() && !description.equals(EVICT_SLOW_STORE);
   }
 
   /// How long all of it may take.

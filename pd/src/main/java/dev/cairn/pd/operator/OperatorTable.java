@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /// add -> RUNNING -> SUCCESS   all steps seen done
 ///                -> TIMEOUT   not in the sum of the steps' times
 ///                -> CANCEL    the Region is gone, was changed by others, or a step is impossible
-///                -> REPLACE   it was balancing, and something more important had to be done
+///                -> REPLACE   by a more urgent operator
 /// ```
 public final class OperatorTable {
   private static final Logger log = LoggerFactory.getLogger(OperatorTable.class);
@@ -95,7 +95,7 @@ public final class OperatorTable {
   public boolean start(Operator operator) {
     var present = running.get(operator.regionId());
     if (!hasRoom(operator.kind())
-        || (present != null && !operator.kind().replaces(present.operator.kind()))
+        || (present != null && !operator.replaces(present.operator))
         || !quota.take(operator)) {
       return false;
     }
@@ -212,6 +212,12 @@ public final class OperatorTable {
   public boolean isBalancing(long regionId) {
     var one = running.get(regionId);
     return one != null && one.operator.kind().isBalancing();
+  }
+
+  /// Whether the Region's operator would give way to the eviction of a slow store.
+  public boolean isPreemptible(long regionId) {
+    var one = running.get(regionId);
+    return one != null && one.operator.isPreemptible();
   }
 
   /// Whether that Region waits for another one to become a part of it.

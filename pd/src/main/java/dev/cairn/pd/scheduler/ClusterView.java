@@ -49,6 +49,9 @@ public interface ClusterView extends StoreBoard {
   /// Whether an operator works on that Region.
   boolean isBusy(long region);
 
+  /// Whether the Region's operator would give way to the eviction of a slow store.
+  boolean isPreemptible(long region);
+
   /// Whether the store may lead more Regions than it does.
   boolean takesLeaders(Store store);
 

@@ -15,6 +15,8 @@ final class EvictReportedStore implements Search {
   private final Clock clock;
   private final Eviction eviction;
   private @Nullable Long wellSinceNanos;
+  private long candidate;
+  private long candidateSinceNanos;
 
   /// @param description what its operators are called
   EvictReportedStore(LiveSettings<? extends Reported> settings, Clock clock, String description) {
@@ -31,10 +33,11 @@ final class EvictReportedStore implements Search {
   @Override
   public @Nullable Operator next(ClusterView view) {
     var evicted = settings.get().evicted();
-    if (evicted.isEmpty()) {
-      choose(view);
-    } else if (hasRecovered(view.store(evicted.getFirst()))) {
+    if (!evicted.isEmpty() && hasRecovered(view.store(evicted.getFirst()))) {
       evict("");
+    } else if (evicted.isEmpty() || wellSinceNanos != null) {
+      // A store that only waits out its recovery time makes way for one that is affected now.
+      choose(view);
     }
     return eviction.from(settings.get().evicted(), view);
   }
@@ -44,8 +47,18 @@ final class EvictReportedStore implements Search {
         view.stores().stream()
             .filter(store -> belongs(store) && settings.get().isSeenOn(store))
             .toList();
-    if (seen.size() == 1 && settings.get().isUnbearableOn(seen.getFirst())) {
-      evict(Long.toString(seen.getFirst().id()));
+    long found =
+        seen.size() == 1 && settings.get().isUnbearableOn(seen.getFirst(), view)
+            ? seen.getFirst().id()
+            : 0;
+    long now = clock.monotonicNanos();
+    if (found != candidate) {
+      candidate = found;
+      candidateSinceNanos = now;
+    }
+    if (found != 0 && now - candidateSinceNanos >= settings.get().confirmation().toNanos()) {
+      candidate = 0;
+      evict(Long.toString(found));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.cairn.pd.scheduler;
 
+import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.operator.Operator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,12 +24,26 @@ public final class Eviction {
               store,
               view.led(store),
               view,
-              one -> !view.isBusy(one.id()) && Moves.heir(view, one) != null);
+              one -> isAvailable(one, view) && Moves.heir(view, one) != null);
       var heir = region == null ? null : Moves.heir(view, region);
       if (region != null && heir != null) {
         return Moves.leader(region, heir.store(), Operator.Kind.LEADER, description);
       }
     }
     return null;
+  }
+
+  private boolean isAvailable(RegionInfo region, ClusterView view) {
+    if (!description.equals(Operator.EVICT_SLOW_STORE)) {
+      return !view.isBusy(region.id());
+    }
+    // An election that needs the vote of a hung disk would leave the Region without a leader.
+    return (!view.isBusy(region.id()) || view.isPreemptible(region.id()))
+        && region
+            .region()
+            .hasQuorumWithout(id -> {
+              var store = view.store(id);
+              return store == null || !store.isLive() || store.stats().hasSlowDisk();
+            });
   }
 }

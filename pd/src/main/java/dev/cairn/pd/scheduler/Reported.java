@@ -18,7 +18,12 @@ interface Reported extends Pace {
   boolean isSeenOn(Store store);
 
   /// Whether it does so much that its leaderships must go.
-  boolean isUnbearableOn(Store store);
+  boolean isUnbearableOn(Store store, ClusterView view);
+
+  /// For how long it must do so.
+  default Duration confirmation() {
+    return Duration.ZERO;
+  }
 
   /// Whether all is well again.
   boolean isOverOn(Store store);

@@ -17,7 +17,6 @@ public record SlowStore(List<String> evictStores, long recoveryDuration, int bat
 
   static final SlowStore DEFAULT = new SlowStore(List.of(), 600, 3);
 
-  private static final int SLOW = 80;
   private static final int SLOWEST = 100;
 
   public SlowStore {
@@ -42,21 +41,27 @@ public record SlowStore(List<String> evictStores, long recoveryDuration, int bat
 
   @Override
   public boolean isSeenOn(Store store) {
-    return store.stats().slowScore() >= SLOW;
+    return store.stats().hasSlowDisk();
   }
 
   @Override
-  public boolean isUnbearableOn(Store store) {
-    return store.stats().slowScore() >= SLOWEST;
+  public boolean isUnbearableOn(Store store, ClusterView view) {
+    return store.stats().slowScore() >= SLOWEST && view.isSlow(store.id());
   }
 
   @Override
   public boolean isOverOn(Store store) {
-    return store.stats().slowScore() <= 1;
+    return store.stats().hasHealthyDisks();
   }
 
   @Override
   public Duration recovery() {
     return Duration.ofSeconds(recoveryDuration);
+  }
+
+  /// The store itself deals with a brief stall, which does not justify minutes without leaders.
+  @Override
+  public Duration confirmation() {
+    return Duration.ofSeconds(3);
   }
 }

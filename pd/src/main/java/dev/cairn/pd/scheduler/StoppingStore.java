@@ -34,7 +34,7 @@ public record StoppingStore(List<String> evictedStores, int batch) implements Re
   }
 
   @Override
-  public boolean isUnbearableOn(Store store) {
+  public boolean isUnbearableOn(Store store, ClusterView view) {
     return isSeenOn(store);
   }
 

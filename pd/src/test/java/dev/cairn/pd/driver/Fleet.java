@@ -31,6 +31,10 @@ import org.jspecify.annotations.Nullable;
 /// A driver with many Regions on several stores that do what it orders, a snapshot taking a second.
 /// It is checked that no Region ever has fewer than its live quorum.
 final class Fleet {
+  private static final StoreStats HEALTHY =
+      new StoreStats(
+          0, 0, 0, 0, 0, StoreStats.NONE.snapshots(), false, 1, false, StoreLoad.UNKNOWN);
+
   private static final int MIB = 1 << 20;
 
   /// How often a second PD is asked whether it has more to do.
@@ -148,7 +152,7 @@ final class Fleet {
             0,
             new StoreStats.Snapshots(0, 0, 0),
             false,
-            0,
+            1,
             false,
             StoreLoad.UNKNOWN));
     return this;
@@ -167,7 +171,7 @@ final class Fleet {
   }
 
   private StoreStats stats(long store) {
-    var known = stats.getOrDefault(store, StoreStats.NONE);
+    var known = stats.getOrDefault(store, HEALTHY);
     if (!replicasTakeSpace) {
       return known;
     }
@@ -180,7 +184,7 @@ final class Fleet {
         0,
         known.snapshots(),
         false,
-        0,
+        1,
         false,
         StoreLoad.UNKNOWN);
   }

@@ -1,0 +1,86 @@
+package dev.cairn.pd.driver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.engine.replicated.Peer;
+import dev.cairn.pd.operator.Operator;
+import dev.cairn.pd.operator.OperatorStatus;
+import dev.cairn.pd.operator.Step;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Scheduling around stores that are slow or have just died.
+final class UnavailableStoreTest {
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+
+  @ParameterizedTest
+  @CsvSource({"true, false", "true, true", "false, false", "false, true"})
+  void aMoveToAStoreThatDiesOrHangsIsPlannedAgain(boolean dies, boolean byRules) {
+    var fleet = new Fleet(4, 1, 1).holdSnapshots(true).run(MINUTE);
+    if (byRules) {
+      fleet.configure(Map.of("location-labels", "zone"));
+      fleet.label(1, "zone=a").label(2, "zone=b").label(3, "zone=c").label(4, "zone=b");
+    }
+    fleet.driver().takeOffline(2, false);
+    assertThat(fleet.run(MINUTE).stores(Peer.Role.LEARNER)).containsExactly(List.of(4L));
+
+    (dies ? fleet.kill(4) : fleet.report(4, 100, false)).run(MINUTE);
+    assertThat(fleet.stores(Peer.Role.LEARNER)).as("no better store").containsExactly(List.of(4L));
+    long spare = fleet.addStore();
+    fleet.label(spare, "zone=a");
+    assertThat(fleet.run(MINUTE).stores(Peer.Role.LEARNER)).containsExactly(List.of(spare));
+    fleet.holdSnapshots(false).run(MINUTE);
+    assertThat(fleet.stores(Peer.Role.VOTER).getFirst()).containsExactlyInAnyOrder(1L, 3L, spare);
+  }
+
+  @Test
+  void evictingASlowStoreReplacesAStuckHotRegionMove() {
+    var fleet = new Fleet(4, 1, 1).holdSnapshots(true).run(MINUTE);
+    var region = fleet.regions().getFirst();
+    var move =
+        Operator.of(
+            region,
+            Operator.Kind.HOT_REGION,
+            "move-hot-write-peer",
+            Step.move(region.voters().getLast(), 9_000, 4));
+    fleet.driver().scheduling(scheduling -> scheduling.operators().start(move));
+    assertThat(fleet.run(MINUTE).driver().operator(region.id()))
+        .isEqualTo(new OperatorStatus(move, OperatorStatus.State.RUNNING, ""));
+    assertThat(fleet.leaders().getFirst()).isOne();
+
+    assertThat(fleet.report(1, 100, false).run(Duration.ofSeconds(6)).leaders().getFirst())
+        .isZero();
+  }
+
+  @Test
+  void balancersSendNothingToSlowStoresThatAreNotEvicted() {
+    var fleet = new Fleet(4, 60, 96).report(3, 90, false).report(4, 90, false).run(MINUTE);
+    assertThat(fleet.leaders().get(1)).isPositive();
+    assertThat(fleet.leaders().get(2)).isZero();
+    assertThat(fleet.peers().get(3)).isZero();
+  }
+
+  @Test
+  void theFirstOfSeveralSlowingStoresIsNotEvicted() {
+    var fleet = new Fleet(3, 3, 1).report(2, 60, false).report(3, 60, false).report(1, 100, false);
+    assertThat(fleet.run(MINUTE).leaders().getFirst()).isPositive();
+  }
+
+  @Test
+  void aBriefStallIsNoReasonToEvict() {
+    var fleet = new Fleet(3, 3, 1).report(1, 100, false).run(Duration.ofSeconds(2));
+    assertThat(fleet.report(1, 1, false).run(MINUTE).leaders().getFirst()).isPositive();
+  }
+
+  @Test
+  void aSlowStoreTakesTheEvictionOverFromOneThatHasRecovered() {
+    var fleet = new Fleet(3, 6, 1).report(1, 100, false).run(MINUTE);
+    assertThat(fleet.leaders().get(1)).isPositive();
+    assertThat(fleet.report(1, 1, false).report(2, 100, false).run(MINUTE).leaders().get(1))
+        .isZero();
+  }
+}
