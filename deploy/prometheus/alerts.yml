@@ -30,6 +30,20 @@ groups:
         annotations:
           summary: "{{ $value }} stores are silent: {{ $labels.type }}"
           action: "`cairn ctl store` names them. After half an hour PD replaces their replicas."
+      - alert: SlowDisk
+        expr: tikv_raftstore_slow_score >= 80
+        for: 30s
+        labels: {severity: warning}
+        annotations:
+          summary: "The {{ $labels.type }} disk of {{ $labels.instance }} is slow or hung"
+          action: "Its leaders move by themselves. Check the device; see slow-disks.md."
+      - alert: SemiSyncFallback
+        expr: cairn_semi_sync_fallback_regions > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} Regions led by {{ $labels.instance }} commit without a second zone"
+          action: "Check the other zones and the placement of replicas; see replication.md."
       - alert: NotReady
         expr: cairn_ready{level="full"} == 0
         for: 5m

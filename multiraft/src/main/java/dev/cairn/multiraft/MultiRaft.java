@@ -37,6 +37,7 @@ public final class MultiRaft implements AutoCloseable {
   private final RaftLog log;
   private final Transport transport;
   private final StepTimes times;
+  private final Loop diskReader;
   private final LogWriter writer;
   private final List<Turning> turning = new ArrayList<>();
   private final List<ApplyWorker> workers = new ArrayList<>();
@@ -64,6 +65,7 @@ public final class MultiRaft implements AutoCloseable {
     this.transport = transport;
     this.times = new StepTimes(env.clock());
     this.writer = new LogWriter(env.loops().open(name + "-log", onFatal), log, transport, times);
+    this.diskReader = env.loops().open(name + "-raft-read", onFatal);
     for (int i = 0; i < config.pollers(); i++) {
       turning.add(openPoller(env.loops().open(name + "-poll-" + i, onFatal)));
     }
@@ -130,7 +132,14 @@ public final class MultiRaft implements AutoCloseable {
     var worker = workers.get(slot(group, workers.size()));
     var persist = turning(group).persist();
     return new GroupServices(
-        env.clock(), log, transport, worker, backlog, persist, config.restTicks());
+        env.clock(),
+        log,
+        transport,
+        worker,
+        backlog,
+        persist,
+        diskReader::execute,
+        config.restTicks());
   }
 
   private Turning turning(long group) {
@@ -254,6 +263,7 @@ public final class MultiRaft implements AutoCloseable {
   @Override
   public void close() {
     turning.forEach(one -> one.loop().close());
+    diskReader.close();
     writer.close();
     workers.forEach(ApplyWorker::close);
   }

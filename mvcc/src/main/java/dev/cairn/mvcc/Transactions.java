@@ -4,6 +4,8 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
+import dev.cairn.engine.CacheMissException;
+import dev.cairn.engine.Reads;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionContext;
@@ -39,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /// Carries out the requests that write: see [dev.cairn.mvcc] for their path. One for each store.
 ///
 /// A command runs where it arrived, if its keys are free and the Region is led here; else on the
-/// pool.
+/// pool. There it reads only the cache; after a miss it runs again on the disk pool.
 ///
 /// Thread-safe.
 public final class Transactions {
@@ -48,6 +50,7 @@ public final class Transactions {
   private final ReplicatedKv kv;
   private final Clock clock;
   private final Loops.Pool pool;
+  private final Loops.Pool diskPool;
   private final Loop timers;
   private final Latches latches = new Latches();
   private final LockWaits waits;
@@ -60,6 +63,7 @@ public final class Transactions {
   ///
   /// @param kv the Regions
   /// @param pool runs commands whose turn comes later
+  /// @param diskPool runs commands that need the disk
   /// @param timers for those that wait; runs what the pool has no room for
   /// @param memory shared with all who read
   /// @param newest the same, told of what comes into the engine
@@ -70,6 +74,7 @@ public final class Transactions {
       ReplicatedKv kv,
       Clock clock,
       Loops.Pool pool,
+      Loops.Pool diskPool,
       Loop timers,
       MemoryLocks memory,
       NewestRecords newest,
@@ -82,6 +87,7 @@ public final class Transactions {
     this.kv = parts.kv();
     this.clock = parts.clock();
     this.pool = parts.pool();
+    this.diskPool = parts.diskPool();
     this.timers = parts.timers();
     this.waits = new LockWaits(parts.timers(), parts.clock(), parts.lookout());
     this.pessimistic = new PessimisticLocks(parts.clock(), parts.pessimistic());
@@ -94,6 +100,11 @@ public final class Transactions {
   /// that it must not hold up.
   public <R> void execute(RegionContext context, Command<R> command, Consumer<TxnOutcome<R>> done) {
     new Run<>(context, command, done).begin();
+  }
+
+  /// See [ReplicatedKv#redirect].
+  public @Nullable RegionError redirect(long region) {
+    return kv.redirect(region);
   }
 
   /// Where the newest records of keys are.
@@ -221,7 +232,20 @@ public final class Transactions {
           return;
         }
       }
-      try (var versions = new Versions(view.reads())) {
+      try {
+        run(view, view.cachedReads());
+      } catch (CacheMissException _) {
+        // The command keeps its latches and starts over.
+        held.close();
+        if (!diskPool.tryExecute(() -> run(view, view.reads()))) {
+          refuse(
+              new RegionError.ServerBusy("too many reads wait for the disk", BUSY_BACKOFF_MILLIS));
+        }
+      }
+    }
+
+    private void run(RegionView view, Reads reads) {
+      try (var versions = new Versions(reads)) {
         var work = new Workspace(versions, memory, held, new Known(view));
         R answer = carryOut(work);
         var changed = view.confirm();
@@ -259,6 +283,9 @@ public final class Transactions {
         R answer = command.run(work);
         ended = true;
         return answer;
+      } catch (CacheMissException miss) {
+        ended = true;
+        throw miss;
       } finally {
         if (!ended) {
           leave();

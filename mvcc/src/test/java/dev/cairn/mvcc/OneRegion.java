@@ -79,6 +79,7 @@ final class OneRegion {
             thread,
             thread,
             thread,
+            thread,
             memory,
             newest,
             inMemory,

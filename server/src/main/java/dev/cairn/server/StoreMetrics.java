@@ -8,6 +8,8 @@ import dev.cairn.mvcc.gc.GarbageSweep;
 import dev.cairn.server.admission.Admission;
 import dev.cairn.server.expiry.ExpirySweep;
 import dev.cairn.store.Store;
+import dev.cairn.store.health.StoreHealth;
+import dev.cairn.store.replication.SemiSync;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -44,8 +46,12 @@ final class StoreMetrics {
         .name("cairn_engine_statistics")
         .help("The engine's own numbers, by name")
         .labelNames("name")
-        .callback(
-            gauge -> engine.statistics().forEach((name, value) -> gauge.call((double) value, name)))
+        .callback(gauge -> {
+          // They take RocksDB's mutex, and a scrape must not wait for a hung disk.
+          if (!store.health().dataDisk().hung()) {
+            engine.statistics().forEach((name, value) -> gauge.call((double) value, name));
+          }
+        })
         .register(registry);
     GaugeWithCallback.builder()
         .name("cairn_raft_log_bytes")
@@ -56,6 +62,32 @@ final class StoreMetrics {
         .name("cairn_writes_in_flight_bytes")
         .help("Bytes of writes that are under way")
         .callback(gauge -> gauge.call((double) admission.inFlightBytes()))
+        .register(registry);
+  }
+
+  static void register(PrometheusRegistry registry, StoreHealth health, SemiSync semiSync) {
+    GaugeWithCallback.builder()
+        .name("tikv_raftstore_slow_score")
+        .help("Slow score of the Raft log disk and the data disk, 1 (healthy) to 100")
+        .labelNames("type")
+        .callback(gauge -> {
+          gauge.call(health.logDisk().score(), "raft");
+          gauge.call(health.dataDisk().score(), "kvdb");
+        })
+        .register(registry);
+    CounterWithCallback.builder()
+        .name("cairn_leader_evictions_total")
+        .help("Leaders that this store began to hand over because of a slow or hung disk")
+        .labelNames("pending_conf_change")
+        .callback(counter -> {
+          counter.call((double) health.evictions(false), "false");
+          counter.call((double) health.evictions(true), "true");
+        })
+        .register(registry);
+    GaugeWithCallback.builder()
+        .name("cairn_semi_sync_fallback_regions")
+        .help("Regions led here that have fallen back from semi-sync to a plain majority")
+        .callback(gauge -> gauge.call(semiSync.fallbackRegions().size()))
         .register(registry);
   }
 

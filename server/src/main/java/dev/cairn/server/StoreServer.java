@@ -18,6 +18,7 @@ import dev.cairn.engine.raftlog.segment.SegmentRaftLog;
 import dev.cairn.engine.replicated.DiskUsage;
 import dev.cairn.engine.replicated.GcSafePoints;
 import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.rocks.RocksEngine;
 import dev.cairn.multiraft.transport.grpc.GrpcTransport;
 import dev.cairn.multiraft.transport.grpc.RaftReceiver;
@@ -37,7 +38,6 @@ import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.debug.DebugRoutes;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.PdClientConfig;
-import dev.cairn.net.placement.StoreLookup;
 import dev.cairn.net.ready.Readiness;
 import dev.cairn.net.ready.ReadyMetrics;
 import dev.cairn.net.ready.ReadyRoutes;
@@ -61,6 +61,7 @@ import dev.cairn.server.grpc.Door;
 import dev.cairn.server.grpc.GrpcFront;
 import dev.cairn.server.grpc.GrpcMetrics;
 import dev.cairn.server.grpc.ImportService;
+import dev.cairn.server.grpc.InFlightRequests;
 import dev.cairn.server.grpc.Outgoing;
 import dev.cairn.server.grpc.Relay;
 import dev.cairn.server.grpc.TikvService;
@@ -75,6 +76,7 @@ import dev.cairn.server.placement.StoreFormat;
 import dev.cairn.server.raw.RawKind;
 import dev.cairn.server.raw.RawOperations;
 import dev.cairn.server.ready.StoreChecks;
+import dev.cairn.server.region.HealthFeedbackSource;
 import dev.cairn.server.region.RegionOperations;
 import dev.cairn.server.trace.AnsweredRequest;
 import dev.cairn.server.trace.Collector;
@@ -92,10 +94,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import kvproto.metapb.StoreLabel;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -111,6 +111,7 @@ public final class StoreServer implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(StoreServer.class);
   private static final int TXN_THREADS = 2;
+  private static final int DISK_READS_MAX = 16_384;
   private static final Duration CALLS_GRACE = Duration.ofMillis(200);
   private static final Duration SAFE_POINT_POLL = Duration.ofSeconds(10);
 
@@ -127,6 +128,7 @@ public final class StoreServer implements AutoCloseable {
   private final Teardown teardown = new Teardown();
   private final ActiveFormatLevel formatLevel = new ActiveFormatLevel();
   private final Door door = new Door();
+  private final InFlightRequests inFlight = new InFlightRequests();
   private final MemoryLocks locks;
   private final DeadlockDetector detector;
   private final PrometheusRegistry metrics = new PrometheusRegistry();
@@ -175,6 +177,7 @@ public final class StoreServer implements AutoCloseable {
   private StoreServer open(EventLoops eventLoops) {
     boolean opened = false;
     try {
+      watch(eventLoops);
       bringUp(eventLoops);
       opened = true;
       return this;
@@ -187,6 +190,14 @@ public final class StoreServer implements AutoCloseable {
       if (!opened) {
         teardown.close();
       }
+    }
+  }
+
+  /// Lets readiness notice an event loop that is blocked.
+  private void watch(EventLoops eventLoops) {
+    int number = 0;
+    for (var loop : eventLoops.allLoops(this::fail)) {
+      teardown.push("event loop watch", threads.watch("grpc-" + number++, loop)::close);
     }
   }
 
@@ -222,14 +233,16 @@ public final class StoreServer implements AutoCloseable {
 
     var admission = Derived.admission(config, memory, env.clock());
     var newest = notesOf(engine);
-    var txn = openTransactions(pd, channels, newest);
+    var diskPool = openDiskPool();
+    var txn = openTransactions(pd, channels, newest, diskPool);
     var addresses = new StoreAddresses(pd);
     var relay = new Relay(channels, addresses::contain, admission);
-    var front = openPort(new Port(eventLoops, tls, cluster, relay), txn, admission);
-    var placement = new PdPlacement(pd, describe(front.address(), status), env, contact, format);
+    var front = openPort(new Port(eventLoops, tls, cluster, relay), txn, admission, diskPool);
+    var self = StoreRegistration.describe(config, front.address(), status);
+    var placement = new PdPlacement(pd, self, env, contact, format);
     long id = new Bootstrap(engine, log, placement).run();
     dataDir.claim(cluster, id);
-    checkNotRemoved(pd, id);
+    StoreRegistration.checkNotRemoved(config, pd, id);
     placement.putStore(id);
 
     var store = openStore(new Opened(id, engine, log), pd, channels, placement);
@@ -243,7 +256,7 @@ public final class StoreServer implements AutoCloseable {
     StoreMetrics.register(metrics, env.disk());
     StoreMetrics.register(metrics, txn.transactions());
     if (config.storage().rawFormat() == RawFormat.V2) {
-      divideKeyspaces(pd);
+      StoreRegistration.divideKeyspaces(pd);
     }
     addresses.refresh();
     parts = new Parts(store, probe, front, status);
@@ -258,22 +271,6 @@ public final class StoreServer implements AutoCloseable {
         .log("Store serves");
   }
 
-  /// Before clients come: those of API V2 are at a loss with a Region that reaches beyond their
-  /// keyspace, and more so when it is divided there later.
-  private static void divideKeyspaces(PdClient pd) {
-    var _ =
-        pd.keyspace("DEFAULT")
-            .handle((_, failed) -> {
-              if (failed != null) {
-                LOG.atWarn()
-                    .addKeyValue("reason", failed)
-                    .log("PD does not tell of keyspaces; some clients of API V2 need to know them");
-              }
-              return true;
-            })
-            .join();
-  }
-
   /// Flushed first, so that the next start has little log to apply again.
   private void closeEngine(Engine engine) {
     if (!fatal.isDone()) {
@@ -286,9 +283,17 @@ public final class StoreServer implements AutoCloseable {
     return PdClientConfig.of(config.pd().endpoints()).withCallTimeout(config.pd().callTimeout());
   }
 
+  private Loops.Pool openDiskPool() {
+    int count = config.disk().readThreads();
+    var pool = env.loops().pool("disk-read", count, DISK_READS_MAX, this::fail);
+    teardown.push("disk read pool", pool::close);
+    return pool;
+  }
+
   private record Port(EventLoops eventLoops, Tls tls, long cluster, Relay relay) {}
 
-  private GrpcFront openPort(Port port, TxnOperations.Parts txn, Admission admission)
+  private GrpcFront openPort(
+      Port port, TxnOperations.Parts txn, Admission admission, Loops.Pool diskPool)
       throws IOException {
     Loops.Pool readPool =
         env.loops()
@@ -301,7 +306,8 @@ public final class StoreServer implements AutoCloseable {
     var readLoad = new QueueLoad(env.clock(), config.readpool().maxThreadCount());
     var answers =
         new Admission("answers that clients have yet to read", memory.answers(), env.clock());
-    var reading = new Reading(door, readPool, readLoad, admission, env.clock());
+    var reading = new Reading(door, diskPool, readPool, readLoad, admission, env.clock());
+    var feedback = new HealthFeedbackSource(this::idOrZero, this::slowScore);
     var service =
         new TikvService(
             port.cluster,
@@ -309,10 +315,11 @@ public final class StoreServer implements AutoCloseable {
                 RawOperations.over(reading, Derived.rawRules(config, memory, env.clock())),
                 TxnOperations.over(reading, txn, Derived.txnRules(config, memory)),
                 RegionOperations.over(
-                    door, door, config.storage().rawFormat(), this::safeTimestamp, this::idOrZero)),
+                    door, door, config.storage().rawFormat(), this::safeTimestamp, feedback)),
             door,
             new GrpcMetrics(metrics, env.clock(), openTrace()),
-            new TikvService.Load(admission::loadPercent, new Outgoing(answers)),
+            new TikvService.Load(
+                admission::loadPercent, new Outgoing(answers), feedback, inFlight, env.clock()),
             this::unexpected);
     var debug =
         new DebugService(
@@ -372,6 +379,11 @@ public final class StoreServer implements AutoCloseable {
     };
   }
 
+  private int slowScore() {
+    var store = door.store();
+    return store == null ? 1 : store.health().state().score();
+  }
+
   private long idOrZero() {
     var store = door.store();
     return store == null ? 0 : store.id();
@@ -398,7 +410,7 @@ public final class StoreServer implements AutoCloseable {
   }
 
   private TxnOperations.Parts openTransactions(
-      PdClient pd, ChannelPool channels, NewestRecords newest) {
+      PdClient pd, ChannelPool channels, NewestRecords newest, Loops.Pool diskPool) {
     var pool = env.loops().pool("txn", TXN_THREADS, config.readpool().maxTasks(), this::fail);
     teardown.push("transactions' pool", pool::close);
     var timers = env.loops().open("txn-wait", this::fail);
@@ -411,6 +423,7 @@ public final class StoreServer implements AutoCloseable {
                 door,
                 env.clock(),
                 pool,
+                diskPool,
                 timers,
                 locks,
                 newest,
@@ -474,7 +487,12 @@ public final class StoreServer implements AutoCloseable {
       throws IOException {
     var snapshots = Derived.snapshots(settings::get);
     var transport =
-        new GrpcTransport(new PdAddressBook(pd, env.clock()), channels, snapshots.pacer(), env);
+        new GrpcTransport(
+            new PdAddressBook(pd, env.clock()),
+            channels,
+            snapshots.pacer(),
+            env,
+            Derived.links(settings::get));
     teardown.push("transport", transport::close);
     var store =
         new Store(
@@ -489,6 +507,14 @@ public final class StoreServer implements AutoCloseable {
     teardown.push("receiver", receiver::close);
     // Data collected at format level 1 has no stored safe point. The sweep retries a failure.
     var _ = fetchSafePoints(pd, store).exceptionally(_ -> GcSafePoints.NONE).join();
+    store
+        .health()
+        .onSample(disk -> {
+          if (disk.hung()) {
+            inFlight.abort(region -> store.redirect(region) instanceof RegionError.NotLeader);
+          }
+        });
+    StoreMetrics.register(metrics, store.health(), store.semiSync());
     store.start();
     door.open(store, receiver);
     return store;
@@ -552,49 +578,6 @@ public final class StoreServer implements AutoCloseable {
       sweep.start();
       new EarlierRecords(engine, ofRecords(newest), newest, loop).start();
       StoreMetrics.register(metrics, sweep);
-    }
-  }
-
-  private kvproto.metapb.Store describe(HostPort address, HostPort status) {
-    var server = config.server();
-    var store =
-        kvproto.metapb.Store.newBuilder()
-            .setAddress(advertised(server.advertiseAddr(), address, "--advertise-addr"))
-            .setStatusAddress(
-                advertised(server.advertiseStatusAddr(), status, "--advertise-status-addr"))
-            .setVersion(REPORTED_VERSION)
-            .setDeployPath(config.storage().dataDir().toString());
-    new TreeMap<>(server.labels())
-        .forEach(
-            (key, value) -> store.addLabels(StoreLabel.newBuilder().setKey(key).setValue(value)));
-    return store.build();
-  }
-
-  private static String advertised(String chosen, HostPort listening, String flag) {
-    if (!chosen.isEmpty()) {
-      return HostPort.parse(chosen, flag).toString();
-    }
-    if (listening.host().equals("0.0.0.0") || listening.host().equals("::")) {
-      throw new CairnException(
-          ErrorCode.CONFIG_INVALID,
-          "the store listens on "
-              + listening
-              + ", which others cannot connect to; set "
-              + flag
-              + " to an address that they can");
-    }
-    return listening.toString();
-  }
-
-  private void checkNotRemoved(PdClient pd, long id) {
-    if (PdClient.await(pd.store(id)) instanceof StoreLookup.Tombstone) {
-      throw new CairnException(
-          ErrorCode.DATA_DIR_FOREIGN,
-          "data directory "
-              + config.storage().dataDir()
-              + " is that of store "
-              + id
-              + ", which was removed from the cluster");
     }
   }
 

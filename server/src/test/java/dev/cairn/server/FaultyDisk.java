@@ -5,12 +5,16 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /// A real disk that a test can fill up or break.
 final class FaultyDisk implements Disk {
   private final Disk real;
   volatile boolean isFull;
   volatile boolean isBroken;
+
+  /// Syncs wait for it.
+  volatile CompletableFuture<Boolean> responds = CompletableFuture.completedFuture(true);
 
   FaultyDisk(Disk real) {
     this.real = real;
@@ -95,6 +99,7 @@ final class FaultyDisk implements Disk {
 
     @Override
     public void sync() throws IOException {
+      responds.join();
       if (isBroken) {
         throw new IOException("Input/output error");
       }

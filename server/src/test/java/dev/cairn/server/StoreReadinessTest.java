@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import kvproto.kvrpcpb.Context;
@@ -147,6 +148,29 @@ final class StoreReadinessTest {
     Map<String, @Nullable String> changes = new HashMap<>();
     changes.put(key, value);
     store.settings().change(changes);
+  }
+
+  @Test
+  void aHungDisk() {
+    assertTurns(
+        "disk-responsive",
+        "disk is hung",
+        () -> {
+          disk.responds = new CompletableFuture<>();
+          return () -> disk.responds.complete(true);
+        });
+  }
+
+  @Test
+  void aBlockedEventLoop() {
+    assertTurns(
+        "threads",
+        "grpc-",
+        () -> {
+          var release = new CompletableFuture<Boolean>();
+          eventLoops.group().next().execute(release::join);
+          return () -> release.complete(true);
+        });
   }
 
   @Test

@@ -5,14 +5,11 @@ import dev.cairn.base.env.Loop;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.engine.replicated.DiskUsage;
-import dev.cairn.multiraft.MultiRaft;
 import dev.cairn.store.disk.DiskRoom;
 import dev.cairn.store.flow.FlowControl;
 import dev.cairn.store.load.LoadLimits;
 import dev.cairn.store.report.PeerReport;
 import dev.cairn.store.report.Placement;
-import dev.cairn.store.report.StoreReport;
-import dev.cairn.store.snapshot.SnapshotTraffic;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -23,8 +20,8 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What a store does from time to time, whatever its Regions do: reports to PD, watches its disk,
-/// has the Raft log take its space back, divides Regions that are read too much.
+/// What a store does from time to time, whatever its Regions do: watches its disk space, has the
+/// Raft log take its space back, divides Regions that are read too much.
 ///
 /// Thread: its own loop.
 final class Duties implements AutoCloseable {
@@ -43,21 +40,18 @@ final class Duties implements AutoCloseable {
   private final Placement placement;
   private final Rooms rooms;
   private final Loop loop;
-  private final long startedMillis;
   private boolean reportsPeers;
 
   /// What is looked after.
   ///
-  /// @param multiRaft for how much there is
-  /// @param snapshots for how many are under way
+  /// @param heartbeats gets the disk space
   /// @param disk hears how much room there is
   /// @param flow hears whether the engine keeps up
   /// @param loads divides Regions that are read too much
   /// @param reclaim has the engine give back what deleted data takes
   /// @param shortenLogs has Regions drop entries
   record Rooms(
-      MultiRaft multiRaft,
-      SnapshotTraffic snapshots,
+      StoreHeartbeats heartbeats,
       DiskRoom disk,
       FlowControl flow,
       LoadSplits loads,
@@ -73,15 +67,14 @@ final class Duties implements AutoCloseable {
     this.config = config;
     this.rooms = rooms;
     this.loop = loop;
-    this.startedMillis = env.clock().wallMillis();
   }
 
   void start() {
-    loop.execute(() -> every(LOOK_AT_DISK, this::lookAtDisk));
+    // On this thread the first time, so that the first heartbeat has the disk space.
+    every(LOOK_AT_DISK, this::lookAtDisk);
     if (rooms.flow.isOn()) {
       loop.execute(() -> every(LOOK_AT_ENGINE, () -> rooms.flow.seen(engine.statistics())));
     }
-    loop.execute(() -> every(config.storeHeartbeat(), this::report));
     loop.execute(() -> every(COLLECT_GARBAGE, this::collectGarbage));
     loop.execute(() -> every(RECLAIM, this::reclaim));
     loop.execute(() -> every(LoadLimits.INTERVAL, rooms.loads::look));
@@ -124,6 +117,9 @@ final class Duties implements AutoCloseable {
     var before = rooms.disk.own();
     rooms.disk.seen(space.available, space.total);
     var now = rooms.disk.own();
+    long used = engine.statistics().getOrDefault("sst_bytes", 0L) + log.diskBytes();
+    rooms.heartbeats.onSpace(
+        new StoreHeartbeats.Space(space.total, space.available, used, now != DiskUsage.NORMAL));
     if (now != before) {
       logger
           .atWarn()
@@ -150,31 +146,10 @@ final class Duties implements AutoCloseable {
             REPORT_PEERS,
             () -> {
               reportsPeers = false;
-              placement.storeHeartbeat(storeReport(), peers.get());
+              placement.storeHeartbeat(rooms.heartbeats.report(), peers.get());
             });
       }
     });
-  }
-
-  private void report() {
-    placement.storeHeartbeat(storeReport());
-  }
-
-  private StoreReport storeReport() {
-    long used = engine.statistics().getOrDefault("sst_bytes", 0L) + log.diskBytes();
-    var space = space();
-    return new StoreReport(
-        store,
-        rooms.multiRaft.size(),
-        space.total,
-        space.available,
-        used,
-        rooms.snapshots.sending(),
-        0,
-        rooms.snapshots.installing(),
-        startedMillis,
-        rooms.disk.own() != DiskUsage.NORMAL,
-        rooms.multiRaft.times().takeMeanCommit());
   }
 
   @Override

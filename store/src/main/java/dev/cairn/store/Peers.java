@@ -19,7 +19,6 @@ import dev.cairn.multiraft.transport.Inbound;
 import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.multiraft.transport.ReceivedSnapshot;
 import dev.cairn.multiraft.transport.Transport;
-import dev.cairn.raft.Message;
 import dev.cairn.raft.SnapshotStatus;
 import dev.cairn.raft.log.SnapshotMeta;
 import dev.cairn.store.disk.DiskRoom;
@@ -50,29 +49,26 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The peers of a store: opens them at the start, creates them when a leader writes to one that is
-/// not there yet, removes them; routes other stores' messages to them.
+/// not there yet, removes them.
 ///
 /// Thread-safe.
-final class Peers implements PeerHost, Inbound {
+final class Peers implements PeerHost {
   private final long store;
   private final Engine engine;
   private final RaftLog log;
-  private final Transport transport;
   private final MultiRaft multiRaft;
   private final SnapshotTraffic snapshots;
   private final Loops.Pool flusher;
   private final RegionMap regions;
-  private final Vigil vigil;
   private final Checksums checksums;
   private final DiskRoom disk;
-  private final long backlogBytesMax;
   private final PeerServices services;
   private final ConcurrentHashMap<Long, RegionPeer> open = new ConcurrentHashMap<>();
   private final Departures departures;
   private final Cradle cradle;
   private final RoomMaker rooms;
   private final Measurements measurements;
-  private final ReplicaReads reads;
+  private final RaftMessageRouter router;
   private final Undertakings undertakings;
   private final AtomicBoolean flushing = new AtomicBoolean();
   private final AtomicBoolean reclaiming = new AtomicBoolean();
@@ -83,6 +79,7 @@ final class Peers implements PeerHost, Inbound {
   /// @param multiRaft runs their groups
   /// @param snapshots moves their data
   /// @param flusher flushes the engine, which nothing long may hold up
+  /// @param absentPeerPool handles messages for peers that are not here, in order
   /// @param regions what is published
   /// @param vigil hears which stores are alive
   /// @param checksums of the Regions' data
@@ -97,8 +94,10 @@ final class Peers implements PeerHost, Inbound {
       MultiRaft multiRaft,
       SnapshotTraffic snapshots,
       Loops.Pool flusher,
+      Loops.Pool absentPeerPool,
       RegionMap regions,
       Vigil vigil,
+      LeaderEvictor evictor,
       Checksums checksums,
       DiskRoom disk,
       ReplicaReads reads,
@@ -108,23 +107,24 @@ final class Peers implements PeerHost, Inbound {
     this.store = parts.store();
     this.engine = parts.engine();
     this.log = parts.log();
-    this.transport = parts.transport();
     this.multiRaft = parts.multiRaft();
     this.snapshots = parts.snapshots();
     this.flusher = parts.flusher();
     this.regions = parts.regions();
-    this.vigil = parts.vigil();
-    this.departures = new Departures(regions, multiRaft, vigil);
+    this.departures = new Departures(regions, multiRaft, parts.vigil());
     this.rooms = new RoomMaker(regions, region -> tellPeer(region, new PeerCommand.GiveWay()));
     this.undertakings =
         new Undertakings(engine, log, flusher, region -> multiRaft.peerOf(region) != 0);
     this.checksums = parts.checksums();
     this.disk = parts.disk();
-    this.reads = parts.reads();
-    this.backlogBytesMax = parts.backlogBytesMax();
     this.services = services.apply(this);
     this.measurements = new Measurements(engine, this.services.config(), snapshots::tryRun);
     this.cradle = new Cradle(this.services.clock(), this.services.config().lease());
+    this.router = new RaftMessageRouter(parts, departures, cradle, this::create);
+  }
+
+  Inbound inbound() {
+    return router;
   }
 
   /// Mends what a crash may have cut off, then opens what the disk knows of.
@@ -202,166 +202,6 @@ final class Peers implements PeerHost, Inbound {
         });
   }
 
-  // Messages from other stores
-
-  @Override
-  public void deliver(GroupMessage message) {
-    if (message.to().store() != store || departures.isLost(message.from().store())) {
-      discard(message);
-      return;
-    }
-    vigil.heard(message.from().store());
-    if (message.group() != 0) {
-      disk.heard(message.from().store(), message.stamp().disk());
-    }
-    switch (message) {
-      case GroupMessage.Alive _ -> {}
-      case GroupMessage.Resolved resolved -> reads.hear(resolved);
-      case GroupMessage.ReadHeld held ->
-          multiRaft.tell(held.group(), new PeerCommand.ReadHeld(held.read(), held.why()));
-      case GroupMessage.Rest rest -> {
-        boolean asks =
-            rest.kind() == GroupMessage.Rest.Kind.WAKE
-                || rest.kind() == GroupMessage.Rest.Kind.CHECK;
-        if (!multiRaft.deliver(rest) && asks) {
-          deadHere(rest).ifPresent(dead -> answerForTheDead(rest, dead));
-        }
-      }
-      case GroupMessage.OfRaft raft -> {
-        if (bringsEntries(raft) && !takesEntries()) {
-          // To Raft, a message that got lost.
-          discard(raft);
-        } else if (!reads.holds(raft) && !multiRaft.deliver(raft)) {
-          deliverToNobody(raft);
-        }
-      }
-      case GroupMessage.Removed removed -> {
-        if (multiRaft.peerOf(removed.group()) == removed.to().id()) {
-          multiRaft.tell(removed.group(), new PeerCommand.Removed(removed.stamp()));
-        }
-      }
-      case GroupMessage.Merged merged -> {
-        if (multiRaft.peerOf(merged.group()) == merged.to().id()) {
-          multiRaft.tell(
-              merged.group(), new PeerCommand.MergedElsewhere(merged.target(), merged.stamp()));
-        }
-      }
-    }
-  }
-
-  private boolean takesEntries() {
-    return disk.takesEntries() && multiRaft.backlogBytes() <= backlogBytesMax;
-  }
-
-  private static boolean bringsEntries(GroupMessage.OfRaft message) {
-    return message.message() instanceof Message.Append append && !append.entries().isEmpty();
-  }
-
-  @Override
-  public boolean takesSnapshots() {
-    return disk.own() == DiskUsage.NORMAL;
-  }
-
-  private void discard(GroupMessage message) {
-    if (message instanceof GroupMessage.OfRaft raft && raft.received() != null) {
-      snapshots.discard(raft.received().directory());
-    }
-  }
-
-  /// For a peer that is not here: one that was removed, one that comes after the one that is here,
-  /// or a new one.
-  private void deliverToNobody(GroupMessage.OfRaft message) {
-    long here = multiRaft.peerOf(message.group());
-    if (here != 0) {
-      if (here < message.to().id()) {
-        multiRaft.tell(message.group(), new PeerCommand.Removed(message.stamp()));
-      }
-      discard(message);
-      return;
-    }
-    var dead = deadHere(message);
-    if (dead.isPresent()) {
-      if (message.message() instanceof Message.VoteRequest) {
-        answerForTheDead(message, dead.get());
-      }
-      discard(message);
-    } else if (!bringsToLife(message.message())) {
-      discard(message);
-    } else if (!waitsForBirth(message)
-        && !(cradle.ifFree(message.group(), () -> create(message)) && multiRaft.deliver(message))) {
-      discard(message);
-    }
-  }
-
-  /// The leader's store divides a Region first, and its new peers ask for votes at once: before
-  /// this store has divided it, or before it knows that it will.
-  private boolean waitsForBirth(GroupMessage.OfRaft message) {
-    return message.message() instanceof Message.VoteRequest
-        && cradle.whenBorn(
-            message.group(),
-            () -> multiRaft.peerOf(message.group()) == 0 && isPartOfAnother(message),
-            () -> multiRaft.deliver(message));
-  }
-
-  /// Whether an older description of another Region, that is here, holds the keys.
-  private boolean isPartOfAnother(GroupMessage.OfRaft message) {
-    return message.keys() != null
-        && regions.isHeldByOlder(message.keys(), message.stamp().version());
-  }
-
-  private Optional<PeerState> deadHere(GroupMessage message) {
-    return LocalStates.peer(engine, message.group())
-        .filter(known -> isTombstone(known) && message.to().id() <= known.peerId());
-  }
-
-  /// Whoever asks for a vote or a leader does not know that it is over: that it was removed, or
-  /// that the whole Region has become a part of another one.
-  private void answerForTheDead(GroupMessage message, PeerState dead) {
-    var last = dead.region();
-    var stamp = new GroupStamp(last.epoch().confVer(), last.epoch().version());
-    var theirs = new Epoch(message.stamp().confVer(), message.stamp().version());
-    var merge = dead.merge();
-    if (merge != null) {
-      var target = whereItIsNow(merge.target());
-      var since = new GroupStamp(target.epoch().confVer(), target.epoch().version());
-      transport.send(
-          new GroupMessage.Merged(
-              message.group(), message.to(), message.from(), since, target.id()));
-    } else if (theirs.isOlderThan(last.epoch()) && last.peer(message.from().id()) == null) {
-      transport.send(
-          new GroupMessage.Removed(message.group(), message.to(), message.from(), stamp));
-    }
-    transport.flush();
-  }
-
-  /// The target may have ended in another one since.
-  private Region whereItIsNow(Region target) {
-    var dead = LocalStates.peer(engine, target.id()).filter(Peers::isTombstone);
-    var next = dead.map(PeerState::merge).orElse(null);
-    return next == null ? target : whereItIsNow(next.target());
-  }
-
-  private static boolean isTombstone(PeerState state) {
-    return state.phase() == PeerState.Phase.TOMBSTONE;
-  }
-
-  private static boolean bringsToLife(Message message) {
-    return switch (message) {
-      case Message.Append _,
-          Message.Heartbeat _,
-          Message.InstallSnapshot _,
-          Message.VoteRequest _ ->
-          true;
-      case Message.AppendReply _,
-          Message.HeartbeatReply _,
-          Message.VoteReply _,
-          Message.TimeoutNow _,
-          Message.ReadIndexRequest _,
-          Message.ReadIndexReply _ ->
-          false;
-    };
-  }
-
   /// Whether a peer of that Region is here now.
   private boolean create(GroupMessage.OfRaft message) {
     var known = LocalStates.peer(engine, message.group());
@@ -375,16 +215,6 @@ final class Peers implements PeerHost, Inbound {
     var start = new Group.Start(message.group(), message.to(), Configurations.of(empty), 0);
     open(start, new PeerState(PeerState.Phase.NORMAL, empty, message.to().id()), false);
     return true;
-  }
-
-  @Override
-  public void unreachable(long group, long peer) {
-    multiRaft.post(group, new GroupMail.Unreachable(peer));
-  }
-
-  @Override
-  public void removed(long other) {
-    departures.add(other);
   }
 
   /// Those stores are lost for good: nobody here speaks or listens to them any more.
@@ -530,7 +360,7 @@ final class Peers implements PeerHost, Inbound {
     // split.
     return multiRaft.peerOf(region) <= peer
         && LocalStates.peer(engine, region)
-            .map(state -> isTombstone(state) && state.peerId() < peer)
+            .map(state -> state.isTombstone() && state.peerId() < peer)
             .orElse(true);
   }
 
@@ -599,7 +429,7 @@ final class Peers implements PeerHost, Inbound {
   }
 
   private static long mergedInto(Optional<PeerState> here) {
-    var merge = here.filter(Peers::isTombstone).map(PeerState::merge).orElse(null);
+    var merge = here.filter(PeerState::isTombstone).map(PeerState::merge).orElse(null);
     return merge == null ? 0 : merge.target().id();
   }
 

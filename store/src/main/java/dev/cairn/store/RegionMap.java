@@ -131,4 +131,9 @@ final class RegionMap {
       around.add(beside);
     }
   }
+
+  /// The Regions that this store leads.
+  List<Serving> led() {
+    return all().stream().filter(serving -> serving.standing().leads()).toList();
+  }
 }

@@ -4,8 +4,6 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loops;
-import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.engine.replicated.DiskUsage;
@@ -25,11 +23,14 @@ import dev.cairn.multiraft.MultiRaft;
 import dev.cairn.multiraft.group.GroupMail;
 import dev.cairn.multiraft.measure.StepTimes;
 import dev.cairn.multiraft.transport.Inbound;
+import dev.cairn.multiraft.transport.StoreStatus;
 import dev.cairn.multiraft.transport.Transport;
 import dev.cairn.store.command.LogEntryCodec;
 import dev.cairn.store.command.WriteCodec;
 import dev.cairn.store.disk.DiskRoom;
 import dev.cairn.store.flow.FlowControl;
+import dev.cairn.store.health.RemoteStores;
+import dev.cairn.store.health.StoreHealth;
 import dev.cairn.store.inspect.Checksums;
 import dev.cairn.store.peer.BeforeChange;
 import dev.cairn.store.peer.PeerCommand;
@@ -39,8 +40,8 @@ import dev.cairn.store.peer.SplitOutcome;
 import dev.cairn.store.peer.WriteRequest;
 import dev.cairn.store.read.Serving;
 import dev.cairn.store.region.StoreSafePoints;
+import dev.cairn.store.replication.SemiSync;
 import dev.cairn.store.report.Placement;
-import dev.cairn.store.report.RegionOrder;
 import dev.cairn.store.report.RescueOrder;
 import dev.cairn.store.report.StoreCondition;
 import dev.cairn.store.snapshot.SnapshotBuilder;
@@ -73,6 +74,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   private static final String SNAPSHOTS = "snap";
   private static final int SNAPSHOT_THREADS = 2;
   private static final int SNAPSHOT_QUEUE_MAX = 4096;
+  private static final int ABSENT_PEER_QUEUE_MAX = 4096;
   private static final long BUSY_BACKOFF_MILLIS = 50;
   private static final int ALIVE_TICKS = 2;
   private static final int SILENT_TICKS = 12;
@@ -99,6 +101,10 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   private final Rescue rescue;
   private final Inspection inspection;
   private final Duties duties;
+  private final StoreHealth health;
+  private final SemiSync semiSync;
+  private final LeaderEvictor evictor;
+  private final Loops.Pool absentPeerPool;
   private final Placement placement;
   private final Transport transport;
   private final Consumer<Throwable> onFatal;
@@ -121,13 +127,22 @@ public final class Store implements ReplicatedKv, AutoCloseable {
       RaftLog log,
       Transport transport,
       Placement placement,
-      Consumer<Throwable> onFatal) {}
+      Consumer<Throwable> onFatal) {
+    private Parts monitoredBy(StoreHealth health) {
+      return new Parts(
+          id, env, health.monitor(engine), health.monitor(log), transport, placement, onFatal);
+    }
+  }
 
   /// A store that does nothing yet.
-  public Store(Parts parts, StoreConfig config) throws IOException {
-    this.id = parts.id();
-    this.env = parts.env();
+  public Store(Parts given, StoreConfig config) throws IOException {
+    this.id = given.id();
+    this.env = given.env();
     this.config = config;
+    var remotes = new RemoteStores(env.clock(), Duration.ofNanos(patience().toNanos() / 2));
+    this.health = new StoreHealth(id, env, config.disks(), remotes, this::fail);
+    this.semiSync = new SemiSync(id, config.semiSync(), remotes);
+    var parts = given.monitoredBy(health);
     this.onFatal = parts.onFatal();
     this.placement = parts.placement();
     this.transport = parts.transport();
@@ -137,31 +152,22 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     String name = "store-" + id;
     this.multiRaft =
         new MultiRaft(
-            name,
-            env,
-            config.multiRaft(),
-            parts.engine(),
-            parts.log(),
-            parts.transport(),
-            this::fail);
+            name, env, config.multiRaft(), parts.engine(), parts.log(), transport, this::fail);
+    this.evictor = new LeaderEvictor(health, regions, multiRaft);
     var incoming = config.dataDir().resolve(SNAPSHOTS).resolve("apply");
     this.installer = new SnapshotInstaller(parts.engine(), env.disk(), incoming);
     this.snapshots = snapshots(parts, config, installer);
     this.flusher = env.loops().pool(name + "-flush", 1, SNAPSHOT_QUEUE_MAX, this::fail);
     this.readPool =
         env.loops().pool(name + "-read", config.readThreads(), config.readQueueMax(), this::fail);
+    this.absentPeerPool =
+        env.loops().pool(name + "-peer-create", 1, ABSENT_PEER_QUEUE_MAX, this::fail);
     this.silence = new Silence(id);
     this.vigil = vigil(parts, config);
     var checksums = new Checksums(parts.engine());
     this.inspection = new Inspection(parts.engine(), parts.log(), regions, checksums);
-    this.replicaReads =
-        new ReplicaReads(
-            id,
-            regions,
-            transport,
-            disk,
-            env.clock(),
-            new ReplicaReads.Groups(multiRaft::isResting, multiRaft::committed));
+    var groups = new ReplicaReads.Groups(multiRaft::isResting, multiRaft::committed);
+    this.replicaReads = new ReplicaReads(id, regions, transport, disk, env.clock(), groups);
     this.peers =
         new Peers(
             new Peers.Parts(
@@ -172,27 +178,25 @@ public final class Store implements ReplicatedKv, AutoCloseable {
                 multiRaft,
                 snapshots,
                 flusher,
+                absentPeerPool,
                 regions,
                 vigil,
+                evictor,
                 checksums,
                 disk,
                 replicaReads,
                 config.backlogBytesMax()),
             host -> peerServices(parts, host));
     this.rescue = new Rescue(id, parts.engine(), multiRaft, peers, flusher);
-    this.duties =
-        new Duties(
-            parts,
-            config,
-            new Duties.Rooms(
-                multiRaft,
-                snapshots,
-                disk,
-                flow,
-                new LoadSplits(env, regions, multiRaft, config.load()),
-                peers::reclaim,
-                peers::shortenLogs),
-            env.loops().open(name + "-duty", this::fail));
+    this.duties = duties(parts);
+  }
+
+  private Duties duties(Parts parts) {
+    var heartbeats = new StoreHeartbeats(parts, config.storeHeartbeat(), multiRaft, snapshots);
+    health.onSample(heartbeats::onSample);
+    var loads = new LoadSplits(env, regions, multiRaft, config.load());
+    var rooms = new Duties.Rooms(heartbeats, disk, flow, loads, peers::reclaim, peers::shortenLogs);
+    return new Duties(parts, config, rooms, env.loops().open("store-" + id + "-duty", this::fail));
   }
 
   private PeerServices peerServices(Parts parts, PeerHost host) {
@@ -205,8 +209,10 @@ public final class Store implements ReplicatedKv, AutoCloseable {
         readPool,
         host,
         multiRaft.times(),
-        (region, change) -> beforeChange.prepare(region, change),
-        safePoints);
+        this::prepareChange,
+        safePoints,
+        health,
+        semiSync);
   }
 
   private SnapshotTraffic snapshots(Parts parts, StoreConfig config, SnapshotInstaller putsThemIn)
@@ -253,7 +259,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
 
   /// Where messages from other stores go.
   public Inbound inbound() {
-    return peers;
+    return peers.inbound();
   }
 
   /// Who is to be asked from now on before a Region changes as planned.
@@ -264,63 +270,54 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   /// Opens the peers and lets time pass for them.
   public void start() throws IOException {
     peers.openAll(installer);
-    placement.onOrder(new Orders());
+    placement.onOrder(
+        new PdOrderHandler(
+            id, regions, multiRaft, this::prepareChange, this::onRescue, this::fail));
     multiRaft.start();
     duties.start();
     vigil.start();
+    health.onSample(evictor::onSample);
+    health.onSample(vigil::onSample);
+    health.start();
   }
 
-  private final class Orders implements Placement.OrderListener {
-    @Override
-    public void order(RegionOrder order) {
-      Runnable tell = () -> multiRaft.tell(order.region(), new PeerCommand.Order(order));
-      switch (order) {
-        case RegionOrder.Transfer _, RegionOrder.Merge _ ->
-            beforeChange.prepare(order.region(), tell);
-        // A split comes to that once PD has given ids.
-        case RegionOrder.Split _, RegionOrder.ChangeMembers _ -> tell.run();
-      }
-    }
+  /// Skipped on a hung disk, where writing out the in-memory locks would never finish.
+  private void prepareChange(long region, Runnable change) {
+    (health.state().hung() ? BeforeChange.NOTHING : beforeChange).prepare(region, change);
+  }
 
-    @Override
-    public void rescue(RescueOrder order) {
-      rescue.carryOut(order);
-      duties.reportPeersSoon(inspection::peers);
-    }
-
-    /// One that was emptied leads nothing. One that was given up for lost and comes back from
-    /// behind a broken network does, but others have gone on without it.
-    @Override
-    public void removed() {
-      int leads = leaderCount();
-      if (leads > 0) {
-        fail(
-            new CairnException(
-                ErrorCode.DATA_DIR_FOREIGN,
-                "store %d was removed from the cluster, but still leads %d Regions: what it would serve is out of date"
-                    .formatted(id, leads)));
-      }
-    }
-
-    @Override
-    public void reportAll() {
-      for (var serving : regions.all()) {
-        if (serving.standing().leads()) {
-          multiRaft.tell(serving.region().id(), new PeerCommand.Report());
-        }
-      }
-    }
+  private void onRescue(RescueOrder order) {
+    rescue.carryOut(order);
+    duties.reportPeersSoon(inspection::peers);
   }
 
   private final class Sleepers implements Vigil.Sleepers {
     @Override
-    public void wakeOn(long dead) {
+    public StoreStatus ownStatus() {
+      var state = health.state();
+      return new StoreStatus(state.latencyMillis(), state.hung(), semiSync.config().zone());
+    }
+
+    /// A hung store may be unable to hand over, and hibernated followers would never notice.
+    @Override
+    public void onStatus(long store, StoreStatus status) {
+      if (!health.remotes().update(store, status).diskHung() && status.diskHung()) {
+        wakeRegionsOn(store);
+      }
+    }
+
+    private void wakeRegionsOn(long store) {
+      var mail = new GroupMail.StoreSilent(store, () -> vigil.isSilent(store));
       for (var serving : regions.all()) {
-        if (serving.region().peerOn(dead) != null) {
-          var mail = new GroupMail.StoreSilent(dead, () -> vigil.isSilent(dead));
+        if (serving.region().peerOn(store) != null) {
           multiRaft.post(serving.region().id(), mail);
         }
       }
+    }
+
+    @Override
+    public void wakeOn(long dead) {
+      wakeRegionsOn(dead);
       silence.begins(dead, Instant.ofEpochMilli(env.clock().wallMillis()).minus(patience()));
       transport.locate(dead, address -> silence.found(dead, address));
       silence.tell(regions.all());
@@ -540,13 +537,30 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     if (serving == null) {
       return new RegionError.RegionNotFound(context.region());
     }
-    var refusal = serving.refuse(context);
+    var redirect = evictor.redirect(serving);
+    var refusal = redirect == null ? serving.refuse(context) : redirect;
     if (refusal instanceof RegionError.EpochNotMatch) {
       return new RegionError.EpochNotMatch(regions.around(serving.region()));
     }
     boolean nobodyLeads = refusal instanceof RegionError.NotLeader(_, var leader) && leader == null;
     var explained = nobodyLeads ? silence.explain(serving.region()) : null;
     return explained == null ? refusal : explained;
+  }
+
+  @Override
+  public @Nullable RegionError redirect(long region) {
+    var serving = health.state().isDegraded() ? regions.get(region) : null;
+    return serving == null ? null : evictor.redirect(serving);
+  }
+
+  /// The health of the disks.
+  public StoreHealth health() {
+    return health;
+  }
+
+  /// The state of semi-synchronous replication.
+  public SemiSync semiSync() {
+    return semiSync;
   }
 
   private static RegionError busy() {
@@ -557,13 +571,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   /// The Regions that this store leads at this moment, to be looked through without asking anybody:
   /// what is read may be old, and [RegionView#confirm] alone says whether it is still here.
   public List<RegionView> led() {
-    var led = new ArrayList<RegionView>();
-    for (var serving : regions.all()) {
-      if (serving.standing().leads()) {
-        led.add(serving);
-      }
-    }
-    return led;
+    return List.copyOf(regions.led());
   }
 
   /// Asks `guard` before other replicas of the Regions led here are read, from now on.
@@ -627,13 +635,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
 
   /// How many Regions this store leads.
   public int leaderCount() {
-    int leads = 0;
-    for (var serving : regions.all()) {
-      if (serving.standing().leads()) {
-        leads++;
-      }
-    }
-    return leads;
+    return regions.led().size();
   }
 
   /// How many Regions this store has a peer of.
@@ -644,11 +646,9 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   /// Asks every leader here to hand over to another voter; [#leaderCount] tells how far that has
   /// come.
   public void handOverLeaderships() {
-    for (var serving : regions.all()) {
-      if (serving.standing().leads()) {
-        long region = serving.region().id();
-        beforeChange.prepare(region, () -> multiRaft.tell(region, new PeerCommand.StepAside()));
-      }
+    for (var serving : regions.led()) {
+      long region = serving.region().id();
+      prepareChange(region, () -> multiRaft.tell(region, new PeerCommand.StepAside()));
     }
   }
 
@@ -657,8 +657,10 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   /// caller's to close.
   @Override
   public void close() {
+    health.close();
     duties.close();
     vigil.close();
+    absentPeerPool.close();
     multiRaft.close();
     flusher.close();
     snapshots.close();

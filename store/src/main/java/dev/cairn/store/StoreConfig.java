@@ -2,8 +2,10 @@ package dev.cairn.store;
 
 import dev.cairn.multiraft.MultiRaftConfig;
 import dev.cairn.store.flow.FlowLimits;
+import dev.cairn.store.health.DiskMonitorConfig;
 import dev.cairn.store.load.LoadLimits;
 import dev.cairn.store.peer.PeerConfig;
+import dev.cairn.store.replication.SemiSyncConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.LongSupplier;
@@ -26,6 +28,8 @@ import java.util.function.Supplier;
 /// @param reserveBytes see [dev.cairn.store.disk.DiskRoom]
 /// @param raftLogBytesMax while the Raft log is larger, whoever holds it back drops what it can
 /// @param load when a Region is read so much that it is divided
+/// @param disks when disks are slow or hung
+/// @param semiSync the replication mode
 public record StoreConfig(
     Path dataDir,
     MultiRaftConfig multiRaft,
@@ -39,4 +43,6 @@ public record StoreConfig(
     Supplier<FlowLimits> flow,
     LongSupplier reserveBytes,
     long raftLogBytesMax,
-    Supplier<LoadLimits> load) {}
+    Supplier<LoadLimits> load,
+    DiskMonitorConfig disks,
+    Supplier<SemiSyncConfig> semiSync) {}

@@ -5,7 +5,9 @@ import dev.cairn.base.env.Loop;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.PeerRef;
+import dev.cairn.multiraft.transport.StoreStatus;
 import dev.cairn.multiraft.transport.Transport;
+import dev.cairn.store.health.DiskState;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
@@ -71,6 +73,12 @@ final class Vigil implements AutoCloseable {
   interface Sleepers {
     /// A store is silent: whoever has a peer there wakes.
     void wakeOn(long store);
+
+    /// The status to send to other stores.
+    StoreStatus ownStatus();
+
+    /// Another store has sent its status. Any thread.
+    void onStatus(long store, StoreStatus status);
 
     /// A store that was silent is heard again.
     void back(long store);
@@ -144,17 +152,35 @@ final class Vigil implements AutoCloseable {
     }
     lastRound = rounds;
     long now = clock.monotonicNanos();
-    for (long other : watched) {
-      transport.send(
-          new GroupMessage.Alive(new PeerRef(0, store, false), new PeerRef(0, other, false)));
-      judge(other, now);
-    }
-    transport.flush();
+    sendStatus();
+    watched.forEach(other -> judge(other, now));
     lookAtSome();
     if (rounds % flushRounds == 0) {
       sleepers.flush();
     }
     loop.schedule(interval, this::round);
+  }
+
+  private void sendStatus() {
+    var status = sleepers.ownStatus();
+    var from = new PeerRef(0, store, false);
+    for (long other : watched) {
+      transport.send(new GroupMessage.Alive(from, new PeerRef(0, other, false), status));
+    }
+    transport.flush();
+  }
+
+  /// Sends the status after every sample while the disk is not fully healthy, so that no store acts
+  /// on an outdated comparison. Any thread.
+  void onSample(DiskState disk) {
+    if (disk.score() > 1) {
+      loop.execute(this::sendStatus);
+    }
+  }
+
+  /// Any thread.
+  void onStatus(long other, StoreStatus status) {
+    sleepers.onStatus(other, status);
   }
 
   private void lookAtSome() {

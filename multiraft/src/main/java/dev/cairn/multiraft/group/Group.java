@@ -16,6 +16,7 @@ import dev.cairn.raft.Output;
 import dev.cairn.raft.ProposeResult;
 import dev.cairn.raft.RaftConfig;
 import dev.cairn.raft.RaftNode;
+import dev.cairn.raft.RaftPolicy;
 import dev.cairn.raft.SnapshotStatus;
 import dev.cairn.raft.Status;
 import dev.cairn.raft.log.Entry;
@@ -29,7 +30,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One peer of one Raft group.
@@ -41,6 +42,9 @@ import org.jspecify.annotations.Nullable;
 /// Thread: its poller, except where a method says otherwise.
 public final class Group implements Actor<GroupMail> {
   private static final int LEARNED_PEERS_MAX = 16;
+
+  /// Replies that only wait for earlier writes are dropped beyond this, as on a hung disk.
+  private static final int DEFERRED_REPLIES_MAX = 64;
 
   private final long id;
   private final PeerRef self;
@@ -60,8 +64,7 @@ public final class Group implements Actor<GroupMail> {
   private boolean halted;
   private long persistsUnderWay;
   private long appliedSeen;
-  private long lastIndexSeen;
-  private final Slumber slumber;
+  private final Hibernation hibernation;
 
   /// How far the apply worker has come; written there, read here.
   private volatile long applied;
@@ -84,7 +87,6 @@ public final class Group implements Actor<GroupMail> {
   /// Starts with what the log holds, which must reach up to `start.applied` at least.
   public Group(Start start, RaftConfig config, ElectionJitter jitter, GroupServices services) {
     this.id = start.group();
-    this.slumber = new Slumber(services.restTicks());
     this.self = start.self();
     this.services = services;
     this.applied = start.applied();
@@ -92,10 +94,11 @@ public final class Group implements Actor<GroupMail> {
     var stored = services.log().hardState(id);
     var hardState =
         new HardState(stored.term(), stored.vote(), Math.max(stored.commit(), start.applied()));
-    this.view = new GroupLog(services.log(), id);
+    this.view = new GroupLog(services.log(), id, this::prefetch);
     this.node =
         RaftNode.create(
             config, self.id(), hardState, start.configuration(), start.applied(), view, jitter);
+    this.hibernation = new Hibernation(this, node, services.restTicks());
   }
 
   /// Gives the group its owner and its mailbox; before the first mail.
@@ -104,7 +107,7 @@ public final class Group implements Actor<GroupMail> {
     this.mailbox = box;
   }
 
-  private GroupLogic logic() {
+  GroupLogic logic() {
     return Invariant.present(owner, "owner of group");
   }
 
@@ -189,6 +192,31 @@ public final class Group implements Actor<GroupMail> {
   /// Hands leadership over to that peer, once its log is complete.
   public void transferLeader(long target) {
     node.transferLeader(target);
+  }
+
+  /// See [RaftNode#forceTransferLeader].
+  public void forceTransferLeader(long target) {
+    node.forceTransferLeader(target);
+  }
+
+  /// See [RaftNode#hasPendingChange].
+  public boolean hasPendingChange() {
+    return node.hasPendingChange();
+  }
+
+  /// See [RaftNode#setPolicy].
+  public void setPolicy(RaftPolicy policy) {
+    node.setPolicy(policy);
+  }
+
+  /// Runs a disk read off the poller. The queue is unbounded: submit one at a time.
+  public void submitDiskRead(Runnable read) {
+    services.diskReader().accept(read);
+  }
+
+  private void prefetch(Supplier<List<Entry>> read) {
+    long term = term();
+    submitDiskRead(() -> post(new GroupMail.Prefetched(term, read.get())));
   }
 
   /// Those peers are lost for good; whether the group decides without them from now on. See
@@ -305,20 +333,23 @@ public final class Group implements Actor<GroupMail> {
   public void receive(GroupMail mail) {
     switch (mail) {
       case GroupMail.FromPeer(var message) -> {
-        stir(message.from().id());
+        hibernation.wakeUp(message.from().id());
         receive(message);
       }
-      case GroupMail.Rest(var message) -> rest(message);
+      case GroupMail.Rest(var message) -> {
+        if (!halted && !installing) {
+          hibernation.onMessage(message);
+        }
+      }
       case GroupMail.StoreSilent(var store, var isSilent) -> {
-        stir(self.id());
+        hibernation.wakeUp(self.id());
         if (leads(store) && isSilent.getAsBoolean()) {
           node.leaderSilent();
         }
       }
       case GroupMail.Command(var command) -> {
         if (logic().disturbs(command)) {
-          stir(self.id());
-          slumber.disturb();
+          hibernation.onRequest();
         }
         logic().command(command);
       }
@@ -328,6 +359,10 @@ public final class Group implements Actor<GroupMail> {
         if (result != null) {
           logic().applied(result);
         }
+      }
+      case GroupMail.Prefetched(var term, var entries) -> {
+        node.onPrefetched();
+        view.finishPrefetch(leads() && term == term() ? entries : List.of(), this::carryOut);
       }
       case GroupMail.Installed(var meta) -> installed(meta);
       case GroupMail.SnapshotSent(var peer, var status) -> node.reportSnapshot(peer, status);
@@ -403,7 +438,7 @@ public final class Group implements Actor<GroupMail> {
     if (!installing && !halted) {
       node.tick();
       logic().tick();
-      restIfQuiet();
+      hibernation.tick();
     }
   }
 
@@ -411,108 +446,28 @@ public final class Group implements Actor<GroupMail> {
 
   /// Whether time stands still for the group, as far as this peer goes. Any thread.
   public boolean isResting() {
-    return slumber.isAsleep();
-  }
-
-  /// Somebody wants something of a group that may rest.
-  private void stir(long by) {
-    if (!slumber.isAsleep()) {
-      return;
-    }
-    slumber.disturb();
-    mailbox().resumeTicks();
-    if (halted) {
-      return;
-    }
-    long leader = node.leader();
-    if (leader != 0 && leader != self.id() && leader != by) {
-      send(rest(Invariant.present(logic().peer(leader), "leader"), GroupMessage.Rest.Kind.WAKE));
-    }
-    node.wake();
-    logic().woke();
+    return hibernation.isHibernated();
   }
 
   /// Lets all others know that this peer needs a leader.
   public void wakeOthers() {
-    logic().others().forEach(other -> send(rest(other, GroupMessage.Rest.Kind.WAKE)));
+    hibernation.wakeOthers();
   }
 
-  /// Asks the leader whether this peer, if it rests, still belongs to the group.
+  /// Asks the leader whether this peer, if it is hibernated, still belongs to the group.
   public void checkWithLeader() {
-    var leader = slumber.isAsleep() && !leads() ? logic().peer(node.leader()) : null;
-    if (leader != null) {
-      send(rest(leader, GroupMessage.Rest.Kind.CHECK));
-    }
+    hibernation.checkWithLeader();
   }
 
-  private void restIfQuiet() {
-    long last = node.lastIndex();
-    if (last != lastIndexSeen) {
-      lastIndexSeen = last;
-      slumber.disturb();
-    }
-    if (slumber.tick() && leads() && isAtRest()) {
-      var others = logic().others();
-      slumber.ask(term(), last);
-      others.forEach(other -> send(rest(other, GroupMessage.Rest.Kind.ASK)));
-      if (others.isEmpty()) {
-        sleep();
-      }
-    }
-  }
-
-  private boolean isAtRest() {
+  boolean isIdle() {
     return !installing && !halted && persistsUnderWay == 0 && node.isSettled() && logic().isIdle();
   }
 
-  private void sleep() {
-    slumber.fallAsleep();
-    mailbox().pauseTicks();
+  boolean isHalted() {
+    return halted;
   }
 
-  private GroupMessage rest(PeerRef to, GroupMessage.Rest.Kind kind) {
-    return new GroupMessage.Rest(id, self, to, logic().stamp(), kind, term(), node.lastIndex());
-  }
-
-  private void rest(GroupMessage.Rest message) {
-    if (halted || installing) {
-      return;
-    }
-    switch (message.kind()) {
-      case ASK -> {
-        boolean agrees =
-            message.term() == term()
-                && message.from().id() == leader()
-                && message.index() == node.lastIndex()
-                && isAtRest();
-        if (agrees) {
-          if (!slumber.isAsleep()) {
-            sleep();
-          }
-          send(rest(message.from(), GroupMessage.Rest.Kind.AGREE));
-        }
-      }
-      case AGREE -> {
-        var others = logic().others().stream().map(PeerRef::id).collect(Collectors.toSet());
-        if (leads()
-            && slumber.agree(message.from().id(), message.term(), message.index(), others)
-            && message.term() == term()
-            && isAtRest()) {
-          sleep();
-        }
-      }
-      case WAKE -> stir(message.from().id());
-      case CHECK -> {
-        boolean isKnown = logic().admits(message);
-        // Only a leader tells strangers that they were removed. Others let them look around.
-        if (!leads() || (isKnown && message.term() != term())) {
-          send(rest(message.from(), GroupMessage.Rest.Kind.WAKE));
-        }
-      }
-    }
-  }
-
-  private Mailbox<GroupMail> mailbox() {
+  Mailbox<GroupMail> mailbox() {
     return Invariant.present(mailbox, "mailbox of group");
   }
 
@@ -604,7 +559,9 @@ public final class Group implements Actor<GroupMail> {
       long weight = services.backlog().add(output.entries());
       persist(changes(output.entries()), afterwards, output.number(), weight);
     } else if (!afterwards.isEmpty() && persistsUnderWay > 0) {
-      persist(_ -> {}, afterwards, output.number());
+      if (persistsUnderWay < DEFERRED_REPLIES_MAX) {
+        persist(_ -> {}, afterwards, output.number());
+      }
     } else {
       afterwards.forEach(services.transport()::send);
     }

@@ -9,6 +9,8 @@ import dev.cairn.raft.log.EntryKind;
 import dev.cairn.raft.log.LogView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /// One group's part of the Raft log, as its node reads it. The log's front is dropped by the log
 /// writer, at a time of its own; here it is gone from the moment that this was asked for, so that
@@ -21,10 +23,15 @@ final class GroupLog implements LogView {
 
   private final RaftLog log;
   private final long group;
+  private final Consumer<Supplier<List<Entry>>> prefetcher;
+  private boolean prefetching;
+  private List<Entry> prefetched = List.of();
   private long droppedIndex;
   private long droppedTerm;
 
-  GroupLog(RaftLog log, long group) {
+  /// @param prefetcher runs a read on another thread, then calls [#finishPrefetch] on the poller
+  GroupLog(RaftLog log, long group, Consumer<Supplier<List<Entry>>> prefetcher) {
+    this.prefetcher = prefetcher;
     this.log = log;
     this.group = group;
     this.droppedIndex = log.truncatedIndex(group);
@@ -54,7 +61,37 @@ final class GroupLog implements LogView {
 
   @Override
   public List<Entry> entries(long from, long to, long maxBytes) {
-    var stored = log.entries(group, from, to, maxBytes);
+    return isPrefetched(from)
+        ? prefetched.subList(0, (int) Math.min(prefetched.size(), to - from))
+        : fromStore(log.entries(group, from, to, maxBytes));
+  }
+
+  @Override
+  public boolean prefetch(long from, long to, long maxBytes) {
+    if (isPrefetched(from) || log.isCached(group, from)) {
+      return true;
+    }
+    if (!prefetching) {
+      prefetching = true;
+      var read = log.prepareRead(group, from, to, maxBytes);
+      prefetcher.accept(() -> fromStore(read.get()));
+    }
+    return false;
+  }
+
+  /// Offers `entries` only while `send` runs: afterwards a new leader may replace them.
+  void finishPrefetch(List<Entry> entries, Runnable send) {
+    prefetching = false;
+    prefetched = entries;
+    send.run();
+    prefetched = List.of();
+  }
+
+  private boolean isPrefetched(long from) {
+    return !prefetched.isEmpty() && prefetched.getFirst().index() == from;
+  }
+
+  private static List<Entry> fromStore(List<LogEntry> stored) {
     var entries = new ArrayList<Entry>(stored.size());
     for (var entry : stored) {
       entries.add(new Entry(entry.term(), entry.index(), kind(entry), entry.data()));

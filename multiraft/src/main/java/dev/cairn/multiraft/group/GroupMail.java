@@ -2,7 +2,9 @@ package dev.cairn.multiraft.group;
 
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.raft.SnapshotStatus;
+import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.SnapshotMeta;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,9 @@ public sealed interface GroupMail {
   /// The apply worker has something to tell the owner's logic, or only that it has come further
   /// (null).
   record Applied(@Nullable Object result) implements GroupMail {}
+
+  /// Entries that the leader of `term` wanted for a follower have been read from the disk.
+  record Prefetched(long term, List<Entry> entries) implements GroupMail {}
 
   /// A snapshot's data is installed and durable.
   record Installed(SnapshotMeta meta) implements GroupMail {}

@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 /// @param worker applies this group's entries
 /// @param backlog counts what is given to the worker and to the log
 /// @param persist takes what is to be written at the end of the poller's round
+/// @param diskReader runs reads that must not block the poller
 /// @param restTicks after how many ticks without any request it may rest, 0: never
 public record GroupServices(
     Clock clock,
@@ -23,4 +24,5 @@ public record GroupServices(
     ApplyWorker worker,
     Backlog backlog,
     Consumer<PersistRequest> persist,
+    Consumer<Runnable> diskReader,
     int restTicks) {}

@@ -101,7 +101,7 @@ public sealed interface GroupMessage {
   }
 
   /// From store to store, for all groups that they share: I am here. Its group is 0.
-  record Alive(PeerRef from, PeerRef to) implements GroupMessage {
+  record Alive(PeerRef from, PeerRef to, StoreStatus status) implements GroupMessage {
     @Override
     public long group() {
       return 0;

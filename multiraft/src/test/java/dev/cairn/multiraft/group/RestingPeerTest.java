@@ -76,7 +76,8 @@ final class RestingPeerTest {
     var engine = new MemoryEngine(env.disk(), MemoryOptions.UNWALLED);
     var worker = new ApplyWorker(new HandLoop(), engine, new StepTimes(env.clock()));
     var services =
-        new GroupServices(env.clock(), log, transport(), worker, new Backlog(), _ -> {}, 20);
+        new GroupServices(
+            env.clock(), log, transport(), worker, new Backlog(), _ -> {}, Runnable::run, 20);
     var start =
         new Group.Start(3, FOLLOWER, Configuration.ofVoters(1, 2, 4), RaftConfig.INITIAL_INDEX);
     var config = new RaftConfig(10, 2, 1 << 20, 256, 64L << 20, 8L << 20, true, true, false);

@@ -8,6 +8,7 @@ import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.rocks.RocksOptions;
 import dev.cairn.multiraft.MultiRaftConfig;
 import dev.cairn.multiraft.transport.Pacer;
+import dev.cairn.multiraft.transport.grpc.LinkConfig;
 import dev.cairn.multiraft.transport.grpc.SnapshotLimits;
 import dev.cairn.mvcc.flow.PessimisticLocks;
 import dev.cairn.raft.RaftConfig;
@@ -17,6 +18,7 @@ import dev.cairn.server.raw.RawRules;
 import dev.cairn.server.txn.TxnRules;
 import dev.cairn.store.StoreConfig;
 import dev.cairn.store.flow.FlowLimits;
+import dev.cairn.store.health.DiskMonitorConfig;
 import dev.cairn.store.load.LoadLimits;
 import dev.cairn.store.peer.PeerConfig;
 import dev.cairn.store.peer.SplitLimits;
@@ -40,6 +42,7 @@ public final class Derived {
       var store = store(() -> config, memory);
       var _ = store.flow().get();
       var _ = store.load().get();
+      var _ = store.semiSync().get();
       var _ = store.peer().split().get();
       var _ = engine(config, memory);
       var _ = raftLog(config, memory);
@@ -98,7 +101,21 @@ public final class Derived {
         () -> flow(settings.get().storage().flowControl()),
         () -> settings.get().storage().reserveSpace().bytes(),
         config.raftEngine().purgeThreshold().bytes(),
-        () -> loadLimits(settings.get().split()));
+        () -> loadLimits(settings.get().split()),
+        new DiskMonitorConfig(
+            raftLogDirectory(config),
+            engineDirectory(config),
+            () -> settings.get().disk().thresholds()),
+        () -> settings.get().replication().semiSync(config.server().labels()));
+  }
+
+  /// For the links to other stores.
+  public static LinkConfig links(Supplier<StoreServerConfig> settings) {
+    var replication = settings.get().replication();
+    return new LinkConfig(
+        store -> settings.get().replication().bandwidthTo(store),
+        replication.retryInterval(),
+        replication.maxRetryInterval());
   }
 
   /// For snapshots on the wire.

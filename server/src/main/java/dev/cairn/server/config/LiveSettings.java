@@ -45,7 +45,13 @@ public final class LiveSettings {
           "coprocessor.batch-split-limit",
           "raftstore.split-region-check-tick-interval",
           "raftstore.region-size-refresh-interval",
-          "split.");
+          "split.",
+          "disk.slow-threshold",
+          "disk.hang-threshold",
+          "disk.evict-leaders",
+          "replication.max-bandwidth",
+          "replication.mode",
+          "replication.semi-sync-timeout");
 
   private static final List<String> NOT_HERE =
       List.of(

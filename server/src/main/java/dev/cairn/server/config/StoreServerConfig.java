@@ -31,7 +31,9 @@ public record StoreServerConfig(
     PessimisticTxn pessimisticTxn,
     Log log,
     Security security,
-    Tracing tracing) {
+    Tracing tracing,
+    DiskSettings disk,
+    ReplicationSettings replication) {
 
   /// A store on 127.0.0.1:20160 with its data below `data`, in the cluster of a PD on
   /// 127.0.0.1:2379.
@@ -53,12 +55,27 @@ public record StoreServerConfig(
           Security.DEFAULT,
           Tracing.DEFAULT);
 
-  /// The same with other addresses.
-  public StoreServerConfig withServer(Server other) {
-    return new StoreServerConfig(
+  /// With the default `[disk]` and `[replication]` sections.
+  public StoreServerConfig(
+      ByteSize memoryUsageLimit,
+      Duration slowLogThreshold,
+      Server server,
+      Storage storage,
+      Pd pd,
+      Raftstore raftstore,
+      Coprocessor coprocessor,
+      Split split,
+      RaftEngine raftEngine,
+      Rocksdb rocksdb,
+      Readpool readpool,
+      PessimisticTxn pessimisticTxn,
+      Log log,
+      Security security,
+      Tracing tracing) {
+    this(
         memoryUsageLimit,
         slowLogThreshold,
-        other,
+        server,
         storage,
         pd,
         raftstore,
@@ -70,7 +87,14 @@ public record StoreServerConfig(
         pessimisticTxn,
         log,
         security,
-        tracing);
+        tracing,
+        DiskSettings.DEFAULT,
+        ReplicationSettings.DEFAULT);
+  }
+
+  /// The same with other addresses.
+  public StoreServerConfig withServer(Server other) {
+    return with(other, storage, pd);
   }
 
   /// The same with its data elsewhere.
@@ -80,11 +104,20 @@ public record StoreServerConfig(
 
   /// The same with its data kept otherwise.
   public StoreServerConfig withStorage(Storage other) {
+    return with(server, other, pd);
+  }
+
+  /// The same in the cluster of another PD.
+  public StoreServerConfig withPdEndpoints(List<String> endpoints) {
+    return with(server, storage, new Pd(endpoints, pd.callTimeout));
+  }
+
+  private StoreServerConfig with(Server server, Storage storage, Pd pd) {
     return new StoreServerConfig(
         memoryUsageLimit,
         slowLogThreshold,
         server,
-        other,
+        storage,
         pd,
         raftstore,
         coprocessor,
@@ -95,27 +128,9 @@ public record StoreServerConfig(
         pessimisticTxn,
         log,
         security,
-        tracing);
-  }
-
-  /// The same in the cluster of another PD.
-  public StoreServerConfig withPdEndpoints(List<String> endpoints) {
-    return new StoreServerConfig(
-        memoryUsageLimit,
-        slowLogThreshold,
-        server,
-        storage,
-        new Pd(endpoints, pd.callTimeout),
-        raftstore,
-        coprocessor,
-        split,
-        raftEngine,
-        rocksdb,
-        readpool,
-        pessimisticTxn,
-        log,
-        security,
-        tracing);
+        tracing,
+        disk,
+        replication);
   }
 
   /// Where the store listens, and what it is called.

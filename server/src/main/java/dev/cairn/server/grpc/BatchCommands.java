@@ -7,7 +7,6 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.netty.util.internal.ThreadExecutorMap;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import kvproto.kvrpcpb.Context;
 import kvproto.tikvpb.BatchCommandsEmptyResponse;
 import kvproto.tikvpb.BatchCommandsRequest;
@@ -21,14 +20,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param commands what is served
 /// @param cluster refuses commands for another cluster, and their stream with them
-/// @param outgoing counts answers that are under way
-/// @param loadPercent how busy the store is
+/// @param load how busy the store is
 /// @param unexpected hears of exceptions that a command caused
 record BatchCommands(
     Map<CmdCase, CarriedCommand<?, ?>> commands,
     ClusterCheck cluster,
-    Outgoing outgoing,
-    IntSupplier loadPercent,
+    TikvService.Load load,
     Consumer<RuntimeException> unexpected) {
 
   BatchCommandsStream open(ServerCallStreamObserver<BatchCommandsResponse> out) {
@@ -68,11 +65,15 @@ record BatchCommands(
       return refused;
     }
     var stages = served.timer().arrived();
+    var inFlight = load.inFlight().begin(context.getRegionId(), stream::fail);
     Answer<R> out =
         answer -> {
+          if (!inFlight.finish()) {
+            return;
+          }
           var failure = UndeterminedCommits.failure(request, answer);
           if (failure == null) {
-            var given = outgoing.give(answer);
+            var given = load.outgoing().give(answer);
             var response = Response.newBuilder();
             command.put().accept(response, given.response());
             stream.answer(id, response.build(), given.held());
@@ -83,6 +84,7 @@ record BatchCommands(
         };
     try {
       stages.during(() -> served.operation().run(request, out));
+      inFlight.track();
     } catch (RuntimeException bug) {
       stream.answer(id, Response.getDefaultInstance());
       unexpected.accept(bug);

@@ -28,6 +28,7 @@ final class BatchCommandsStream implements StreamObserver<BatchCommandsRequest> 
   private static final int MESSAGE_ANSWERS_MAX = 512;
   private static final int MESSAGE_BYTES_MAX = 4 << 20;
   private static final long EMPTY_DELAY_MILLIS_MAX = 60_000;
+  private static final long FEEDBACK_INTERVAL_NANOS = 1_000_000_000;
 
   private record Finished(long id, Response response, long held) {}
 
@@ -37,6 +38,7 @@ final class BatchCommandsStream implements StreamObserver<BatchCommandsRequest> 
   private final MpscUnboundedArrayQueue<Finished> finished = new MpscUnboundedArrayQueue<>(256);
   private final AtomicBoolean turnAsked = new AtomicBoolean();
   private final AtomicLong answerBytesWaiting = new AtomicLong();
+  private long feedbackDueNanos;
   private long underWay;
   private long heldInTransit;
   private boolean holdingBack;
@@ -50,6 +52,7 @@ final class BatchCommandsStream implements StreamObserver<BatchCommandsRequest> 
     this.commands = commands;
     this.out = out;
     this.eventLoop = eventLoop;
+    this.feedbackDueNanos = commands.load().clock().monotonicNanos();
   }
 
   void begin() {
@@ -112,7 +115,7 @@ final class BatchCommandsStream implements StreamObserver<BatchCommandsRequest> 
 
   /// What was sent has left, or never will.
   private void arrived() {
-    commands.outgoing().gone(heldInTransit);
+    commands.load().outgoing().gone(heldInTransit);
     heldInTransit = 0;
   }
 
@@ -189,9 +192,11 @@ final class BatchCommandsStream implements StreamObserver<BatchCommandsRequest> 
     }
     var message = BatchCommandsResponse.newBuilder();
     long bytes = 0;
+    boolean feedbackRequested = false;
     while (next != null) {
       message.addResponses(next.response).addRequestIds(next.id);
       heldInTransit += next.held;
+      feedbackRequested |= next.response.hasGetHealthFeedback();
       bytes += next.response.getSerializedSize();
       boolean full =
           message.getRequestIdsCount() >= MESSAGE_ANSWERS_MAX || bytes >= MESSAGE_BYTES_MAX;
@@ -199,7 +204,13 @@ final class BatchCommandsStream implements StreamObserver<BatchCommandsRequest> 
     }
     underWay -= message.getRequestIdsCount();
     answerBytesWaiting.addAndGet(-bytes);
-    return message.setTransportLayerLoad(commands.loadPercent().getAsInt()).build();
+    // client-go reads the feedback only from the envelope, also when it has asked for it.
+    long now = commands.load().clock().monotonicNanos();
+    if (feedbackRequested || now - feedbackDueNanos >= 0) {
+      feedbackDueNanos = now + FEEDBACK_INTERVAL_NANOS;
+      message.setHealthFeedback(commands.load().feedback().next());
+    }
+    return message.setTransportLayerLoad(commands.load().percent().getAsInt()).build();
   }
 
   /// Asks for the next message, unless too much is under way.

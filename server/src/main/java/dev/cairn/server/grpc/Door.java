@@ -73,6 +73,12 @@ public final class Door implements ReplicatedKv, Splitting, RangeDestroyer, Raft
   }
 
   @Override
+  public @Nullable RegionError redirect(long region) {
+    var open = inside;
+    return open == null ? null : open.store.redirect(region);
+  }
+
+  @Override
   public void split(RegionContext context, List<Key> keys, Consumer<SplitOutcome> done) {
     var open = inside;
     if (open == null) {

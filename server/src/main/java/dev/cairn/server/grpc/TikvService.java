@@ -1,7 +1,9 @@
 package dev.cairn.server.grpc;
 
+import dev.cairn.base.env.Clock;
 import dev.cairn.server.operation.Answer;
 import dev.cairn.server.raw.RawOperations;
+import dev.cairn.server.region.HealthFeedbackSource;
 import dev.cairn.server.region.RegionOperations;
 import dev.cairn.server.txn.TxnOperations;
 import io.grpc.Status;
@@ -108,7 +110,7 @@ public final class TikvService extends TikvGrpc.TikvImplBase {
   private final Served<GetHealthFeedbackRequest, GetHealthFeedbackResponse> health;
   private final RaftInbound raft;
   private final ClusterCheck cluster;
-  private final Outgoing outgoing;
+  private final Load load;
   private final UndeterminedCommits undetermined = new UndeterminedCommits();
   private final BatchCommands batchCommands;
   private final Consumer<RuntimeException> unexpected;
@@ -117,7 +119,15 @@ public final class TikvService extends TikvGrpc.TikvImplBase {
   ///
   /// @param percent 0 to 100, told to clients of BatchCommands
   /// @param outgoing answers that are under way
-  public record Load(IntSupplier percent, Outgoing outgoing) {}
+  /// @param feedback the slow score, for the same clients
+  /// @param inFlight requests that wait for a response
+  /// @param clock paces the feedback
+  public record Load(
+      IntSupplier percent,
+      Outgoing outgoing,
+      HealthFeedbackSource feedback,
+      InFlightRequests inFlight,
+      Clock clock) {}
 
   /// What is served.
   public record Operations(RawOperations raw, TxnOperations txn, RegionOperations regions) {}
@@ -142,10 +152,9 @@ public final class TikvService extends TikvGrpc.TikvImplBase {
     this.health = Served.of(operations.regions().health(), metrics);
     this.raft = raft;
     this.cluster = new ClusterCheck(clusterId);
-    this.outgoing = load.outgoing();
+    this.load = load;
     this.batchCommands =
-        new BatchCommands(
-            CarriedCommand.table(raw, txn, health), cluster, outgoing, load.percent(), unexpected);
+        new BatchCommands(CarriedCommand.table(raw, txn, health), cluster, load, unexpected);
     this.unexpected = unexpected;
   }
 
@@ -156,9 +165,18 @@ public final class TikvService extends TikvGrpc.TikvImplBase {
       observer.onError(refused.asRuntimeException());
       return;
     }
-    var answer = new UnaryAnswer<>(observer, outgoing, served.timer(), context);
+    var answer = new UnaryAnswer<>(observer, load.outgoing(), served.timer(), context);
+    Consumer<Status> abort =
+        status -> {
+          undetermined.onAbort(request, status);
+          observer.onError(status.asRuntimeException());
+        };
+    var inFlight = load.inFlight().begin(context.getRegionId(), abort);
     Answer<R> out =
         response -> {
+          if (!inFlight.finish()) {
+            return;
+          }
           var failure = undetermined.unaryFailure(request, response);
           if (failure == null) {
             answer.send(response);
@@ -168,6 +186,7 @@ public final class TikvService extends TikvGrpc.TikvImplBase {
         };
     try {
       answer.stages().during(() -> served.operation().run(request, out));
+      inFlight.track();
     } catch (RuntimeException bug) {
       answer.fail(bug);
       unexpected.accept(bug);

@@ -2,6 +2,7 @@ package dev.cairn.server.grpc;
 
 import io.grpc.Status;
 import java.util.LinkedHashMap;
+import java.util.OptionalLong;
 import java.util.SequencedMap;
 import kvproto.errorpb.Error;
 import kvproto.kvrpcpb.CommitRequest;
@@ -43,15 +44,25 @@ public final class UndeterminedCommits {
   private synchronized @Nullable Status track(Refusal refusal) {
     var error = refusal.error();
     if (!error.hasUndeterminedResult()) {
-      boolean isLeaderless = error.hasNotLeader() && !error.getNotLeader().hasLeader();
+      boolean isLeaderless =
+          error.hasStaleCommand() || (error.hasNotLeader() && !error.getNotLeader().hasLeader());
       return isLeaderless ? failures.get(refusal.startTs()) : null;
     }
     var status = status(refusal);
-    failures.putLast(refusal.startTs(), status);
+    remember(refusal.startTs(), status);
+    return status;
+  }
+
+  /// A unary call was failed with `status` while its request may still take effect.
+  <Q> void onAbort(Q request, Status status) {
+    committingTransaction(request).ifPresent(startTs -> remember(startTs, status));
+  }
+
+  private synchronized void remember(long startTs, Status status) {
+    failures.putLast(startTs, status);
     if (failures.size() > REMEMBERED_MAX) {
       failures.pollFirstEntry();
     }
-    return status;
   }
 
   private static Status status(Refusal refusal) {
@@ -63,18 +74,27 @@ public final class UndeterminedCommits {
   }
 
   private static <Q, R> @Nullable Refusal refusal(Q request, R response) {
-    if (response instanceof CommitResponse result
-        && result.hasRegionError()
-        && request instanceof CommitRequest commit
-        && commit.getCommitRole() != CommitRole.Secondary) {
-      return new Refusal(commit.getStartVersion(), result.getRegionError());
+    Error error;
+    if (response instanceof CommitResponse result && result.hasRegionError()) {
+      error = result.getRegionError();
+    } else if (response instanceof PrewriteResponse result && result.hasRegionError()) {
+      error = result.getRegionError();
+    } else {
+      return null;
     }
-    if (response instanceof PrewriteResponse result
-        && result.hasRegionError()
-        && request instanceof PrewriteRequest prewrite
+    var startTs = committingTransaction(request);
+    return startTs.isPresent() ? new Refusal(startTs.getAsLong(), error) : null;
+  }
+
+  /// The start_ts of the transaction that the request can commit.
+  private static <Q> OptionalLong committingTransaction(Q request) {
+    if (request instanceof CommitRequest commit && commit.getCommitRole() != CommitRole.Secondary) {
+      return OptionalLong.of(commit.getStartVersion());
+    }
+    if (request instanceof PrewriteRequest prewrite
         && (prewrite.getTryOnePc() || prewrite.getUseAsyncCommit())) {
-      return new Refusal(prewrite.getStartVersion(), result.getRegionError());
+      return OptionalLong.of(prewrite.getStartVersion());
     }
-    return null;
+    return OptionalLong.empty();
   }
 }

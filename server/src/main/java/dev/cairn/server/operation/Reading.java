@@ -3,6 +3,8 @@ package dev.cairn.server.operation;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.env.QueueLoad;
+import dev.cairn.engine.CacheMissException;
+import dev.cairn.engine.Reads;
 import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.RegionError;
@@ -11,20 +13,27 @@ import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.server.admission.Admission;
 import dev.cairn.server.admission.Hold;
 import dev.cairn.server.error.ErrorMapper;
+import java.util.function.Function;
 import kvproto.errorpb.Error;
 import kvproto.kvrpcpb.Context;
 import org.jspecify.annotations.Nullable;
 
-/// Reads of more than one key, on the read pool: they may take long, and the event loops must not
-/// wait for them.
+/// Runs reads so that no event loop waits for them: reads of several keys on the read pool, reads
+/// of one key in place if they hit the cache and on the disk pool if not.
 ///
 /// @param kv whom the Region is asked of
-/// @param pool where they run
+/// @param diskPool for single keys that miss the cache
+/// @param pool for reads of several keys
 /// @param load how busy it is
 /// @param admission for the memory that they take
 /// @param clock for those that are not to last long
 public record Reading(
-    ReplicatedKv kv, Loops.Pool pool, QueueLoad load, Admission admission, Clock clock) {
+    ReplicatedKv kv,
+    Loops.Pool diskPool,
+    Loops.Pool pool,
+    QueueLoad load,
+    Admission admission,
+    Clock clock) {
   private static final long NANOS_PER_MILLI = 1_000_000;
   private static final long BACKOFF_MILLIS_MIN = 10;
   private static final long BACKOFF_MILLIS_MAX = 2_000;
@@ -48,8 +57,33 @@ public record Reading(
     }
   }
 
+  /// Reads one key of a granted view. `read` runs a second time after a cache miss.
+  public <R> void readKey(
+      RegionView view,
+      Function<Reads, R> read,
+      Function<RegionError, R> refused,
+      Answer<R> answer) {
+    R response;
+    try {
+      response = read.apply(view.cachedReads());
+    } catch (CacheMissException _) {
+      if (diskPool.tryExecute(() -> answer.send(read.apply(view.reads())))) {
+        return;
+      }
+      response =
+          refused.apply(
+              new RegionError.ServerBusy("too many reads wait for the disk", BACKOFF_MILLIS_MIN));
+    }
+    answer.send(response);
+  }
+
   /// Runs `reader` on the pool, once the Region lets it. `bytes` is the size of the request.
   public <R> void read(Context context, long bytes, Reader<R> reader, Answer<R> answer) {
+    var redirect = kv.redirect(context.getRegionId());
+    if (redirect != null) {
+      answer.send(reader.refused(redirect));
+      return;
+    }
     long threshold = context.getBusyThresholdMs();
     if (threshold > 0 && load.estimatedWaitMillis() > threshold) {
       var busy = busy("reads wait longer than the request wants to");

@@ -99,6 +99,7 @@ public final class PdPlacement implements Placement {
             .setApplyingSnapCount(report.applyingSnapshots())
             .setStartTime((int) (report.startedWallMillis() / 1000))
             .setIsBusy(report.busy())
+            .setSlowScore(report.slowScore())
             .setUnknownFields(FormatFields.of(format.report()))
             .build();
     var _ =

@@ -1,10 +1,10 @@
 package dev.cairn.server.raw;
 
 import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.Reads;
 import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
-import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.operation.Answer;
 import dev.cairn.server.operation.Checks;
@@ -15,16 +15,16 @@ import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.RawGetRequest;
 import kvproto.kvrpcpb.RawGetResponse;
 
-/// One value. Read where the request arrives: it is likely in memory, and a hand-off costs more.
+/// One value. A cache hit is served where the request arrives.
 final class RawGet implements Operation<RawGetRequest, RawGetResponse> {
   private static final RawGetResponse NOT_FOUND =
       RawGetResponse.newBuilder().setNotFound(true).build();
 
-  private final ReplicatedKv kv;
+  private final Reading reading;
   private final RawRules rules;
 
-  RawGet(ReplicatedKv kv, RawRules rules) {
-    this.kv = kv;
+  RawGet(Reading reading, RawRules rules) {
+    this.reading = reading;
     this.rules = rules;
   }
 
@@ -51,23 +51,26 @@ final class RawGet implements Operation<RawGetRequest, RawGetResponse> {
       return;
     }
     byte[] key = rules.storedKey(request.getKey());
-    kv.read(
-        Checks.address(request.getContext()), outcome -> answer.send(read(outcome, family, key)));
+    reading
+        .kv()
+        .read(Checks.address(request.getContext()), outcome -> read(outcome, family, key, answer));
   }
 
-  private RawGetResponse read(ReadOutcome outcome, ColumnFamily family, byte[] key) {
-    return switch (outcome) {
-      case ReadOutcome.Refused(var error) -> refused(error);
-      case ReadOutcome.Granted(var view) -> read(view, family, key);
-    };
+  private void read(
+      ReadOutcome outcome, ColumnFamily family, byte[] key, Answer<RawGetResponse> answer) {
+    switch (outcome) {
+      case ReadOutcome.Refused(var error) -> answer.send(refused(error));
+      case ReadOutcome.Granted(var view) ->
+          reading.readKey(view, reads -> read(view, reads, family, key), RawGet::refused, answer);
+    }
   }
 
-  private RawGetResponse read(RegionView view, ColumnFamily family, byte[] key) {
+  private RawGetResponse read(RegionView view, Reads reads, ColumnFamily family, byte[] key) {
     var outside = Checks.inside(view.region(), key);
     if (outside != null) {
       return refused(outside);
     }
-    byte[] stored = view.reads().get(family, key);
+    byte[] stored = reads.get(family, key);
     var changed = view.confirm();
     if (changed != null) {
       return refused(changed);

@@ -1,11 +1,11 @@
 package dev.cairn.server.raw;
 
 import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.Reads;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
-import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.operation.Answer;
 import dev.cairn.server.operation.Checks;
@@ -22,11 +22,11 @@ final class RawGetKeyTtl implements Operation<RawGetKeyTTLRequest, RawGetKeyTTLR
   private static final RawGetKeyTTLResponse NOT_FOUND =
       RawGetKeyTTLResponse.newBuilder().setNotFound(true).build();
 
-  private final ReplicatedKv kv;
+  private final Reading reading;
   private final RawRules rules;
 
-  RawGetKeyTtl(ReplicatedKv kv, RawRules rules) {
-    this.kv = kv;
+  RawGetKeyTtl(Reading reading, RawRules rules) {
+    this.reading = reading;
     this.rules = rules;
   }
 
@@ -50,8 +50,9 @@ final class RawGetKeyTtl implements Operation<RawGetKeyTTLRequest, RawGetKeyTTLR
       return;
     }
     byte[] key = rules.storedKey(request.getKey());
-    kv.read(
-        Checks.address(request.getContext()), outcome -> answer.send(read(outcome, family, key)));
+    reading
+        .kv()
+        .read(Checks.address(request.getContext()), outcome -> read(outcome, family, key, answer));
   }
 
   private @Nullable String check(RawGetKeyTTLRequest request) {
@@ -59,19 +60,22 @@ final class RawGetKeyTtl implements Operation<RawGetKeyTTLRequest, RawGetKeyTTLR
     return wrong == null && !rules.format().hasExpiry() ? "get ttl on non-ttl store" : wrong;
   }
 
-  private RawGetKeyTTLResponse read(ReadOutcome outcome, ColumnFamily family, byte[] key) {
-    return switch (outcome) {
-      case ReadOutcome.Refused(var error) -> refused(error);
-      case ReadOutcome.Granted(var view) -> read(view, family, key);
-    };
+  private void read(
+      ReadOutcome outcome, ColumnFamily family, byte[] key, Answer<RawGetKeyTTLResponse> answer) {
+    switch (outcome) {
+      case ReadOutcome.Refused(var error) -> answer.send(refused(error));
+      case ReadOutcome.Granted(var view) ->
+          reading.readKey(
+              view, reads -> read(view, reads, family, key), RawGetKeyTtl::refused, answer);
+    }
   }
 
-  private RawGetKeyTTLResponse read(RegionView view, ColumnFamily family, byte[] key) {
+  private RawGetKeyTTLResponse read(RegionView view, Reads reads, ColumnFamily family, byte[] key) {
     var outside = Checks.inside(view.region(), key);
     if (outside != null) {
       return refused(outside);
     }
-    byte[] stored = view.reads().get(family, key);
+    byte[] stored = reads.get(family, key);
     var changed = view.confirm();
     if (changed != null) {
       return refused(changed);

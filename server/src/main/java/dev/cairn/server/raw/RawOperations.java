@@ -47,7 +47,7 @@ public record RawOperations(
     var kv = reading.kv();
     var writing = new Writing(kv, reading.admission(), rules);
     return new RawOperations(
-        new RawGet(kv, rules),
+        new RawGet(reading, rules),
         new RawBatchGet(reading, rules),
         new RawPut(writing),
         new RawBatchPut(writing),
@@ -58,6 +58,6 @@ public record RawOperations(
         new RawBatchScan(reading, rules),
         new RawChecksum(reading, rules),
         new RawCompareAndSwap(writing),
-        new RawGetKeyTtl(kv, rules));
+        new RawGetKeyTtl(reading, rules));
   }
 }

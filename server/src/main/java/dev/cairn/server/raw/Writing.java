@@ -42,7 +42,9 @@ record Writing(ReplicatedKv kv, Admission admission, RawRules rules) {
 
   void submit(Context context, WriteCommand command, long bytes, WriteListener done) {
     if (!admission.tryEnter(bytes)) {
-      done.accept(new WriteOutcome.Refused(admission.busy()));
+      // Writes that are stuck on a hung disk keep their memory.
+      var redirect = kv.redirect(context.getRegionId());
+      done.accept(new WriteOutcome.Refused(redirect == null ? admission.busy() : redirect));
       return;
     }
     kv.write(

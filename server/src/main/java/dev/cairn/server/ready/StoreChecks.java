@@ -41,6 +41,9 @@ import org.jspecify.annotations.Nullable;
 /// | `raft-log` | basic | the disk under the Raft log does not answer |
 /// | `connected-to-pd` | basic, until it was well once | PD takes no heartbeats |
 /// | `raft-peers-caught-up` | basic, until it was well once | too many Regions miss what others know |
+/// | `disk-responsive` | basic | a disk is hung |
+/// | `disk-latency` | full | a disk is slow |
+/// | `semi-sync` | full | a Region led here has fallen back to a plain majority |
 /// | `compaction` | full | writes are refused until the engine has cleaned up |
 /// | `raft-leaders` | full | a Region here knows no leader |
 /// | `raft-apply` | full | a Region here has yet to apply much |
@@ -94,6 +97,7 @@ public final class StoreChecks {
     var all = new ArrayList<>(MachineChecks.all());
     all.add(ThreadsCheck.of(parts.threads));
     all.addAll(checks.own());
+    all.addAll(HealthChecks.of(parts.store));
     return all;
   }
 

@@ -2,27 +2,18 @@ package dev.cairn.server.region;
 
 import dev.cairn.server.operation.Answer;
 import dev.cairn.server.operation.Operation;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.GetHealthFeedbackRequest;
 import kvproto.kvrpcpb.GetHealthFeedbackResponse;
-import kvproto.kvrpcpb.HealthFeedback;
 
 /// Clients ask a store that they have found slow whether it thinks so too, and come back once it
-/// does not. It always says that it is well: whether it is too busy is for PD to judge, which moves
-/// leaders away.
+/// does not.
 final class GetHealthFeedback
     implements Operation<GetHealthFeedbackRequest, GetHealthFeedbackResponse> {
-  /// Of 1 to 100.
-  private static final int WELL = 1;
+  private final HealthFeedbackSource feedback;
 
-  private final LongSupplier store;
-  private final AtomicLong answers = new AtomicLong();
-
-  /// @param store the id of this one
-  GetHealthFeedback(LongSupplier store) {
-    this.store = store;
+  GetHealthFeedback(HealthFeedbackSource feedback) {
+    this.feedback = feedback;
   }
 
   @Override
@@ -37,13 +28,6 @@ final class GetHealthFeedback
 
   @Override
   public void run(GetHealthFeedbackRequest request, Answer<GetHealthFeedbackResponse> answer) {
-    answer.send(
-        GetHealthFeedbackResponse.newBuilder()
-            .setHealthFeedback(
-                HealthFeedback.newBuilder()
-                    .setStoreId(store.getAsLong())
-                    .setFeedbackSeqNo(answers.incrementAndGet())
-                    .setSlowScore(WELL))
-            .build());
+    answer.send(GetHealthFeedbackResponse.newBuilder().setHealthFeedback(feedback.next()).build());
   }
 }

@@ -20,17 +20,17 @@ public record RegionOperations(
     Operation<GetHealthFeedbackRequest, GetHealthFeedbackResponse> health) {
 
   /// All of them, of a store whose raw pairs are kept in that format; `safe` is up to which
-  /// timestamp all Regions here can be read without asking anybody, `store` the store's id.
+  /// timestamp all Regions here can be read without asking anybody.
   public static RegionOperations over(
       Splitting splitting,
       RangeDestroyer destroyer,
       RawFormat format,
       LongSupplier safe,
-      LongSupplier store) {
+      HealthFeedbackSource feedback) {
     return new RegionOperations(
         new SplitRegion(splitting, format),
         new UnsafeDestroyRange(destroyer, format),
         new GetStoreSafeTs(safe),
-        new GetHealthFeedback(store));
+        new GetHealthFeedback(feedback));
   }
 }

@@ -1,6 +1,7 @@
 package dev.cairn.server.txn;
 
 import dev.cairn.base.bytes.Key;
+import dev.cairn.engine.Reads;
 import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
@@ -22,8 +23,7 @@ import kvproto.kvrpcpb.GetRequest;
 import kvproto.kvrpcpb.GetResponse;
 import kvproto.kvrpcpb.KeyError;
 
-/// One value as of a timestamp. Read where the request arrives: it is likely in memory, and a
-/// hand-off costs more.
+/// One value as of a timestamp. A cache hit is served where the request arrives.
 final class KvGet implements Operation<GetRequest, GetResponse> {
   private static final GetResponse NOT_FOUND = GetResponse.newBuilder().setNotFound(true).build();
 
@@ -68,26 +68,30 @@ final class KvGet implements Operation<GetRequest, GetResponse> {
         .read(
             ReadParts.address(
                 request.getContext(), request.getVersion(), List.of(ReadParts.only(key))),
-            outcome -> answer.send(answer(outcome, request, key)));
+            outcome -> answer(outcome, request, key, answer));
   }
 
-  private GetResponse answer(ReadOutcome outcome, GetRequest request, Key key) {
-    return switch (outcome) {
+  private void answer(
+      ReadOutcome outcome, GetRequest request, Key key, Answer<GetResponse> answer) {
+    switch (outcome) {
       case ReadOutcome.Refused(RegionError.ReadHeld(_, var why)) ->
-          failed(CommitGuard.explain(why));
-      case ReadOutcome.Refused(var error) -> refused(error);
-      case ReadOutcome.Granted(var view) -> read(view, request, key);
-    };
+          answer.send(failed(CommitGuard.explain(why)));
+      case ReadOutcome.Refused(var error) -> answer.send(refused(error));
+      case ReadOutcome.Granted(var view) ->
+          parts
+              .reading()
+              .readKey(view, reads -> read(view, reads, request, key), KvGet::refused, answer);
+    }
   }
 
-  private GetResponse read(RegionView view, GetRequest request, Key key) {
+  private GetResponse read(RegionView view, Reads reads, GetRequest request, Key key) {
     var outside = Checks.inside(view.region(), key.bytes());
     if (outside != null) {
       return refused(outside);
     }
     var at = ReadParts.at(request.getContext(), request.getVersion(), request.getNeedCommitTs());
     Found found;
-    try (var point = new PointRead(view.reads(), parts.memory(), parts.newest(), at)) {
+    try (var point = new PointRead(reads, parts.memory(), parts.newest(), at)) {
       found = point.get(key);
     } catch (RecordException unreadable) {
       var gone = view.confirm();

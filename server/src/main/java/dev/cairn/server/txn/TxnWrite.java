@@ -79,6 +79,12 @@ final class TxnWrite<Q extends MessageLite, R> implements Operation<Q, R> {
       answer.send(work.refused(KeyErrors.abort(wrong)));
       return;
     }
+    // Before admission and latches, which commands that are stuck on the disk may hold.
+    var redirect = writing.transactions().redirect(asked.getRegionId());
+    if (redirect != null) {
+      answer.send(answer(new TxnOutcome.Refused<>(redirect)));
+      return;
+    }
     var checked =
         new MaxTsGuard.Request(
             asked,

@@ -323,4 +323,32 @@ final class BatchCommandsTest {
     assertThat(end.getDescription()).contains("undetermined");
     store.awaitNothingHeld();
   }
+
+  @Test
+  void theEnvelopeCarriesTheSlowScoreAtFirstAndOnRequest() throws InterruptedException {
+    store.slowScore = 85;
+    requests.onNext(
+        BatchCommandsRequest.newBuilder().addRequests(put("k", "v")).addRequestIds(1).build());
+    assertThat(answers.message().getHealthFeedback().getSlowScore()).isEqualTo(85);
+    store.slowScore = 3;
+    var ask =
+        Request.newBuilder().setGetHealthFeedback(GetHealthFeedbackRequest.getDefaultInstance());
+    requests.onNext(BatchCommandsRequest.newBuilder().addRequests(ask).addRequestIds(2).build());
+    assertThat(answers.message().getHealthFeedback().getSlowScore()).isEqualTo(3);
+  }
+
+  @Test
+  void aCommandThatIsStuckOnTheDiskFailsTheStream() throws InterruptedException {
+    store.kv.holdWrites(true);
+    requests.onNext(
+        BatchCommandsRequest.newBuilder()
+            .addRequests(put("k", "v"))
+            .addRequestIds(1)
+            .addRequests(get(context(), "k"))
+            .addRequestIds(2)
+            .build());
+    assertThat(answers.take(1)).containsOnlyKeys(2L);
+    store.inFlight.abort(_ -> true);
+    assertThat(answers.end().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+  }
 }

@@ -3,9 +3,11 @@ package dev.cairn.server.grpc;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.engine.CacheMissException;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Cursor;
 import dev.cairn.engine.Engine;
+import dev.cairn.engine.ForwardingEngine;
 import dev.cairn.engine.Reads;
 import dev.cairn.engine.Snapshot;
 import dev.cairn.engine.memory.MemoryEngine;
@@ -29,8 +31,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// One Region `[b, y)` in memory, served at once, unless the test says otherwise: with
@@ -49,6 +53,13 @@ final class ScriptedKv implements ReplicatedKv {
   private volatile @Nullable RegionError changed;
   private volatile @Nullable RuntimeException bug;
   private volatile boolean holding;
+  volatile @Nullable RegionError redirect;
+
+  /// Keys that miss the cache. Reading the disk waits for [#disk].
+  volatile Predicate<Key> isCold = _ -> false;
+
+  volatile CompletableFuture<Boolean> disk = CompletableFuture.completedFuture(true);
+
   volatile GcSafePoints safePoints = GcSafePoints.NONE;
   private volatile boolean removesDuringRead;
   private volatile long past = Long.MAX_VALUE;
@@ -265,6 +276,11 @@ final class ScriptedKv implements ReplicatedKv {
         refused != null ? new ReadOutcome.Refused(refused) : new ReadOutcome.Granted(new View()));
   }
 
+  @Override
+  public @Nullable RegionError redirect(long region) {
+    return redirect;
+  }
+
   private final class RemovedSnapshot implements Snapshot {
     private final Snapshot snapshot;
 
@@ -313,7 +329,21 @@ final class ScriptedKv implements ReplicatedKv {
 
     @Override
     public Reads reads() {
+      disk.join();
       return engine;
+    }
+
+    @Override
+    public Reads cachedReads() {
+      return new ForwardingEngine(engine) {
+        @Override
+        public byte @Nullable [] get(ColumnFamily family, byte[] key) {
+          if (isCold.test(Key.of(key))) {
+            throw new CacheMissException();
+          }
+          return super.get(family, key);
+        }
+      };
     }
 
     @Override

@@ -24,6 +24,7 @@ import dev.cairn.server.operation.Reading;
 import dev.cairn.server.raw.RawKind;
 import dev.cairn.server.raw.RawOperations;
 import dev.cairn.server.raw.RawRules;
+import dev.cairn.server.region.HealthFeedbackSource;
 import dev.cairn.server.region.RegionOperations;
 import dev.cairn.server.trace.AnsweredRequest;
 import dev.cairn.server.txn.TxnOperations;
@@ -87,6 +88,8 @@ final class ServedStore implements AutoCloseable {
   volatile long detectorTerm;
 
   volatile boolean hasRoom = true;
+  volatile int slowScore = 1;
+  final InFlightRequests inFlight = new InFlightRequests();
 
   /// Where it believes the detector to be.
   volatile String detectorAddress = "";
@@ -116,7 +119,9 @@ final class ServedStore implements AutoCloseable {
             timers);
     var transactions = transactions(lookout);
     lookout.attach(transactions);
-    var reading = new Reading(kv, readPool, new QueueLoad(env.clock(), 2), admission, env.clock());
+    var reading =
+        new Reading(kv, readPool, readPool, new QueueLoad(env.clock(), 2), admission, env.clock());
+    var feedback = new HealthFeedbackSource(() -> 1, () -> slowScore);
     var service =
         new TikvService(
             CLUSTER,
@@ -132,10 +137,11 @@ final class ServedStore implements AutoCloseable {
                         new MaxTsLimit(
                             env.clock(), () -> CompletableFuture.completedFuture(timestamp))),
                     new TxnRules(format, KEY_BYTES_MAX, ANSWER_BYTES_MAX)),
-                RegionOperations.over(splitting, destroyer, format, () -> safeTimestamp, () -> 1)),
+                RegionOperations.over(splitting, destroyer, format, () -> safeTimestamp, feedback)),
             new NoRaft(),
             new GrpcMetrics(metrics, env.clock(), AnsweredRequest.Listener.NOBODY),
-            new TikvService.Load(admission::loadPercent, new Outgoing(answers)),
+            new TikvService.Load(
+                admission::loadPercent, new Outgoing(answers), feedback, inFlight, env.clock()),
             unexpected::add);
     front =
         GrpcFront.start(
@@ -171,6 +177,7 @@ final class ServedStore implements AutoCloseable {
         new Transactions.Parts(
             kv,
             env.clock(),
+            readPool,
             readPool,
             timers,
             memoryLocks,

@@ -3,7 +3,9 @@ package dev.cairn.store.peer;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.multiraft.group.Group;
+import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.GroupStamp;
+import dev.cairn.raft.Message;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,11 +30,27 @@ final class Belonging {
     this.presence = presence;
   }
 
-  /// Somebody who knows the Region under that epoch speaks to this peer as to one of it.
-  void introduced(Epoch theirs) {
-    if (!presence.isInitialized() && introduced.isOlderThan(theirs)) {
-      introduced = theirs;
+  /// False for a message from a peer that has been removed. If it asks for something, the leader
+  /// tells it so, once a quorum knows of the last configuration change.
+  boolean admits(GroupMessage message, boolean isChanging) {
+    var theirs = new Epoch(message.stamp().confVer(), message.stamp().version());
+    if (!presence.isInitialized()) {
+      introduced = introduced.isOlderThan(theirs) ? theirs : introduced;
+      return true;
     }
+    var region = presence.region();
+    if (region.peer(message.from().id()) != null || !theirs.isOlderThan(region.epoch())) {
+      return true;
+    }
+    boolean asks =
+        message instanceof GroupMessage.Rest
+            || (message instanceof GroupMessage.OfRaft raft
+                && raft.message() instanceof Message.VoteRequest);
+    if (asks && group.leads() && !isChanging) {
+      group.send(
+          new GroupMessage.Removed(region.id(), group.self(), message.from(), presence.stamp()));
+    }
+    return false;
   }
 
   /// Whether a change was applied that removes this peer. It stays until it hears that a quorum of

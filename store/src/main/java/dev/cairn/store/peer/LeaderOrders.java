@@ -3,7 +3,6 @@ package dev.cairn.store.peer;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.multiraft.group.Group;
-import dev.cairn.multiraft.group.Lease;
 import dev.cairn.raft.role.RoleKind;
 import dev.cairn.store.command.ChangePeers;
 import dev.cairn.store.report.RegionOrder;
@@ -12,26 +11,17 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Carries out what a leader is told to do with the Region's members: hand over, change them.
+/// Carries out PD's orders to change the Region's members.
 ///
 /// Thread: the peer's poller.
 final class LeaderOrders {
   private static final Logger log = LoggerFactory.getLogger(LeaderOrders.class);
 
   private final Group group;
-  private final Lease lease;
   private Set<Long> lost = Set.of();
 
-  LeaderOrders(Group group, Lease lease) {
+  LeaderOrders(Group group) {
     this.group = group;
-    this.lease = lease;
-  }
-
-  void transfer(Region region, Peer target) {
-    if (target.id() != group.self().id() && region.peer(target.id()) != null) {
-      lease.giveUp();
-      group.transferLeader(target.id());
-    }
   }
 
   void changeMembers(Region region, RegionOrder.ChangeMembers order) {
@@ -90,18 +80,5 @@ final class LeaderOrders {
     if (change.refuse(region) == null) {
       group.proposeChange(change.encode(), change.toRaft());
     }
-  }
-
-  /// If this peer leads: to the voter whose log is the most complete.
-  void stepAside(Region region) {
-    if (!group.leads()) {
-      return;
-    }
-    var status = group.status();
-    region.peers().stream()
-        .filter(peer -> peer.role() == Peer.Role.VOTER && peer.id() != group.self().id())
-        .max((a, b) ->
-            Long.compare(MembershipCheck.match(status, a), MembershipCheck.match(status, b)))
-        .ifPresent(best -> transfer(region, best));
   }
 }

@@ -23,6 +23,7 @@ final class LogTrimmer {
   private final RaftLog log;
   private final PeerHost host;
   private long allowed;
+  private boolean readingDurableIndex;
 
   LogTrimmer(PeerServices services) {
     this.config = services.config();
@@ -51,18 +52,31 @@ final class LogTrimmer {
   private void run(Group group, boolean pressed) {
     long region = group.id();
     boolean large = log.sizeBytes(region) > config.logBytesMax();
-    if (allowed > log.truncatedIndex(region)) {
-      long durable = LocalStates.appliedDurably(engine, region).index();
-      long index = Math.min(Math.min(allowed, durable), log.lastIndex(region));
-      if (index > log.truncatedIndex(region)) {
-        group.truncateLog(index, log.term(region, index));
-      }
-      if (durable < allowed && (large || pressed)) {
-        host.requestFlush();
-      }
+    if (allowed > log.truncatedIndex(region) && !readingDurableIndex) {
+      readingDurableIndex = true;
+      group.submitDiskRead(() -> {
+        long durable = LocalStates.appliedDurably(engine, region).index();
+        group.tell(new PeerCommand.DurablyApplied(durable, large || pressed));
+      });
     }
     if (group.leads()) {
       propose(group, group.status(), large, pressed);
+    }
+  }
+
+  /// Drops what is both allowed and durable, if the peer `mayTrim` by now.
+  void onDurablyApplied(Group group, PeerCommand.DurablyApplied durable, boolean mayTrim) {
+    readingDurableIndex = false;
+    if (!mayTrim) {
+      return;
+    }
+    long region = group.id();
+    long index = Math.min(Math.min(allowed, durable.index()), log.lastIndex(region));
+    if (index > log.truncatedIndex(region)) {
+      group.truncateLog(index, log.term(region, index));
+    }
+    if (durable.index() < allowed && durable.urgent()) {
+      host.requestFlush();
     }
   }
 

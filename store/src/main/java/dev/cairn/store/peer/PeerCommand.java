@@ -122,6 +122,14 @@ public sealed interface PeerCommand {
   /// Give leadership to another voter, if there is one to take it.
   record StepAside() implements PeerCommand {}
 
+  /// This store's disk is degraded: transfer the leadership to a healthier store.
+  record EvictLeader() implements PeerCommand {}
+
+  /// The engine has flushed the Region's log up to `index`.
+  ///
+  /// @param urgent whether to ask for a flush if that is not far enough
+  record DurablyApplied(long index, boolean urgent) implements PeerCommand {}
+
   /// This peer removed itself when it led, and a quorum of the others knows.
   record Leave() implements PeerCommand {}
 

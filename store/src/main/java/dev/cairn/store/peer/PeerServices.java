@@ -5,7 +5,9 @@ import dev.cairn.base.env.Loops;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.multiraft.measure.StepTimes;
+import dev.cairn.store.health.StoreHealth;
 import dev.cairn.store.region.StoreSafePoints;
+import dev.cairn.store.replication.SemiSync;
 import dev.cairn.store.report.Placement;
 
 /// What a peer works with.
@@ -20,6 +22,8 @@ import dev.cairn.store.report.Placement;
 /// @param times hears how long writes take to be committed
 /// @param beforeChange settles what is in memory before a split or a merge
 /// @param safePoints the GC safe points of the store
+/// @param health of the disks here and on other stores
+/// @param semiSync the replication mode
 public record PeerServices(
     PeerConfig config,
     Clock clock,
@@ -30,4 +34,6 @@ public record PeerServices(
     PeerHost host,
     StepTimes times,
     BeforeChange beforeChange,
-    StoreSafePoints safePoints) {}
+    StoreSafePoints safePoints,
+    StoreHealth health,
+    SemiSync semiSync) {}

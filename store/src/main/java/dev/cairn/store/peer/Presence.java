@@ -7,7 +7,9 @@ import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.multiraft.group.Group;
 import dev.cairn.multiraft.group.Lease;
 import dev.cairn.multiraft.transport.GroupStamp;
+import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.store.read.Serving;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// What a peer is to others: its Region, in which capacity it serves, from what data. They see it
@@ -38,6 +40,14 @@ final class Presence {
   /// The Region as of what is in force here.
   Region region() {
     return region;
+  }
+
+  /// The Region's other peers.
+  List<PeerRef> otherPeers() {
+    return region.peers().stream()
+        .filter(peer -> peer.id() != group.self().id())
+        .map(peer -> new PeerRef(peer.id(), peer.store(), peer.isLearner()))
+        .toList();
   }
 
   /// Which description of the Region this peer has, and how full its store is.

@@ -39,11 +39,11 @@ final class ReadQueue {
   private List<PeerCommand.Read> gathered = new ArrayList<>();
   private long nextId = 1;
 
-  ReadQueue(long region, long timeoutNanos, Clock clock, Loops.Pool pool) {
+  ReadQueue(long region, PeerServices services) {
     this.region = region;
-    this.timeoutNanos = timeoutNanos;
-    this.clock = clock;
-    this.pool = pool;
+    this.timeoutNanos = services.config().readTimeout().toNanos();
+    this.clock = services.clock();
+    this.pool = services.readPool();
   }
 
   /// Takes a read, unless there is a reason to refuse it.

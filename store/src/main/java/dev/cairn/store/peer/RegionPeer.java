@@ -2,7 +2,6 @@ package dev.cairn.store.peer;
 
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.error.Invariant;
-import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.ReadIntent;
 import dev.cairn.engine.replicated.Region;
@@ -16,12 +15,12 @@ import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.GroupStamp;
 import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.multiraft.transport.ReceivedSnapshot;
-import dev.cairn.raft.Message;
 import dev.cairn.raft.Transition;
 import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.SnapshotMeta;
 import dev.cairn.store.region.ApplyState;
 import dev.cairn.store.region.PeerState;
+import dev.cairn.store.replication.ZoneCommitRule;
 import dev.cairn.store.report.RegionOrder;
 import dev.cairn.store.snapshot.SnapshotHeader;
 import java.util.ArrayList;
@@ -50,6 +49,8 @@ public final class RegionPeer implements GroupLogic {
   private final Presence presence;
   private final Members members;
   private final LeaderOrders orders;
+  private final LeaderTransfer transfers;
+  private final ZoneCommitRule zones;
   private final Merges merges;
   private final Belonging belonging;
   private final boolean newborn;
@@ -72,22 +73,20 @@ public final class RegionPeer implements GroupLogic {
     this.applier = new RegionApplier(group, services, state);
     this.writes = new WriteQueue(region.id(), services.times());
     this.splits = new Splits(group, services);
-    this.reads =
-        new ReadQueue(
-            region.id(),
-            services.config().readTimeout().toNanos(),
-            services.clock(),
-            services.readPool());
+    this.reads = new ReadQueue(region.id(), services);
     this.trimmer = new LogTrimmer(services);
     this.newborn =
         group.applied() == ApplyState.INITIAL.index() && region.epoch().version() > FIRST_VERSION;
     this.lease = new Lease(services.config().lease().toNanos());
-    this.orders = new LeaderOrders(group, lease);
+    this.orders = new LeaderOrders(group);
+    this.transfers = new LeaderTransfer(group, lease, services);
+    this.zones = new ZoneCommitRule(region.id(), services.semiSync());
     this.presence = new Presence(group, services, lease, region, initialized);
     this.reporter = new PeerReporter(services, writes, presence);
     this.members = new Members(group, presence);
     this.belonging = new Belonging(group, services, presence);
     this.merges = new Merges(group, services, presence, applier, state.merge(), new Whole());
+    group.setPolicy(new PeerRaftPolicy(presence, services.health(), zones));
     presence.publish();
   }
 
@@ -134,10 +133,20 @@ public final class RegionPeer implements GroupLogic {
       case PeerCommand.CheckWithLeader _ -> group.checkWithLeader();
       case PeerCommand.Campaign _ -> group.campaign();
       case PeerCommand.DataGone _ -> group.deleteLog(() -> services.host().retire(group));
-      case PeerCommand.StepAside _ -> orders.stepAside(region());
+      case PeerCommand.StepAside _ -> transfers.stepAside(region());
+      case PeerCommand.EvictLeader _ -> evictLeader();
+      case PeerCommand.DurablyApplied durable ->
+          trimmer.onDurablyApplied(group, durable, mayTrim() && incoming == null);
       case PeerCommand.Leave _ -> remove(region());
       case PeerCommand.Removed(var stamp) -> remove(belonging.lastAccordingTo(stamp));
       case PeerCommand.PlacementSays(var known) -> remove(belonging.lastAccordingTo(known));
+    }
+  }
+
+  private void evictLeader() {
+    if (!presence.isHalted() && transfers.evict(region())) {
+      writes.refuseUnproposed();
+      reads.abandon(new RegionError.StaleCommand());
     }
   }
 
@@ -185,28 +194,15 @@ public final class RegionPeer implements GroupLogic {
     if (presence.isHalted()) {
       return false;
     }
-    boolean known = region().peer(message.from().id()) != null;
-    if (known) {
+    if (region().peer(message.from().id()) != null) {
       reporter.heard(message.from().id());
     }
-    boolean stranger = presence.isInitialized() && !known;
-    var theirs = new Epoch(message.stamp().confVer(), message.stamp().version());
-    belonging.introduced(theirs);
-    if (stranger && theirs.isOlderThan(region().epoch())) {
-      boolean asks =
-          message instanceof GroupMessage.Rest
-              || (message instanceof GroupMessage.OfRaft raft
-                  && raft.message() instanceof Message.VoteRequest);
-      if (asks && group.leads() && !members.isChanging()) {
-        group.send(new GroupMessage.Removed(region().id(), group.self(), message.from(), stamp()));
-      }
-      return false;
-    }
-    return true;
+    return belonging.admits(message, members.isChanging());
   }
 
   @Override
   public void transition(Transition transition) {
+    zones.reset();
     if (!group.leads()) {
       // First: who looks at the locks of writes under way must not take them for done.
       lease.giveUp();
@@ -410,10 +406,7 @@ public final class RegionPeer implements GroupLogic {
 
   @Override
   public List<PeerRef> others() {
-    return region().peers().stream()
-        .filter(peer -> peer.id() != group.self().id())
-        .map(peer -> new PeerRef(peer.id(), peer.store(), peer.isLearner()))
-        .toList();
+    return presence.otherPeers();
   }
 
   // Time
@@ -435,7 +428,7 @@ public final class RegionPeer implements GroupLogic {
   public boolean disturbs(Object command) {
     return switch ((PeerCommand) command) {
       case PeerCommand.Report _, PeerCommand.CheckWithLeader _ -> false;
-      case PeerCommand.Sized _, PeerCommand.DataGone _ -> false;
+      case PeerCommand.Sized _, PeerCommand.DataGone _, PeerCommand.DurablyApplied _ -> false;
       default -> true;
     };
   }
@@ -453,6 +446,9 @@ public final class RegionPeer implements GroupLogic {
     ticks++;
     reads.expire();
     merges.tick();
+    if (group.leads()) {
+      zones.tick(region(), services.config().tick());
+    }
     if (ticks % services.config().ticks(services.config().logTrim()) == 0 && mayTrim()) {
       trimmer.run(group);
     }
@@ -613,7 +609,7 @@ public final class RegionPeer implements GroupLogic {
 
     @Override
     public void handOver(Peer heir) {
-      orders.transfer(region(), heir);
+      transfers.transfer(region(), heir);
     }
 
     @Override
@@ -630,7 +626,7 @@ public final class RegionPeer implements GroupLogic {
     }
     writes.propose(group);
     switch (order) {
-      case RegionOrder.Transfer(_, _, var to) -> orders.transfer(region(), to);
+      case RegionOrder.Transfer(_, _, var to) -> transfers.transfer(region(), to);
       case RegionOrder.ChangeMembers change -> {
         if (!merges.isSource()) {
           orders.changeMembers(region(), change);
@@ -668,6 +664,7 @@ public final class RegionPeer implements GroupLogic {
   /// Nothing is served or decided here any more.
   private void halt(RegionError toReaders) {
     presence.halt();
+    zones.reset();
     writes.abandon("the peer was removed or merged");
     splits.abandon(new RegionError.StaleCommand());
     reads.abandon(toReaders);

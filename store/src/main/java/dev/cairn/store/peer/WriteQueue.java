@@ -148,11 +148,16 @@ final class WriteQueue {
 
   /// Fails all writes. Those not yet proposed have no effect; the others are undetermined.
   void abandon(String reason) {
+    refuseUnproposed();
+    proposed.abandon(reason);
+  }
+
+  /// Fails the writes that are not proposed yet; they have no effect.
+  void refuseUnproposed() {
     refuse(waiting, new RegionError.StaleCommand());
     writes.clear();
     waiting.clear();
     bytes = 0;
-    proposed.abandon(reason);
   }
 
   private static void refuse(List<WriteListener> askers, RegionError error) {

@@ -50,6 +50,7 @@ public final class Serving implements RegionView {
   public static final class Data {
     private final Engine engine;
     private final Reads reads;
+    private final Reads cachedReads;
     private final Lease lease;
     private final LongSupplier applied;
     private final Supplier<GcSafePoints> gcSafePoints;
@@ -62,6 +63,7 @@ public final class Serving implements RegionView {
         Engine engine, Lease lease, LongSupplier applied, Supplier<GcSafePoints> gcSafePoints) {
       this.engine = engine;
       this.reads = new DataReads(engine);
+      this.cachedReads = new DataReads(engine.cached());
       this.lease = lease;
       this.applied = applied;
       this.gcSafePoints = gcSafePoints;
@@ -99,6 +101,11 @@ public final class Serving implements RegionView {
   @Override
   public Reads reads() {
     return data.reads;
+  }
+
+  @Override
+  public Reads cachedReads() {
+    return data.cachedReads;
   }
 
   @Override

@@ -45,4 +45,9 @@ public record PeerState(
   public PeerState serving(Region now) {
     return new PeerState(Phase.NORMAL, now, peerId, null, absorbed);
   }
+
+  /// Whether the peer has been destroyed.
+  public boolean isTombstone() {
+    return phase == Phase.TOMBSTONE;
+  }
 }

@@ -9,7 +9,6 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /// The highest GC safe points that a store has learned from PD, the Raft log or a snapshot.
 /// Thread-safe.
-
 public final class StoreSafePoints {
   private final Engine engine;
   private final AtomicReference<GcSafePoints> known;

@@ -16,6 +16,7 @@ import java.time.Duration;
 /// @param busy whether it refuses work
 /// @param writeLatency what a write has taken to reach a quorum since the last report, on average;
 ///   zero if there was none
+/// @param slowScore of the worse disk, 1 to 100
 public record StoreReport(
     long store,
     int regionCount,
@@ -27,4 +28,5 @@ public record StoreReport(
     int applyingSnapshots,
     long startedWallMillis,
     boolean busy,
-    Duration writeLatency) {}
+    Duration writeLatency,
+    int slowScore) {}

@@ -79,8 +79,12 @@ public final class SnapshotTraffic implements AutoCloseable {
   /// Runs other slow work on the same pool; false if too much of it waits. It never takes the room
   /// of snapshots that have arrived.
   public boolean tryRun(Runnable work) {
+    return tryRun(work, OTHERS_MAX);
+  }
+
+  private boolean tryRun(Runnable work, int waitingMax) {
     boolean taken =
-        others.incrementAndGet() <= OTHERS_MAX
+        others.incrementAndGet() <= waitingMax
             && pool.tryExecute(() -> {
               others.decrementAndGet();
               work.run();
@@ -168,8 +172,13 @@ public final class SnapshotTraffic implements AutoCloseable {
     }
   }
 
-  /// Deletes a snapshot's files.
+  /// Deletes a snapshot's files in the background. If the pool is full, the next start deletes
+  /// them.
   public void discard(Path directory) {
+    var _ = tryRun(() -> delete(directory), 2 * OTHERS_MAX);
+  }
+
+  private void delete(Path directory) {
     try {
       disk.deleteRecursively(directory);
     } catch (IOException e) {

@@ -26,11 +26,14 @@ import dev.cairn.store.Store;
 import dev.cairn.store.StoreConfig;
 import dev.cairn.store.command.ChangePeers;
 import dev.cairn.store.flow.FlowLimits;
+import dev.cairn.store.health.DiskMonitorConfig;
+import dev.cairn.store.health.DiskThresholds;
 import dev.cairn.store.life.Bootstrap;
 import dev.cairn.store.load.LoadLimits;
 import dev.cairn.store.peer.PeerConfig;
 import dev.cairn.store.peer.SplitLimits;
 import dev.cairn.store.peer.SplitOutcome;
+import dev.cairn.store.replication.SemiSyncConfig;
 import dev.cairn.store.report.Placement;
 import dev.cairn.store.report.RegionBuckets;
 import dev.cairn.store.report.RegionOrder;
@@ -124,7 +127,9 @@ public final class StoreCluster implements AutoCloseable {
         () -> FlowLimits.OFF,
         () -> 1 << 20,
         RAFT_LOG_BYTES_MAX,
-        () -> LoadLimits.DEFAULT);
+        () -> LoadLimits.DEFAULT,
+        new DiskMonitorConfig(dir.resolve("raft"), dir.resolve("db"), () -> DiskThresholds.DEFAULT),
+        () -> SemiSyncConfig.OFF);
   }
 
   /// Stops a store as a crash does: what its engine had not flushed is lost (its log is not).

@@ -154,11 +154,25 @@ final class ClusterFaults {
 
   void changeMembers() {
     var from = scene.cluster().clients().getFirst();
-    scene.cluster().pd().ask(from, room -> room.ids().next(), this::changeMembers);
+    scene.cluster().pd().ask(from, room -> room.ids().next(), id -> changeMembers(region(), id));
   }
 
-  private void changeMembers(long newPeer) {
-    var info = region();
+  /// Orders a configuration change in every Region that the store leads.
+  void changeMembersLedBy(long store) {
+    var pd = scene.cluster().pd();
+    var room = pd.room();
+    for (var info : room == null ? List.<RegionInfo>of() : room.driver().scan(KeyRange.ALL, 0)) {
+      var leader = info.leader();
+      if (leader != null && leader.store() == store) {
+        pd.ask(
+            scene.cluster().clients().getFirst(),
+            asked -> asked.ids().next(),
+            id -> changeMembers(info, id));
+      }
+    }
+  }
+
+  private void changeMembers(@Nullable RegionInfo info, long newPeer) {
     if (info == null) {
       return;
     }

@@ -78,7 +78,10 @@ public enum FaultKind {
   /// PD is to have a Region divided, which may be too small for it.
   SPLIT_WISH("a client wants a Region divided in the middle, which it may not have"),
   /// Reads from engine snapshots take long enough to overlap the removal of their replica.
-  SLOW_READ("reads from a store's engine snapshots are slow");
+  SLOW_READ("reads from a store's engine snapshots are slow"),
+  /// One disk hangs for longer than a failover may take.
+  IO_HANG(
+      "a store's syncs or reads hang for 12 to 16 s, often with a configuration change pending");
 
   private final String what;
   private final boolean onByDefault;

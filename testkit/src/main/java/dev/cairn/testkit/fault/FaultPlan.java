@@ -23,11 +23,31 @@ public record FaultPlan(Map<FaultKind, Long> meanNanos) {
           FaultKind.OFFLINE,
           FaultKind.MEMBERSHIP,
           FaultKind.REPLICAS,
-          FaultKind.SHUFFLE);
+          FaultKind.SHUFFLE,
+          FaultKind.IO_HANG);
 
   /// What leaders hear of before they have to go.
   private static final Set<FaultKind> CALM =
       Set.of(FaultKind.TRANSFER, FaultKind.SPLIT, FaultKind.SPLIT_WISH, FaultKind.CHECKSUM);
+
+  /// What leaves the other stores and the network healthy while a disk hangs.
+  private static final Set<FaultKind> WITH_HANG_LIVENESS =
+      Set.of(
+          FaultKind.IO_HANG,
+          FaultKind.TRANSFER,
+          FaultKind.SPLIT,
+          FaultKind.SPLIT_WISH,
+          FaultKind.MERGE,
+          FaultKind.MEMBERSHIP,
+          FaultKind.SCATTER,
+          FaultKind.SHUFFLE,
+          FaultKind.CHECKSUM,
+          FaultKind.DUPLICATE,
+          FaultKind.DRIFT,
+          FaultKind.WALL_CLOCK,
+          FaultKind.PD_KILL,
+          FaultKind.PD_POWER,
+          FaultKind.PD_CUT);
 
   /// Copies the map.
   public FaultPlan {
@@ -50,6 +70,9 @@ public record FaultPlan(Map<FaultKind, Long> meanNanos) {
         picked.put(kind, mean);
       }
     }
+    if (picked.containsKey(FaultKind.IO_HANG) && chance.is(0.6)) {
+      picked.keySet().retainAll(WITH_HANG_LIVENESS);
+    }
     if (picked.containsKey(FaultKind.BIT_FLIP)) {
       picked.keySet().removeAll(NOT_WITH_BIT_FLIP);
     }
@@ -59,6 +82,11 @@ public record FaultPlan(Map<FaultKind, Long> meanNanos) {
   /// Whether no leader loses its Region without having been told.
   public boolean isCalm() {
     return CALM.containsAll(meanNanos.keySet());
+  }
+
+  /// Whether Regions must keep serving during [FaultKind#IO_HANG].
+  boolean checksHangLiveness() {
+    return WITH_HANG_LIVENESS.containsAll(meanNanos.keySet());
   }
 
   /// All kinds that are on by default and may go together.
@@ -73,8 +101,8 @@ public record FaultPlan(Map<FaultKind, Long> meanNanos) {
   public static Set<FaultKind> together(Set<FaultKind> kinds) {
     if (kinds.contains(FaultKind.BIT_FLIP) && !Collections.disjoint(kinds, NOT_WITH_BIT_FLIP)) {
       throw new IllegalArgumentException(
-          "bit-flip costs a replica, and so cannot go with wipe, offline, membership, replicas or"
-              + " shuffle");
+          "bit-flip costs a replica, and so cannot go with wipe, offline, membership, replicas,"
+              + " shuffle or io-hang");
     }
     return kinds;
   }

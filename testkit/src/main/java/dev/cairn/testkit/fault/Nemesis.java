@@ -16,6 +16,7 @@ public final class Nemesis {
   private final FaultPlan plan;
   private final long untilNanos;
   private final ClusterFaults whole;
+  private final IoHang ioHang;
   private final Map<FaultKind, Runnable> faults = new EnumMap<>(FaultKind.class);
 
   /// @param untilNanos when faults stop, in the world's time
@@ -28,13 +29,14 @@ public final class Nemesis {
 
     var clocks = new ClockFaults(scene);
     this.whole = new ClusterFaults(scene);
+    this.ioHang = new IoHang(scene, whole, plan.checksHangLiveness(), untilNanos);
     var disks = new DiskFaults(scene, whole::canLoseOne);
     for (var kind : FaultKind.values()) {
       faults.put(kind, fault(kind, processes, network, disks, clocks, whole));
     }
   }
 
-  private static Runnable fault(
+  private Runnable fault(
       FaultKind kind,
       ProcessFaults processes,
       NetworkFaults network,
@@ -58,6 +60,7 @@ public final class Nemesis {
       case SLOW_DISK -> disks::slow;
       case SLOW_READ -> disks::slowReads;
       case HUNG_DISK -> disks::hang;
+      case IO_HANG -> ioHang::begin;
       case FAILED_SYNC -> disks::fail;
       case FULL_DISK -> disks::fill;
       case BIT_FLIP -> disks::flip;

@@ -1,6 +1,7 @@
 package dev.cairn.testkit.node;
 
 import dev.cairn.engine.memory.MemoryEngine;
+import dev.cairn.engine.raftlog.ForwardingRaftLog;
 import dev.cairn.engine.raftlog.LogEntry;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.store.command.LogEntryCodec;
@@ -10,7 +11,7 @@ import java.util.List;
 
 /// Gives writes out as if they had been accepted under the version that is in force by now:
 /// [Mutation#EPOCH_NOT_CHECKED].
-final class EpochBlindLog extends LogAround {
+final class EpochBlindLog extends ForwardingRaftLog {
   private static final int VERSION_AT = 1;
 
   private final MemoryEngine memory;

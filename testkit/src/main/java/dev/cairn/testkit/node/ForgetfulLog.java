@@ -1,12 +1,13 @@
 package dev.cairn.testkit.node;
 
+import dev.cairn.engine.raftlog.ForwardingRaftLog;
 import dev.cairn.engine.raftlog.HardStateRecord;
 import dev.cairn.engine.raftlog.LogEntry;
 import dev.cairn.engine.raftlog.RaftLog;
 import java.util.List;
 
 /// Stores hard states without the vote: [Mutation#VOTE_NOT_PERSISTED].
-final class ForgetfulLog extends LogAround {
+final class ForgetfulLog extends ForwardingRaftLog {
   ForgetfulLog(RaftLog whole) {
     super(whole);
   }

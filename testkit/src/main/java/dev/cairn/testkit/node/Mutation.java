@@ -70,7 +70,9 @@ public enum Mutation {
   /// Stores do not check the GC safe point.
   SAFE_POINT_IGNORED("requests below the GC safe point are served", true),
   /// Undetermined writes get StaleCommand.
-  UNDETERMINED_AS_STALE("a commit that may still take effect is reported as failed", true);
+  UNDETERMINED_AS_STALE("a commit that may still take effect is reported as failed", true),
+  /// A leader sends no TimeoutNow until it has itself applied the last configuration change.
+  TRANSFER_WAITS_FOR_LEADER("a leader with a pending configuration change refuses to transfer");
 
   private final String mistake;
   private final boolean ofTransactions;

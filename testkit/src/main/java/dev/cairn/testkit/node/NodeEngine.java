@@ -7,6 +7,7 @@ import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Cursor;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.PutListener;
+import dev.cairn.engine.Reads;
 import dev.cairn.engine.Snapshot;
 import dev.cairn.engine.SstWriter;
 import dev.cairn.engine.WriteBatch;
@@ -36,20 +37,30 @@ final class NodeEngine implements Engine {
 
   @Override
   public byte @Nullable [] get(ColumnFamily family, byte[] key) {
-    process.yieldPoint();
+    readDisk();
     return memory.get(family, key);
   }
 
   @Override
   public byte[] @Nullable [] getAll(ColumnFamily family, List<byte[]> keys) {
-    process.yieldPoint();
+    readDisk();
     return memory.getAll(family, keys);
   }
 
   @Override
   public Cursor cursor(ColumnFamily family, KeyRange range) {
-    process.yieldPoint();
+    readDisk();
     return memory.cursor(family, range);
+  }
+
+  private void readDisk() {
+    process.yieldPoint();
+    process.machine().disk().health().awaitReadable(process);
+  }
+
+  @Override
+  public Reads cached() {
+    return new SimCachedReads(memory, process);
   }
 
   @Override
@@ -73,7 +84,7 @@ final class NodeEngine implements Engine {
 
   @Override
   public byte @Nullable [] getDurable(ColumnFamily family, byte[] key) {
-    process.yieldPoint();
+    readDisk();
     return memory.getDurable(family, key);
   }
 

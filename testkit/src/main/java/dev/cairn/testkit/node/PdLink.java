@@ -91,7 +91,7 @@ final class PdLink implements Placement {
             new StoreStats.Snapshots(
                 report.sendingSnapshots(), report.receivingSnapshots(), report.applyingSnapshots()),
             report.busy(),
-            0,
+            report.slowScore(),
             false,
             StoreLoad.UNKNOWN);
     tell(

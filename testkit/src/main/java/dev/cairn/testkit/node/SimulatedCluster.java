@@ -7,9 +7,12 @@ import dev.cairn.multiraft.MultiRaftConfig;
 import dev.cairn.raft.RaftConfig;
 import dev.cairn.store.StoreConfig;
 import dev.cairn.store.flow.FlowLimits;
+import dev.cairn.store.health.DiskMonitorConfig;
+import dev.cairn.store.health.DiskThresholds;
 import dev.cairn.store.load.LoadLimits;
 import dev.cairn.store.peer.PeerConfig;
 import dev.cairn.store.peer.SplitLimits;
+import dev.cairn.store.replication.SemiSyncConfig;
 import dev.cairn.store.report.RegionOrder;
 import dev.cairn.testkit.sim.Chance;
 import dev.cairn.testkit.sim.Machine;
@@ -54,6 +57,7 @@ public final class SimulatedCluster {
   private final Set<String> excused = new TreeSet<>();
   private final Watch watch = new Watch(this);
   private final MultiRaftConfig multiRaft;
+  private final boolean semiSync;
   private @Nullable Violation violation;
   private GcSafePoints gcSafePoints = GcSafePoints.NONE;
 
@@ -81,12 +85,15 @@ public final class SimulatedCluster {
           new PdNode(
               this, pd, new Machine(world, number, "pd" + (i + 1), chance.fork()), logConfig()));
     }
+    this.semiSync = chance.is(0.15);
   }
 
   private SegmentRaftLogConfig logConfig() {
     long segment = chance.skewed(16 << 10, 512 << 10);
     int prewrite = chance.is(0.5) ? 0 : 8 << 10;
-    return new SegmentRaftLogConfig(segment, prewrite, 256 << 10, 16 << 10, 0.25);
+    // A small cache makes leaders read entries from the disk.
+    long cacheBytes = segment % 3 == 0 ? 8 << 10 : 256 << 10;
+    return new SegmentRaftLogConfig(segment, prewrite, cacheBytes, 16 << 10, 0.25);
   }
 
   private MultiRaftConfig multiRaft() {
@@ -107,7 +114,8 @@ public final class SimulatedCluster {
         pollers, workers, shape.tick(), raft, chance.is(0.3) ? 0 : 5 + chance.nextInt(30), 4096);
   }
 
-  StoreConfig storeConfig(Path home) {
+  StoreConfig storeConfig(Path home, int machine) {
+    var replication = new SemiSyncConfig(semiSync, "zone-" + machine % 2, Duration.ofSeconds(1));
     var tick = shape.tick();
     var peer =
         new PeerConfig(
@@ -138,7 +146,9 @@ public final class SimulatedCluster {
         () -> FlowLimits.OFF,
         () -> 1 << 20,
         shape.raftLogBytesMax(),
-        () -> LoadLimits.DEFAULT);
+        () -> LoadLimits.DEFAULT,
+        new DiskMonitorConfig(home.resolve("raft"), home, () -> DiskThresholds.DEFAULT),
+        () -> replication);
   }
 
   long leaseNanos() {

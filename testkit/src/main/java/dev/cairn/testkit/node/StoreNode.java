@@ -161,7 +161,7 @@ public final class StoreNode implements Addressee {
       var carrier = new SimTransport(cluster, this, cluster::nodeOf, started.process);
       var transport = new StoreTransport(cluster, this, link, carrier);
       var parts = new Store.Parts(id, env, engine, log, transport, link, this::failed);
-      var store = new Store(parts, cluster.storeConfig(HOME));
+      var store = new Store(parts, cluster.storeConfig(HOME, machine.number()));
       store.start();
       started.log = log;
       started.store = store;
@@ -190,6 +190,7 @@ public final class StoreNode implements Addressee {
           EPOCH_NOT_CHECKED,
           TOMBSTONE_FORGOTTEN,
           NEVER_WAKES,
+          TRANSFER_WAITS_FOR_LEADER,
           ETCD_WITHOUT_LEASE,
           ETCD_BEFORE_QUORUM,
           WATCH_FORGETS,
@@ -221,7 +222,12 @@ public final class StoreNode implements Addressee {
     if (door == null) {
       return false;
     }
-    now.net.execute(() -> work.accept(door));
+    // A read that hangs must not block the network loop, as it does not in a real store.
+    if (machine.disk().health().readsHang()) {
+      now.process.spawn("request", () -> work.accept(door));
+    } else {
+      now.net.execute(() -> work.accept(door));
+    }
     return true;
   }
 
@@ -269,12 +275,12 @@ public final class StoreNode implements Addressee {
   @Override
   public boolean deliver(GroupMessage message) {
     if (cluster.mutation() == Mutation.NEVER_WAKES
-        && message instanceof GroupMessage.Alive(_, var to)) {
+        && message instanceof GroupMessage.Alive(_, var to, var status)) {
       cluster
           .storeIds()
           .forEach(id -> {
             var from = new PeerRef(0, id, false);
-            onNet(store -> store.inbound().deliver(new GroupMessage.Alive(from, to)));
+            onNet(store -> store.inbound().deliver(new GroupMessage.Alive(from, to, status)));
           });
     }
     return onNet(store -> store.inbound().deliver(message));

@@ -3,6 +3,9 @@ package dev.cairn.testkit.node;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.OutgoingSnapshot;
 import dev.cairn.multiraft.transport.Transport;
+import dev.cairn.raft.Message;
+import dev.cairn.raft.log.EntryKind;
+import dev.cairn.store.region.LocalStates;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -21,6 +24,7 @@ final class StoreTransport implements Transport {
   private final PdLink pd;
   private final Transport whole;
   private final Map<Long, Long> askedAt = new HashMap<>();
+  private final Map<Long, Long> lastConfChange = new HashMap<>();
   private final Set<Long> removed = new HashSet<>();
 
   StoreTransport(SimulatedCluster cluster, StoreNode self, PdLink pd, Transport whole) {
@@ -33,13 +37,28 @@ final class StoreTransport implements Transport {
   @Override
   public void send(GroupMessage message) {
     long store = message.to().store();
-    if (removed.contains(store)) {
+    if (removed.contains(store)
+        || (cluster.mutation() == Mutation.TRANSFER_WAITS_FOR_LEADER && refusesTransfer(message))) {
       return;
     }
     if (!isConnected(store)) {
       askAbout(store);
     }
     whole.send(message);
+  }
+
+  private boolean refusesTransfer(GroupMessage message) {
+    if (!(message instanceof GroupMessage.OfRaft raft)) {
+      return false;
+    }
+    if (raft.message() instanceof Message.Append append) {
+      append.entries().stream()
+          .filter(entry -> entry.kind() == EntryKind.CHANGE)
+          .forEach(entry -> lastConfChange.put(raft.group(), entry.index()));
+    }
+    return raft.message() instanceof Message.TimeoutNow
+        && lastConfChange.getOrDefault(raft.group(), 0L)
+            > LocalStates.applied(self.memory(), raft.group()).index();
   }
 
   /// A connection would break that leads to a process that is gone, or nowhere.

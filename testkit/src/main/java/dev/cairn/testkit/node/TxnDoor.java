@@ -104,6 +104,7 @@ public final class TxnDoor {
                 regions,
                 clock,
                 pool,
+                pool,
                 timers,
                 memory,
                 newestRecords(engine, Timestamps.ofMillis(clock.wallMillis()), timers),
@@ -114,7 +115,7 @@ public final class TxnDoor {
     var admission = new Admission("requests under way", IN_FLIGHT_BYTES_MAX, clock);
     this.operations =
         TxnOperations.over(
-            new Reading(regions, pool, new QueueLoad(clock, THREADS), admission, clock),
+            new Reading(regions, pool, pool, new QueueLoad(clock, THREADS), admission, clock),
             new TxnOperations.Parts(transactions, ofReaders, pool, maxTsLimit),
             new TxnRules(RawFormat.V1, KEY_BYTES_MAX, ANSWER_BYTES_MAX));
     if (mutation != Mutation.GUARD_NOT_ASKED) {

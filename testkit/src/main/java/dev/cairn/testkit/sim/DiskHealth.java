@@ -10,6 +10,7 @@ public final class DiskHealth {
 
   private static final long SYNC_MIN_NANOS = 50_000;
   private static final long SYNC_MAX_NANOS = 400_000;
+  private static final double CACHE_MISS_RATE = 0.1;
 
   private final Chance chance;
   private final List<Fiber> hanging = new ArrayList<>();
@@ -18,6 +19,7 @@ public final class DiskHealth {
   private double syncFailureRate;
   private double syncLieRate;
   private boolean hangs;
+  private boolean readsHang;
   private long readMaxNanos;
   private long capacityBytes = CAPACITY;
 
@@ -51,8 +53,33 @@ public final class DiskHealth {
     hangs = true;
   }
 
-  /// Syncs return again, those that hang too.
+  /// From now on reads that miss the cache do not return.
+  public void hangReads() {
+    readsHang = true;
+  }
+
+  /// Whether reads hang.
+  public boolean readsHang() {
+    return readsHang;
+  }
+
+  /// Blocks the running fiber while reads hang.
+  public void awaitReadable(SimProcess process) {
+    while (readsHang) {
+      var fiber = process.machine().world().fiber();
+      hanging.add(fiber);
+      fiber.await();
+    }
+  }
+
+  /// Whether the next cached read misses.
+  public boolean missesCache() {
+    return chance.is(CACHE_MISS_RATE);
+  }
+
+  /// Syncs and reads return again, those that hang too.
   public void unhang() {
+    readsHang = false;
     hangs = false;
     var woken = List.copyOf(hanging);
     hanging.clear();
@@ -92,6 +119,7 @@ public final class DiskHealth {
 
   /// Lets the time of a read pass for the running fiber.
   public void read(SimProcess process) {
+    awaitReadable(process);
     if (readMaxNanos > 0) {
       process.machine().world().fiber().pause(chance.between(1, readMaxNanos));
     }

@@ -200,6 +200,7 @@ final class ProcessDisk implements Disk {
     @Override
     public int read(ByteBuffer buffer, long position) throws IOException {
       use();
+      disk.health().awaitReadable(process);
       return file.read(buffer, position);
     }
 

@@ -98,6 +98,7 @@ final class FlashbackTest {
                 store,
                 env.clock(),
                 pool,
+                pool,
                 timers,
                 memory,
                 new NewestRecords(0, 0),

@@ -70,6 +70,7 @@ final class PlannedChangesTest {
                   cluster.store(number),
                   env.clock(),
                   pool,
+                  pool,
                   timers,
                   new MemoryLocks(),
                   new NewestRecords(0, 0),

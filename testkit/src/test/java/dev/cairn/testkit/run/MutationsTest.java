@@ -84,6 +84,7 @@ final class MutationsTest {
           new Bound(60, Set.of(FaultKind.SLOW_READ, FaultKind.MEMBERSHIP, FaultKind.SHUFFLE));
       case SAFE_POINT_IGNORED -> new Bound(10, Set.of());
       case UNDETERMINED_AS_STALE -> new Bound(100, Set.of(FaultKind.ONE_WAY));
+      case TRANSFER_WAITS_FOR_LEADER -> new Bound(40, Set.of(FaultKind.IO_HANG));
       case GUARD_NOT_ASKED -> new Bound(30, Set.of());
       case LOCKS_LEFT_BEHIND -> new Bound(30, Set.of(FaultKind.TRANSFER));
       case PAST_FORGOTTEN -> new Bound(30, Set.of(FaultKind.KILL, FaultKind.PAUSE));

@@ -26,21 +26,26 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   private final ChannelPool channels;
   private final StoreLink.Parts parts;
   private final Loop loop;
+  private final Loop fileReader;
   private final SnapshotSender snapshots;
   private final ConcurrentHashMap<Long, StoreLink> links = new ConcurrentHashMap<>();
   private volatile @Nullable Inbound inbound;
 
   /// Sends over `channels` to where `addresses` says, snapshots at the pace of `pacer`.
   public GrpcTransport(AddressBook addresses, ChannelPool channels, Pacer pacer, Env env) {
+    this(addresses, channels, pacer, env, LinkConfig.DEFAULT);
+  }
+
+  /// The same with other link settings.
+  public GrpcTransport(
+      AddressBook addresses, ChannelPool channels, Pacer pacer, Env env, LinkConfig config) {
     this.channels = channels;
-    this.parts = new StoreLink.Parts(addresses, channels, this::release, env);
-    this.loop =
-        env.loops()
-            .open(
-                "store-links",
-                bug ->
-                    log.atError().setCause(bug).log("no snapshot is sent any more; report this"));
-    this.snapshots = new SnapshotSender(addresses, channels, pacer, loop, env);
+    Consumer<Throwable> onBug =
+        bug -> log.atError().setCause(bug).log("no snapshot is sent any more; report this");
+    this.loop = env.loops().open("store-links", onBug);
+    this.fileReader = env.loops().open("snap-read", onBug);
+    this.parts = new StoreLink.Parts(addresses, channels, this::release, env, config, loop);
+    this.snapshots = new SnapshotSender(parts, pacer, fileReader, this::link);
     loop.schedule(LOOK, this::look);
   }
 
@@ -63,12 +68,18 @@ public final class GrpcTransport implements Transport, AutoCloseable {
 
   @Override
   public void send(GroupMessage message) {
-    var listener = inbound;
-    if (listener != null) {
-      links
-          .computeIfAbsent(message.to().store(), store -> new StoreLink(store, parts, listener))
-          .send(message);
+    var link = link(message.to().store());
+    if (link != null) {
+      link.send(message);
     }
+  }
+
+  /// Null before [#attach].
+  private @Nullable StoreLink link(long store) {
+    var listener = inbound;
+    return listener == null
+        ? null
+        : links.computeIfAbsent(store, id -> new StoreLink(id, parts, listener));
   }
 
   @Override
@@ -99,6 +110,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   @Override
   public void close() {
     loop.close();
+    fileReader.close();
     links.values().forEach(StoreLink::close);
   }
 }

@@ -63,7 +63,8 @@ final class MessageCodec {
         yield proto.setMessage(encode(raft.message())).build();
       }
       case GroupMessage.Removed _ -> proto.setIsTombstone(true).build();
-      case GroupMessage.Alive _ -> proto.build();
+      case GroupMessage.Alive alive ->
+          proto.setUnknownFields(StoreStatusCodec.encode(alive.status())).build();
       case GroupMessage.Resolved(_, _, var groups) ->
           proto.setExtraCtx(ReadCodec.encode(groups).toByteString()).build();
       case GroupMessage.ReadHeld held ->
@@ -100,7 +101,7 @@ final class MessageCodec {
     }
     if (group == 0 && !proto.hasMessage()) {
       return proto.getExtraCtx().isEmpty()
-          ? new GroupMessage.Alive(from, to)
+          ? new GroupMessage.Alive(from, to, StoreStatusCodec.decode(proto.getUnknownFields()))
           : ReadCodec.resolved(from, to, proto.getExtraCtx());
     }
     if (proto.hasExtraMsg()) {

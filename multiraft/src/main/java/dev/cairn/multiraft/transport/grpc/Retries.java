@@ -8,14 +8,12 @@ import java.time.Duration;
 ///
 /// | what went wrong | next attempt | in the log |
 /// |---|---|---|
-/// | the store cannot be reached, or PD cannot be asked | after 100 ms, doubling up to 2 s | once, and at most once a minute if it comes and goes |
+/// | the store cannot be reached, or PD cannot be asked | with exponential back-off, see [LinkConfig] | once, and at most once a minute if it comes and goes |
 /// | PD has no store with that id | the same; after ten minutes of nothing else, once a minute | the same |
 ///
 /// A store that PD does not know may be one that starts last: it is never given up. Times are
 /// monotonic nanoseconds. Not thread-safe.
 final class Retries {
-  private static final Duration FIRST = Duration.ofMillis(100);
-  private static final Duration MAX = Duration.ofSeconds(2);
 
   /// A connection that lasted for less was none.
   private static final long LASTING_NANOS = Duration.ofSeconds(1).toNanos();
@@ -33,8 +31,8 @@ final class Retries {
   private boolean everTold;
   private long toldNanos;
 
-  Retries(Dice dice) {
-    this.backoff = new Backoff(FIRST, MAX, dice);
+  Retries(LinkConfig config, Dice dice) {
+    this.backoff = new Backoff(config.retryInterval(), config.maxRetryInterval(), dice);
   }
 
   /// The store could not be reached, or not any more: how long to wait.

@@ -1,6 +1,7 @@
 package dev.cairn.multiraft.transport.grpc;
 
 import com.google.protobuf.UnsafeByteOperations;
+import dev.cairn.base.env.Disk;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
 import dev.cairn.multiraft.transport.AddressBook;
@@ -14,15 +15,21 @@ import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import kvproto.raft_serverpb.Done;
 import kvproto.raft_serverpb.SnapshotChunk;
 import kvproto.tikvpb.TikvGrpc;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +39,9 @@ import org.slf4j.LoggerFactory;
 /// Thread-safe.
 final class SnapshotSender {
   private static final Logger log = LoggerFactory.getLogger(SnapshotSender.class);
-  private static final int DEADLINE_MINUTES = 10;
+
+  /// Without progress. The total time is not limited, since it depends on the bandwidth limit.
+  private static final int IDLE_TIMEOUT_MINUTES = 10;
 
   private final AddressBook addresses;
   private final ChannelPool channels;
@@ -42,22 +51,50 @@ final class SnapshotSender {
   /// Wakes the senders that wait for their turn.
   private final Loop waking;
 
-  SnapshotSender(AddressBook addresses, ChannelPool channels, Pacer pacer, Loop waking, Env env) {
-    this.addresses = addresses;
-    this.channels = channels;
+  private final Loop fileReader;
+  private final LongFunction<@Nullable StoreLink> links;
+
+  /// @param fileReader reads for the senders: a hung read would pin a virtual thread's carrier
+  SnapshotSender(
+      StoreLink.Parts parts,
+      Pacer pacer,
+      Loop fileReader,
+      LongFunction<@Nullable StoreLink> links) {
+    this.addresses = parts.addresses();
+    this.channels = parts.channels();
     this.pacer = pacer;
-    this.env = env;
-    this.waking = waking;
+    this.env = parts.env();
+    this.waking = parts.timers();
+    this.fileReader = fileReader;
+    this.links = links;
   }
 
-  /// Waits until it is the turn of these bytes.
-  private void pace(long bytes) throws InterruptedException {
+  /// Waits for the limit on all snapshots, then for the link to that store.
+  private void pace(long store, long bytes) throws InterruptedException, TimeoutException {
+    var turn = new Semaphore(0);
     long wait = pacer.nanosUntil(bytes, env.clock().monotonicNanos());
     if (wait > 0) {
-      var turn = new Semaphore(0);
       waking.schedule(Duration.ofNanos(wait), turn::release);
-      turn.acquire();
+      await(turn);
     }
+    var link = links.apply(store);
+    if (link != null) {
+      link.requestSnapshotChunk(bytes, turn::release);
+      await(turn);
+    }
+  }
+
+  private static void await(Semaphore signal) throws InterruptedException, TimeoutException {
+    if (!signal.tryAcquire(IDLE_TIMEOUT_MINUTES, TimeUnit.MINUTES)) {
+      throw new TimeoutException("no progress for " + IDLE_TIMEOUT_MINUTES + " minutes");
+    }
+  }
+
+  private int read(Disk.File file, ByteBuffer into, long position)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    var read = new FutureTask<>(() -> file.read(into, position));
+    fileReader.execute(read);
+    return read.get(IDLE_TIMEOUT_MINUTES, TimeUnit.MINUTES);
   }
 
   void send(GroupMessage.OfRaft message, OutgoingSnapshot snapshot, Consumer<SnapshotResult> done) {
@@ -80,21 +117,19 @@ final class SnapshotSender {
       OutgoingSnapshot snapshot,
       Consumer<SnapshotResult> done) {
     var call = new Call(done);
-    var stub =
-        TikvGrpc.newStub(channels.channel(address))
-            .withDeadlineAfter(DEADLINE_MINUTES, TimeUnit.MINUTES);
+    var stub = TikvGrpc.newStub(channels.channel(address));
     var _ = stub.snapshot(call);
     try {
       call.send(first(message, snapshot));
       for (int place = 0; place < snapshot.fileCount() && !call.ended(); place++) {
-        sendFile(place, snapshot, call);
+        sendFile(message.to().store(), place, snapshot, call);
       }
       call.complete();
-    } catch (IOException e) {
+    } catch (IOException | ExecutionException | TimeoutException e) {
       log.atWarn()
           .setCause(e)
           .addKeyValue("region", message.group())
-          .log("cannot read a snapshot's file; another snapshot will be made");
+          .log("cannot send a snapshot; another one will be made");
       call.cancel(e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -111,19 +146,19 @@ final class SnapshotSender {
     return SnapshotChunk.newBuilder().setMessage(proto).build();
   }
 
-  private void sendFile(int place, OutgoingSnapshot snapshot, Call call)
-      throws IOException, InterruptedException {
+  private void sendFile(long store, int place, OutgoingSnapshot snapshot, Call call)
+      throws IOException, InterruptedException, ExecutionException, TimeoutException {
     var path = ReceivedSnapshot.fileIn(snapshot.directory(), place);
     try (var file = env.disk().openForRead(path)) {
       long position = 0;
       while (!call.ended()) {
         var piece = ChunkCodec.allocate();
-        int read = file.read(piece, position);
+        int read = read(file, piece, position);
         if (read == 0) {
           return;
         }
         position += read;
-        pace(read);
+        pace(store, read);
         call.send(SnapshotChunk.newBuilder().setData(ChunkCodec.encode(place, piece)).build());
       }
     }
@@ -154,19 +189,22 @@ final class SnapshotSender {
       return ended.get();
     }
 
-    void send(SnapshotChunk chunk) throws InterruptedException {
+    void send(SnapshotChunk chunk) throws InterruptedException, TimeoutException {
       started.await();
       while (!stream.isReady() && !ended.get()) {
-        wakeUp.acquire();
+        await(wakeUp);
       }
       if (!ended.get()) {
         stream.onNext(chunk);
       }
     }
 
-    void complete() {
+    void complete() throws InterruptedException, TimeoutException {
       if (!ended.get()) {
         stream.onCompleted();
+      }
+      while (!ended.get()) {
+        await(wakeUp);
       }
     }
 

@@ -2,6 +2,7 @@ package dev.cairn.multiraft.transport.grpc;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Env;
+import dev.cairn.base.env.Loop;
 import dev.cairn.multiraft.transport.AddressBook;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.Inbound;
@@ -9,23 +10,23 @@ import dev.cairn.net.channel.ChannelPool;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import kvproto.raft_serverpb.Done;
 import kvproto.tikvpb.BatchRaftMessage;
 import kvproto.tikvpb.TikvGrpc;
-import org.jctools.queues.MpscUnboundedArrayQueue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The stream to one other store.
 ///
-/// Messages queue up, bounded in bytes, and whoever flushes sends them in batches on its own
-/// thread, unless somebody is at it already, who then goes on. A stream that breaks is opened anew
-/// with the next message, when [Retries] says; what was queued is dropped, and its Raft groups hear
-/// that the peer could not be reached.
+/// Messages wait in a [SendQueue], and whoever flushes sends them in batches on its own thread,
+/// unless somebody is at it already, who then goes on. A stream that breaks is opened anew with the
+/// next message, when [Retries] says; what was queued is dropped, and its Raft groups hear that the
+/// peer could not be reached.
 ///
 /// Connections that broke are let go, because gRPC by itself would try to reach a store that has
 /// left for another half an hour. So are those of a link that nobody uses for ten seconds, which
@@ -35,11 +36,7 @@ import org.slf4j.LoggerFactory;
 /// Thread-safe.
 final class StoreLink {
   private static final Logger log = LoggerFactory.getLogger(StoreLink.class);
-  private static final int CHUNK = 256;
-  private static final int BATCH_MESSAGES_MAX = 256;
-  private static final long BATCH_BYTES_MAX = 8L << 20;
-  private static final long QUEUE_BYTES_MAX = 64L << 20;
-  private static final long MESSAGE_OVERHEAD_BYTES = 96;
+  private static final Duration THROTTLE_INTERVAL = Duration.ofMillis(10);
   private static final int QUIET_LOOKS = 10;
 
   private final long store;
@@ -49,8 +46,10 @@ final class StoreLink {
   private final Inbound inbound;
   private final Clock clock;
   private final Retries retries;
-  private final MpscUnboundedArrayQueue<GroupMessage> queue = new MpscUnboundedArrayQueue<>(CHUNK);
-  private final AtomicLong queuedBytes = new AtomicLong();
+  private final LinkConfig config;
+  private final Loop timers;
+  private final SendQueue queue = new SendQueue();
+  private final AtomicBoolean flushScheduled = new AtomicBoolean();
   private final AtomicInteger draining = new AtomicInteger();
 
   private enum State {
@@ -76,7 +75,13 @@ final class StoreLink {
   /// What links share.
   ///
   /// @param release takes back the connections to an address
-  record Parts(AddressBook addresses, ChannelPool channels, Consumer<String> release, Env env) {}
+  record Parts(
+      AddressBook addresses,
+      ChannelPool channels,
+      Consumer<String> release,
+      Env env,
+      LinkConfig config,
+      Loop timers) {}
 
   StoreLink(long store, Parts parts, Inbound inbound) {
     this.store = store;
@@ -85,7 +90,9 @@ final class StoreLink {
     this.release = parts.release();
     this.inbound = inbound;
     this.clock = parts.env().clock();
-    this.retries = new Retries(parts.env().dice());
+    this.config = parts.config();
+    this.timers = parts.timers();
+    this.retries = new Retries(config, parts.env().dice());
   }
 
   /// Where it is connected to, or tries to be; empty if nowhere.
@@ -98,24 +105,14 @@ final class StoreLink {
       return;
     }
     used = true;
-    long bytes = weight(message);
-    if (queuedBytes.addAndGet(bytes) > QUEUE_BYTES_MAX) {
-      queuedBytes.addAndGet(-bytes);
-      unreachable(message);
-      return;
-    }
-    queue.offer(message);
+    queue.add(message);
   }
 
-  private static long weight(GroupMessage message) {
-    long bytes = MESSAGE_OVERHEAD_BYTES;
-    if (message instanceof GroupMessage.OfRaft raft
-        && raft.message() instanceof dev.cairn.raft.Message.Append append) {
-      for (var entry : append.entries()) {
-        bytes += entry.weight();
-      }
-    }
-    return bytes;
+  /// Runs `grant` when a snapshot chunk of that size may be sent, or when the link fails.
+  void requestSnapshotChunk(long bytes, Runnable grant) {
+    used = true;
+    queue.addSnapshotChunk(bytes, grant);
+    flush();
   }
 
   private void unreachable(GroupMessage message) {
@@ -141,7 +138,12 @@ final class StoreLink {
     int seen = 1;
     do {
       while (open.isReady() && !queue.isEmpty()) {
-        send(open);
+        var batch = queue.poll(config.maxBandwidth().applyAsLong(store), clock.monotonicNanos());
+        if (batch.isEmpty()) {
+          scheduleFlush();
+          break;
+        }
+        send(open, batch);
       }
       seen = draining.addAndGet(-seen);
     } while (seen != 0);
@@ -149,9 +151,11 @@ final class StoreLink {
 
   /// Without memory for the buffers gRPC ends the stream, and [#broken] is told; whoever flushes is
   /// often the log's writer or a poller, and must not come to harm.
-  private void send(ClientCallStreamObserver<BatchRaftMessage> open) {
+  private void send(ClientCallStreamObserver<BatchRaftMessage> open, List<GroupMessage> messages) {
+    var batch = BatchRaftMessage.newBuilder();
+    messages.forEach(message -> batch.addMsgs(MessageCodec.encode(message)));
     try {
-      open.onNext(nextBatch());
+      open.onNext(batch.build());
     } catch (OutOfMemoryError full) {
       if (!String.valueOf(full.getMessage()).contains("direct")) {
         throw full;
@@ -160,19 +164,15 @@ final class StoreLink {
     }
   }
 
-  private BatchRaftMessage nextBatch() {
-    var batch = BatchRaftMessage.newBuilder();
-    long bytes = 0;
-    for (int i = 0; i < BATCH_MESSAGES_MAX && bytes < BATCH_BYTES_MAX; i++) {
-      var message = queue.poll();
-      if (message == null) {
-        break;
-      }
-      bytes += weight(message);
-      batch.addMsgs(MessageCodec.encode(message));
+  private void scheduleFlush() {
+    if (flushScheduled.compareAndSet(false, true)) {
+      timers.schedule(
+          THROTTLE_INTERVAL,
+          () -> {
+            flushScheduled.set(false);
+            flush();
+          });
     }
-    queuedBytes.addAndGet(-bytes);
-    return batch.build();
   }
 
   private synchronized void connectIfDue() {
@@ -182,7 +182,7 @@ final class StoreLink {
     if (due) {
       state = State.CONNECTING;
       addresses.find(store, this::connect);
-    } else if (state == State.BROKEN || state == State.REMOVED) {
+    } else if (state == State.BROKEN || state == State.REMOVED || state == State.CLOSED) {
       drop();
     }
   }
@@ -354,19 +354,11 @@ final class StoreLink {
     }
   }
 
-  /// Empties the queue. One at a time, like draining.
+  /// Empties the queue, whatever the bandwidth limit.
   private void drop() {
-    if (draining.getAndIncrement() != 0) {
-      return;
+    while (!queue.isEmpty()) {
+      queue.poll(0, clock.monotonicNanos()).forEach(this::unreachable);
     }
-    int seen = 1;
-    do {
-      for (var message = queue.poll(); message != null; message = queue.poll()) {
-        queuedBytes.addAndGet(-weight(message));
-        unreachable(message);
-      }
-      seen = draining.addAndGet(-seen);
-    } while (seen != 0);
   }
 
   synchronized void close() {
@@ -377,5 +369,6 @@ final class StoreLink {
     if (open != null) {
       open.onCompleted();
     }
+    drop();
   }
 }

@@ -10,6 +10,7 @@ import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.Inbound;
 import dev.cairn.multiraft.transport.Pacer;
 import dev.cairn.multiraft.transport.PeerRef;
+import dev.cairn.multiraft.transport.StoreStatus;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.EventLoops;
 import io.grpc.netty.NettyServerBuilder;
@@ -82,7 +83,9 @@ final class GrpcTransportTest {
   }
 
   private void say() {
-    transport.send(new GroupMessage.Alive(new PeerRef(0, 1, false), new PeerRef(0, OTHER, false)));
+    transport.send(
+        new GroupMessage.Alive(
+            new PeerRef(0, 1, false), new PeerRef(0, OTHER, false), StoreStatus.UNKNOWN));
     transport.flush();
   }
 

@@ -13,6 +13,7 @@ import dev.cairn.multiraft.transport.GroupStamp;
 import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.multiraft.transport.ReceivedSnapshot;
 import dev.cairn.multiraft.transport.ResolvedGroup;
+import dev.cairn.multiraft.transport.StoreStatus;
 import dev.cairn.raft.Message;
 import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.EntryKind;
@@ -183,7 +184,7 @@ final class MessageCodecTest {
           new GroupMessage.Rest(number(), peer(), peer(), stamp(), kind, number(), number());
       assertThat(overTheWire(message)).isEqualTo(message);
     }
-    var alive = new GroupMessage.Alive(peer(), peer());
+    var alive = new GroupMessage.Alive(peer(), peer(), new StoreStatus(1_200, true, "zürich"));
     assertThat(overTheWire(alive)).isEqualTo(alive);
   }
 

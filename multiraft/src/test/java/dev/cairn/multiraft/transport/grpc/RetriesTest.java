@@ -20,7 +20,7 @@ final class RetriesTest {
         }
       };
 
-  private final Retries retries = new Retries(LOW);
+  private final Retries retries = new Retries(LinkConfig.DEFAULT, LOW);
   private long now = Duration.ofDays(1).toNanos();
 
   private void pass(Duration time) {

@@ -1,0 +1,45 @@
+package dev.cairn.multiraft.transport.grpc;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
+import com.google.protobuf.UnknownFieldSet.Field;
+import dev.cairn.multiraft.transport.StoreStatus;
+
+/// Carries a [StoreStatus] in fields that kvproto's RaftMessage does not declare. Older releases
+/// skip them, so they need no format level.
+///
+/// ```
+/// 50011 disk latency in ms (varint), 50012 disk hung (varint), 50013 zone (UTF-8)
+/// ```
+final class StoreStatusCodec {
+  private static final int LATENCY = 50_011;
+  private static final int HUNG = 50_012;
+  private static final int ZONE = 50_013;
+
+  private StoreStatusCodec() {}
+
+  static UnknownFieldSet encode(StoreStatus status) {
+    var zone = ByteString.copyFromUtf8(status.zone());
+    return UnknownFieldSet.newBuilder()
+        .addField(LATENCY, Field.newBuilder().addVarint(status.diskLatencyMillis()).build())
+        .addField(HUNG, Field.newBuilder().addVarint(status.diskHung() ? 1 : 0).build())
+        .addField(ZONE, Field.newBuilder().addLengthDelimited(zone).build())
+        .build();
+  }
+
+  static StoreStatus decode(UnknownFieldSet fields) {
+    if (!fields.hasField(LATENCY)) {
+      return StoreStatus.UNKNOWN;
+    }
+    var zones = fields.getField(ZONE).getLengthDelimitedList();
+    return new StoreStatus(
+        varint(fields, LATENCY),
+        varint(fields, HUNG) != 0,
+        zones.isEmpty() ? "" : zones.getLast().toStringUtf8());
+  }
+
+  private static long varint(UnknownFieldSet fields, int number) {
+    var values = fields.getField(number).getVarintList();
+    return values.isEmpty() ? 0 : values.getLast();
+  }
+}

@@ -1,0 +1,79 @@
+package dev.cairn.server;
+
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.placement.PdClient;
+import dev.cairn.net.placement.StoreLookup;
+import dev.cairn.server.config.StoreServerConfig;
+import java.util.TreeMap;
+import kvproto.metapb.StoreLabel;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The start-up steps by which a store presents itself to PD.
+final class StoreRegistration {
+  private static final Logger LOG = LoggerFactory.getLogger(StoreRegistration.class);
+
+  private StoreRegistration() {}
+
+  static kvproto.metapb.Store describe(
+      StoreServerConfig config, HostPort address, HostPort status) {
+    var server = config.server();
+    var store =
+        kvproto.metapb.Store.newBuilder()
+            .setAddress(advertised(server.advertiseAddr(), address, "--advertise-addr"))
+            .setStatusAddress(
+                advertised(server.advertiseStatusAddr(), status, "--advertise-status-addr"))
+            .setVersion(StoreServer.REPORTED_VERSION)
+            .setDeployPath(config.storage().dataDir().toString());
+    new TreeMap<>(server.labels())
+        .forEach(
+            (key, value) -> store.addLabels(StoreLabel.newBuilder().setKey(key).setValue(value)));
+    return store.build();
+  }
+
+  private static String advertised(String chosen, HostPort listening, String flag) {
+    if (!chosen.isEmpty()) {
+      return HostPort.parse(chosen, flag).toString();
+    }
+    if (listening.host().equals("0.0.0.0") || listening.host().equals("::")) {
+      throw new CairnException(
+          ErrorCode.CONFIG_INVALID,
+          "the store listens on "
+              + listening
+              + ", which others cannot connect to; set "
+              + flag
+              + " to an address that they can");
+    }
+    return listening.toString();
+  }
+
+  static void checkNotRemoved(StoreServerConfig config, PdClient pd, long id) {
+    if (PdClient.await(pd.store(id)) instanceof StoreLookup.Tombstone) {
+      throw new CairnException(
+          ErrorCode.DATA_DIR_FOREIGN,
+          "data directory "
+              + config.storage().dataDir()
+              + " is that of store "
+              + id
+              + ", which was removed from the cluster");
+    }
+  }
+
+  /// Before clients come: those of API V2 are at a loss with a Region that reaches beyond their
+  /// keyspace, and more so when it is divided there later.
+  static void divideKeyspaces(PdClient pd) {
+    var _ =
+        pd.keyspace("DEFAULT")
+            .handle((_, failed) -> {
+              if (failed != null) {
+                LOG.atWarn()
+                    .addKeyValue("reason", failed)
+                    .log("PD does not tell of keyspaces; some clients of API V2 need to know them");
+              }
+              return true;
+            })
+            .join();
+  }
+}

@@ -1,0 +1,88 @@
+package dev.cairn.server.config;
+
+import dev.cairn.base.config.ByteSize;
+import dev.cairn.multiraft.transport.grpc.LinkConfig;
+import dev.cairn.store.replication.SemiSyncConfig;
+import java.time.Duration;
+import java.util.Map;
+
+/// The `[replication]` section: traffic to other stores, and when a write is committed.
+///
+/// @param maxBandwidth bytes a second to each other store, 0 for no limit
+/// @param maxBandwidthByStore other limits for some stores, by store id
+/// @param retryInterval the first delay before reconnecting to a store; it doubles with each
+///   failure
+/// @param maxRetryInterval the longest such delay
+/// @param mode what a commit needs
+/// @param labelKey the store label that names the zone
+/// @param semiSyncTimeout how long a write waits for a second zone
+public record ReplicationSettings(
+    ByteSize maxBandwidth,
+    Map<String, String> maxBandwidthByStore,
+    Duration retryInterval,
+    Duration maxRetryInterval,
+    Mode mode,
+    String labelKey,
+    Duration semiSyncTimeout) {
+  private static final ByteSize BANDWIDTH_MIN = ByteSize.ofKib(64);
+
+  /// No limit, and plain Raft.
+  public static final ReplicationSettings DEFAULT =
+      new ReplicationSettings(
+          ByteSize.ofBytes(0),
+          Map.of(),
+          LinkConfig.DEFAULT.retryInterval(),
+          LinkConfig.DEFAULT.maxRetryInterval(),
+          Mode.MAJORITY,
+          "zone",
+          Duration.ofSeconds(10));
+
+  /// What a commit needs.
+  public enum Mode {
+    /// A majority of the voters.
+    MAJORITY,
+    /// Also replicas in two zones, until the timeout.
+    SEMI_SYNC
+  }
+
+  public ReplicationSettings {
+    maxBandwidthByStore = Map.copyOf(maxBandwidthByStore);
+    checkBandwidth("max-bandwidth", maxBandwidth);
+    maxBandwidthByStore.forEach(ReplicationSettings::checkStoreBandwidth);
+    DurationRange.check("retry-interval", retryInterval, Duration.ofMillis(1));
+    DurationRange.check("max-retry-interval", maxRetryInterval, retryInterval);
+    DurationRange.check("semi-sync-timeout", semiSyncTimeout, Duration.ofSeconds(1));
+  }
+
+  private static void checkStoreBandwidth(String store, String limit) {
+    if (!store.matches("[1-9][0-9]{0,17}")) {
+      throw new IllegalArgumentException(
+          "max-bandwidth-by-store takes store ids as keys, not '" + store + "'");
+    }
+    checkBandwidth("max-bandwidth-by-store." + store, ByteSize.parse(limit));
+  }
+
+  private static void checkBandwidth(String key, ByteSize limit) {
+    if (limit.bytes() != 0 && limit.compareTo(BANDWIDTH_MIN) < 0) {
+      throw new IllegalArgumentException(
+          key + " must be 0 (no limit) or at least " + BANDWIDTH_MIN + " a second, not " + limit);
+    }
+  }
+
+  long bandwidthTo(long store) {
+    String own =
+        maxBandwidthByStore.isEmpty() ? null : maxBandwidthByStore.get(Long.toString(store));
+    return (own == null ? maxBandwidth : ByteSize.parse(own)).bytes();
+  }
+
+  SemiSyncConfig semiSync(Map<String, String> labels) {
+    String zone = labels.getOrDefault(labelKey, "");
+    if (mode == Mode.SEMI_SYNC && zone.isEmpty()) {
+      throw new IllegalArgumentException(
+          "replication.mode semi-sync needs a zone: start the store with --labels "
+              + labelKey
+              + "=NAME");
+    }
+    return new SemiSyncConfig(mode == Mode.SEMI_SYNC, zone, semiSyncTimeout);
+  }
+}

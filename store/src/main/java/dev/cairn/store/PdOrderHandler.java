@@ -1,0 +1,56 @@
+package dev.cairn.store;
+
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.multiraft.MultiRaft;
+import dev.cairn.store.peer.BeforeChange;
+import dev.cairn.store.peer.PeerCommand;
+import dev.cairn.store.report.Placement;
+import dev.cairn.store.report.RegionOrder;
+import dev.cairn.store.report.RescueOrder;
+import java.util.function.Consumer;
+
+/// Carries out PD's orders to this store.
+record PdOrderHandler(
+    long store,
+    RegionMap regions,
+    MultiRaft multiRaft,
+    BeforeChange beforeChange,
+    Consumer<RescueOrder> onRescue,
+    Consumer<Throwable> onFatal)
+    implements Placement.OrderListener {
+  @Override
+  public void order(RegionOrder order) {
+    Runnable tell = () -> multiRaft.tell(order.region(), new PeerCommand.Order(order));
+    switch (order) {
+      case RegionOrder.Transfer _, RegionOrder.Merge _ ->
+          beforeChange.prepare(order.region(), tell);
+      // A split comes to that once PD has given ids.
+      case RegionOrder.Split _, RegionOrder.ChangeMembers _ -> tell.run();
+    }
+  }
+
+  @Override
+  public void rescue(RescueOrder order) {
+    onRescue.accept(order);
+  }
+
+  /// One that was emptied leads nothing. One that was given up for lost and comes back from behind
+  /// a broken network does, but others have gone on without it.
+  @Override
+  public void removed() {
+    int leads = regions.led().size();
+    if (leads > 0) {
+      onFatal.accept(
+          new CairnException(
+              ErrorCode.DATA_DIR_FOREIGN,
+              "store %d was removed from the cluster, but still leads %d Regions: what it would serve is out of date"
+                  .formatted(store, leads)));
+    }
+  }
+
+  @Override
+  public void reportAll() {
+    regions.led().forEach(led -> multiRaft.tell(led.region().id(), new PeerCommand.Report()));
+  }
+}

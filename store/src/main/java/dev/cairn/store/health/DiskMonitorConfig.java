@@ -1,0 +1,11 @@
+package dev.cairn.store.health;
+
+import java.nio.file.Path;
+import java.util.function.Supplier;
+
+/// Which disks a store monitors.
+///
+/// @param logDir the directory of the Raft log
+/// @param dataDir the directory of the engine
+/// @param thresholds may change at any time
+public record DiskMonitorConfig(Path logDir, Path dataDir, Supplier<DiskThresholds> thresholds) {}

@@ -1,0 +1,156 @@
+package dev.cairn.store.health;
+
+import dev.cairn.base.env.Env;
+import dev.cairn.base.env.Loop;
+import dev.cairn.engine.Engine;
+import dev.cairn.engine.raftlog.RaftLog;
+import dev.cairn.engine.replicated.Peer;
+import dev.cairn.engine.replicated.Region;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// The health of this store's disks, compared with that of other stores. Thread-safe; no query
+/// blocks.
+public final class StoreHealth implements AutoCloseable {
+  /// The interval between samples.
+  public static final long SAMPLE_MILLIS = 100;
+
+  /// Leaders move only to a store whose disk is at least this many times faster.
+  private static final int LATENCY_RATIO = 4;
+
+  private final long store;
+  private final Supplier<DiskThresholds> thresholds;
+  private final RemoteStores remotes;
+  private final Loop loop;
+  private final DiskMonitor logDisk;
+  private final DiskMonitor dataDisk;
+  private final List<Consumer<DiskState>> listeners = new CopyOnWriteArrayList<>();
+  private final LongAdder plainEvictions = new LongAdder();
+  private final LongAdder confChangeEvictions = new LongAdder();
+  private volatile DiskState state = DiskState.HEALTHY;
+
+  /// Takes no samples before [#start].
+  public StoreHealth(
+      long store,
+      Env env,
+      DiskMonitorConfig config,
+      RemoteStores remotes,
+      Consumer<Throwable> onFatal) {
+    this.store = store;
+    this.thresholds = config.thresholds();
+    this.remotes = remotes;
+    String name = "store-" + store;
+    this.loop = env.loops().open(name + "-health", onFatal);
+    this.logDisk =
+        new DiskMonitor(env, config.logDir(), env.loops().open(name + "-log-probe", onFatal));
+    this.dataDisk =
+        new DiskMonitor(env, config.dataDir(), env.loops().open(name + "-data-probe", onFatal));
+  }
+
+  /// The engine, with its reads counting towards the data disk's score.
+  public Engine monitor(Engine engine) {
+    return new MonitoredEngine(engine, dataDisk.calls());
+  }
+
+  /// The log, with its operations counting towards the log disk's score.
+  public RaftLog monitor(RaftLog log) {
+    return new MonitoredRaftLog(log, logDisk.calls());
+  }
+
+  /// Calls `listener` with the new [#state] after each sample. It must not block.
+  public void onSample(Consumer<DiskState> listener) {
+    listeners.add(listener);
+  }
+
+  /// Starts sampling.
+  public void start() {
+    loop.execute(this::sample);
+  }
+
+  private void sample() {
+    var limits = thresholds.get();
+    var now = logDisk.sample(limits).worst(dataDisk.sample(limits));
+    state = now;
+    listeners.forEach(listener -> listener.accept(now));
+    loop.schedule(Duration.ofMillis(SAMPLE_MILLIS), this::sample);
+  }
+
+  /// The worse of the two disks.
+  public DiskState state() {
+    return state;
+  }
+
+  /// The disk under the Raft log.
+  public DiskState logDisk() {
+    return logDisk.state();
+  }
+
+  /// The disk under the engine.
+  public DiskState dataDisk() {
+    return dataDisk.state();
+  }
+
+  /// What other stores report.
+  public RemoteStores remotes() {
+    return remotes;
+  }
+
+  /// Whether this store is degraded and the Region would be served better by the others.
+  public boolean shouldYield(Region region) {
+    if (!state.isDegraded() || !thresholds.get().evictLeaders()) {
+      return false;
+    }
+    // With only the data disk hung, this store still votes and acknowledges entries.
+    boolean countsInQuorum = dataDisk().hung() && logDisk().score() < DiskState.SUSPECT_SCORE;
+    return region.hasQuorumWithout(other -> other == store ? !countsInQuorum : !isFaster(other))
+        && region.peers().stream().anyMatch(this::canTakeOver);
+  }
+
+  /// Whether the peer is a voter that could lead in place of this degraded store.
+  public boolean canTakeOver(Peer peer) {
+    boolean staysVoter = peer.role() == Peer.Role.VOTER || peer.role() == Peer.Role.INCOMING_VOTER;
+    return staysVoter && peer.store() != store && isFaster(peer.store());
+  }
+
+  private boolean isFaster(long other) {
+    var status = remotes.current(other);
+    if (status == null || status.diskHung()) {
+      return false;
+    }
+    // A store of an older release may be just as slow, but cannot be worse than hung.
+    return status.isKnown()
+        ? status.diskLatencyMillis() <= state.degradedMillis() / LATENCY_RATIO
+        : state.hung();
+  }
+
+  /// Whether that store is slow compared with this one, and should get no leader from it.
+  public boolean isSlower(long other) {
+    var status = remotes.current(other);
+    var limits = thresholds.get();
+    return status != null
+        && limits.evictLeaders()
+        && status.diskLatencyMillis()
+            >= Math.max(limits.slow().toMillis(), state.latencyMillis() * LATENCY_RATIO);
+  }
+
+  /// Counts a leader that starts to hand over because of the disk.
+  public void countEviction(boolean pendingConfChange) {
+    (pendingConfChange ? confChangeEvictions : plainEvictions).increment();
+  }
+
+  /// How many leaders have done so, with or without a pending configuration change.
+  public long evictions(boolean pendingConfChange) {
+    return (pendingConfChange ? confChangeEvictions : plainEvictions).sum();
+  }
+
+  @Override
+  public void close() {
+    loop.close();
+    logDisk.close();
+    dataDisk.close();
+  }
+}

@@ -1,0 +1,5 @@
+/// Tests of semi-synchronous replication.
+@NullMarked
+package dev.cairn.store.replication;
+
+import org.jspecify.annotations.NullMarked;
