@@ -3,6 +3,7 @@ package dev.cairn.cli;
 import dev.cairn.cli.bench.BenchCommand;
 import dev.cairn.cli.ctl.CtlCommand;
 import dev.cairn.cli.drill.DrillCommand;
+import dev.cairn.cli.log.Logs;
 import dev.cairn.cli.playground.PlaygroundCommand;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.raw.RawCommand;
@@ -88,6 +89,7 @@ public final class Main implements Runnable {
   /// Runs the command that `args` name and ends the process with its exit code.
   public static void main(String[] args) {
     var code = run(Console.system(), args);
+    Logs.flush();
     Runtime.getRuntime().exit(code);
   }
 
@@ -108,7 +110,11 @@ public final class Main implements Runnable {
     return line.setDefaultValueProvider(new SaidBefore())
         .setOut(console.out())
         .setErr(console.err())
-        .setExecutionExceptionHandler(exit)
+        .setExecutionExceptionHandler((failure, command, parsed) -> {
+          // So that the error is the last line.
+          Logs.flush();
+          return exit.handleExecutionException(failure, command, parsed);
+        })
         .setParameterExceptionHandler(exit)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setUsageHelpAutoWidth(false)

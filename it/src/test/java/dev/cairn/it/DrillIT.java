@@ -45,4 +45,32 @@ final class DrillIT {
       assertThat(left).isEmpty();
     }
   }
+
+  /// The verdict depends on the throughput, so only the rest of the result is asserted.
+  @Test
+  void aHungDiskIsSurvivedWithoutErrors() throws IOException {
+    var chart = home.resolve("chart.svg");
+    var arguments =
+        List.of(
+            "drill",
+            "io-hang",
+            "--regions",
+            "4",
+            "--warm-up",
+            "5s",
+            "--duration",
+            "10s",
+            "--svg",
+            chart.toString(),
+            "--json");
+    try (var drill = new CairnProcess("drill", home.resolve("drill.log"), arguments)) {
+      drill.start();
+      int code = drill.awaitDeath(TAKES_AT_MOST);
+      assertThat(chart).as(drill.output()).content().startsWith("<svg");
+      var result = new ObjectMapper().readTree(drill.output());
+      assertThat(result.path("problems")).isEmpty();
+      assertThat(result.path("during").valueStream().skip(2)).anyMatch(rate -> rate.asLong() > 0);
+      assertThat(code).isEqualTo(result.path("good").asBoolean() ? 0 : 1);
+    }
+  }
 }

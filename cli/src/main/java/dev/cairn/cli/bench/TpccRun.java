@@ -29,6 +29,8 @@ final class TpccRun {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   private final Map<Profile.Kind, Tally> tallies = new EnumMap<>(Profile.Kind.class);
+  private final LongAdder completed = new LongAdder();
+  private final LongAdder abandoned = new LongAdder();
   private final LongAdder withdrawn = new LongAdder();
   private final AtomicReference<@Nullable CairnException> loss = new AtomicReference<>();
   private volatile boolean over;
@@ -55,7 +57,21 @@ final class TpccRun {
     }
   }
 
-  private void work(Terminal terminal) {
+  void stop() {
+    over = true;
+  }
+
+  long completed() {
+    return completed.sum();
+  }
+
+  /// Transactions that timed out or have an unknown outcome.
+  long abandoned() {
+    return abandoned.sum();
+  }
+
+  /// Runs one terminal until [#stop].
+  void work(Terminal terminal) {
     while (!over && loss.get() == null) {
       var profile = terminal.next();
       var tally = tally(profile.kind());
@@ -64,6 +80,7 @@ final class TpccRun {
       while (!isDone(terminal, profile, begun)) {
         if (System.nanoTime() - begun > PATIENCE.toNanos()) {
           tally.failure("given up");
+          abandoned.increment();
           break;
         }
         pause(backoff.next());
@@ -83,14 +100,20 @@ final class TpccRun {
     var tally = tally(profile.kind());
     try {
       switch (terminal.attempt(profile)) {
-        case DONE -> tally.success(System.nanoTime() - begun);
+        case DONE -> {
+          tally.success(System.nanoTime() - begun);
+          completed.increment();
+        }
         case WITHDRAWN -> withdrawn.increment();
         case CONFLICT -> {
           tally.failure("conflict");
           return false;
         }
         // If it was tried again, it might be done twice.
-        case UNKNOWN -> tally.failure("outcome unknown, not tried again");
+        case UNKNOWN -> {
+          tally.failure("outcome unknown, not tried again");
+          abandoned.increment();
+        }
       }
       return true;
     } catch (CairnException failed) {

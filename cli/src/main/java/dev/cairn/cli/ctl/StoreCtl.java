@@ -21,6 +21,8 @@ import picocli.CommandLine.Parameters;
       "A store is Up, Disconnected (silent for 20 s), Down (silent for PD's max-store-down-time, 30",
       "minutes by default: its replicas are replaced), Offline (it was deleted and is being emptied)",
       "or a Tombstone (it is empty and has left: its process can be stopped).",
+      "",
+      "SLOW-SCORE rates its disks from 1 (healthy) to 100 (slow or hung).",
       ""
     },
     footer = {
@@ -80,7 +82,9 @@ final class StoreCtl implements Callable<Integer> {
   }
 
   static Table table(JsonNode answer) {
-    var table = new Table("ID", "ADDRESS", "STATE", "LEADERS", "REGIONS", "USED", "FREE", "LABELS");
+    var table =
+        new Table(
+            "ID", "ADDRESS", "STATE", "LEADERS", "REGIONS", "USED", "FREE", "LABELS", "SLOW-SCORE");
     for (var one : answer.has("stores") ? answer.path("stores") : List.of(answer)) {
       var store = one.path("store");
       var status = one.path("status");
@@ -92,7 +96,8 @@ final class StoreCtl implements Callable<Integer> {
           status.path("region_count").asText("0"),
           status.path("used_size").asText("-"),
           status.path("available").asText("-"),
-          labels(store.path("labels")));
+          labels(store.path("labels")),
+          status.path("slow_score").asText("-"));
     }
     return table;
   }

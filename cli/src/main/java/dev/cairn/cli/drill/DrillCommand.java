@@ -1,23 +1,26 @@
 package dev.cairn.cli.drill;
 
-import com.google.protobuf.ByteString;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.cli.bench.CheckedWorkload;
+import dev.cairn.cli.bench.TpccWorkload;
 import dev.cairn.cli.ctl.JsonHttp;
 import dev.cairn.cli.ctl.PdHttp;
 import dev.cairn.cli.raw.Cluster;
-import dev.cairn.cli.server.Scratch;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.tls.Tls;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -42,6 +45,8 @@ import picocli.CommandLine.Spec;
           + " stores,",
       "                   while users still reach it",
       "  rolling-restart  all stores and PDs are restarted, one after another",
+      "  io-hang          the disk of the store that leads most Regions hangs",
+      "  slow-disk        every sync of that disk is delayed",
       "",
       "Without --pd it happens to a cluster of its own: a process for each server, on free ports"
           + " of",
@@ -54,6 +59,7 @@ import picocli.CommandLine.Spec;
       "Every acknowledged write must be there, and timestamps must rise.",
       "",
       "Exit code 0 only if nothing was lost, no user saw an error, and all went on in time.",
+      "io-hang and slow-disk chart the throughput; in time means that 80 percent of it is back.",
       ""
     },
     footer = {
@@ -61,6 +67,7 @@ import picocli.CommandLine.Spec;
       "Examples:",
       "  cairn drill store-down",
       "  cairn drill pd-pause --repeat 10 --json",
+      "  cairn drill io-hang --workload tpcc --pending-conf-change",
       "  cairn drill region-down --pd 10.0.1.10:2379"
     })
 public final class DrillCommand implements Callable<Integer> {
@@ -68,7 +75,6 @@ public final class DrillCommand implements Callable<Integer> {
   private static final int FOREIGN_PLACES = 4;
 
   private static final int REPLICAS = 3;
-  private static final int SPLIT_RETRIES = 8;
 
   private final Console console;
 
@@ -119,13 +125,23 @@ public final class DrillCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Only the verdict and the figures, as JSON.")
   private boolean json;
 
+  @ArgGroup(exclusive = false, heading = "%nOptions of io-hang and slow-disk:%n")
+  private @Nullable DiskDrillOptions diskOptions;
+
   DrillCommand(Console console) {
     this.console = console;
   }
 
   @Override
-  public Integer call() {
+  public Integer call() throws InterruptedException {
     var kind = kind();
+    if (kind.isDiskDrill() && pd.isEmpty()) {
+      return runDiskDrill(kind, diskOptions == null ? new DiskDrillOptions() : diskOptions);
+    }
+    if (diskOptions != null && !kind.isDiskDrill()) {
+      throw new ParameterException(
+          spec.commandLine(), kind.label() + " does not take the options of io-hang and slow-disk");
+    }
     var verdict = pd.isEmpty() ? onOwn(kind) : onForeign(kind);
     if (json) {
       console.say(PdHttp.pretty(verdict.json()));
@@ -175,47 +191,53 @@ public final class DrillCommand implements Callable<Integer> {
   }
 
   private Verdict onOwn(Kind kind) {
-    var kept = dataDir;
-    var dir = kept == null ? Scratch.make("cairn-drill-") : kept.toAbsolutePath();
-    var fleet = new Fleet(dir, kind, stores);
-    var ended = new AtomicBoolean();
-    Runnable end =
-        () -> {
-          if (ended.compareAndSet(false, true)) {
-            fleet.close();
-            if (kept == null) {
-              Scratch.remove(dir, console);
-            }
-          }
-        };
-    Runtime.getRuntime().addShutdownHook(new Thread(end, "shutdown"));
-    try (var cluster = Cluster.connect(fleet.pdAddresses(), Load.PATIENCE, 1)) {
-      show("%d PDs and %d stores start".formatted(kind.pds(), stores));
-      var health = new Health(fleet, cluster);
-      fleet.startPds();
-      health.awaitPds();
-      fleet.start();
-      health.awaitWhole(false);
-      divide(cluster);
-      health.awaitWhole(false);
+    try (var own = new DrillCluster(kind, stores, dataDir, null, console)) {
+      own.start(Load.splitKeys(regions), this::show);
       var places = Load.places(regions);
       var used = places.stream().filter(place -> places.indexOf(place) % 2 == 0).toList();
-      var site = new Site.Own(kind, fleet, health, regions - used.size());
-      return rounds(kind, fleet.pdAddresses(), used, site);
-    } finally {
-      end.run();
+      var site = new Site.Own(kind, own.fleet(), own.health(), regions - used.size());
+      return rounds(kind, own.fleet().pdAddresses(), used, site);
     }
   }
 
-  /// A Region for each place, with leaders everywhere.
-  private void divide(Cluster cluster) {
-    var keys =
-        new ArrayList<>(Load.places(regions).stream().map(ByteString::copyFromUtf8).toList());
-    keys.removeFirst();
-    while (!keys.isEmpty()
-        && PdClient.await(cluster.pd().splitRegions(keys, SPLIT_RETRIES, true)) < 100) {
-      show("Regions are being divided and spread");
+  private int runDiskDrill(Kind kind, DiskDrillOptions options) throws InterruptedException {
+    if (repeat > 1) {
+      throw new ParameterException(
+          spec.commandLine(),
+          kind.label()
+              + " does not take --repeat: PD keeps leaders off a store for minutes after its disk recovers");
     }
+    try {
+      options.validate(kind);
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+    }
+    int storeCount = options.pendingConfChange ? Math.max(stores, REPLICAS + 1) : stores;
+    try (var own = new DrillCluster(kind, storeCount, dataDir, options.preload, console);
+        CheckedWorkload workload =
+            switch (options.workload) {
+              case RAW -> new RawWorkload(own.connection(), regions);
+              case TPCC -> new TpccWorkload(own.connection(), Load.PATIENCE);
+            }) {
+      own.start(workload.splitKeys(regions), this::show);
+      var result =
+          new DiskDrill(kind, options, own.fleet(), workload, this::show)
+              .run(own.health(), withinSeconds);
+      show("");
+      (json ? List.of(PdHttp.pretty(result.json())) : result.lines()).forEach(console::say);
+      writeChart(options.chartFile(kind), result);
+      return result.isGood() ? Exit.OK : Exit.FAILED;
+    }
+  }
+
+  private void writeChart(Path file, DiskDrillResult result) {
+    try {
+      Files.writeString(file, ThroughputChart.svg(result.title(), result.throughput()));
+    } catch (IOException e) {
+      throw new CairnException(
+          ErrorCode.DISK_FAILED, "cannot write the chart " + file + ": " + e.getMessage(), e);
+    }
+    show("Chart: " + file);
   }
 
   private Verdict rounds(Kind kind, List<String> endpoints, List<String> places, Site site) {

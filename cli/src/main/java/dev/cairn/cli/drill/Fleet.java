@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// A cluster of the drill's own: each server a process, on free ports of this machine.
 final class Fleet implements AutoCloseable {
@@ -26,16 +27,18 @@ final class Fleet implements AutoCloseable {
   private final List<String> statusAddresses = new ArrayList<>();
   private final Map<Server, Outlet> outlets = new HashMap<>();
   private final Map<Server, DiskHang> disks = new HashMap<>();
+  private final Map<Server, DiskFault> storeDisks = new HashMap<>();
 
   /// Servers that are not started yet, prepared for what shall happen to them.
   ///
   /// @param dir for their data and logs
-  Fleet(Path dir, Kind kind, int storeCount) {
+  /// @param preload see [DiskFault]
+  Fleet(Path dir, Kind kind, int storeCount, @Nullable Path preload) {
     this.dir = dir;
     this.ports = freePorts(3 * kind.pds() + 2 * storeCount);
     addPds(kind);
     for (int n = 1; n <= storeCount; n++) {
-      addStore(kind, n);
+      addStore(kind, n, preload);
     }
   }
 
@@ -77,7 +80,7 @@ final class Fleet implements AutoCloseable {
       }
       var disk = kind == Kind.PD_DISK_HANG ? new DiskHang(ports.pop()) : null;
       var options = disk == null ? List.<String>of() : disk.jvmOptions();
-      var pd = new Server(name, address, log(name), options, arguments);
+      var pd = new Server(name, address, log(name), options, arguments, Map.of());
       if (disk != null) {
         disks.put(pd, disk);
       }
@@ -85,7 +88,7 @@ final class Fleet implements AutoCloseable {
     }
   }
 
-  private void addStore(Kind kind, int n) {
+  private void addStore(Kind kind, int n, @Nullable Path preload) {
     var name = "store-" + n;
     var address = HOST + ports.pop();
     var arguments = new ArrayList<>(List.of("store", "--addr", address));
@@ -98,7 +101,12 @@ final class Fleet implements AutoCloseable {
     arguments.addAll(List.of("--set", "raft-engine.memory-limit=32MiB"));
     var outlet = kind == Kind.PARTITION ? new Outlet() : null;
     var options = outlet == null ? List.<String>of() : outlet.jvmOptions();
-    var store = new Server(name, address, log(name), options, arguments);
+    var fault = new DiskFault(dir.resolve(name), preload);
+    if (kind.isDiskDrill()) {
+      arguments.addAll(fault.storeArguments());
+    }
+    var store = new Server(name, address, log(name), options, arguments, fault.environment());
+    storeDisks.put(store, fault);
     if (outlet != null) {
       outlets.put(store, outlet);
     }
@@ -177,6 +185,10 @@ final class Fleet implements AutoCloseable {
     Objects.requireNonNull(disks.get(pd), "only a drill about disks prepares for that").begin();
   }
 
+  DiskFault disk(Server store) {
+    return Objects.requireNonNull(storeDisks.get(store));
+  }
+
   /// Undoes all that was done: what was cut is joined, what stood still goes on, who is dead lives.
   void mend() {
     outlets.values().forEach(Outlet::open);
@@ -189,6 +201,7 @@ final class Fleet implements AutoCloseable {
   @Override
   public void close() {
     all().forEach(Server::end);
+    storeDisks.values().forEach(DiskFault::end);
     outlets.values().forEach(Outlet::close);
   }
 }

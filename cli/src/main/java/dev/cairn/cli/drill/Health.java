@@ -97,11 +97,16 @@ final class Health {
   }
 
   private static int resting(String statusAddress) {
+    return metric(statusAddress, RESTING);
+  }
+
+  /// The value of one sample of a store's metrics, given with its labels.
+  static int metric(String statusAddress, String sample) {
     try (var metrics = URI.create("http://" + statusAddress + "/metrics").toURL().openStream()) {
       return new String(metrics.readAllBytes(), UTF_8)
           .lines()
-          .filter(line -> line.startsWith(RESTING))
-          .mapToInt(line -> (int) Double.parseDouble(line.substring(RESTING.length())))
+          .filter(line -> line.startsWith(sample))
+          .mapToInt(line -> (int) Double.parseDouble(line.substring(sample.length())))
           .sum();
     } catch (IOException failed) {
       throw new CairnException(

@@ -11,7 +11,9 @@ enum Kind {
   PD_PAUSE("pd-pause"),
   PD_DISK_HANG("pd-disk-hang"),
   PARTITION("partition"),
-  ROLLING_RESTART("rolling-restart");
+  ROLLING_RESTART("rolling-restart"),
+  IO_HANG("io-hang"),
+  SLOW_DISK("slow-disk");
 
   private static final int PDS = 3;
 
@@ -30,6 +32,11 @@ enum Kind {
     return Arrays.stream(values()).filter(kind -> kind.label.equals(label)).findFirst();
   }
 
+  /// Whether [DiskDrill] runs it.
+  boolean isDiskDrill() {
+    return this == IO_HANG || this == SLOW_DISK;
+  }
+
   /// Whether Regions lose their leaders.
   boolean takesLeaders() {
     return this != PD_DOWN && this != PD_PAUSE && this != PD_DISK_HANG;
@@ -38,7 +45,7 @@ enum Kind {
   /// How many PDs a cluster of the drill's own has.
   int pds() {
     return switch (this) {
-      case REGION_DOWN, STORE_DOWN, PARTITION -> 1;
+      case REGION_DOWN, STORE_DOWN, PARTITION, IO_HANG, SLOW_DISK -> 1;
       case PD_DOWN, PD_PAUSE, PD_DISK_HANG, ROLLING_RESTART -> PDS;
     };
   }

@@ -1,5 +1,6 @@
 package dev.cairn.cli.drill;
 
+import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.cli.raw.Cluster;
 import dev.cairn.cli.raw.RawClient;
@@ -69,6 +70,11 @@ final class Load implements AutoCloseable {
       places.add(place(i));
     }
     return places;
+  }
+
+  /// The boundaries that give each of the first `count` places its own Region.
+  static List<ByteString> splitKeys(int count) {
+    return places(count).stream().skip(1).map(ByteString::copyFromUtf8).toList();
   }
 
   private void start(Runnable user) {

@@ -6,6 +6,7 @@ import dev.cairn.cli.server.ChildServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A PD or a store of the drill's own cluster: a process that can be treated badly. Thread-safe.
@@ -15,6 +16,7 @@ final class Server {
   private final Path log;
   private final List<String> options;
   private final List<String> arguments;
+  private final Map<String, String> environment;
   private @Nullable Process process;
   private boolean ended;
 
@@ -23,7 +25,15 @@ final class Server {
   /// @param address where clients reach it
   /// @param options for its JVM
   /// @param arguments what follows `cairn`
-  Server(String name, String address, Path log, List<String> options, List<String> arguments) {
+  /// @param environment additional variables
+  Server(
+      String name,
+      String address,
+      Path log,
+      List<String> options,
+      List<String> arguments,
+      Map<String, String> environment) {
+    this.environment = Map.copyOf(environment);
     this.name = name;
     this.address = address;
     this.log = log;
@@ -50,7 +60,7 @@ final class Server {
       return;
     }
     try {
-      process = ChildServer.start(log, options, arguments);
+      process = ChildServer.start(log, options, arguments, environment);
     } catch (IOException failed) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED, name + " cannot be started: " + failed.getMessage(), failed);

@@ -92,6 +92,7 @@ final class Strike {
         yield what;
       }
       case ROLLING_RESTART -> restartAll(fleet, health);
+      case IO_HANG, SLOW_DISK -> throw new IllegalArgumentException(kind + " is run by DiskDrill");
     };
   }
 

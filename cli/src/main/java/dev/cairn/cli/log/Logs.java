@@ -3,7 +3,10 @@ package dev.cairn.cli.log;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.Layout;
+import ch.qos.logback.core.LayoutBase;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.joran.spi.ConsoleTarget;
@@ -19,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +32,8 @@ public final class Logs {
   private static final String FILE_SIZE_MAX = "128MB";
   private static final int FILES_KEPT = 5;
 
+  private static volatile @Nullable NonBlockingAppender serverLog;
+
   private Logs() {}
 
   /// A server's log on standard error. `level` is debug, info, warn or error.
@@ -35,7 +41,7 @@ public final class Logs {
     var context = context();
     var appender = new ConsoleAppender<ILoggingEvent>();
     appender.setTarget(ConsoleTarget.SystemErr.getName());
-    use(context, appender, level(level));
+    useNonBlocking(context, appender, level(level));
   }
 
   /// A server's log in `file`, which is renamed and begun anew at 128 MB; five old ones are kept.
@@ -68,7 +74,7 @@ public final class Logs {
     trigger.start();
     appender.setRollingPolicy(window);
     appender.setTriggeringPolicy(trigger);
-    use(context, appender, parsed);
+    useNonBlocking(context, appender, parsed);
   }
 
   /// From now on what is at least as important as `level` is logged, without users' keys if
@@ -95,11 +101,49 @@ public final class Logs {
     context().getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.OFF);
   }
 
+  /// Writes out what a server has logged, waiting a few seconds at most. Call it before exiting.
+  public static void flush() {
+    var appender = serverLog;
+    if (appender != null) {
+      appender.flush();
+    }
+  }
+
   static void use(
       LoggerContext context, OutputStreamAppender<ILoggingEvent> appender, Level level) {
+    start(context, appender, lineLayout(context));
+    install(context, appender, level);
+  }
+
+  private static void useNonBlocking(
+      LoggerContext context, OutputStreamAppender<ILoggingEvent> target, Level level) {
+    start(
+        context,
+        target,
+        new LayoutBase<>() {
+          @Override
+          public String doLayout(ILoggingEvent formatted) {
+            return formatted.getMessage();
+          }
+        });
+    var appender = new NonBlockingAppender(lineLayout(context), target);
+    appender.setContext(context);
+    appender.start();
+    install(context, appender, level);
+    serverLog = appender;
+  }
+
+  private static LineLayout lineLayout(LoggerContext context) {
     var layout = new LineLayout();
     layout.setContext(context);
     layout.start();
+    return layout;
+  }
+
+  private static void start(
+      LoggerContext context,
+      OutputStreamAppender<ILoggingEvent> appender,
+      Layout<ILoggingEvent> layout) {
     var encoder = new LayoutWrappingEncoder<ILoggingEvent>();
     encoder.setContext(context);
     encoder.setCharset(StandardCharsets.UTF_8);
@@ -108,6 +152,10 @@ public final class Logs {
     appender.setContext(context);
     appender.setEncoder(encoder);
     appender.start();
+  }
+
+  private static void install(
+      LoggerContext context, Appender<ILoggingEvent> appender, Level level) {
     var root = context.getLogger(Logger.ROOT_LOGGER_NAME);
     root.detachAndStopAllAppenders();
     root.addAppender(appender);

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /// `cairn pd` and `cairn store` as children of this process, with its JVM's options. They end when
@@ -27,6 +28,13 @@ public final class ChildServer {
   /// @param arguments what follows `cairn`
   public static Process start(Path log, List<String> options, List<String> arguments)
       throws IOException {
+    return start(log, options, arguments, Map.of());
+  }
+
+  /// The same with additional environment variables.
+  public static Process start(
+      Path log, List<String> options, List<String> arguments, Map<String, String> environment)
+      throws IOException {
     // RocksDB unpacks its library there, and who is killed leaves it behind: beside the logs, it
     // goes with them.
     var unpacked = log.resolveSibling("unpacked").toAbsolutePath();
@@ -42,7 +50,9 @@ public final class ChildServer {
     line.addAll(List.of("-cp", System.getProperty("java.class.path"), MAIN_CLASS));
     line.addAll(arguments);
     line.add("--end-with-parent");
-    return new ProcessBuilder(line)
+    var child = new ProcessBuilder(line);
+    child.environment().putAll(environment);
+    return child
         .redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
         .start();

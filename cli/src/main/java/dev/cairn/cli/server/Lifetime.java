@@ -1,5 +1,6 @@
 package dev.cairn.cli.server;
 
+import dev.cairn.cli.log.Logs;
 import dev.cairn.cli.terminal.Exit;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,6 +32,7 @@ public final class Lifetime {
         () -> {
           if (closed.compareAndSet(false, true)) {
             close.run();
+            Logs.flush();
           }
         };
     Runtime.getRuntime().addShutdownHook(new Thread(once, "shutdown"));

@@ -2,6 +2,7 @@ package dev.cairn.cli.server;
 
 import dev.cairn.base.config.ConfigBinder;
 import dev.cairn.base.config.ConfigText;
+import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.cli.log.Logs;
 import dev.cairn.cli.terminal.Console;
@@ -101,6 +102,10 @@ public final class StoreCommand implements Callable<Integer> {
   @Option(names = "--end-with-parent", hidden = true)
   private boolean endWithParent;
 
+  /// For `cairn drill`; see [StallingDisk].
+  @Option(names = "--stall-flag", hidden = true)
+  private @Nullable Path stallFlag;
+
   StoreCommand(Console console) {
     this.console = console;
   }
@@ -116,9 +121,17 @@ public final class StoreCommand implements Callable<Integer> {
     if (endWithParent) {
       Lifetime.endWithParent();
     }
-    var server = StoreServer.start(SystemEnv.create(), effective);
+    var server = StoreServer.start(env(), effective);
     server.settings().follow(now -> Logs.adjust(now.log().level(), now.security().redactInfoLog()));
     return Lifetime.await(server::close, server.fatal());
+  }
+
+  private Env env() {
+    var env = SystemEnv.create();
+    var flag = stallFlag;
+    return flag == null
+        ? env
+        : new Env(env.clock(), env.dice(), new StallingDisk(env.disk(), flag), env.loops());
   }
 
   private SettingsFile flags() {

@@ -11,7 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,6 +40,7 @@ public final class CairnProcess implements AutoCloseable {
   private final List<String> arguments;
   private final Path log;
   private final List<String> jvmOptions;
+  private final Map<String, String> environment = new HashMap<>();
   private String classPath = classPath();
   private @Nullable Process process;
 
@@ -73,6 +76,11 @@ public final class CairnProcess implements AutoCloseable {
     classPath = other;
   }
 
+  /// Adds environment variables from the next start on.
+  public void addEnvironment(Map<String, String> variables) {
+    environment.putAll(variables);
+  }
+
   /// Runs this build again from the next start on.
   public void useCurrentBuild() {
     classPath = classPath();
@@ -95,6 +103,7 @@ public final class CairnProcess implements AutoCloseable {
       builder.environment().putIfAbsent("MALLOC_TOP_PAD_", "67108864");
       builder.environment().putIfAbsent("MALLOC_ARENA_MAX", "2");
       builder.environment().putIfAbsent("MALLOC_MMAP_THRESHOLD_", "262144");
+      builder.environment().putAll(environment);
       process = builder.start();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

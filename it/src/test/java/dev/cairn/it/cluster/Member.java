@@ -1,5 +1,7 @@
 package dev.cairn.it.cluster;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
@@ -123,6 +125,25 @@ public record Member(
     } catch (IOException _) {
       return 0;
     }
+  }
+
+  /// The value of a metric sample, given with its labels.
+  public double metric(String sample) {
+    try (var page = URI.create("http://" + statusAddress + "/metrics").toURL().openStream()) {
+      return new String(page.readAllBytes(), UTF_8)
+          .lines()
+          .filter(line -> line.startsWith(sample + " "))
+          .mapToDouble(line -> Double.parseDouble(line.substring(sample.length())))
+          .findFirst()
+          .orElseThrow();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// How many Regions a store leads, by its own count.
+  public int leaders() {
+    return (int) metric("tikv_raftstore_region_count{type=\"leader\"}");
   }
 
   /// Removes its data. It must be dead.

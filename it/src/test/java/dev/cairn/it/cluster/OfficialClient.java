@@ -62,6 +62,11 @@ public record OfficialClient(TiSession session, RawKVClient raw) implements Auto
     return of(configuration);
   }
 
+  /// Connects with the client's own defaults: 200 ms per call, 2 s per operation.
+  public static OfficialClient withDefaultsTo(String address) {
+    return of(TiConfiguration.createRawDefault(address));
+  }
+
   /// Connects to the PD at `address` for transactions.
   public static OfficialClient transactionalTo(String address) {
     var configuration = TiConfiguration.createDefault(address);

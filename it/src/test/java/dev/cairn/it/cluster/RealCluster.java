@@ -81,6 +81,22 @@ public final class RealCluster implements AutoCloseable {
     return cluster;
   }
 
+  /// A cluster with one store in each of these zones, not started yet.
+  public static RealCluster inZones(List<String> zones, List<String> storeArguments) {
+    var cluster = new RealCluster(List.of());
+    for (String zone : zones) {
+      var arguments = new ArrayList<>(storeArguments);
+      arguments.addAll(List.of("--labels", "zone=" + zone));
+      cluster.stores.add(
+          Member.store(
+              cluster.home,
+              "store-" + (cluster.stores.size() + 1),
+              cluster.pd().address(),
+              arguments));
+    }
+    return cluster;
+  }
+
   /// A cluster of several PDs and of stores that know all of them, not started yet.
   public static RealCluster withPds(int pdCount, int storeCount) {
     var cluster = new RealCluster(home -> Member.pds(home, pdCount));

@@ -229,4 +229,24 @@ public final class Population {
     }
     return made;
   }
+
+  /// Up to `count` ascending keys that divide the first warehouse: by table, then within its stock.
+  public static List<ByteString> splitKeys(int count) {
+    var tables =
+        List.of(
+            Keys.stocks(1),
+            Keys.district(1, 0),
+            Keys.lines(1, 0),
+            Keys.warehouse(1),
+            Keys.customers(1, 0),
+            Keys.orders(1, 0),
+            Keys.newOrders(1, 0));
+    var keys = new ArrayList<>(tables.subList(0, Math.min(count, tables.size())));
+    int stockParts = count - keys.size() + 1;
+    for (int part = 1; part < stockParts; part++) {
+      keys.add(Keys.stock(1, part * (ITEMS / stockParts)));
+    }
+    keys.sort(ByteString.unsignedLexicographicalComparator());
+    return keys;
+  }
 }

@@ -1,0 +1,138 @@
+package dev.cairn.cli.server;
+
+import dev.cairn.base.env.Disk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/// The disk of a store in a drill. While the file `flag` exists, syncs hang or, if it holds a
+/// number, take that many milliseconds longer. RocksDB's own I/O does not pass through here.
+record StallingDisk(Disk delegate, Path flag) implements Disk {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
+  private void stall() throws IOException {
+    try {
+      String mode = mode();
+      for (; mode.equals("hang"); mode = mode()) {
+        Thread.sleep(POLL_INTERVAL);
+      }
+      if (!mode.isEmpty()) {
+        Thread.sleep(Long.parseLong(mode));
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted in a stalled sync", e);
+    }
+  }
+
+  private String mode() throws IOException {
+    try {
+      return Files.exists(flag) ? Files.readString(flag).strip() : "";
+    } catch (NoSuchFileException _) {
+      return "";
+    }
+  }
+
+  @Override
+  public Disk.File openForWrite(Path path) throws IOException {
+    return new StallingFile(delegate.openForWrite(path), this);
+  }
+
+  @Override
+  public void syncDirectory(Path directory) throws IOException {
+    stall();
+    delegate.syncDirectory(directory);
+  }
+
+  @Override
+  public Disk.File openForRead(Path path) throws IOException {
+    return delegate.openForRead(path);
+  }
+
+  @Override
+  public void createDirectories(Path directory) throws IOException {
+    delegate.createDirectories(directory);
+  }
+
+  @Override
+  public List<String> list(Path directory) throws IOException {
+    return delegate.list(directory);
+  }
+
+  @Override
+  public boolean exists(Path path) {
+    return delegate.exists(path);
+  }
+
+  @Override
+  public void delete(Path path) throws IOException {
+    delegate.delete(path);
+  }
+
+  @Override
+  public void deleteRecursively(Path path) throws IOException {
+    delegate.deleteRecursively(path);
+  }
+
+  @Override
+  public void rename(Path from, Path to) throws IOException {
+    delegate.rename(from, to);
+  }
+
+  @Override
+  public long usableBytes(Path path) throws IOException {
+    return delegate.usableBytes(path);
+  }
+
+  @Override
+  public long totalBytes(Path path) throws IOException {
+    return delegate.totalBytes(path);
+  }
+
+  @Override
+  public Disk.Lock lock(Path directory) throws IOException {
+    return delegate.lock(directory);
+  }
+
+  @Override
+  public Disk.Syncs syncs() {
+    return delegate.syncs();
+  }
+
+  private record StallingFile(Disk.File delegate, StallingDisk disk) implements Disk.File {
+    @Override
+    public void sync() throws IOException {
+      disk.stall();
+      delegate.sync();
+    }
+
+    @Override
+    public int read(ByteBuffer buffer, long position) throws IOException {
+      return delegate.read(buffer, position);
+    }
+
+    @Override
+    public void write(ByteBuffer buffer, long position) throws IOException {
+      delegate.write(buffer, position);
+    }
+
+    @Override
+    public long size() throws IOException {
+      return delegate.size();
+    }
+
+    @Override
+    public void truncate(long size) throws IOException {
+      delegate.truncate(size);
+    }
+
+    @Override
+    public void close() throws IOException {
+      delegate.close();
+    }
+  }
+}
