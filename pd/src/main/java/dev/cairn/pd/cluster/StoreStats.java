@@ -47,7 +47,7 @@ public record StoreStats(
     return slowScore >= SLOW_SCORE;
   }
 
-  /// Whether the slow score is no higher than that of a healthy disk under load.
+  /// Whether the slow score says that the disks are clearly healthy.
   public boolean hasHealthyDisks() {
     return slowScore < SUSPECT_SCORE;
   }

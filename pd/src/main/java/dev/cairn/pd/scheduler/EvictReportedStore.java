@@ -35,7 +35,7 @@ final class EvictReportedStore implements Search {
     var evicted = settings.get().evicted();
     if (!evicted.isEmpty() && hasRecovered(view.store(evicted.getFirst()))) {
       evict("");
-    } else if (evicted.isEmpty() || wellSinceNanos != null) {
+    } else if (evicted.isEmpty() || isWell(view.store(evicted.getFirst()))) {
       // A store that only waits out its recovery time makes way for one that is affected now.
       choose(view);
     }
@@ -69,12 +69,19 @@ final class EvictReportedStore implements Search {
     };
   }
 
+  private boolean isWell(@Nullable Store store) {
+    return store != null && store.heard() && settings.get().isOverOn(store);
+  }
+
   private boolean hasRecovered(@Nullable Store store) {
     if (store == null || store.condition() == Store.Condition.TOMBSTONE) {
       return true;
     }
-    if (!store.heard() || !settings.get().isOverOn(store)) {
-      wellSinceNanos = null;
+    if (!isWell(store)) {
+      // Only a relapse restarts the recovery time: a healthy disk's score rises under heavy load.
+      if (settings.get().isSeenOn(store)) {
+        wellSinceNanos = null;
+      }
       return false;
     }
     long now = clock.monotonicNanos();

@@ -83,4 +83,14 @@ final class UnavailableStoreTest {
     assertThat(fleet.report(1, 1, false).report(2, 100, false).run(MINUTE).leaders().get(1))
         .isZero();
   }
+
+  @ParameterizedTest
+  @CsvSource({"55, true", "85, false"})
+  void onlyARelapseRestartsTheRecoveryTime(int peakScore, boolean leadsAgain) {
+    var fleet = new Fleet(3, 60, 1).report(1, 100, false).run(MINUTE);
+    for (int i = 0; i < 7; i++) {
+      fleet.report(1, peakScore, false).run(MINUTE).report(1, 10, false).run(MINUTE);
+    }
+    assertThat(fleet.leaders().getFirst() > 0).isEqualTo(leadsAgain);
+  }
 }
