@@ -96,6 +96,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -285,7 +286,16 @@ public final class StoreServer implements AutoCloseable {
 
   private Loops.Pool openDiskPool() {
     int count = config.disk().readThreads();
-    var pool = env.loops().pool("disk-read", count, DISK_READS_MAX, this::fail);
+    // A bug that one request meets must not stop the store just because it missed the cache.
+    Consumer<Throwable> onFailure =
+        thrown -> {
+          if (thrown instanceof RuntimeException bug) {
+            unexpected(bug);
+          } else {
+            fail(thrown);
+          }
+        };
+    var pool = env.loops().pool("disk-read", count, DISK_READS_MAX, onFailure);
     teardown.push("disk read pool", pool::close);
     return pool;
   }
@@ -606,7 +616,7 @@ public final class StoreServer implements AutoCloseable {
     } else {
       LOG.atError()
           .setCause(thrown)
-          .log("A request failed by a bug and was answered so; the store goes on. Report this");
+          .log("A request failed because of a bug; the store goes on. Report this");
     }
   }
 
