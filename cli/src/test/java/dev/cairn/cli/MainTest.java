@@ -186,9 +186,12 @@ final class MainTest {
   @Test
   void whereTheClusterIsCanBeSaidBeforeTheSubcommand() {
     for (var line :
-        List.of("ctl --pd no:1 store", "ctl config --pd no:1 show", "raw --pd no:1 get k")) {
+        List.of(
+            "ctl --pd 127.0.0.1:1 store",
+            "ctl config --pd 127.0.0.1:1 show",
+            "raw --pd 127.0.0.1:1 get k")) {
       assertThat(cairn((line + " --timeout 1").split(" ", -1))).as(line).isEqualTo(Exit.FAILED);
     }
-    assertThat(err.toString().lines()).hasSize(3).allMatch(line -> line.contains("no:1"));
+    assertThat(err.toString().lines()).hasSize(3).allMatch(line -> line.contains("127.0.0.1:1"));
   }
 }

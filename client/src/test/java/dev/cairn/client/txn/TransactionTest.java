@@ -498,4 +498,26 @@ final class TransactionTest {
   private static KvPair pair(String key) {
     return KvPair.newBuilder().setKey(bytes(key)).setValue(bytes("v")).build();
   }
+
+  @Test
+  void anAbortAfterALostAttemptLeavesTheOutcomeUnknown() {
+    var abort = KeyError.newBuilder().setAbort("below the GC safe point").build();
+    cluster.answers(_ ->
+        cluster.asked(PrewriteRequest.class).size() == 1
+            ? new Reply.Lost<>()
+            : answer(PrewriteResponse.newBuilder().addErrors(abort).build()));
+    assertThat(writing(CONFIG, "a").commit()).isInstanceOf(CommitOutcome.Unknown.class);
+
+    cluster.answers(request -> {
+      if (!(request instanceof CommitRequest)) {
+        return good(request);
+      }
+      return cluster.asked(CommitRequest.class).size() == 1
+          ? new Reply.Lost<>()
+          : answer(CommitResponse.newBuilder().setError(abort).build());
+    });
+    assertThat(writing(CONFIG.inTwoPhases(), "a").commit())
+        .isInstanceOf(CommitOutcome.Unknown.class);
+    assertThat(cluster.asked(BatchRollbackRequest.class)).isEmpty();
+  }
 }

@@ -11,6 +11,7 @@ import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.replicated.GcSafePoints;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionContext;
@@ -194,6 +195,18 @@ final class FlashbackTest {
       return here.isPresent() && here.get().region().flashback() == 20;
     });
     assertThat(cluster.snapshotsDelivered()).isGreaterThan(2);
+    until(() -> isDone(restore()));
+    until(() -> read("a", 30).equals("old"));
+  }
+
+  @Test
+  void aPreparedFlashbackCanFinishAfterTheSafePointHasPassedIt() {
+    until(() -> isDone(prepare()));
+    for (int number = 1; number <= 3; number++) {
+      cluster.store(number).safePoints().advance(GcSafePoints.of(15));
+    }
+    until(() -> prepare().toString().contains("GC safe point"));
+    until(() -> read("a", 30).equals("FlashbackInProgress"));
     until(() -> isDone(restore()));
     until(() -> read("a", 30).equals("old"));
   }
