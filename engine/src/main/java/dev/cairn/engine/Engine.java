@@ -47,7 +47,7 @@ public interface Engine extends AutoCloseable, Reads {
   void onFlushed(Runnable listener);
 
   /// From now on tells of the key of each pair of `family` that is about to be put, by a batch or
-  /// from a file.
+  /// from a file. Call it before any writer starts: keys already in an open batch are not reported.
   ///
   /// @param listeners gives one for each batch and each call of [#ingest] that puts any
   void onPut(ColumnFamily family, Supplier<PutListener> listeners);

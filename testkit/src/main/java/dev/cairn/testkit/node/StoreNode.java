@@ -56,6 +56,8 @@ public final class StoreNode implements Addressee {
   /// What lives as long as the process.
   private static final class Life {
     private final SimProcess process;
+    private final KeyIndexes indexes;
+
     private @Nullable Loop net;
     private @Nullable PdLink link;
     private @Nullable Store store;
@@ -63,8 +65,9 @@ public final class StoreNode implements Addressee {
     private @Nullable ReplicatedKv door;
     private @Nullable TxnDoor txnDoor;
 
-    Life(SimProcess process) {
+    Life(SimProcess process, KeyIndexes indexes) {
       this.process = process;
+      this.indexes = indexes;
     }
   }
 
@@ -121,9 +124,11 @@ public final class StoreNode implements Addressee {
     cluster.trace().event(machine.name(), Kind.START, 0, 0, "");
     stopping = false;
     var process = machine.start(this::failed);
-    var started = new Life(process);
-    life = started;
     memory = memory.crash(process.env().disk());
+    var indexes = new KeyIndexes(memory, process.env().clock(), cluster.mutation());
+    var started = new Life(process, indexes);
+    life = started;
+
     process.spawn("main", () -> bringUp(started));
   }
 
@@ -248,7 +253,7 @@ public final class StoreNode implements Addressee {
       if (now.txnDoor == null) {
         var env = now.process.env();
         now.txnDoor =
-            new TxnDoor(door, store, memory, env, net, link, cluster.mutation(), this::failed);
+            new TxnDoor(door, store, now.indexes, env, net, link, cluster.mutation(), this::failed);
         store.beforeChanges(now.txnDoor::beforeChange);
         startGc(store, env);
       }

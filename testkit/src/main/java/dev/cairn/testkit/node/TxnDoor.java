@@ -1,12 +1,8 @@
 package dev.cairn.testkit.node;
 
-import dev.cairn.base.bytes.Key;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.QueueLoad;
-import dev.cairn.engine.ColumnFamily;
-import dev.cairn.engine.Engine;
-import dev.cairn.engine.PutListener;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.engine.replicated.ReplicatedKv;
@@ -14,11 +10,7 @@ import dev.cairn.mvcc.Transactions;
 import dev.cairn.mvcc.flow.LockWaits;
 import dev.cairn.mvcc.flow.MaxTsLimit;
 import dev.cairn.mvcc.flow.PessimisticLocks;
-import dev.cairn.mvcc.read.EarlierRecords;
-import dev.cairn.mvcc.read.LockedKeys;
 import dev.cairn.mvcc.read.MemoryLocks;
-import dev.cairn.mvcc.read.NewestRecords;
-import dev.cairn.mvcc.record.Timestamps;
 import dev.cairn.mvcc.replica.CommitGuard;
 import dev.cairn.mvcc.resolved.ResolvedWatch;
 import dev.cairn.server.admission.Admission;
@@ -27,11 +19,9 @@ import dev.cairn.server.operation.Reading;
 import dev.cairn.server.txn.TxnOperations;
 import dev.cairn.server.txn.TxnRules;
 import dev.cairn.store.Store;
-import dev.cairn.store.region.DataKeys;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import kvproto.kvrpcpb.BatchGetRequest;
@@ -69,19 +59,19 @@ public final class TxnDoor {
   private static final int KEY_BYTES_MAX = 8 << 10;
 
   private final Mutation mutation;
-  private final AtomicLong heard = new AtomicLong();
+
   private final Transactions transactions;
   private final TxnOperations operations;
 
   /// @param kv the store's door for reads and writes
   /// @param store the store itself
-  /// @param engine where it keeps its data
+  /// @param indexes what it knows of the keys in its engine
   /// @param timers runs what waits
   /// @param onFatal hears of an exception that a thread let out
   TxnDoor(
       ReplicatedKv kv,
       Store store,
-      Engine engine,
+      KeyIndexes indexes,
       Env env,
       Loop timers,
       PdLink pd,
@@ -91,7 +81,7 @@ public final class TxnDoor {
     var regions = mutation == Mutation.ROLLBACK_LOST ? new ForgivingDoor(kv) : kv;
     var clock = env.clock();
     var pool = env.loops().pool("txn", THREADS, QUEUE_MAX, onFatal);
-    var locked = lockedKeys(engine);
+    var locked = indexes.locked();
     var memory = new MemoryLocks(locked);
     var ofReaders = mutation == Mutation.READS_UNKNOWN ? new MemoryLocks(locked) : memory;
     Supplier<CompletionStage<Long>> timestamps =
@@ -107,7 +97,7 @@ public final class TxnDoor {
                 pool,
                 timers,
                 memory,
-                newestRecords(engine, Timestamps.ofMillis(clock.wallMillis()), timers),
+                indexes.loadNewest(timers),
                 LOCKS_IN_MEMORY,
                 LockWaits.Lookout.NOBODY,
                 timestamps));
@@ -132,41 +122,6 @@ public final class TxnDoor {
                 clock,
                 env.loops().open("resolved", onFatal)))
         .start();
-  }
-
-  private NewestRecords newestRecords(Engine engine, long now, Loop loop) {
-    var newest = new NewestRecords(now, 0);
-    PutListener listener = key -> newest.comes(DataKeys.decode(key));
-    engine.onPut(ColumnFamily.WRITE, () -> listening(listener, Mutation.RECORDS_MISSED));
-    PutListener earlier = mutation == Mutation.PAST_FORGOTTEN ? _ -> {} : listener;
-    new EarlierRecords(engine, earlier, newest, loop).start();
-    return newest;
-  }
-
-  private LockedKeys lockedKeys(Engine engine) {
-    var locked = new LockedKeys(0);
-    var listeners = locked.listeners(key -> Key.of(DataKeys.decode(key)));
-    engine.onPut(ColumnFamily.LOCK, () -> listening(listeners.get(), Mutation.LOCKS_MISSED));
-    return locked;
-  }
-
-  /// Does not hear every other key, if the store is mutated so.
-  private PutListener listening(PutListener listener, Mutation hardOfHearing) {
-    return mutation != hardOfHearing
-        ? listener
-        : new PutListener() {
-          @Override
-          public void comes(byte[] key) {
-            if (heard.incrementAndGet() % 2 == 0) {
-              listener.comes(key);
-            }
-          }
-
-          @Override
-          public void over() {
-            listener.over();
-          }
-        };
   }
 
   private void tell(Store store, Map<RegionView, Long> resolved, long newestRead) {

@@ -3,14 +3,17 @@ package dev.cairn.testkit.run;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.cairn.testkit.fault.FaultPlan;
+import dev.cairn.testkit.workload.Load;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -49,5 +52,13 @@ final class RegressionSeedsTest {
   @MethodSource("seeds")
   void whatFailedOnceHolds(Known known) {
     Clean.check(Simulation.run(known.settings(), null));
+  }
+
+  /// A restarted store was applying its log when its first transactional request arrived. The
+  /// simulator attached the key indexes only then, so a follower read missed the newest version.
+  @Test
+  void keyIndexesIncludeWritesAppliedDuringStartUp() {
+    var settings = Settings.of(42_000_700).lasting(Duration.ofSeconds(30)).with(Load.TXN);
+    Clean.check(Simulation.run(settings, null));
   }
 }
