@@ -5,14 +5,7 @@
   <parent><groupId>dev.cairn</groupId><artifactId>cairn</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>cairn-cli</artifactId>
   <dependencies>
-    <dependency>
-      <groupId>dev.cairn</groupId><artifactId>cairn-testkit</artifactId>
-      <!-- The contract suites need these; the simulator does not. -->
-      <exclusions>
-        <exclusion><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId></exclusion>
-        <exclusion><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId></exclusion>
-      </exclusions>
-    </dependency>
+    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-sim</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-server</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-pd</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-client</artifactId></dependency>

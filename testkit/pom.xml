@@ -5,19 +5,16 @@
   <parent><groupId>dev.cairn</groupId><artifactId>cairn</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>cairn-testkit</artifactId>
   <dependencies>
-    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-server</artifactId></dependency>
-    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-client</artifactId></dependency>
-    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-pd</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-store</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-multiraft</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-raft</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-engine</artifactId></dependency>
-    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-net</artifactId></dependency>
-    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-proto</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-base</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId></dependency>
+    <!-- Brings the product modules onto the class path of the architecture tests. -->
+    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-sim</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>

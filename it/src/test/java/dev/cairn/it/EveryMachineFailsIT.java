@@ -9,7 +9,7 @@ import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.load.RecordedLoad;
 import dev.cairn.it.load.TimestampLoad;
-import dev.cairn.testkit.check.Linearizability;
+import dev.cairn.sim.check.Linearizability;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.cairn.cli.sim;
 
 import dev.cairn.cli.terminal.Console;
-import dev.cairn.testkit.run.Result;
+import dev.cairn.sim.run.Result;
 import java.util.Locale;
 
 /// Says now and then how far a swarm has come. Thread-safe.

@@ -1,4 +1,4 @@
-/// `cairn sim`: runs the simulator of [dev.cairn.testkit.run] from a shell.
+/// `cairn sim`: runs the simulator of [dev.cairn.sim.run] from a shell.
 @NullMarked
 package dev.cairn.cli.sim;
 

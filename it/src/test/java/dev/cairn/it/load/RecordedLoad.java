@@ -2,9 +2,9 @@ package dev.cairn.it.load;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import dev.cairn.testkit.history.Call;
-import dev.cairn.testkit.history.Operation;
-import dev.cairn.testkit.history.Outcome;
+import dev.cairn.sim.history.Call;
+import dev.cairn.sim.history.Operation;
+import dev.cairn.sim.history.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,7 +23,7 @@ import org.tikv.raw.RawKVClient;
 import org.tikv.shade.com.google.protobuf.ByteString;
 
 /// Threads that use registers without a pause through the official client, and write down what they
-/// asked and heard for [dev.cairn.testkit.check.Linearizability].
+/// asked and heard for [dev.cairn.sim.check.Linearizability].
 ///
 /// The client repeats a call whose answer it did not get, without telling. So only what has its
 /// effect at most once however often it arrives is asked: registers that all threads share are

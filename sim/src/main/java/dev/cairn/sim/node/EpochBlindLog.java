@@ -1,0 +1,40 @@
+package dev.cairn.sim.node;
+
+import dev.cairn.engine.memory.MemoryEngine;
+import dev.cairn.engine.raftlog.ForwardingRaftLog;
+import dev.cairn.engine.raftlog.LogEntry;
+import dev.cairn.engine.raftlog.RaftLog;
+import dev.cairn.store.command.LogEntryCodec;
+import dev.cairn.store.region.LocalStates;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/// Gives writes out as if they had been accepted under the version that is in force by now:
+/// [Mutation#EPOCH_NOT_CHECKED].
+final class EpochBlindLog extends ForwardingRaftLog {
+  private static final int VERSION_AT = 1;
+
+  private final MemoryEngine memory;
+
+  EpochBlindLog(RaftLog whole, MemoryEngine memory) {
+    super(whole);
+    this.memory = memory;
+  }
+
+  @Override
+  public List<LogEntry> entries(long group, long from, long to, long maxBytes) {
+    return super.entries(group, from, to, maxBytes).stream()
+        .map(entry -> underPresentVersion(group, entry))
+        .toList();
+  }
+
+  private LogEntry underPresentVersion(long group, LogEntry entry) {
+    var state = LocalStates.peer(memory, group);
+    if (state.isEmpty() || !LogEntryCodec.isWrites(entry.data())) {
+      return entry;
+    }
+    byte[] data = entry.data().clone();
+    ByteBuffer.wrap(data).putLong(VERSION_AT, state.get().region().epoch().version());
+    return new LogEntry(entry.index(), entry.term(), entry.kind(), data);
+  }
+}

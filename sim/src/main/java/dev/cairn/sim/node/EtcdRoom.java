@@ -1,0 +1,129 @@
+package dev.cairn.sim.node;
+
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.env.Clock;
+import dev.cairn.base.env.Env;
+import dev.cairn.base.env.Loop;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.pd.grpc.etcd.EtcdServices;
+import dev.cairn.pd.member.Membership;
+import dev.cairn.pd.meta.MetaBatch;
+import dev.cairn.pd.meta.MetaStore;
+import dev.cairn.pd.meta.MetaView;
+import dev.cairn.pd.replica.Tenure;
+import dev.cairn.pd.revisions.Revisions;
+import dev.cairn.pd.revisions.WatchStream;
+import dev.cairn.pd.revisions.Watching;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import kvproto.etcdserverpb.ResponseHeader;
+import kvproto.etcdserverpb.WatchCreateRequest;
+import kvproto.etcdserverpb.WatchRequest;
+import org.jspecify.annotations.Nullable;
+
+/// What clients of etcd keep in PD, during one term of its leadership.
+///
+/// @param revisions takes what is asked
+/// @param loop the thread it lives on
+/// @param forgets whether watches begin with what happens next, see [Mutation#WATCH_FORGETS]
+public record EtcdRoom(Revisions revisions, Loop loop, boolean forgets) {
+  private static final int HASTE = 3;
+
+  static EtcdRoom open(
+      Env env,
+      Tenure tenure,
+      Membership membership,
+      Mutation mutation,
+      Consumer<Throwable> onFatal) {
+    var loop = env.loops().open("pd-etcd", onFatal);
+    var clock = mutation == Mutation.ETCD_LEASE_SHORT ? new HastyClock(env.clock()) : env.clock();
+    var header = EtcdServices.header(membership, tenure.term());
+    var around = new Revisions.Surroundings(clock, env.dice(), loop, header, tenure::holds);
+    var meta = mutation == Mutation.ETCD_BEFORE_QUORUM ? new HastyStore(tenure) : tenure;
+    boolean forgets = mutation == Mutation.WATCH_FORGETS;
+    try {
+      return new EtcdRoom(new Revisions(meta, around, onFatal::accept), loop, forgets);
+    } catch (CairnException e) {
+      loop.close();
+      throw e;
+    }
+  }
+
+  /// As a member that does not lead has it, who can change nothing: for
+  /// [Mutation#ETCD_WITHOUT_LEASE].
+  static EtcdRoom ofFollower(Env env, MetaView view, Loop loop) {
+    var header = ResponseHeader.getDefaultInstance();
+    var around = new Revisions.Surroundings(env.clock(), env.dice(), loop, header, () -> true);
+    return new EtcdRoom(new Revisions(new ReadOnly(view), around, _ -> {}), loop, false);
+  }
+
+  /// Opens a stream with one watch on it.
+  public WatchStream watch(Watching client, WatchCreateRequest request) {
+    var stream = revisions.watch(client);
+    var asked = forgets ? request.toBuilder().setStartRevision(0).build() : request;
+    stream.request(WatchRequest.newBuilder().setCreateRequest(asked).build(), () -> {});
+    return stream;
+  }
+
+  void close() {
+    revisions.close();
+    loop.close();
+  }
+
+  private record ReadOnly(MetaView view) implements MetaStore {
+    @Override
+    public byte @Nullable [] get(Key key) {
+      return view.get(key);
+    }
+
+    @Override
+    public List<Entry> range(KeyRange range, int limit) {
+      return view.range(range, limit);
+    }
+
+    @Override
+    public void apply(MetaBatch batch) {
+      throw new CairnException(ErrorCode.PD_NOT_LEADING, "a follower changes nothing");
+    }
+  }
+
+  private record HastyClock(Clock whole) implements Clock {
+    @Override
+    public long monotonicNanos() {
+      return HASTE * whole.monotonicNanos();
+    }
+
+    @Override
+    public long wallMillis() {
+      return whole.wallMillis();
+    }
+  }
+
+  /// Says of every change at once that it is durable.
+  private record HastyStore(MetaStore whole) implements MetaStore {
+    @Override
+    public byte @Nullable [] get(Key key) {
+      return whole.get(key);
+    }
+
+    @Override
+    public List<Entry> range(KeyRange range, int limit) {
+      return whole.range(range, limit);
+    }
+
+    @Override
+    public void apply(MetaBatch batch) {
+      whole.apply(batch);
+    }
+
+    @Override
+    public CompletionStage<Void> submit(MetaBatch batch) {
+      var _ = whole.submit(batch);
+      return CompletableFuture.completedFuture(null);
+    }
+  }
+}

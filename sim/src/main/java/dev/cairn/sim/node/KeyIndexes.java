@@ -1,0 +1,69 @@
+package dev.cairn.sim.node;
+
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.env.Clock;
+import dev.cairn.base.env.Loop;
+import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.Engine;
+import dev.cairn.engine.PutListener;
+import dev.cairn.mvcc.read.EarlierRecords;
+import dev.cairn.mvcc.read.LockedKeys;
+import dev.cairn.mvcc.read.NewestRecords;
+import dev.cairn.mvcc.record.Timestamps;
+import dev.cairn.store.region.DataKeys;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// A store's in-memory indexes of its engine: each key's newest record, and the locked keys.
+///
+/// Create it before the store starts, as a real store does. A write batch that was filled before
+/// the listeners were added and is written after the initial scan would be missed by both.
+final class KeyIndexes {
+  private final Engine engine;
+  private final Mutation mutation;
+  private final NewestRecords newest;
+  private final LockedKeys locked = new LockedKeys(0);
+  private final AtomicLong puts = new AtomicLong();
+
+  KeyIndexes(Engine engine, Clock clock, Mutation mutation) {
+    this.engine = engine;
+    this.mutation = mutation;
+    this.newest = new NewestRecords(Timestamps.ofMillis(clock.wallMillis()), 0);
+    var locks = locked.listeners(key -> Key.of(DataKeys.decode(key)));
+    engine.onPut(ColumnFamily.WRITE, () -> lossyIf(Mutation.RECORDS_MISSED, this::addRecord));
+    engine.onPut(ColumnFamily.LOCK, () -> lossyIf(Mutation.LOCKS_MISSED, locks.get()));
+  }
+
+  LockedKeys locked() {
+    return locked;
+  }
+
+  /// Starts the initial scan on `loop` and returns the index that it fills. Call it once.
+  NewestRecords loadNewest(Loop loop) {
+    PutListener earlier = mutation == Mutation.PAST_FORGOTTEN ? _ -> {} : this::addRecord;
+    new EarlierRecords(engine, earlier, newest, loop).start();
+    return newest;
+  }
+
+  private void addRecord(byte[] key) {
+    newest.comes(DataKeys.decode(key));
+  }
+
+  /// Drops every other key if the store runs with the given mutation.
+  private PutListener lossyIf(Mutation lossy, PutListener listener) {
+    return mutation != lossy
+        ? listener
+        : new PutListener() {
+          @Override
+          public void comes(byte[] key) {
+            if (puts.incrementAndGet() % 2 == 0) {
+              listener.comes(key);
+            }
+          }
+
+          @Override
+          public void over() {
+            listener.over();
+          }
+        };
+  }
+}

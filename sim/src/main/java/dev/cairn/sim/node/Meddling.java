@@ -1,0 +1,56 @@
+package dev.cairn.sim.node;
+
+import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.memory.MemoryEngine;
+import dev.cairn.store.region.DataKeys;
+import dev.cairn.store.region.LocalStates;
+import dev.cairn.store.region.PeerState;
+import java.util.HashSet;
+import java.util.Set;
+
+/// What a mistaken store would have written otherwise, put right (that is, wrong) behind its back.
+///
+/// For one fiber at a time.
+final class Meddling {
+  private final MemoryEngine memory;
+  private final Set<Long> merged = new HashSet<>();
+
+  Meddling(MemoryEngine memory) {
+    this.memory = memory;
+  }
+
+  /// Something was written.
+  void wrote(Mutation mutation) {
+    if (mutation != Mutation.TOMBSTONE_FORGOTTEN && mutation != Mutation.MERGE_WITHOUT_TAIL) {
+      return;
+    }
+    for (var state : LocalStates.all(memory)) {
+      if (state.phase() != PeerState.Phase.TOMBSTONE) {
+        continue;
+      }
+      if (mutation == Mutation.TOMBSTONE_FORGOTTEN) {
+        forget(state.region().id());
+      } else if (state.merge() != null && merged.add(state.region().id())) {
+        loseLast(state);
+      }
+    }
+  }
+
+  private void forget(long region) {
+    try (var batch = memory.batch()) {
+      LocalStates.deletePeer(batch, region);
+      memory.write(batch);
+    }
+  }
+
+  private void loseLast(PeerState source) {
+    try (var cursor =
+            memory.cursor(ColumnFamily.DEFAULT, DataKeys.encode(source.region().range()));
+        var batch = memory.batch()) {
+      if (cursor.seekToLast()) {
+        batch.delete(ColumnFamily.DEFAULT, cursor.key());
+        memory.write(batch);
+      }
+    }
+  }
+}

@@ -1,0 +1,416 @@
+package dev.cairn.sim.node;
+
+import dev.cairn.base.env.Clock;
+import dev.cairn.base.env.Disk;
+import dev.cairn.base.env.Loop;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.engine.Engine;
+import dev.cairn.engine.memory.MemoryEngine;
+import dev.cairn.engine.memory.MemoryOptions;
+import dev.cairn.engine.raftlog.RaftLog;
+import dev.cairn.engine.raftlog.segment.SegmentRaftLog;
+import dev.cairn.engine.raftlog.segment.SegmentRaftLogConfig;
+import dev.cairn.multiraft.transport.GroupMessage;
+import dev.cairn.multiraft.transport.Transport;
+import dev.cairn.pd.config.ReplicationConfig;
+import dev.cairn.pd.driver.Driver;
+import dev.cairn.pd.member.Membership;
+import dev.cairn.pd.meta.IdAllocator;
+import dev.cairn.pd.meta.MetaBatch;
+import dev.cairn.pd.meta.MetaKeys;
+import dev.cairn.pd.operator.Order;
+import dev.cairn.pd.replica.Founding;
+import dev.cairn.pd.replica.Identity;
+import dev.cairn.pd.replica.Office;
+import dev.cairn.pd.replica.Replica;
+import dev.cairn.pd.replica.ReplicaPace;
+import dev.cairn.pd.replica.Tenure;
+import dev.cairn.pd.roster.Roster;
+import dev.cairn.pd.tso.TimestampOracle;
+import dev.cairn.sim.runtime.Machine;
+import dev.cairn.sim.runtime.SimNetwork.Fate;
+import dev.cairn.sim.runtime.SimProcess;
+import dev.cairn.sim.trace.TraceEvent.Kind;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The machine of one member of PD. While it leads, it answers one question after the other.
+///
+/// For the world's thread.
+public final class PdNode implements Addressee {
+  private static final Path HOME = Path.of("/pd");
+  private static final Duration TICK = Duration.ofSeconds(1);
+  private static final Duration TSO_WINDOW = Duration.ofSeconds(3);
+  private static final long FLUSH_BYTES = 16 << 10;
+  private static final long AWAY_NANOS = 500_000_000L;
+  private static final long PATIENCE_NANOS = 3_000_000_000L;
+
+  private final SimulatedCluster cluster;
+  private final PdNodes all;
+  private final Machine machine;
+  private final SegmentRaftLogConfig logConfig;
+  private MemoryEngine memory;
+  private boolean joins;
+  private @Nullable Life life;
+
+  /// What lives as long as the process.
+  private static final class Life {
+    private final SimProcess process;
+    private @Nullable Loop net;
+    private @Nullable Replica replica;
+    private @Nullable PdRoom room;
+    private @Nullable EtcdRoom etcd;
+    private @Nullable Loop serving;
+
+    Life(SimProcess process) {
+      this.process = process;
+    }
+  }
+
+  PdNode(SimulatedCluster cluster, PdNodes all, Machine machine, SegmentRaftLogConfig logConfig) {
+    this.cluster = cluster;
+    this.all = all;
+    this.machine = machine;
+    this.logConfig = logConfig;
+    this.memory = empty();
+  }
+
+  private static MemoryEngine empty() {
+    return new MemoryEngine(new NoDisk(), new MemoryOptions(false, FLUSH_BYTES));
+  }
+
+  @Override
+  public Machine machine() {
+    return machine;
+  }
+
+  @Override
+  public boolean runs() {
+    return life != null && life.process.isAlive();
+  }
+
+  /// The process, or null.
+  public @Nullable SimProcess process() {
+    return life == null ? null : life.process;
+  }
+
+  /// What it knows as leader, as an onlooker sees it; null while it does not lead.
+  @Nullable PdRoom room() {
+    return life == null || !life.process.isAlive() ? null : life.room;
+  }
+
+  /// Starts it on what it left.
+  public void start() {
+    cluster.trace().event(machine.name(), Kind.START, 0, 0, "");
+    var process = machine.start(this::failed);
+    var started = new Life(process);
+    life = started;
+    memory = memory.crash(process.env().disk());
+    process.spawn("main", () -> bringUp(started));
+  }
+
+  /// Who was removed comes back as a new member, on an empty disk.
+  private void failed(Throwable cause) {
+    if (cause instanceof CairnException known && known.code() == ErrorCode.MEMBER_REMOVED) {
+      cluster.trace().event(machine.name(), Kind.FAULT, 0, 0, "was removed, joins anew");
+      machine.world().after(0, this::beginAnew);
+    } else {
+      cluster.broke(cause);
+    }
+  }
+
+  private void beginAnew() {
+    kill();
+    wipe();
+    joins = true;
+    machine
+        .world()
+        .after(
+            AWAY_NANOS,
+            () -> {
+              if (!runs()) {
+                start();
+              }
+            });
+  }
+
+  private Identity identity(Engine engine, RaftLog log, Disk disk) {
+    var founding = new Founding(machine.name(), all.urls());
+    var known = joins ? Identity.read(engine, machine.name()) : founding.open(engine, log, disk);
+    while (known == null) {
+      var url = List.of(PdNodes.url(machine));
+      var enrolment =
+          all.await(machine, room -> room.roster().join(machine.name(), url), PATIENCE_NANOS);
+      known = enrolment == null ? null : enrolment.begin(engine, log, disk);
+    }
+    return known;
+  }
+
+  private void bringUp(Life started) {
+    var process = started.process;
+    var env = process.env();
+    try {
+      env.disk().createDirectories(HOME);
+      env.disk().syncDirectory(Path.of("/"));
+      var engine = new NodeEngine(memory, process, Mutation.NONE);
+      var log = SegmentRaftLog.open(env.disk(), HOME.resolve("raft"), logConfig);
+      var identity = identity(engine, log, env.disk());
+      all.belongs(identity.self(), this);
+      var transport = new SimTransport(cluster, this, all::find, process);
+      var parts =
+          new Replica.Parts(env, engine, log, transport, HOME.resolve("snap"), this::failed);
+      var replica = new Replica(parts, identity, pace());
+      var membership = new Membership(replica.view(), identity.self(), replica::leader);
+      started.net = env.loops().open("net", this::failed);
+      started.replica = replica;
+      replica.start(new Leading(started, membership));
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot start " + machine.name(), e);
+    }
+  }
+
+  private static ReplicaPace pace() {
+    return ReplicaPace.DEFAULT;
+  }
+
+  private final class Leading implements Office {
+    private final Life life;
+    private final Membership membership;
+
+    Leading(Life life, Membership membership) {
+      this.life = life;
+      this.membership = membership;
+    }
+
+    @Override
+    public void begin(Tenure tenure) {
+      try {
+        open(tenure);
+      } catch (CairnException e) {
+        over(e);
+      }
+    }
+
+    private void open(Tenure tenure) {
+      var env = life.process.env();
+      if (membership.clusterId() == 0) {
+        tenure.apply(new MetaBatch().put(MetaKeys.CLUSTER_ID, 1));
+      }
+      if (cluster.mutation() == Mutation.TSO_RESET) {
+        tenure.apply(new MetaBatch().delete(MetaKeys.TSO_BOUND));
+      }
+      var ids = new IdAllocator(tenure);
+      var oracle = new TimestampOracle(tenure, env.clock(), TSO_WINDOW, tenure::holds);
+      var shape = cluster.shape();
+      var clock =
+          cluster.mutation() == Mutation.NEVER_GIVEN_UP
+              ? new StandingClock(env.clock().monotonicNanos(), env.clock().wallMillis())
+              : env.clock();
+      var driver =
+          new Driver(
+              tenure,
+              clock,
+              ids,
+              shape.merges().config(shape.storeDown()),
+              ReplicationConfig.DEFAULT.withMaxReplicas(shape.replicas()));
+      life.etcd = EtcdRoom.open(env, tenure, membership, cluster.mutation(), this::over);
+      var serving = env.loops().open("pd", this::over);
+      var roster = new Roster(tenure, membership, env.dice());
+      int term = Math.toIntExact(tenure.term());
+      var room = new PdRoom(term, membership, roster, driver, oracle, ids, this::send);
+      serving.execute(() -> tick(room, serving));
+      life.serving = serving;
+      life.room = room;
+      cluster.trace().event(machine.name(), Kind.SERVES, 0, tenure.term(), "");
+    }
+
+    private void tick(PdRoom room, Loop serving) {
+      send(room.driver().tick());
+      room.driver().save();
+      room.oracle().keepAhead();
+      room.roster().tick();
+      var _ = serving.schedule(TICK, () -> tick(room, serving));
+    }
+
+    private void send(List<Order> orders) {
+      for (var order : orders) {
+        cluster.watch().ordered(order);
+        cluster.order(machine, Orders.fromPd(order), order.leader().store());
+      }
+    }
+
+    private void over(Throwable thrown) {
+      if (!isOver(thrown)) {
+        cluster.broke(thrown);
+      }
+    }
+
+    @Override
+    public void end() {
+      var serving = life.serving;
+      var etcd = life.etcd;
+      life.room = null;
+      life.serving = null;
+      life.etcd = null;
+      if (etcd != null) {
+        etcd.close();
+      }
+      if (serving != null) {
+        serving.close();
+      }
+    }
+  }
+
+  private record StandingClock(long monotonicNanos, long wallMillis) implements Clock {}
+
+  private static boolean isOver(Throwable thrown) {
+    return thrown instanceof CairnException known && known.code() == ErrorCode.PD_NOT_LEADING;
+  }
+
+  /// Answers if it leads, on the world's thread after its way back; `refused` if it does not.
+  /// Neither, if something is lost or its term ends meanwhile.
+  <T> void ask(Machine from, Function<PdRoom, T> question, Consumer<T> answer, Runnable refused) {
+    send(
+        from,
+        machine,
+        () -> {
+          var now = life;
+          if (now == null || !now.process.isAlive()) {
+            return;
+          }
+          var asked = now.room;
+          var serving = now.serving;
+          if (asked == null || serving == null) {
+            answer(from, refused);
+            return;
+          }
+          serving.execute(() -> {
+            T found;
+            try {
+              found = question.apply(asked);
+            } catch (CairnException e) {
+              if (isOver(e)) {
+                return;
+              }
+              throw e;
+            }
+            answer(from, () -> answer.accept(found));
+          });
+        });
+  }
+
+  /// Brings `call` to a thread of the process, with what clients of etcd keep, or null if this
+  /// member does not lead or does not run. False if no connection can be made.
+  public boolean reach(Machine from, Consumer<@Nullable EtcdRoom> call) {
+    return send(
+            from,
+            machine,
+            () -> {
+              var now = life;
+              if (now == null || !now.process.isAlive() || now.net == null) {
+                call.accept(null);
+              } else if (cluster.mutation() == Mutation.ETCD_WITHOUT_LEASE) {
+                now.net.execute(() -> reachAnyway(now, call));
+              } else {
+                now.net.execute(() -> call.accept(now.etcd));
+              }
+            })
+        != Fate.CUT;
+  }
+
+  private static void reachAnyway(Life now, Consumer<@Nullable EtcdRoom> call) {
+    if (now.etcd != null || now.net == null || now.replica == null) {
+      call.accept(now.etcd);
+      return;
+    }
+    var behind = EtcdRoom.ofFollower(now.process.env(), now.replica.view(), now.net);
+    call.accept(behind);
+    behind.revisions().close();
+  }
+
+  /// Brings something back to who has reached this member.
+  public void answer(Machine to, Runnable arrival) {
+    var _ = send(machine, to, arrival);
+  }
+
+  private Fate send(Machine from, Machine to, Runnable arrival) {
+    return cluster.network().send(from.number(), to.number(), arrival);
+  }
+
+  @Override
+  public boolean deliver(GroupMessage message) {
+    return onNet(replica -> replica.inbound().deliver(message));
+  }
+
+  @Override
+  public void unreachable(long group, long peer) {
+    onNet(replica -> replica.inbound().unreachable(group, peer));
+  }
+
+  private boolean onNet(Consumer<Replica> work) {
+    var now = life;
+    if (now == null || !now.process.isAlive() || now.net == null || now.replica == null) {
+      return false;
+    }
+    var replica = now.replica;
+    now.net.execute(() -> work.accept(replica));
+    return true;
+  }
+
+  @Override
+  public void receiveSnapshot(
+      GroupMessage.OfRaft message,
+      byte[] header,
+      List<byte[]> files,
+      Consumer<Transport.SnapshotResult> done) {
+    var now = life;
+    if (now == null || !now.process.isAlive() || now.replica == null) {
+      return;
+    }
+    var replica = now.replica;
+    var arrival = new SnapshotReceipt(now.process, HOME.resolve("receive"));
+    now.process.spawn(
+        "snapshot-receive",
+        () -> {
+          replica.inbound().deliver(arrival.write(message, header, files));
+          done.accept(Transport.SnapshotResult.DELIVERED);
+        });
+  }
+
+  @Override
+  public void led(long group) {}
+
+  /// Removes everything that it has on disk. It must be dead.
+  public void wipe() {
+    machine.disk().wipe();
+    memory = empty();
+  }
+
+  /// Its machine loses power: what the disk had not synced is gone, too.
+  public void cutPower() {
+    kill();
+    machine.disk().losePower();
+  }
+
+  /// Kills it.
+  public void kill() {
+    if (runs()) {
+      java.util.Objects.requireNonNull(life).process.kill();
+      ended();
+    }
+  }
+
+  /// It has died, by whatever.
+  public void ended() {
+    cluster.trace().event(machine.name(), Kind.END, 0, 0, "");
+    life = null;
+    memory = memory.crash();
+  }
+}

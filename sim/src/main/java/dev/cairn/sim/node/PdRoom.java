@@ -1,0 +1,72 @@
+package dev.cairn.sim.node;
+
+import dev.cairn.pd.cluster.RegionInfo;
+import dev.cairn.pd.driver.Driver;
+import dev.cairn.pd.driver.RegionBeat;
+import dev.cairn.pd.driver.WishOutcome;
+import dev.cairn.pd.member.Membership;
+import dev.cairn.pd.meta.IdAllocator;
+import dev.cairn.pd.operator.Order;
+import dev.cairn.pd.operator.SplitPolicy;
+import dev.cairn.pd.roster.Roster;
+import dev.cairn.pd.roster.RosterException;
+import dev.cairn.pd.tso.TimestampOracle;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// What one life of PD is made of: the parts that its gRPC services would be given.
+///
+/// @param life counts PD's starts
+/// @param orders takes what leaders shall do
+public record PdRoom(
+    int life,
+    Membership membership,
+    Roster roster,
+    Driver driver,
+    TimestampOracle oracle,
+    IdAllocator ids,
+    Consumer<List<Order>> orders) {
+  private static final String GROUP = "g";
+
+  /// Takes a Region's heartbeat, and sends what follows from it.
+  void regionHeartbeat(RegionInfo info) {
+    if (driver.isBootstrapped()
+        && driver.regionHeartbeat(info) instanceof RegionBeat.Taken(var order)
+        && order != null) {
+      orders.accept(List.of(order));
+    }
+  }
+
+  /// Removes the member of that name, which joins again by itself; what came of that, for people.
+  public String replaceMember(String name) {
+    try {
+      roster.remove(roster.find(name).id());
+      return name + " is removed";
+    } catch (RosterException e) {
+      return String.valueOf(e.getMessage());
+    }
+  }
+
+  /// Places a Region as one of a group, as a client wishes; what came of that, for people.
+  public String scatter(long region) {
+    return begun(region, driver.scatter(region, GROUP));
+  }
+
+  /// Has a Region divided in the middle, as a client wishes; what came of that, for people.
+  public String split(long region) {
+    return begun(region, driver.split(region, SplitPolicy.APPROXIMATE, List.of()));
+  }
+
+  private String begun(long region, WishOutcome outcome) {
+    return switch (outcome) {
+      case WishOutcome.Taken(var order) -> {
+        if (order != null) {
+          orders.accept(List.of(order));
+        }
+        yield "Region " + region + ": " + (order == null ? "nothing to do at once" : order);
+      }
+      case WishOutcome.Refused(var reason) -> reason;
+      case WishOutcome.UnknownRegion _ -> "Region " + region + " is not known";
+    };
+  }
+}

@@ -1,0 +1,100 @@
+package dev.cairn.sim.node;
+
+import dev.cairn.multiraft.transport.GroupMessage;
+import dev.cairn.multiraft.transport.OutgoingSnapshot;
+import dev.cairn.multiraft.transport.Transport;
+import dev.cairn.raft.Message;
+import dev.cairn.raft.log.EntryKind;
+import dev.cairn.store.region.LocalStates;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/// A store's way to the others that learns, as the real one does, which of them were removed: PD is
+/// asked about who cannot be reached, and nothing is ever sent to a tombstone again.
+///
+/// For the process's fibers.
+final class StoreTransport implements Transport {
+  private static final long ASKS_EVERY_NANOS = 1_000_000_000L;
+
+  private final SimulatedCluster cluster;
+  private final StoreNode self;
+  private final PdLink pd;
+  private final Transport whole;
+  private final Map<Long, Long> askedAt = new HashMap<>();
+  private final Map<Long, Long> lastConfChange = new HashMap<>();
+  private final Set<Long> removed = new HashSet<>();
+
+  StoreTransport(SimulatedCluster cluster, StoreNode self, PdLink pd, Transport whole) {
+    this.cluster = cluster;
+    this.self = self;
+    this.pd = pd;
+    this.whole = whole;
+  }
+
+  @Override
+  public void send(GroupMessage message) {
+    long store = message.to().store();
+    if (removed.contains(store)
+        || (cluster.mutation() == Mutation.TRANSFER_WAITS_FOR_LEADER && refusesTransfer(message))) {
+      return;
+    }
+    if (!isConnected(store)) {
+      askAbout(store);
+    }
+    whole.send(message);
+  }
+
+  private boolean refusesTransfer(GroupMessage message) {
+    if (!(message instanceof GroupMessage.OfRaft raft)) {
+      return false;
+    }
+    if (raft.message() instanceof Message.Append append) {
+      append.entries().stream()
+          .filter(entry -> entry.kind() == EntryKind.CHANGE)
+          .forEach(entry -> lastConfChange.put(raft.group(), entry.index()));
+    }
+    return raft.message() instanceof Message.TimeoutNow
+        && lastConfChange.getOrDefault(raft.group(), 0L)
+            > LocalStates.applied(self.memory(), raft.group()).index();
+  }
+
+  /// A connection would break that leads to a process that is gone, or nowhere.
+  private boolean isConnected(long id) {
+    var node = cluster.nodeOf(id);
+    var store = node == null ? null : node.store();
+    return node != null
+        && store != null
+        && store.id() == id
+        && !cluster.network().link(self.machine().number(), node.machine().number()).isCut();
+  }
+
+  private void askAbout(long store) {
+    long now = cluster.world().now();
+    var before = askedAt.get(store);
+    if (before != null && now - before < ASKS_EVERY_NANOS) {
+      return;
+    }
+    askedAt.put(store, now);
+    pd.askRemoved(
+        store,
+        gone -> {
+          if (gone && removed.add(store)) {
+            self.removed(store);
+          }
+        });
+  }
+
+  @Override
+  public void flush() {
+    whole.flush();
+  }
+
+  @Override
+  public void sendSnapshot(
+      GroupMessage.OfRaft message, OutgoingSnapshot snapshot, Consumer<SnapshotResult> done) {
+    whole.sendSnapshot(message, snapshot, done);
+  }
+}

@@ -1,0 +1,178 @@
+package dev.cairn.sim.node;
+
+import dev.cairn.base.env.Env;
+import dev.cairn.base.env.Loop;
+import dev.cairn.base.env.QueueLoad;
+import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.engine.replicated.RegionView;
+import dev.cairn.engine.replicated.ReplicatedKv;
+import dev.cairn.mvcc.Transactions;
+import dev.cairn.mvcc.flow.LockWaits;
+import dev.cairn.mvcc.flow.MaxTsLimit;
+import dev.cairn.mvcc.flow.PessimisticLocks;
+import dev.cairn.mvcc.read.MemoryLocks;
+import dev.cairn.mvcc.replica.CommitGuard;
+import dev.cairn.mvcc.resolved.ResolvedWatch;
+import dev.cairn.server.admission.Admission;
+import dev.cairn.server.operation.Operation;
+import dev.cairn.server.operation.Reading;
+import dev.cairn.server.txn.TxnOperations;
+import dev.cairn.server.txn.TxnRules;
+import dev.cairn.store.Store;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import kvproto.kvrpcpb.BatchGetRequest;
+import kvproto.kvrpcpb.BatchRollbackRequest;
+import kvproto.kvrpcpb.CheckSecondaryLocksRequest;
+import kvproto.kvrpcpb.CheckTxnStatusRequest;
+import kvproto.kvrpcpb.CommitRequest;
+import kvproto.kvrpcpb.Context;
+import kvproto.kvrpcpb.GetRequest;
+import kvproto.kvrpcpb.IsolationLevel;
+import kvproto.kvrpcpb.PessimisticLockRequest;
+import kvproto.kvrpcpb.PessimisticRollbackRequest;
+import kvproto.kvrpcpb.PrewriteRequest;
+import kvproto.kvrpcpb.ResolveLockRequest;
+import kvproto.kvrpcpb.ScanLockRequest;
+import kvproto.kvrpcpb.ScanRequest;
+import kvproto.kvrpcpb.TxnHeartBeatRequest;
+
+/// A store's door for transactional requests: what real stores serve them with, but for gRPC. Each
+/// message is answered by one.
+///
+/// For the process's fibers.
+public final class TxnDoor {
+  /// Three or four for a Region; others are on their way into its log when they are answered.
+  private static final PessimisticLocks.Limits LOCKS_IN_MEMORY =
+      new PessimisticLocks.Limits(1 << 10, 1 << 20, true);
+
+  /// Ten seconds, as timestamps count.
+  private static final long TOO_SOON = 10_000L << 18;
+
+  private static final int THREADS = 2;
+  private static final int QUEUE_MAX = 1024;
+  private static final long IN_FLIGHT_BYTES_MAX = 64 << 20;
+  private static final long ANSWER_BYTES_MAX = 16 << 20;
+  private static final int KEY_BYTES_MAX = 8 << 10;
+
+  private final Mutation mutation;
+
+  private final Transactions transactions;
+  private final TxnOperations operations;
+
+  /// @param kv the store's door for reads and writes
+  /// @param store the store itself
+  /// @param indexes what it knows of the keys in its engine
+  /// @param timers runs what waits
+  /// @param onFatal hears of an exception that a thread let out
+  TxnDoor(
+      ReplicatedKv kv,
+      Store store,
+      KeyIndexes indexes,
+      Env env,
+      Loop timers,
+      PdLink pd,
+      Mutation mutation,
+      Consumer<Throwable> onFatal) {
+    this.mutation = mutation;
+    var regions = mutation == Mutation.ROLLBACK_LOST ? new ForgivingDoor(kv) : kv;
+    var clock = env.clock();
+    var pool = env.loops().pool("txn", THREADS, QUEUE_MAX, onFatal);
+    var locked = indexes.locked();
+    var memory = new MemoryLocks(locked);
+    var ofReaders = mutation == Mutation.READS_UNKNOWN ? new MemoryLocks(locked) : memory;
+    Supplier<CompletionStage<Long>> timestamps =
+        mutation == Mutation.PAST_FORGOTTEN
+            ? () -> CompletableFuture.completedFuture(1L)
+            : pd::timestamp;
+    this.transactions =
+        new Transactions(
+            new Transactions.Parts(
+                regions,
+                clock,
+                pool,
+                pool,
+                timers,
+                memory,
+                indexes.loadNewest(timers),
+                LOCKS_IN_MEMORY,
+                LockWaits.Lookout.NOBODY,
+                timestamps));
+    var maxTsLimit = new MaxTsLimit(clock, pd::timestamp);
+    var admission = new Admission("requests under way", IN_FLIGHT_BYTES_MAX, clock);
+    this.operations =
+        TxnOperations.over(
+            new Reading(regions, pool, pool, new QueueLoad(clock, THREADS), admission, clock),
+            new TxnOperations.Parts(transactions, ofReaders, pool, maxTsLimit),
+            new TxnRules(RawFormat.V1, KEY_BYTES_MAX, ANSWER_BYTES_MAX));
+    if (mutation != Mutation.GUARD_NOT_ASKED) {
+      store.guardReads(new CommitGuard(ofReaders));
+    }
+    new ResolvedWatch(
+            new ResolvedWatch.Parts(
+                store::led,
+                ofReaders,
+                transactions.pessimistic(),
+                maxTsLimit::refresh,
+                resolved -> tell(store, resolved, ofReaders.newestRead()),
+                _ -> {},
+                clock,
+                env.loops().open("resolved", onFatal)))
+        .start();
+  }
+
+  private void tell(Store store, Map<RegionView, Long> resolved, long newestRead) {
+    if (mutation == Mutation.PAST_NOT_OVER) {
+      resolved.replaceAll((_, _) -> newestRead + TOO_SOON);
+    }
+    store.tellResolved(resolved);
+  }
+
+  /// The store is about to change a Region.
+  void beforeChange(long region, Runnable change) {
+    if (mutation == Mutation.LOCKS_LEFT_BEHIND) {
+      change.run();
+    } else {
+      transactions.beforeChange(region, change);
+    }
+  }
+
+  /// Serves one request of the protocol's messages; `answer` gets the message that answers it.
+  public void serve(Object request, Consumer<Object> answer) {
+    switch (request) {
+      case GetRequest one ->
+          run(operations.get(), one.toBuilder().setContext(seen(one.getContext())).build(), answer);
+      case ScanRequest one ->
+          run(
+              operations.scan(),
+              one.toBuilder().setContext(seen(one.getContext())).build(),
+              answer);
+      case BatchGetRequest one -> run(operations.batchGet(), one, answer);
+      case ScanLockRequest one -> run(operations.scanLock(), one, answer);
+      case PrewriteRequest one -> run(operations.prewrite(), one, answer);
+      case CommitRequest one -> run(operations.commit(), one, answer);
+      case BatchRollbackRequest one -> run(operations.batchRollback(), one, answer);
+      case ResolveLockRequest one -> run(operations.resolveLock(), one, answer);
+      case CheckTxnStatusRequest one -> run(operations.checkTxnStatus(), one, answer);
+      case CheckSecondaryLocksRequest one -> run(operations.checkSecondaryLocks(), one, answer);
+      case PessimisticLockRequest one -> run(operations.pessimisticLock(), one, answer);
+      case PessimisticRollbackRequest one -> run(operations.pessimisticRollback(), one, answer);
+      case TxnHeartBeatRequest one -> run(operations.heartBeat(), one, answer);
+      default -> throw new IllegalArgumentException("no such request: " + request.getClass());
+    }
+  }
+
+  private static <Q, R> void run(Operation<Q, R> operation, Q request, Consumer<Object> answer) {
+    operation.run(request, answer::accept);
+  }
+
+  /// Who skips locks reads as if it did not care for them.
+  private Context seen(Context context) {
+    return mutation == Mutation.LOCK_SKIPPED
+        ? context.toBuilder().setIsolationLevel(IsolationLevel.RC).build()
+        : context;
+  }
+}

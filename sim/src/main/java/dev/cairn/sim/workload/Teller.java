@@ -1,0 +1,62 @@
+package dev.cairn.sim.workload;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.client.txn.TxnClient;
+import dev.cairn.client.txn.TxnConfig;
+import dev.cairn.sim.node.Mutation;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// A client of transactions for one workload, of a random kind: patient or not, committing in one
+/// phase, asynchronously, or in two.
+///
+/// For one fiber.
+final class Teller {
+  private final TxnClient transactions;
+  private final long lockNanos;
+
+  Teller(Workload.Client client) {
+    var chance = client.chance();
+    var config =
+        new TxnConfig(
+            Duration.ofMillis(chance.between(2_000, 20_000)),
+            Duration.ofMillis(chance.skewed(300, 3_000)),
+            chance.is(0.6) ? 256 : 0,
+            chance.is(0.5),
+            chance.is(0.5));
+    this.lockNanos = config.lockTime().toNanos();
+    var env = Objects.requireNonNull(client.machine().process()).env();
+    boolean commitsTooEarly = client.cluster().mutation() == Mutation.COMMIT_TOO_EARLY;
+    this.transactions =
+        new TxnClient(new SimTxnCluster(client, commitsTooEarly), env.clock(), env.dice(), config);
+  }
+
+  TxnClient transactions() {
+    return transactions;
+  }
+
+  /// For how long its locks surely last.
+  long lockNanos() {
+    return lockNanos;
+  }
+
+  /// What `work` gives; empty if the cluster did not serve it in time.
+  static <T> Optional<T> attempt(Supplier<T> work) {
+    try {
+      return Optional.of(work.get());
+    } catch (CairnException late) {
+      if (late.code() != ErrorCode.REQUEST_FAILED) {
+        throw late;
+      }
+      return Optional.empty();
+    }
+  }
+
+  static ByteString bytes(String text) {
+    return ByteString.copyFromUtf8(text);
+  }
+}

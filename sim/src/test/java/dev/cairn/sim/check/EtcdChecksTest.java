@@ -1,0 +1,92 @@
+package dev.cairn.sim.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.sim.check.LeaseCheck.Ending;
+import dev.cairn.sim.check.RevisionCheck.Answer;
+import dev.cairn.sim.check.RevisionCheck.Change;
+import dev.cairn.sim.check.WatchCheck.Watched;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+final class EtcdChecksTest {
+  private static Change put(long revision, String key) {
+    return new Change(revision, key, Optional.of("at " + revision));
+  }
+
+  private static Answer wrote(long asked, long answered, long revision) {
+    return new Answer(1, asked, answered, revision, true, List.of(put(revision, "a")));
+  }
+
+  private static Answer read(long asked, long answered, long revision) {
+    return new Answer(2, asked, answered, revision, false, List.of());
+  }
+
+  private static String broken(Optional<Complaint> complaint) {
+    return complaint.map(Complaint::invariant).orElse("");
+  }
+
+  @Test
+  void revisionsMayRiseInAnyOrderWhileRequestsOverlap() {
+    assertThat(RevisionCheck.complain(List.of())).isEmpty();
+    assertThat(RevisionCheck.complain(List.of(wrote(1, 5, 3), wrote(2, 4, 2), read(3, 6, 2))))
+        .isEmpty();
+    assertThat(RevisionCheck.complain(List.of(wrote(1, 2, 2), read(3, 4, 2), wrote(5, 6, 3))))
+        .isEmpty();
+  }
+
+  @Test
+  void aRevisionOfTwoChangesIsNoticed() {
+    assertThat(broken(RevisionCheck.complain(List.of(wrote(1, 2, 2), wrote(1, 3, 2)))))
+        .isEqualTo("a revision is given once");
+    var other = new Change(2, "a", Optional.of("something else"));
+    var shown = new Answer(2, 1, 3, 4, false, List.of(other));
+    assertThat(broken(RevisionCheck.complain(List.of(wrote(1, 2, 2), shown))))
+        .isEqualTo("a revision is given once");
+  }
+
+  @Test
+  void aMapThatFallsBackIsNoticed() {
+    assertThat(broken(RevisionCheck.complain(List.of(wrote(1, 2, 7), read(3, 4, 6)))))
+        .isEqualTo("revisions rise");
+    assertThat(broken(RevisionCheck.complain(List.of(read(1, 2, 7), wrote(3, 4, 7)))))
+        .isEqualTo("revisions rise");
+  }
+
+  @Test
+  void aWatchHearsEverythingOnceInOrder() {
+    var changes = List.of(put(2, "a"), put(3, "b"), put(3, "a"), put(5, "a"), put(4, "other"));
+    assertThat(watched(changes, put(3, "b"), put(3, "a"))).isEmpty();
+    assertThat(watched(changes, put(3, "a"))).isEqualTo("a watch misses nothing");
+    assertThat(watched(changes, put(3, "b"), put(3, "a"), put(3, "b")))
+        .isEqualTo("a watch hears everything once, in order");
+    assertThat(watched(changes, put(4, "a"), put(3, "b")))
+        .isEqualTo("a watch hears everything once, in order");
+    assertThat(watched(changes, put(2, "a"), put(3, "b"), put(3, "a")))
+        .isEqualTo("a watch hears everything once, in order");
+  }
+
+  /// From revision 3 to 4, of the keys a and b.
+  private static String watched(List<Change> changes, Change... heard) {
+    var ofBoth =
+        changes.stream()
+            .map(one -> new Change(one.revision(), "k/" + one.key(), one.value()))
+            .map(one -> one.key().equals("k/other") ? put(one.revision(), "other") : one)
+            .toList();
+    var told =
+        List.of(heard).stream()
+            .map(one -> new Change(one.revision(), "k/" + one.key(), one.value()))
+            .toList();
+    return broken(WatchCheck.complain(List.of(new Watched(1, "k/", 3, 4, told)), ofBoth));
+  }
+
+  @Test
+  void aLeaseLastsAsLongAsItWasGrantedForAndNotForEver() {
+    assertThat(LeaseCheck.complain(List.of(new Ending(1, 7, 5, 5, true)))).isEmpty();
+    assertThat(broken(LeaseCheck.complain(List.of(new Ending(1, 7, 5, 4, true)))))
+        .isEqualTo("a lease never ends early");
+    assertThat(broken(LeaseCheck.complain(List.of(new Ending(1, 7, 5, 90, false)))))
+        .isEqualTo("a lease takes its keys with it");
+  }
+}

@@ -1,0 +1,5 @@
+/// Tests of [dev.cairn.sim.check].
+@NullMarked
+package dev.cairn.sim.check;
+
+import org.jspecify.annotations.NullMarked;

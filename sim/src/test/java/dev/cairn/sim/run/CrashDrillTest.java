@@ -1,0 +1,51 @@
+package dev.cairn.sim.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.base.env.SystemEnv;
+import dev.cairn.sim.fault.CrashDrill;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// A store dies in the middle of a change of a Region or a commit. The seed selects the store and
+/// the step; `cairn sim --swarm --crash-in` goes through all of them.
+@ExtendWith(Quiet.class)
+final class CrashDrillTest {
+  private static final int THREADS = 2;
+
+  @ParameterizedTest
+  @EnumSource
+  void aCrashLosesNothingWithAFewFixedSeeds(CrashDrill.Change change) {
+    assertClean(change, 40, THREADS);
+    assertClean(change, 402, THREADS);
+  }
+
+  @Tag("full")
+  @ParameterizedTest
+  @EnumSource
+  void aCrashLosesNothingWithMoreFixedSeeds(CrashDrill.Change change) {
+    // Consecutive seeds crash different stores at the same step, so these are spread over the
+    // steps.
+    for (long first = 10; first < 3L * CrashDrill.STEPS; first += 151) {
+      assertClean(change, first, THREADS);
+    }
+  }
+
+  /// `-Dsim.seed=N` sets the first seed.
+  @Tag("soak")
+  @ParameterizedTest
+  @EnumSource
+  void aCrashLosesNothingWithFreshSeeds(CrashDrill.Change change) {
+    assertClean(change, Long.getLong("sim.seed", SystemEnv.create().dice().nextLong() >>> 24), 50);
+  }
+
+  private static void assertClean(CrashDrill.Change change, long first, int seeds) {
+    var settings = Settings.of(first).crashingIn(change);
+    var limit = new Swarm.Limit(seeds, Long.MAX_VALUE / 2);
+    var outcome = new Swarm(SystemEnv.create(), settings, limit, _ -> {}).run(THREADS);
+    outcome.failed().ifPresent(Clean::check);
+    assertThat(outcome.runs()).isEqualTo(seeds);
+  }
+}

@@ -1,0 +1,137 @@
+package dev.cairn.sim.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.base.env.SystemEnv;
+import dev.cairn.sim.fault.FaultKind;
+import dev.cairn.sim.node.Mutation;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Known mistakes are made on purpose, and must be noticed. docs/testing.md tells how soon.
+@ExtendWith(Quiet.class)
+final class MutationsTest {
+  private static final Logger log = LoggerFactory.getLogger(MutationsTest.class);
+  private static final int THREADS = 2;
+
+  /// The mutants of the default tier, which the first few seeds detect. The full tier has the rest.
+  static final Set<Mutation> QUICK =
+      EnumSet.of(
+          Mutation.ACK_BEFORE_QUORUM,
+          Mutation.APPLIED_AHEAD_OF_DATA,
+          Mutation.MERGE_WITHOUT_TAIL,
+          Mutation.PENDING_HIDDEN,
+          Mutation.LOCK_SKIPPED);
+
+  /// Within how many seeds it must be noticed, and which faults bring it out.
+  ///
+  /// @param first where to begin: shortly before the seed that noticed it when this was written, as
+  ///   the rare ones would take most of this test's time
+  private record Bound(long first, int seeds, Set<FaultKind> faults) {
+    Bound(int seeds, Set<FaultKind> faults) {
+      this(1, seeds, faults);
+    }
+  }
+
+  private static Bound bound(Mutation mutation) {
+    return switch (mutation) {
+      case NONE -> throw new IllegalArgumentException("that is no mistake");
+      case ACK_BEFORE_QUORUM -> new Bound(10, Set.of(FaultKind.KILL, FaultKind.PARTITION));
+      case LEASE_TOO_LONG ->
+          new Bound(10, Set.of(FaultKind.PARTITION, FaultKind.TRANSFER, FaultKind.PAUSE));
+      case VOTE_NOT_PERSISTED ->
+          new Bound(
+              50,
+              200,
+              Set.of(
+                  FaultKind.KILL,
+                  FaultKind.POWER,
+                  FaultKind.RESTART,
+                  FaultKind.SLOW_LINK,
+                  FaultKind.ONE_WAY,
+                  FaultKind.LOSS,
+                  FaultKind.PARTIAL));
+      case APPLIED_AHEAD_OF_DATA -> new Bound(10, Set.of(FaultKind.POWER, FaultKind.KILL));
+      case SNAPSHOT_WITHOUT_TAIL -> new Bound(10, Set.of(FaultKind.WIPE, FaultKind.MEMBERSHIP));
+      case STALE_READ_AFTER_TRANSFER -> new Bound(10, Set.of(FaultKind.TRANSFER));
+      case CHILD_BEFORE_DATA ->
+          new Bound(10, Set.of(FaultKind.SPLIT, FaultKind.KILL, FaultKind.POWER));
+      case MERGE_WITHOUT_TAIL -> new Bound(10, Set.of(FaultKind.MERGE, FaultKind.SPLIT));
+      case EPOCH_NOT_CHECKED ->
+          new Bound(70, 120, Set.of(FaultKind.SPLIT, FaultKind.TRANSFER, FaultKind.STALL));
+      case TOMBSTONE_FORGOTTEN ->
+          new Bound(50, 200, Set.of(FaultKind.MEMBERSHIP, FaultKind.PARTITION, FaultKind.PARTIAL));
+      case NEVER_WAKES -> new Bound(12, 30, Set.of(FaultKind.WIPE));
+      case TSO_RESET -> new Bound(10, Set.of(FaultKind.PD_KILL, FaultKind.WALL_CLOCK));
+      case ETCD_WITHOUT_LEASE -> new Bound(30, Set.of(FaultKind.PD_CUT, FaultKind.PAUSE));
+      case ETCD_BEFORE_QUORUM -> new Bound(30, Set.of(FaultKind.PD_KILL, FaultKind.PD_CUT));
+      case WATCH_FORGETS, ETCD_LEASE_SHORT -> new Bound(10, Set.of(FaultKind.PD_KILL));
+      case PENDING_HIDDEN -> new Bound(10, Set.of(FaultKind.WIPE));
+      case NEVER_GIVEN_UP -> new Bound(10, Set.of(FaultKind.SPLIT_WISH));
+      case COMMIT_TOO_EARLY, LOCK_SKIPPED, READS_UNKNOWN, READ_WITHOUT_LOCK, PAST_NOT_OVER ->
+          new Bound(10, Set.of());
+      case CONFIRM_BEFORE_READ ->
+          new Bound(60, Set.of(FaultKind.SLOW_READ, FaultKind.MEMBERSHIP, FaultKind.SHUFFLE));
+      case SAFE_POINT_IGNORED -> new Bound(10, Set.of());
+      case UNDETERMINED_AS_STALE -> new Bound(100, Set.of(FaultKind.ONE_WAY));
+      case TRANSFER_WAITS_FOR_LEADER -> new Bound(40, Set.of(FaultKind.IO_HANG));
+      case GUARD_NOT_ASKED -> new Bound(30, Set.of());
+      case LOCKS_LEFT_BEHIND -> new Bound(30, Set.of(FaultKind.TRANSFER));
+      case PAST_FORGOTTEN -> new Bound(30, Set.of(FaultKind.KILL, FaultKind.PAUSE));
+      case RECORDS_MISSED, LOCKS_MISSED -> new Bound(30, Set.of());
+      case ROLLBACK_LOST -> new Bound(30, Set.of(FaultKind.LOSS, FaultKind.PAUSE));
+    };
+  }
+
+  static Stream<Mutation> remaining() {
+    return Arrays.stream(Mutation.values())
+        .filter(mutation -> mutation != Mutation.NONE && !QUICK.contains(mutation));
+  }
+
+  @ParameterizedTest
+  @FieldSource("QUICK")
+  void aQuickMutantIsDetected(Mutation mutation) {
+    assertDetected(mutation);
+  }
+
+  @Tag("full")
+  @ParameterizedTest
+  @MethodSource("remaining")
+  void everyOtherMutantIsDetected(Mutation mutation) {
+    assertDetected(mutation);
+  }
+
+  private static void assertDetected(Mutation mutation) {
+    var bound = bound(mutation);
+    var settings = Settings.of(bound.first()).with(mutation).with(bound.faults());
+    var limit = new Swarm.Limit(bound.seeds(), Long.MAX_VALUE / 2);
+    var failed = new Swarm(SystemEnv.create(), settings, limit, _ -> {}).run(THREADS).failed();
+    assertThat(failed)
+        .as("%s within %d seeds from %d", mutation, bound.seeds(), bound.first())
+        .isPresent();
+    var result = failed.get();
+    log.info(
+        "{} is noticed by seed {}: {}",
+        mutation.label(),
+        result.settings().seed(),
+        result.violation().orElseThrow().invariant());
+    // Without the mistake, nothing is wrong with that very seed.
+    Clean.check(Simulation.run(result.settings().with(Mutation.NONE), null));
+  }
+
+  @Test
+  void everyMistakeHasALabelOfItsOwn() {
+    assertThat(Arrays.stream(Mutation.values()).map(Mutation::label)).doesNotHaveDuplicates();
+    assertThat(EnumSet.allOf(Mutation.class)).allMatch(one -> Mutation.of(one.label()) == one);
+  }
+}

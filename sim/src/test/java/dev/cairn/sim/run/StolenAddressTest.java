@@ -1,0 +1,135 @@
+package dev.cairn.sim.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.base.bytes.Key;
+import dev.cairn.engine.replicated.Region;
+import dev.cairn.pd.cluster.RegionInfo;
+import dev.cairn.pd.cluster.StoreMeta;
+import dev.cairn.pd.cluster.StorePut;
+import dev.cairn.sim.node.Mutation;
+import dev.cairn.sim.node.PdRoom;
+import dev.cairn.sim.node.Shape;
+import dev.cairn.sim.node.SimulatedCluster;
+import dev.cairn.sim.node.StoreNode;
+import dev.cairn.sim.runtime.Chance;
+import dev.cairn.sim.runtime.World;
+import dev.cairn.sim.trace.Trace;
+import dev.cairn.store.report.RegionOrder;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// A new store says that it is at the address of another one, which lives, but which PD cannot
+/// hear.
+@ExtendWith(Quiet.class)
+final class StolenAddressTest {
+  private static final long SECOND = 1_000_000_000L;
+  private static final int PD = 0;
+
+  private final World world = new World();
+  private final SimulatedCluster cluster =
+      new SimulatedCluster(
+          world,
+          new Trace(world::now, null),
+          new Chance(7),
+          Shape.ordinary(4, 1),
+          Mutation.NONE,
+          1);
+
+  @BeforeEach
+  void clusterServes() {
+    cluster.start();
+    await(() -> cluster.pd().room() != null && cluster.watch().isSettled(), 120);
+  }
+
+  @AfterEach
+  void nothingBroke() {
+    var violation = cluster.violation();
+    cluster.switchOff();
+    assertThat(violation).isNull();
+  }
+
+  private void await(BooleanSupplier condition, long seconds) {
+    assertThat(world.runUntil(condition, world.now() + seconds * SECOND))
+        .as(() -> cluster.watch().whatIsUnsettled() + cluster.watch().placement())
+        .isTrue();
+  }
+
+  private RegionInfo known() {
+    return Objects.requireNonNull(
+        Objects.requireNonNull(cluster.pd().room()).driver().regionOf(Key.EMPTY));
+  }
+
+  private StoreNode leader() {
+    return cluster.stores().stream().filter(StolenAddressTest::leads).findFirst().orElseThrow();
+  }
+
+  private static boolean leads(StoreNode node) {
+    return Objects.requireNonNull(node.store()).leaderCount() > 0;
+  }
+
+  private static long id(StoreNode node) {
+    return Objects.requireNonNull(node.store()).id();
+  }
+
+  /// PD hears nothing of that store for half a minute; then another one comes with its address.
+  private StorePut steal(StoreNode victim) {
+    int number = victim.machine().number();
+    var links = List.of(cluster.network().link(number, PD), cluster.network().link(PD, number));
+    links.forEach(link -> link.cut());
+    world.runUntil(world.now() + 30 * SECOND);
+    var outcome = new AtomicReference<StorePut>();
+    cluster.pd().ask(cluster.clients().getFirst(), room -> claim(room, victim), outcome::set);
+    await(() -> outcome.get() != null, 10);
+    links.forEach(link -> link.mend());
+    return outcome.get();
+  }
+
+  private static StorePut claim(PdRoom room, StoreNode victim) {
+    var owner = Objects.requireNonNull(room.driver().store(id(victim))).meta();
+    return room.driver()
+        .putStore(
+            new StoreMeta(
+                room.ids().next(),
+                owner.address(),
+                owner.endpoints(),
+                owner.build(),
+                List.of(),
+                0,
+                StoreMeta.State.UP,
+                false,
+                0));
+  }
+
+  @Test
+  void whoMayStillLeadKeepsIt() {
+    var victim = leader();
+    assertThat(steal(victim)).isInstanceOf(StorePut.StillLeads.class);
+    await(cluster.watch()::isSettled, 60);
+    assertThat(id(leader())).isEqualTo(id(victim));
+  }
+
+  @Test
+  void whoFollowedThenIsReplacedThoughItLeadsByNow() {
+    Region region = known().region();
+    var victim =
+        cluster.stores().stream()
+            .filter(node -> region.peerOn(id(node)) != null && !node.equals(leader()))
+            .findFirst()
+            .orElseThrow();
+    long id = id(victim);
+    assertThat(steal(victim)).isInstanceOf(StorePut.Accepted.class);
+    cluster.order(
+        new RegionOrder.Transfer(
+            region.id(), region.epoch(), Objects.requireNonNull(region.peerOn(id))),
+        id(leader()));
+    await(() -> leads(victim), 10);
+    await(() -> known().region().peerOn(id) == null && known().voters().size() == 3, 300);
+  }
+}

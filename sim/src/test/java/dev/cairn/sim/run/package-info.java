@@ -1,0 +1,5 @@
+/// Tests of [dev.cairn.sim.run].
+@NullMarked
+package dev.cairn.sim.run;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/// Breaks a law.
+@NullMarked
+package dev.cairn.testkit.architecture.broken.arrows.raft;
+
+import org.jspecify.annotations.NullMarked;

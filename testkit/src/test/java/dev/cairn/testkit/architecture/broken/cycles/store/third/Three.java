@@ -1,0 +1,9 @@
+package dev.cairn.testkit.architecture.broken.cycles.store.third;
+
+import dev.cairn.testkit.architecture.broken.cycles.store.One;
+
+/// Uses the first.
+public interface Three {
+  /// Closes the circle.
+  One one();
+}

@@ -1,0 +1,5 @@
+/// Breaks a law.
+@NullMarked
+package dev.cairn.testkit.architecture.broken.edges.multiraft.group;
+
+import org.jspecify.annotations.NullMarked;

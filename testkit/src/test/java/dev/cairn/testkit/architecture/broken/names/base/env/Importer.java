@@ -1,0 +1,6 @@
+package dev.cairn.testkit.architecture.broken.names.base.env;
+
+import dev.cairn.testkit.architecture.broken.names.base.metrics.Metric;
+
+/// Uses another package of base.
+record Importer(Metric metric) {}

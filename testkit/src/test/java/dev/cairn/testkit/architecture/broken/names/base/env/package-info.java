@@ -1,0 +1,5 @@
+/// Breaks a law.
+@NullMarked
+package dev.cairn.testkit.architecture.broken.names.base.env;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Tests of [dev.cairn.testkit.check].
-@NullMarked
-package dev.cairn.testkit.check;
-
-import org.jspecify.annotations.NullMarked;
