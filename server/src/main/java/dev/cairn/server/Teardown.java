@@ -24,6 +24,15 @@ final class Teardown implements AutoCloseable {
     steps.push(new Named(name, step));
   }
 
+  /// Moves all steps to a new instance. A constructor opens its resources under try-with-resources
+  /// and calls this last, so that they are closed only if it fails.
+  Teardown transfer() {
+    var owner = new Teardown();
+    owner.steps.addAll(steps);
+    steps.clear();
+    return owner;
+  }
+
   /// Closes everything; a step that fails is logged, and the others follow.
   @Override
   public void close() {

@@ -14,13 +14,12 @@ public record DiskSettings(
   private static final int READ_THREADS_MAX = 1024;
 
   /// For SSDs and cloud volumes.
-  public static final DiskSettings DEFAULT =
-      new DiskSettings(DiskThresholds.DEFAULT.slow(), DiskThresholds.DEFAULT.hang(), true, 48);
+  public static final DiskSettings DEFAULT = StoreDefaults.disk();
 
   public DiskSettings {
-    DurationRange.check("slow-threshold", slowThreshold, Duration.ofMillis(10));
+    ConfigChecks.requireDuration("slow-threshold", slowThreshold, Duration.ofMillis(10));
     // Below a second, idle stores may not have noticed a hang that affects all disks.
-    DurationRange.check("hang-threshold", hangThreshold, Duration.ofSeconds(1));
+    ConfigChecks.requireDuration("hang-threshold", hangThreshold, Duration.ofSeconds(1));
     if (hangThreshold.compareTo(slowThreshold) <= 0) {
       throw new IllegalArgumentException("hang-threshold must be greater than slow-threshold");
     }

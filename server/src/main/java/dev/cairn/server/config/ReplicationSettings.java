@@ -1,7 +1,6 @@
 package dev.cairn.server.config;
 
 import dev.cairn.base.config.ByteSize;
-import dev.cairn.multiraft.transport.grpc.LinkConfig;
 import dev.cairn.store.replication.SemiSyncConfig;
 import java.time.Duration;
 import java.util.Map;
@@ -27,15 +26,7 @@ public record ReplicationSettings(
   private static final ByteSize BANDWIDTH_MIN = ByteSize.ofKib(64);
 
   /// No limit, and plain Raft.
-  public static final ReplicationSettings DEFAULT =
-      new ReplicationSettings(
-          ByteSize.ofBytes(0),
-          Map.of(),
-          LinkConfig.DEFAULT.retryInterval(),
-          LinkConfig.DEFAULT.maxRetryInterval(),
-          Mode.MAJORITY,
-          "zone",
-          Duration.ofSeconds(10));
+  public static final ReplicationSettings DEFAULT = StoreDefaults.replication();
 
   /// What a commit needs.
   public enum Mode {
@@ -49,9 +40,9 @@ public record ReplicationSettings(
     maxBandwidthByStore = Map.copyOf(maxBandwidthByStore);
     checkBandwidth("max-bandwidth", maxBandwidth);
     maxBandwidthByStore.forEach(ReplicationSettings::checkStoreBandwidth);
-    DurationRange.check("retry-interval", retryInterval, Duration.ofMillis(1));
-    DurationRange.check("max-retry-interval", maxRetryInterval, retryInterval);
-    DurationRange.check("semi-sync-timeout", semiSyncTimeout, Duration.ofSeconds(1));
+    ConfigChecks.requireDuration("retry-interval", retryInterval, Duration.ofMillis(1));
+    ConfigChecks.requireDuration("max-retry-interval", maxRetryInterval, retryInterval);
+    ConfigChecks.requireDuration("semi-sync-timeout", semiSyncTimeout, Duration.ofSeconds(1));
   }
 
   private static void checkStoreBandwidth(String store, String limit) {

@@ -37,23 +37,7 @@ public record StoreServerConfig(
 
   /// A store on 127.0.0.1:20160 with its data below `data`, in the cluster of a PD on
   /// 127.0.0.1:2379.
-  public static final StoreServerConfig DEFAULT =
-      new StoreServerConfig(
-          ByteSize.ofBytes(0),
-          Duration.ofSeconds(1),
-          Server.DEFAULT,
-          Storage.DEFAULT,
-          Pd.DEFAULT,
-          Raftstore.DEFAULT,
-          Coprocessor.DEFAULT,
-          Split.DEFAULT,
-          RaftEngine.DEFAULT,
-          Rocksdb.DEFAULT,
-          Readpool.DEFAULT,
-          PessimisticTxn.DEFAULT,
-          Log.DEFAULT,
-          Security.DEFAULT,
-          Tracing.DEFAULT);
+  public static final StoreServerConfig DEFAULT = StoreDefaults.store();
 
   /// With the default `[disk]` and `[replication]` sections.
   public StoreServerConfig(
@@ -162,28 +146,15 @@ public record StoreServerConfig(
       int concurrentRecvSnapLimit,
       Duration shutdownWait) {
     /// As tikv-server listens.
-    public static final Server DEFAULT =
-        new Server(
-            "127.0.0.1:20160",
-            "",
-            "127.0.0.1:20180",
-            "",
-            Map.of(),
-            2,
-            1024,
-            ByteSize.ofMib(256),
-            ByteSize.ofMib(100),
-            32,
-            32,
-            Duration.ofSeconds(5));
+    public static final Server DEFAULT = StoreDefaults.server();
 
     public Server {
       labels = Map.copyOf(labels);
-      mustBeAtLeastOne("grpc-concurrency", grpcConcurrency);
-      mustBeAtLeastOne("grpc-concurrent-stream", grpcConcurrentStream);
-      mustBePositive("in-flight-max", inFlightMax);
-      mustBeAtLeastOne("concurrent-send-snap-limit", concurrentSendSnapLimit);
-      mustBeAtLeastOne("concurrent-recv-snap-limit", concurrentRecvSnapLimit);
+      ConfigChecks.requireAtLeastOne("grpc-concurrency", grpcConcurrency);
+      ConfigChecks.requireAtLeastOne("grpc-concurrent-stream", grpcConcurrentStream);
+      ConfigChecks.requireNonZero("in-flight-max", inFlightMax);
+      ConfigChecks.requireAtLeastOne("concurrent-send-snap-limit", concurrentSendSnapLimit);
+      ConfigChecks.requireAtLeastOne("concurrent-recv-snap-limit", concurrentRecvSnapLimit);
     }
 
     /// The same at other addresses.
@@ -224,37 +195,13 @@ public record StoreServerConfig(
       ByteSize reserveSpace,
       BlockCache blockCache,
       FlowControl flowControl) {
-    /// A key must leave room for its value in one log entry.
-    private static final ByteSize MAX_KEY_SIZE_MAX = ByteSize.ofMib(1);
-
     /// Below `data` in the working directory.
-    public static final Storage DEFAULT =
-        new Storage(
-            Path.of("data"),
-            1,
-            false,
-            Duration.ofHours(1),
-            ByteSize.ofKib(8),
-            ByteSize.ofGib(5),
-            new BlockCache(ByteSize.ofBytes(0)),
-            FlowControl.DEFAULT);
+    public static final Storage DEFAULT = StoreDefaults.storage();
 
     public Storage {
-      if (apiVersion != 1 && apiVersion != 2) {
-        throw new IllegalArgumentException("api-version must be 1 or 2, not " + apiVersion);
-      }
-      if (apiVersion == 2 && !enableTtl) {
-        throw new IllegalArgumentException(
-            "api-version 2 keeps an expiry with every pair: set enable-ttl to true");
-      }
-      if (ttlCheckPollInterval.isNegative() || ttlCheckPollInterval.isZero()) {
-        throw new IllegalArgumentException("ttl-check-poll-interval must not be 0");
-      }
-      mustBePositive("max-key-size", maxKeySize);
-      if (maxKeySize.bytes() > MAX_KEY_SIZE_MAX.bytes()) {
-        throw new IllegalArgumentException(
-            "max-key-size must be at most " + MAX_KEY_SIZE_MAX + ", not " + maxKeySize);
-      }
+      ConfigChecks.checkApiVersion(apiVersion, enableTtl);
+      ConfigChecks.checkTtlCheckPollInterval(ttlCheckPollInterval);
+      ConfigChecks.checkMaxKeySize(maxKeySize);
     }
 
     /// The same with its data elsewhere.
@@ -322,17 +269,12 @@ public record StoreServerConfig(
         ByteSize softPendingCompactionBytesLimit,
         ByteSize hardPendingCompactionBytesLimit) {
       /// As upstream.
-      public static final FlowControl DEFAULT =
-          new FlowControl(true, 20, ByteSize.ofGib(192), ByteSize.ofGib(1024));
+      public static final FlowControl DEFAULT = StoreDefaults.flowControl();
 
       public FlowControl {
-        mustBeAtLeastOne("l0-files-threshold", l0FilesThreshold);
-        mustBePositive("soft-pending-compaction-bytes-limit", softPendingCompactionBytesLimit);
-        if (hardPendingCompactionBytesLimit.compareTo(softPendingCompactionBytesLimit) < 0) {
-          throw new IllegalArgumentException(
-              "hard-pending-compaction-bytes-limit must not be below"
-                  + " soft-pending-compaction-bytes-limit");
-        }
+        ConfigChecks.requireAtLeastOne("l0-files-threshold", l0FilesThreshold);
+        ConfigChecks.checkPendingCompactionLimits(
+            softPendingCompactionBytesLimit, hardPendingCompactionBytesLimit);
       }
     }
   }
@@ -343,13 +285,11 @@ public record StoreServerConfig(
   /// @param callTimeout how long a call is repeated while PD is away, at the start too
   public record Pd(List<String> endpoints, Duration callTimeout) {
     /// On this machine.
-    public static final Pd DEFAULT = new Pd(List.of("127.0.0.1:2379"), Duration.ofSeconds(30));
+    public static final Pd DEFAULT = StoreDefaults.pd();
 
     public Pd {
       endpoints = List.copyOf(endpoints);
-      if (endpoints.isEmpty()) {
-        throw new IllegalArgumentException("endpoints must name at least one PD");
-      }
+      ConfigChecks.checkPdEndpoints(endpoints);
     }
   }
 
@@ -406,51 +346,17 @@ public record StoreServerConfig(
       Duration flushInterval,
       boolean hibernateRegions) {
     /// A crashed leader is replaced within seconds.
-    public static final Raftstore DEFAULT =
-        new Raftstore(
-            Duration.ofMillis(250),
-            2,
-            10,
-            Duration.ofSeconds(2),
-            ByteSize.ofMib(1),
-            256,
-            ByteSize.ofMib(8),
-            Duration.ofSeconds(3),
-            10_000,
-            ByteSize.ofMib(192),
-            Duration.ofSeconds(60),
-            Duration.ofSeconds(3),
-            Duration.ofMinutes(1),
-            Duration.ofMinutes(5),
-            Duration.ofSeconds(3),
-            1,
-            1,
-            40_960,
-            true,
-            Duration.ofSeconds(10),
-            Duration.ofMinutes(10),
-            Duration.ofMinutes(10),
-            true);
+    public static final Raftstore DEFAULT = StoreDefaults.raftstore();
 
     public Raftstore {
-      mustBeAtLeastOne("store-pool-size", storePoolSize);
-      mustBeAtLeastOne("apply-pool-size", applyPoolSize);
-      mustBeAtLeastOne("notify-capacity", notifyCapacity);
-      mustBeAtLeastOne("raft-heartbeat-ticks", raftHeartbeatTicks);
-      mustBePositive("raft-entry-max-size", raftEntryMaxSize);
-      if (raftElectionTimeoutTicks <= raftHeartbeatTicks) {
-        throw new IllegalArgumentException(
-            "raft-election-timeout-ticks must be greater than raft-heartbeat-ticks");
-      }
-      // The first tick may fall right behind the message that a voter heard.
-      // Not by multiplying durations, which costs a store 40 ms of its start.
-      long ofOneTick = raftStoreMaxLeaderLease.toNanos() / (raftElectionTimeoutTicks - 1);
-      if (ofOneTick >= raftBaseTickInterval.toNanos()) {
-        throw new IllegalArgumentException(
-            "raft-store-max-leader-lease must be shorter than an election timeout ("
-                + raftBaseTickInterval.multipliedBy(raftElectionTimeoutTicks).toMillis()
-                + " ms less one tick), or two leaders could answer reads");
-      }
+      ConfigChecks.requireAtLeastOne("store-pool-size", storePoolSize);
+      ConfigChecks.requireAtLeastOne("apply-pool-size", applyPoolSize);
+      ConfigChecks.requireAtLeastOne("notify-capacity", notifyCapacity);
+      ConfigChecks.requireAtLeastOne("raft-heartbeat-ticks", raftHeartbeatTicks);
+      ConfigChecks.requireNonZero("raft-entry-max-size", raftEntryMaxSize);
+      ConfigChecks.checkElectionTimeout(raftElectionTimeoutTicks, raftHeartbeatTicks);
+      ConfigChecks.checkLeaderLease(
+          raftStoreMaxLeaderLease, raftBaseTickInterval, raftElectionTimeoutTicks);
     }
   }
 
@@ -474,27 +380,15 @@ public record StoreServerConfig(
       boolean enableRegionBucket,
       ByteSize regionBucketSize) {
     /// As upstream.
-    public static final Coprocessor DEFAULT =
-        new Coprocessor(
-            ByteSize.ofMib(256), ByteSize.ofMib(0), 2_560_000, 0, 10, false, ByteSize.ofMib(50));
+    public static final Coprocessor DEFAULT = StoreDefaults.coprocessor();
 
     public Coprocessor {
-      mustBePositive("region-split-size", regionSplitSize);
-      mustBeAtLeastOne("batch-split-limit", batchSplitLimit);
-      if (regionSplitKeys < 1) {
-        throw new IllegalArgumentException("region-split-keys must be at least 1");
-      }
-      if (regionMaxSize.bytes() != 0 && regionMaxSize.bytes() < regionSplitSize.bytes()) {
-        throw new IllegalArgumentException("region-max-size must not be below region-split-size");
-      }
-      mustBePositive("region-bucket-size", regionBucketSize);
-      if (enableRegionBucket && regionSplitSize.bytes() < regionBucketSize.bytes()) {
-        throw new IllegalArgumentException(
-            "region-split-size must not be below region-bucket-size");
-      }
-      if (regionMaxKeys != 0 && regionMaxKeys < regionSplitKeys) {
-        throw new IllegalArgumentException("region-max-keys must not be below region-split-keys");
-      }
+      ConfigChecks.requireNonZero("region-split-size", regionSplitSize);
+      ConfigChecks.requireAtLeastOne("batch-split-limit", batchSplitLimit);
+      ConfigChecks.checkRegionSplitKeys(regionSplitKeys);
+      ConfigChecks.checkRegionMaxSize(regionMaxSize, regionSplitSize);
+      ConfigChecks.checkBuckets(enableRegionBucket, regionBucketSize, regionSplitSize);
+      ConfigChecks.checkRegionMaxKeys(regionMaxKeys, regionSplitKeys);
     }
   }
 
@@ -516,18 +410,16 @@ public record StoreServerConfig(
       double splitBalanceScore,
       double splitContainedScore) {
     /// As upstream.
-    public static final Split DEFAULT = new Split(3000, ByteSize.ofMib(30), 10, 20, 100, 0.8, 0.5);
+    public static final Split DEFAULT = StoreDefaults.split();
 
     public Split {
-      if (qpsThreshold < 1) {
-        throw new IllegalArgumentException("qps-threshold must be at least 1");
-      }
-      mustBePositive("byte-threshold", byteThreshold);
-      mustBeAtLeastOne("detect-times", detectTimes);
-      mustBeAtLeastOne("sample-num", sampleNum);
-      mustBeAtLeastOne("sample-threshold", sampleThreshold);
-      mustBeShare("split-balance-score", splitBalanceScore);
-      mustBeShare("split-contained-score", splitContainedScore);
+      ConfigChecks.checkQpsThreshold(qpsThreshold);
+      ConfigChecks.requireNonZero("byte-threshold", byteThreshold);
+      ConfigChecks.requireAtLeastOne("detect-times", detectTimes);
+      ConfigChecks.requireAtLeastOne("sample-num", sampleNum);
+      ConfigChecks.requireAtLeastOne("sample-threshold", sampleThreshold);
+      ConfigChecks.requireRatio("split-balance-score", splitBalanceScore);
+      ConfigChecks.requireRatio("split-contained-score", splitContainedScore);
     }
   }
 
@@ -541,8 +433,7 @@ public record StoreServerConfig(
   public record RaftEngine(
       String dir, ByteSize targetFileSize, ByteSize memoryLimit, ByteSize purgeThreshold) {
     /// In the data directory.
-    public static final RaftEngine DEFAULT =
-        new RaftEngine("", ByteSize.ofMib(128), ByteSize.ofMib(64), ByteSize.ofMib(10 * 1024));
+    public static final RaftEngine DEFAULT = StoreDefaults.raftEngine();
   }
 
   /// The data's engine.
@@ -552,7 +443,7 @@ public record StoreServerConfig(
   /// @param maxBackgroundJobs flushes and compactions at once
   public record Rocksdb(ByteSize writeBufferLimit, int maxOpenFiles, int maxBackgroundJobs) {
     /// For a small machine.
-    public static final Rocksdb DEFAULT = new Rocksdb(ByteSize.ofMib(64), 512, 2);
+    public static final Rocksdb DEFAULT = StoreDefaults.rocksdb();
   }
 
   /// Reads of more than one key, and reads that wait.
@@ -561,11 +452,11 @@ public record StoreServerConfig(
   /// @param maxTasks reads that may wait for a thread
   public record Readpool(int maxThreadCount, int maxTasks) {
     /// For a small machine.
-    public static final Readpool DEFAULT = new Readpool(2, 2048);
+    public static final Readpool DEFAULT = StoreDefaults.readpool();
 
     public Readpool {
-      mustBeAtLeastOne("max-thread-count", maxThreadCount);
-      mustBeAtLeastOne("max-tasks", maxTasks);
+      ConfigChecks.requireAtLeastOne("max-thread-count", maxThreadCount);
+      ConfigChecks.requireAtLeastOne("max-tasks", maxTasks);
     }
   }
 
@@ -584,24 +475,18 @@ public record StoreServerConfig(
       ByteSize inMemoryPeerSizeLimit,
       ByteSize inMemoryInstanceSizeLimit) {
     /// As upstream.
-    public static final PessimisticTxn DEFAULT =
-        new PessimisticTxn(true, true, ByteSize.ofKib(512), ByteSize.ofMib(100));
+    public static final PessimisticTxn DEFAULT = StoreDefaults.pessimisticTxn();
   }
 
   /// What is logged.
   ///
   /// @param level the least important lines that are: debug, info, warn or error
   public record Log(String level) {
-    private static final List<String> LEVELS = List.of("debug", "info", "warn", "error");
-
     /// One line for each event that an operator cares about.
-    public static final Log DEFAULT = new Log("info");
+    public static final Log DEFAULT = StoreDefaults.log();
 
     public Log {
-      if (!LEVELS.contains(level)) {
-        throw new IllegalArgumentException(
-            "level is one of debug, info, warn and error, not \"" + level + '"');
-      }
+      ConfigChecks.checkLogLevel(level);
     }
   }
 
@@ -620,7 +505,7 @@ public record StoreServerConfig(
       List<String> certAllowedCn,
       boolean redactInfoLog) {
     /// Nothing is encrypted, and keys are logged.
-    public static final Security DEFAULT = new Security("", "", "", List.of(), false);
+    public static final Security DEFAULT = StoreDefaults.security();
 
     public Security {
       certAllowedCn = List.copyOf(certAllowedCn);
@@ -639,32 +524,11 @@ public record StoreServerConfig(
   ///   whose client wants it
   public record Tracing(String otlpEndpoint, double sampleRatio) {
     /// Nowhere.
-    public static final Tracing DEFAULT = new Tracing("", 0.001);
+    public static final Tracing DEFAULT = StoreDefaults.tracing();
 
     public Tracing {
-      mustBeShare("sample-ratio", sampleRatio);
-      if (!otlpEndpoint.isEmpty() && !otlpEndpoint.matches("https?://.+")) {
-        throw new IllegalArgumentException(
-            "otlp-endpoint must be like http://host:4318, not \"" + otlpEndpoint + '"');
-      }
-    }
-  }
-
-  private static void mustBeAtLeastOne(String key, int value) {
-    if (value < 1) {
-      throw new IllegalArgumentException(key + " must be at least 1, not " + value);
-    }
-  }
-
-  private static void mustBeShare(String key, double value) {
-    if (!(value >= 0 && value <= 1)) {
-      throw new IllegalArgumentException(key + " must lie between 0 and 1, not " + value);
-    }
-  }
-
-  private static void mustBePositive(String key, ByteSize value) {
-    if (value.bytes() == 0) {
-      throw new IllegalArgumentException(key + " must not be 0");
+      ConfigChecks.requireRatio("sample-ratio", sampleRatio);
+      ConfigChecks.checkOtlpEndpoint(otlpEndpoint);
     }
   }
 }

@@ -1,0 +1,110 @@
+package dev.cairn.server;
+
+import dev.cairn.base.env.Loop;
+import dev.cairn.base.format.FormatGate;
+import dev.cairn.engine.Engine;
+import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.mvcc.gc.GarbageSweep;
+import dev.cairn.mvcc.resolved.ResolvedWatch;
+import dev.cairn.net.placement.PdClient;
+import dev.cairn.server.expiry.ExpirySweep;
+import dev.cairn.store.Store;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// Runs a store's TTL checker and, if its API version allows transactions, its resolved ts and GC
+/// workers.
+final class BackgroundWorkers implements AutoCloseable {
+  private static final Duration SAFE_POINT_POLL_INTERVAL = Duration.ofSeconds(10);
+
+  private final Store store;
+  private final @Nullable ResolvedWatch resolvedTs;
+  private final Teardown teardown;
+
+  /// What the workers use from other components.
+  record Dependencies(
+      Store store, Engine engine, PdClient pd, TransactionComponent txn, FormatGate formatGate) {}
+
+  BackgroundWorkers(ServerContext context, Dependencies dependencies) {
+    store = dependencies.store();
+    try (var opened = new Teardown()) {
+      startTtlChecker(context, store, opened);
+      if (context.config().storage().rawFormat() == RawFormat.V1TTL) {
+        resolvedTs = null;
+      } else {
+        resolvedTs = startResolvedTs(context, dependencies, opened);
+        startGc(context, dependencies, opened);
+      }
+      teardown = opened.transfer();
+    }
+  }
+
+  private static void startTtlChecker(ServerContext context, Store store, Teardown opened) {
+    var storage = context.config().storage();
+    var loop = openLoop(context, store, "expiry");
+    var checker =
+        new ExpirySweep(
+            new ExpirySweep.Parts(store::led, store, context.env().clock(), loop),
+            storage.rawFormat(),
+            storage.ttlCheckPollInterval());
+    opened.push("TTL checker", checker::close);
+    checker.start();
+    StoreMetrics.register(context.metrics(), checker);
+  }
+
+  private static ResolvedWatch startResolvedTs(
+      ServerContext context, Dependencies dependencies, Teardown opened) {
+    var store = dependencies.store();
+    var txn = dependencies.txn();
+    var loop = openLoop(context, store, "resolved");
+    var worker =
+        new ResolvedWatch(
+            new ResolvedWatch.Parts(
+                store::led,
+                txn.locks(),
+                txn.transactions().pessimistic(),
+                txn.maxTsLimit()::refresh,
+                store::tellResolved,
+                timestamp -> {
+                  var _ = dependencies.pd().reportResolved(store.id(), timestamp);
+                },
+                context.env().clock(),
+                loop));
+    opened.push("resolved ts worker", worker::close);
+    worker.start();
+    return worker;
+  }
+
+  /// Starts GC and, on the same thread, the indexing of existing write records.
+  private static void startGc(ServerContext context, Dependencies dependencies, Teardown opened) {
+    var store = dependencies.store();
+    var loop = openLoop(context, store, "gc");
+    var worker =
+        new GarbageSweep(
+            new GarbageSweep.Parts(
+                store::led,
+                store,
+                SAFE_POINT_POLL_INTERVAL,
+                () -> RaftstoreComponent.fetchSafePoints(dependencies.pd(), store),
+                loop,
+                dependencies.formatGate()));
+    opened.push("GC worker", worker::close);
+    worker.start();
+    dependencies.txn().newIndexLoader(dependencies.engine(), loop).start();
+    StoreMetrics.register(context.metrics(), worker);
+  }
+
+  private static Loop openLoop(ServerContext context, Store store, String job) {
+    return context.env().loops().open("store-" + store.id() + "-" + job, context.onFatal());
+  }
+
+  /// The timestamp up to which every Region on this store can serve stale reads; 0 if none.
+  long safeTimestamp() {
+    return resolvedTs == null ? 0 : store.safeTimestamp(resolvedTs.timestamp());
+  }
+
+  @Override
+  public void close() {
+    teardown.close();
+  }
+}

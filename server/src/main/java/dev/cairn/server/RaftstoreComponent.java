@@ -1,0 +1,101 @@
+package dev.cairn.server;
+
+import dev.cairn.engine.replicated.GcSafePoints;
+import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.multiraft.transport.grpc.GrpcTransport;
+import dev.cairn.multiraft.transport.grpc.RaftReceiver;
+import dev.cairn.mvcc.replica.CommitGuard;
+import dev.cairn.net.placement.PdClient;
+import dev.cairn.server.config.Derived;
+import dev.cairn.server.grpc.InFlightRequests;
+import dev.cairn.server.placement.PdAddressBook;
+import dev.cairn.server.placement.PdPlacement;
+import dev.cairn.store.Store;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+
+/// Owns the Raft store and the transport that connects it to other stores.
+final class RaftstoreComponent implements AutoCloseable {
+  private final Store store;
+  private final Teardown teardown;
+
+  /// What the Raft store uses from other components.
+  ///
+  /// @param inFlight the requests to abort when a disk hangs
+  record Dependencies(
+      ClusterConnections cluster,
+      StorageComponent storage,
+      TransactionComponent txn,
+      PdPlacement placement,
+      InFlightRequests inFlight) {}
+
+  /// Starts the store and lets requests through to it.
+  RaftstoreComponent(ServerContext context, long storeId, Dependencies dependencies)
+      throws IOException {
+    var env = context.env();
+    var settings = context.settings();
+    var pd = dependencies.cluster().pd();
+    var storage = dependencies.storage();
+    try (var opened = new Teardown()) {
+      var snapshots = Derived.snapshots(settings::get);
+      var transport =
+          new GrpcTransport(
+              new PdAddressBook(pd, env.clock()),
+              dependencies.cluster().channels(),
+              snapshots.pacer(),
+              env,
+              Derived.links(settings::get));
+      opened.push("Raft transport", transport::close);
+      store =
+          new Store(
+              new Store.Parts(
+                  storeId,
+                  env,
+                  storage.engine(),
+                  storage.raftLog(),
+                  transport,
+                  dependencies.placement(),
+                  context.onFatal()),
+              Derived.store(settings::get, context.memory()));
+      opened.push("store", store::close);
+      store.guardReads(new CommitGuard(dependencies.txn().locks()));
+      transport.attach(store.inbound());
+      var receiveDir = context.config().storage().dataDir().resolve("snap").resolve("receive");
+      var receiver =
+          new RaftReceiver(store.inbound(), snapshots, env, receiveDir, context.onFatal());
+      opened.push("Raft receiver", receiver::close);
+      // GC at format level 1 stored no safe point. If this fetch fails, the GC worker retries.
+      var _ = fetchSafePoints(pd, store).exceptionally(_ -> GcSafePoints.NONE).join();
+      abortRequestsOnDiskHang(store, dependencies.inFlight());
+      StoreMetrics.register(context.metrics(), store.health(), store.semiSync());
+      store.start();
+      context.gate().open(store, receiver);
+      store.beforeChanges(dependencies.txn().transactions()::beforeChange);
+      teardown = opened.transfer();
+    }
+  }
+
+  private static void abortRequestsOnDiskHang(Store store, InFlightRequests inFlight) {
+    store
+        .health()
+        .onSample(disk -> {
+          if (disk.hung()) {
+            inFlight.abort(region -> store.redirect(region) instanceof RegionError.NotLeader);
+          }
+        });
+  }
+
+  /// Fetches the GC safe points from PD and advances those of `store`.
+  static CompletableFuture<GcSafePoints> fetchSafePoints(PdClient pd, Store store) {
+    return new GcSafePointSource(pd).get().thenApply(store.safePoints()::advance);
+  }
+
+  Store store() {
+    return store;
+  }
+
+  @Override
+  public void close() {
+    teardown.close();
+  }
+}

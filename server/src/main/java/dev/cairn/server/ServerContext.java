@@ -1,0 +1,26 @@
+package dev.cairn.server;
+
+import dev.cairn.base.env.Env;
+import dev.cairn.server.config.LiveSettings;
+import dev.cairn.server.config.StoreServerConfig;
+import dev.cairn.server.grpc.Door;
+import dev.cairn.server.memory.MemoryPlan;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.function.Consumer;
+
+/// What all components of one [StoreServer] share.
+///
+/// @param env the environment, whose threads the readiness checks watch
+/// @param config the configuration at start; `settings` has the current one
+/// @param gate the way to the Raft store for components that open before it
+/// @param onFatal stops the store
+/// @param onRequestFailure receives an exception that a request handler threw
+record ServerContext(
+    Env env,
+    StoreServerConfig config,
+    LiveSettings settings,
+    MemoryPlan memory,
+    PrometheusRegistry metrics,
+    Door gate,
+    Consumer<Throwable> onFatal,
+    Consumer<RuntimeException> onRequestFailure) {}

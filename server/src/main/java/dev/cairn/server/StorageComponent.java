@@ -1,0 +1,69 @@
+package dev.cairn.server;
+
+import dev.cairn.engine.Engine;
+import dev.cairn.engine.raftlog.RaftLog;
+import dev.cairn.engine.raftlog.segment.SegmentRaftLog;
+import dev.cairn.engine.rocks.RocksEngine;
+import dev.cairn.server.config.Derived;
+import dev.cairn.store.life.StoredData;
+import dev.cairn.store.region.EngineProbe;
+import java.io.IOException;
+import java.util.function.BooleanSupplier;
+
+/// Owns a store's RocksDB engine and Raft log.
+final class StorageComponent implements AutoCloseable {
+  private final Engine engine;
+  private final EngineProbe probe;
+  private final RaftLog raftLog;
+  private final Teardown teardown;
+
+  /// Opens both and checks that existing data has the configured raw format.
+  ///
+  /// @param hasFailed whether the store has failed, in which case closing does not flush
+  StorageComponent(ServerContext context, DataDir dataDir, BooleanSupplier hasFailed)
+      throws IOException {
+    var config = context.config();
+    var memory = context.memory();
+    try (var opened = new Teardown()) {
+      var rocks = RocksEngine.open(Derived.engineDirectory(config), Derived.engine(config, memory));
+      opened.push("engine", () -> closeEngine(rocks, hasFailed));
+      probe = new EngineProbe(rocks);
+      opened.push("engine probe", probe::close);
+      var log =
+          SegmentRaftLog.open(
+              context.env().disk(),
+              Derived.raftLogDirectory(config),
+              Derived.raftLog(config, memory));
+      opened.push("Raft log", log::close);
+      dataDir.checkRawFormat(config.storage().rawFormat(), () -> StoredData.isThere(rocks, log));
+      engine = rocks;
+      raftLog = log;
+      teardown = opened.transfer();
+    }
+  }
+
+  /// Flushes first, so that the next start has little of the log to replay.
+  private static void closeEngine(Engine engine, BooleanSupplier hasFailed) {
+    if (!hasFailed.getAsBoolean()) {
+      engine.flush();
+    }
+    engine.close();
+  }
+
+  Engine engine() {
+    return engine;
+  }
+
+  EngineProbe probe() {
+    return probe;
+  }
+
+  RaftLog raftLog() {
+    return raftLog;
+  }
+
+  @Override
+  public void close() {
+    teardown.close();
+  }
+}

@@ -1,0 +1,151 @@
+package dev.cairn.server.config;
+
+import dev.cairn.base.config.ByteSize;
+import dev.cairn.base.config.DurationText;
+import java.time.Duration;
+import java.util.List;
+
+/// Validates the values of [StoreServerConfig]. Every method throws [IllegalArgumentException] with
+/// a message that names the key.
+final class ConfigChecks {
+  /// A key must leave space for its value in one Raft entry.
+  private static final ByteSize MAX_KEY_SIZE_MAX = ByteSize.ofMib(1);
+
+  private static final Duration DURATION_MAX = Duration.ofDays(365);
+  private static final List<String> LEVELS = List.of("debug", "info", "warn", "error");
+
+  private ConfigChecks() {}
+
+  static void requireAtLeastOne(String key, int value) {
+    if (value < 1) {
+      throw new IllegalArgumentException(key + " must be at least 1, not " + value);
+    }
+  }
+
+  static void requireRatio(String key, double value) {
+    if (!(value >= 0 && value <= 1)) {
+      throw new IllegalArgumentException(key + " must lie between 0 and 1, not " + value);
+    }
+  }
+
+  static void requireNonZero(String key, ByteSize value) {
+    if (value.bytes() == 0) {
+      throw new IllegalArgumentException(key + " must not be 0");
+    }
+  }
+
+  static void requireDuration(String key, Duration value, Duration min) {
+    if (value.compareTo(min) < 0 || value.compareTo(DURATION_MAX) > 0) {
+      throw new IllegalArgumentException(
+          key + " must be between " + DurationText.of(min) + " and one year");
+    }
+  }
+
+  static void checkApiVersion(int apiVersion, boolean enableTtl) {
+    if (apiVersion != 1 && apiVersion != 2) {
+      throw new IllegalArgumentException("api-version must be 1 or 2, not " + apiVersion);
+    }
+    if (apiVersion == 2 && !enableTtl) {
+      throw new IllegalArgumentException(
+          "api-version 2 keeps an expiry with every pair: set enable-ttl to true");
+    }
+  }
+
+  static void checkTtlCheckPollInterval(Duration ttlCheckPollInterval) {
+    if (ttlCheckPollInterval.isNegative() || ttlCheckPollInterval.isZero()) {
+      throw new IllegalArgumentException("ttl-check-poll-interval must not be 0");
+    }
+  }
+
+  static void checkMaxKeySize(ByteSize maxKeySize) {
+    requireNonZero("max-key-size", maxKeySize);
+    if (maxKeySize.bytes() > MAX_KEY_SIZE_MAX.bytes()) {
+      throw new IllegalArgumentException(
+          "max-key-size must be at most " + MAX_KEY_SIZE_MAX + ", not " + maxKeySize);
+    }
+  }
+
+  static void checkPendingCompactionLimits(
+      ByteSize softPendingCompactionBytesLimit, ByteSize hardPendingCompactionBytesLimit) {
+    requireNonZero("soft-pending-compaction-bytes-limit", softPendingCompactionBytesLimit);
+    if (hardPendingCompactionBytesLimit.compareTo(softPendingCompactionBytesLimit) < 0) {
+      throw new IllegalArgumentException(
+          "hard-pending-compaction-bytes-limit must not be below"
+              + " soft-pending-compaction-bytes-limit");
+    }
+  }
+
+  static void checkPdEndpoints(List<String> endpoints) {
+    if (endpoints.isEmpty()) {
+      throw new IllegalArgumentException("endpoints must name at least one PD");
+    }
+  }
+
+  static void checkElectionTimeout(int raftElectionTimeoutTicks, int raftHeartbeatTicks) {
+    if (raftElectionTimeoutTicks <= raftHeartbeatTicks) {
+      throw new IllegalArgumentException(
+          "raft-election-timeout-ticks must be greater than raft-heartbeat-ticks");
+    }
+  }
+
+  static void checkLeaderLease(
+      Duration raftStoreMaxLeaderLease,
+      Duration raftBaseTickInterval,
+      int raftElectionTimeoutTicks) {
+    // The first tick may fall right behind the message that a voter heard.
+    // Not by multiplying durations, which costs a store 40 ms of its start.
+    long ofOneTick = raftStoreMaxLeaderLease.toNanos() / (raftElectionTimeoutTicks - 1);
+    if (ofOneTick >= raftBaseTickInterval.toNanos()) {
+      throw new IllegalArgumentException(
+          "raft-store-max-leader-lease must be shorter than an election timeout ("
+              + raftBaseTickInterval.multipliedBy(raftElectionTimeoutTicks).toMillis()
+              + " ms less one tick), or two leaders could answer reads");
+    }
+  }
+
+  static void checkRegionSplitKeys(long regionSplitKeys) {
+    if (regionSplitKeys < 1) {
+      throw new IllegalArgumentException("region-split-keys must be at least 1");
+    }
+  }
+
+  static void checkRegionMaxSize(ByteSize regionMaxSize, ByteSize regionSplitSize) {
+    if (regionMaxSize.bytes() != 0 && regionMaxSize.bytes() < regionSplitSize.bytes()) {
+      throw new IllegalArgumentException("region-max-size must not be below region-split-size");
+    }
+  }
+
+  static void checkBuckets(
+      boolean enableRegionBucket, ByteSize regionBucketSize, ByteSize regionSplitSize) {
+    requireNonZero("region-bucket-size", regionBucketSize);
+    if (enableRegionBucket && regionSplitSize.bytes() < regionBucketSize.bytes()) {
+      throw new IllegalArgumentException("region-split-size must not be below region-bucket-size");
+    }
+  }
+
+  static void checkRegionMaxKeys(long regionMaxKeys, long regionSplitKeys) {
+    if (regionMaxKeys != 0 && regionMaxKeys < regionSplitKeys) {
+      throw new IllegalArgumentException("region-max-keys must not be below region-split-keys");
+    }
+  }
+
+  static void checkQpsThreshold(long qpsThreshold) {
+    if (qpsThreshold < 1) {
+      throw new IllegalArgumentException("qps-threshold must be at least 1");
+    }
+  }
+
+  static void checkLogLevel(String level) {
+    if (!LEVELS.contains(level)) {
+      throw new IllegalArgumentException(
+          "level is one of debug, info, warn and error, not \"" + level + '"');
+    }
+  }
+
+  static void checkOtlpEndpoint(String otlpEndpoint) {
+    if (!otlpEndpoint.isEmpty() && !otlpEndpoint.matches("https?://.+")) {
+      throw new IllegalArgumentException(
+          "otlp-endpoint must be like http://host:4318, not \"" + otlpEndpoint + '"');
+    }
+  }
+}
