@@ -20,6 +20,7 @@
     <module>pd</module>
     <module>server</module>
     <module>sim</module>
+    <module>tools</module>
     <module>testkit</module>
     <module>cli</module>
     <module>compat</module>
@@ -107,6 +108,7 @@
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-sim</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.cairn</groupId><artifactId>cairn-tools</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>

@@ -6,6 +6,7 @@
   <artifactId>cairn-cli</artifactId>
   <dependencies>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-sim</artifactId></dependency>
+    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-tools</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-server</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-pd</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-client</artifactId></dependency>

@@ -3,9 +3,18 @@ package dev.cairn.cli.bench;
 import dev.cairn.base.config.DurationText;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.cli.raw.Cluster;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.tools.bench.BatchTarget;
+import dev.cairn.tools.bench.Callers;
+import dev.cairn.tools.bench.EachSecond;
+import dev.cairn.tools.bench.EtcdTarget;
+import dev.cairn.tools.bench.Report;
+import dev.cairn.tools.bench.Tally;
+import dev.cairn.tools.bench.Target;
+import dev.cairn.tools.bench.UnaryTarget;
+import dev.cairn.tools.bench.Workload;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -186,7 +195,7 @@ public final class BenchRawCommand implements Callable<Integer> {
   private Target connect() {
     return switch (target) {
       case CAIRN -> {
-        var cluster = Cluster.connect(pd, PATIENCE, clientThreads);
+        var cluster = ClusterConnection.connect(pd, PATIENCE, clientThreads);
         yield batch ? new BatchTarget(cluster, connections) : new UnaryTarget(cluster, connections);
       }
       case ETCD -> new EtcdTarget(endpoints, connections, clientThreads);

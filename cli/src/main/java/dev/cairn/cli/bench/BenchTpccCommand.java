@@ -3,15 +3,16 @@ package dev.cairn.cli.bench;
 import dev.cairn.base.config.DurationText;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.cli.bench.tpcc.Audit;
-import dev.cairn.cli.bench.tpcc.Population;
-import dev.cairn.cli.bench.tpcc.Terminal;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.cli.txn.GrpcTxnCluster;
+import dev.cairn.client.internal.RemoteTxnCluster;
 import dev.cairn.client.txn.TxnClient;
 import dev.cairn.client.txn.TxnConfig;
+import dev.cairn.tools.bench.TpccRun;
+import dev.cairn.tools.bench.tpcc.Audit;
+import dev.cairn.tools.bench.tpcc.Population;
+import dev.cairn.tools.bench.tpcc.Terminal;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -111,8 +112,8 @@ public final class BenchTpccCommand implements Callable<Integer> {
       throw new CairnException(ErrorCode.CONFIG_INVALID, String.valueOf(wrong.getMessage()), wrong);
     }
     try (var cluster = flags.connectForLoad();
-        var port = new GrpcTxnCluster(cluster)) {
-      var client = GrpcTxnCluster.client(port, TxnConfig.DEFAULT.withPatience(flags.timeout()));
+        var port = new RemoteTxnCluster(cluster)) {
+      var client = RemoteTxnCluster.client(port, TxnConfig.DEFAULT.withPatience(flags.timeout()));
       if (!noPrepare) {
         prepare(client);
       }

@@ -4,20 +4,15 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.base.config.DurationText;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.cli.raw.Cluster;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.net.placement.PdClient;
-import java.net.URI;
+import dev.cairn.tools.bench.Figures;
+import dev.cairn.tools.bench.TsoBenchmark;
+import dev.cairn.tools.bench.TsoBenchmark.Shape;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
-import kvproto.pdpb.RequestHeader;
-import kvproto.pdpb.TsoRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -38,11 +33,6 @@ import picocli.CommandLine.Option;
       "  cairn bench tso --callers 1         how long a single one takes"
     })
 public final class BenchTsoCommand implements Callable<Integer> {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
-
-  /// What PD gives at once at most.
-  private static final int COUNT_MAX = 1 << 18;
-
   private final Console console;
 
   @Option(
@@ -93,25 +83,6 @@ public final class BenchTsoCommand implements Callable<Integer> {
     this.console = console;
   }
 
-  /// How the callers fall to requests: all carry the same number.
-  private record Shape(int streams, int requests, int count) {
-    static Shape of(int callers, int streams, int requests) {
-      if (callers < 1 || streams < 1 || requests < 1) {
-        throw new IllegalArgumentException(
-            "--callers, --streams and --requests must be 1 at least");
-      }
-      int some = Math.min(streams, callers);
-      int each = Math.min(requests, callers / some);
-      int count = callers / (some * each);
-      if (count > COUNT_MAX) {
-        throw new IllegalArgumentException(
-            "a request would want %d timestamps, and PD gives %d at most: take fewer --callers"
-                .formatted(count, COUNT_MAX));
-      }
-      return new Shape(some, each, count);
-    }
-  }
-
   @Override
   public Integer call() throws InterruptedException {
     Shape shape;
@@ -124,66 +95,20 @@ public final class BenchTsoCommand implements Callable<Integer> {
     } catch (IllegalArgumentException wrong) {
       throw new CairnException(ErrorCode.CONFIG_INVALID, String.valueOf(wrong.getMessage()), wrong);
     }
-    var tally = new Tally();
-    var left = new CountDownLatch(shape.streams);
-    double seconds;
-    try (var cluster = Cluster.connect(pd, PATIENCE, 1)) {
-      var members = PdClient.await(cluster.pd().members());
-      var leader = URI.create(members.getLeader().getClientUrls(0)).getAuthority();
-      long id = members.getHeader().getClusterId();
-      var request =
-          TsoRequest.newBuilder()
-              .setHeader(RequestHeader.newBuilder().setClusterId(id))
-              .setCount(shape.count)
-              .build();
-      var loads =
-          IntStream.range(0, shape.streams)
-              .mapToObj(lane ->
-                  TimestampLoad.open(
-                      cluster.channels().channel(leader, 1 + lane),
-                      request,
-                      shape.requests,
-                      tally,
-                      left))
-              .toList();
-      watch("warm-up", before, tally, shape.count);
-      tally.reset();
-      seconds = watch("", measured, tally, shape.count);
-      loads.forEach(TimestampLoad::stop);
-      left.await(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
-    }
-    show(shape, new Figures("request", tally, seconds));
+    var figures =
+        new TsoBenchmark(pd, shape, quiet ? _ -> {} : console::note).run(before, measured);
+    show(shape, figures);
+    var tally = figures.tally();
     boolean good = tally.total().getTotalCount() > 0 && tally.failureCount() == 0;
     return good ? Exit.OK : Exit.FAILED;
   }
 
-  private double watch(String phase, Duration time, Tally tally, int count)
-      throws InterruptedException {
-    return EachSecond.pass(
-        time,
-        (since, passed) -> {
-          var answers = tally.takeInterval();
-          if (!quiet) {
-            console.note(
-                String.format(
-                    Locale.ROOT,
-                    "%3.0f s %-8s %,12.0f timestamps/s  %8.0f requests/s p99 %6d µs  errors %d",
-                    since,
-                    phase,
-                    answers.getTotalCount() * count / passed,
-                    answers.getTotalCount() / passed,
-                    answers.getValueAtPercentile(99),
-                    tally.failureCount()));
-          }
-        });
-  }
-
   private void show(Shape shape, Figures figures) {
-    double perSecond = figures.perSecond() * shape.count;
+    double perSecond = figures.perSecond() * shape.count();
     if (json) {
       var out = JsonNodeFactory.instance.objectNode();
-      out.put("streams", shape.streams).put("requests_under_way", shape.requests);
-      out.put("timestamps_per_request", shape.count).put("timestamps_per_second", perSecond);
+      out.put("streams", shape.streams()).put("requests_under_way", shape.requests());
+      out.put("timestamps_per_request", shape.count()).put("timestamps_per_second", perSecond);
       out.set("request", figures.json());
       console.say(out.toString());
       return;
@@ -194,9 +119,9 @@ public final class BenchTsoCommand implements Callable<Integer> {
             "%,.0f timestamps/s: %d streams, %d requests under way on each, %d timestamps a"
                 + " request, %.1f s",
             perSecond,
-            shape.streams,
-            shape.requests,
-            shape.count,
+            shape.streams(),
+            shape.requests(),
+            shape.count(),
             figures.seconds()));
     Figures.table(List.of(figures)).forEach(console::say);
   }

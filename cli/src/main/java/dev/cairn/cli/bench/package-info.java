@@ -1,6 +1,4 @@
-/// Load: closed loops of callers against Cairn or etcd, and what they measured. Start with
-/// [dev.cairn.cli.bench.BenchRawCommand]; a system to be measured is a
-/// [dev.cairn.cli.bench.Target].
+/// The `cairn bench` commands. The benchmarks are in `dev.cairn.tools.bench`.
 @NullMarked
 package dev.cairn.cli.bench;
 

@@ -2,6 +2,7 @@ package dev.cairn.cli.ctl;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.cli.terminal.Console;
+import dev.cairn.tools.io.Table;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

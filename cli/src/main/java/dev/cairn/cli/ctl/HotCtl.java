@@ -2,6 +2,7 @@ package dev.cairn.cli.ctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.cli.terminal.Console;
+import dev.cairn.tools.io.Table;
 import java.util.ArrayList;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;

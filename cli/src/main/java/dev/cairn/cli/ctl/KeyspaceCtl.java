@@ -2,6 +2,8 @@ package dev.cairn.cli.ctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.cli.terminal.Console;
+import dev.cairn.tools.io.PdHttp;
+import dev.cairn.tools.io.Table;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.concurrent.Callable;

@@ -3,6 +3,8 @@ package dev.cairn.cli.ctl;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.cli.terminal.CommandGroup;
 import dev.cairn.cli.terminal.Console;
+import dev.cairn.tools.io.PdHttp;
+import dev.cairn.tools.io.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

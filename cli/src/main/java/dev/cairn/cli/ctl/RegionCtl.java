@@ -2,10 +2,12 @@ package dev.cairn.cli.ctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.base.bytes.Printable;
-import dev.cairn.cli.check.RegionCheck;
 import dev.cairn.cli.raw.KeyText;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.tools.check.RegionCheck;
+import dev.cairn.tools.io.PdHttp;
+import dev.cairn.tools.io.Table;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -157,7 +159,8 @@ final class RegionCtl implements Callable<Integer> {
   private int check() {
     var only = key == null ? id : (Long) flags.http().get(path()).path("id").asLong();
     try (var cluster = flags.cluster().connect(1)) {
-      var found = new RegionCheck(cluster, console, flags.cluster().timeout(), only).run(!noData);
+      var found =
+          new RegionCheck(cluster, console::note, flags.cluster().timeout(), only).run(!noData);
       if (flags.json()) {
         console.say(PdHttp.pretty(found.json()));
       } else {

@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.cli.raw.KeyText;
 import dev.cairn.cli.terminal.CommandGroup;
 import dev.cairn.cli.terminal.Console;
+import dev.cairn.tools.io.PdHttp;
+import dev.cairn.tools.io.Table;
 import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.HashSet;

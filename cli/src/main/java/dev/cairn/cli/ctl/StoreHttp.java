@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.channel.HostPort;
+import dev.cairn.tools.io.JsonHttp;
+import dev.cairn.tools.io.PdHttp;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

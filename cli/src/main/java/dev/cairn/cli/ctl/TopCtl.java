@@ -4,6 +4,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.tools.io.Table;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -3,6 +3,7 @@ package dev.cairn.cli.ctl;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.net.placement.PdClient;
+import dev.cairn.tools.io.Table;
 import java.time.Instant;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,8 @@
 package dev.cairn.cli.drill;
 
 import dev.cairn.base.config.DurationText;
+import dev.cairn.tools.drill.DiskDrillConfig;
+import dev.cairn.tools.drill.Kind;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,13 +14,8 @@ final class DiskDrillOptions {
   private static final Duration PHASE_MIN = Duration.ofSeconds(5);
   private static final Duration PHASE_MAX = Duration.ofHours(1);
 
-  enum Workload {
-    RAW,
-    TPCC
-  }
-
   @Option(names = "--workload", paramLabel = "raw|tpcc", description = "Load to run. Default: raw.")
-  Workload workload = Workload.RAW;
+  DiskDrillConfig.WorkloadType workload = DiskDrillConfig.WorkloadType.RAW;
 
   @Option(
       names = "--pending-conf-change",
@@ -76,15 +73,20 @@ final class DiskDrillOptions {
     }
   }
 
-  int warmUpSeconds() {
+  DiskDrillConfig toConfig() {
+    return new DiskDrillConfig(
+        workload, pendingConfChange, warmUpSeconds(), faultSeconds(), syncDelay(), preload);
+  }
+
+  private int warmUpSeconds() {
     return (int) parse("--warm-up", warmUp, PHASE_MIN, PHASE_MAX).toSeconds();
   }
 
-  int faultSeconds() {
+  private int faultSeconds() {
     return (int) parse("--duration", duration, PHASE_MIN, PHASE_MAX).toSeconds();
   }
 
-  Duration syncDelay() {
+  private Duration syncDelay() {
     return parse("--delay", delay, Duration.ofMillis(1), Duration.ofSeconds(10));
   }
 

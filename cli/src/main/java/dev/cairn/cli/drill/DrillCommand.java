@@ -2,21 +2,21 @@ package dev.cairn.cli.drill;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.cli.bench.CheckedWorkload;
-import dev.cairn.cli.bench.TpccWorkload;
-import dev.cairn.cli.ctl.JsonHttp;
-import dev.cairn.cli.ctl.PdHttp;
-import dev.cairn.cli.raw.Cluster;
+import dev.cairn.cli.server.ChildServer;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.net.tls.Tls;
+import dev.cairn.tools.drill.DiskDrillResult;
+import dev.cairn.tools.drill.DrillRunner;
+import dev.cairn.tools.drill.Kind;
+import dev.cairn.tools.drill.ServerLauncher;
+import dev.cairn.tools.drill.Verdict;
+import dev.cairn.tools.io.PdHttp;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -71,10 +71,6 @@ import picocli.CommandLine.Spec;
       "  cairn drill region-down --pd 10.0.1.10:2379"
     })
 public final class DrillCommand implements Callable<Integer> {
-  /// How many users write to a cluster that is not the drill's own.
-  private static final int FOREIGN_PLACES = 4;
-
-  private static final int REPLICAS = 3;
 
   private final Console console;
 
@@ -98,7 +94,7 @@ public final class DrillCommand implements Callable<Integer> {
       names = "--stores",
       paramLabel = "N",
       description = "How many stores its own cluster has. Default: 3.")
-  private int stores = REPLICAS;
+  private int stores = DrillRunner.REPLICAS;
 
   @Option(
       names = "--regions",
@@ -142,7 +138,7 @@ public final class DrillCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), kind.label() + " does not take the options of io-hang and slow-disk");
     }
-    var verdict = pd.isEmpty() ? onOwn(kind) : onForeign(kind);
+    var verdict = pd.isEmpty() ? runner().runOnOwnCluster(kind, repeat) : onForeign(kind);
     if (json) {
       console.say(PdHttp.pretty(verdict.json()));
     } else {
@@ -152,7 +148,11 @@ public final class DrillCommand implements Callable<Integer> {
   }
 
   private Kind kind() {
-    if (stores < REPLICAS || regions < 1 || regions > 999 || repeat < 1 || withinSeconds < 1) {
+    if (stores < DrillRunner.REPLICAS
+        || regions < 1
+        || regions > 999
+        || repeat < 1
+        || withinSeconds < 1) {
       throw new ParameterException(
           spec.commandLine(),
           "--stores is at least 3, --regions 1 to 999, --repeat and --within at least 1");
@@ -183,21 +183,7 @@ public final class DrillCommand implements Callable<Integer> {
               + " would have to touch processes or networks that the drill did not start: leave out"
               + " --pd, and it happens to a cluster of the drill's own");
     }
-    return rounds(
-        kind,
-        pd,
-        Load.places(FOREIGN_PLACES),
-        new Site.Foreign(new PdHttp(pd, new JsonHttp(Load.PATIENCE, Tls.NONE))));
-  }
-
-  private Verdict onOwn(Kind kind) {
-    try (var own = new DrillCluster(kind, stores, dataDir, null, console)) {
-      own.start(Load.splitKeys(regions), this::show);
-      var places = Load.places(regions);
-      var used = places.stream().filter(place -> places.indexOf(place) % 2 == 0).toList();
-      var site = new Site.Own(kind, own.fleet(), own.health(), regions - used.size());
-      return rounds(kind, own.fleet().pdAddresses(), used, site);
-    }
+    return runner().runOnExistingCluster(pd, repeat);
   }
 
   private int runDiskDrill(Kind kind, DiskDrillOptions options) throws InterruptedException {
@@ -212,49 +198,46 @@ public final class DrillCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);
     }
-    int storeCount = options.pendingConfChange ? Math.max(stores, REPLICAS + 1) : stores;
-    try (var own = new DrillCluster(kind, storeCount, dataDir, options.preload, console);
-        CheckedWorkload workload =
-            switch (options.workload) {
-              case RAW -> new RawWorkload(own.connection(), regions);
-              case TPCC -> new TpccWorkload(own.connection(), Load.PATIENCE);
-            }) {
-      own.start(workload.splitKeys(regions), this::show);
-      var result =
-          new DiskDrill(kind, options, own.fleet(), workload, this::show)
-              .run(own.health(), withinSeconds);
-      show("");
-      (json ? List.of(PdHttp.pretty(result.json())) : result.lines()).forEach(console::say);
-      writeChart(options.chartFile(kind), result);
-      return result.isGood() ? Exit.OK : Exit.FAILED;
+    return runner()
+            .runDiskDrill(
+                kind,
+                options.toConfig(),
+                result -> {
+                  show("");
+                  (json ? List.of(PdHttp.pretty(result.json())) : result.lines())
+                      .forEach(console::say);
+                  writeChart(options.chartFile(kind), result);
+                })
+        ? Exit.OK
+        : Exit.FAILED;
+  }
+
+  private DrillRunner runner() {
+    var layout = new DrillRunner.Layout(stores, regions, dataDir);
+    return new DrillRunner(new ChildLauncher(), layout, withinSeconds, this::show, console::note);
+  }
+
+  private static final class ChildLauncher implements ServerLauncher {
+    @Override
+    public Process start(
+        Path log, List<String> jvmOptions, List<String> arguments, Map<String, String> environment)
+        throws IOException {
+      return ChildServer.start(log, jvmOptions, arguments, environment);
+    }
+
+    @Override
+    public void stop(Process process) {
+      ChildServer.end(process);
     }
   }
 
   private void writeChart(Path file, DiskDrillResult result) {
     try {
-      Files.writeString(file, ThroughputChart.svg(result.title(), result.throughput()));
+      Files.writeString(file, result.svg());
     } catch (IOException e) {
       throw new CairnException(
           ErrorCode.DISK_FAILED, "cannot write the chart " + file + ": " + e.getMessage(), e);
     }
     show("Chart: " + file);
-  }
-
-  private Verdict rounds(Kind kind, List<String> endpoints, List<String> places, Site site) {
-    var within = Duration.ofSeconds(withinSeconds);
-    var figures = new ArrayList<Figures>();
-    try (var writers = Cluster.connect(endpoints, Load.PATIENCE, 1);
-        var others = Cluster.connect(endpoints, Load.PATIENCE, 1)) {
-      var scene = new Round.Scene(writers, others, places, within, this::show);
-      for (int n = 1; n <= repeat; n++) {
-        show("");
-        figures.add(new Round(scene).run(System.currentTimeMillis() + "-" + n, site));
-        if (repeat > 1) {
-          show("Round %d of %d: %s".formatted(n, repeat, figures.getLast()));
-        }
-      }
-    }
-    show("");
-    return new Verdict(kind, within, figures);
   }
 }

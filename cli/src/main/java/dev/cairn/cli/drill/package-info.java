@@ -1,5 +1,4 @@
-/// `cairn drill`: something goes wrong on purpose, clients are at work meanwhile, and at the end it
-/// is told what they noticed. Start with [dev.cairn.cli.drill.Round].
+/// The `cairn drill` command. The drills are in `dev.cairn.tools.drill`.
 @NullMarked
 package dev.cairn.cli.drill;
 

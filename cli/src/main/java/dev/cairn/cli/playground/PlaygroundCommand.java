@@ -3,9 +3,10 @@ package dev.cairn.cli.playground;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.log.Logs;
-import dev.cairn.cli.server.Scratch;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.tools.io.ErrorLine;
+import dev.cairn.tools.io.Scratch;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -107,7 +108,7 @@ public final class PlaygroundCommand implements Callable<Integer> {
               parts.join().stop();
             }
             if (kept == null) {
-              Scratch.remove(dir, console);
+              Scratch.remove(dir, console::note);
             }
           }
         };
@@ -140,7 +141,7 @@ public final class PlaygroundCommand implements Callable<Integer> {
     var cause =
         (parts.endsWhenBroken() ? parts.broken() : new CompletableFuture<Throwable>()).join();
     throw new CairnException(
-        ErrorCode.REQUEST_FAILED, "the playground ends: " + Exit.oneLine(cause), cause);
+        ErrorCode.REQUEST_FAILED, "the playground ends: " + ErrorLine.of(cause), cause);
   }
 
   private void sayReady(Plan plan) {

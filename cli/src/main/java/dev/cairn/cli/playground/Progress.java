@@ -3,8 +3,8 @@ package dev.cairn.cli.playground;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.cli.raw.Cluster;
 import dev.cairn.cli.terminal.Console;
+import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.net.placement.PdClient;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +34,8 @@ final class Progress {
   void await() {
     long begun = System.nanoTime();
     long sayAt = begun + SAY_INTERVAL.toNanos();
-    try (var cluster = Cluster.connect(List.of(plan.pdAddress()), Duration.ofSeconds(2), 1)) {
+    try (var cluster =
+        ClusterConnection.connect(List.of(plan.pdAddress()), Duration.ofSeconds(2), 1)) {
       while (System.nanoTime() - begun < PATIENCE.toNanos()) {
         var missing = missing(cluster.pd());
         if (missing.isEmpty()) {

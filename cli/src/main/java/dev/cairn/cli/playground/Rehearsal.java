@@ -3,8 +3,8 @@ package dev.cairn.cli.playground;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.cli.raw.Cluster;
-import dev.cairn.cli.raw.RawClient;
+import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.client.internal.RawKvClient;
 import dev.cairn.engine.rocks.RocksLibrary;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,8 +33,8 @@ final class Rehearsal {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED, "cannot write into " + libraries + ": " + full, full);
     }
-    try (var cluster = Cluster.connect(List.of(pdAddress), PATIENCE, 1)) {
-      var client = new RawClient(cluster, PATIENCE);
+    try (var cluster = ClusterConnection.connect(List.of(pdAddress), PATIENCE, 1)) {
+      var client = new RawKvClient(cluster, PATIENCE);
       for (int i = 0; i < PAIRS; i++) {
         var key = ByteString.copyFromUtf8("key" + i);
         client.put(key, key);

@@ -1,100 +1,77 @@
 package dev.cairn.cli.raw;
 
 import com.google.common.util.concurrent.ListenableFuture;
-import dev.cairn.base.env.Env;
-import dev.cairn.base.env.SystemEnv;
+import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.placement.PdClient;
-import dev.cairn.net.placement.PdClientConfig;
 import dev.cairn.net.tls.Tls;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;
 
-/// A tool's connections to one cluster. Thread-safe; connects when first used.
+/// The connections to one cluster. Thread-safe; connects on first use.
+///
+/// @deprecated Kept for programs written against earlier releases. Forwards to [ClusterConnection].
+@Deprecated
 public final class Cluster implements AutoCloseable {
-  private final EventLoops eventLoops;
-  private final boolean ownsLoops;
-  private final ChannelPool channels;
-  private final StoreCalls calls;
-  private final PdClient pd;
+  private final ClusterConnection connection;
   private final RegionCache regions;
 
-  private Cluster(EventLoops eventLoops, boolean ownsLoops, ChannelPool channels, PdClient pd) {
-    this.eventLoops = eventLoops;
-    this.ownsLoops = ownsLoops;
-    this.channels = channels;
-    this.calls = new StoreCalls(channels);
-    this.pd = pd;
-    this.regions = new RegionCache(pd);
+  private Cluster(ClusterConnection connection) {
+    this.connection = connection;
+    this.regions = new RegionCache(connection.regions());
   }
 
-  /// The cluster of the PD at `endpoints`; a call is repeated for at most `patience` while PD is
-  /// away.
-  public static Cluster connect(List<String> endpoints, Duration patience, int eventLoopThreads) {
-    return connect(endpoints, patience, eventLoopThreads, Tls.NONE);
+  /// Connects to the PD members at `endpoints`. Calls to PD are retried for at most `timeout`.
+  public static Cluster connect(List<String> endpoints, Duration timeout, int eventLoopThreads) {
+    return new Cluster(ClusterConnection.connect(endpoints, timeout, eventLoopThreads));
   }
 
-  /// The same, over secured connections.
+  /// Connects with TLS.
   public static Cluster connect(
-      List<String> endpoints, Duration patience, int eventLoopThreads, Tls tls) {
-    var eventLoops = EventLoops.open("tool", eventLoopThreads);
-    return connect(endpoints, patience, eventLoops, true, tls);
+      List<String> endpoints, Duration timeout, int eventLoopThreads, Tls tls) {
+    return new Cluster(ClusterConnection.connect(endpoints, timeout, eventLoopThreads, tls));
   }
 
-  /// The same on threads that are somebody else's, and stay.
-  public static Cluster connect(List<String> endpoints, Duration patience, EventLoops eventLoops) {
-    return connect(endpoints, patience, eventLoops, false, Tls.NONE);
+  /// Connects on the caller's event loops, which [#close] leaves open.
+  public static Cluster connect(List<String> endpoints, Duration timeout, EventLoops eventLoops) {
+    return new Cluster(ClusterConnection.connect(endpoints, timeout, eventLoops));
   }
 
-  private static Cluster connect(
-      List<String> endpoints,
-      Duration patience,
-      EventLoops eventLoops,
-      boolean ownsLoops,
-      Tls tls) {
-    Env env = SystemEnv.create();
-    var channels = new ChannelPool(eventLoops, env.loops(), ChannelPool.Config.DEFAULT.with(tls));
-    var config = PdClientConfig.of(endpoints).withCallTimeout(patience);
-    var pd = PdClient.openOn(eventLoops, env, channels, config);
-    return new Cluster(eventLoops, ownsLoops, channels, pd);
+  /// The underlying connection, for the other forwarders. Not a public API.
+  public ClusterConnection connection() {
+    return connection;
   }
 
-  /// Its placement driver.
+  /// The PD client.
   public PdClient pd() {
-    return pd;
+    return connection.pd();
   }
 
-  /// Where its keys are.
+  /// The Region cache.
   public RegionCache regions() {
     return regions;
   }
 
-  /// Connections to its stores.
+  /// The gRPC channels.
   public ChannelPool channels() {
-    return channels;
+    return connection.channels();
   }
 
-  /// Sends a request to the store at `address`. A call that has no answer after `most`, give or
-  /// take a tenth of a second, ends with `CANCELLED`.
+  /// Sends a request to the store at `address`. The call fails with `CANCELLED` after `timeout`.
   public <Q, R> ListenableFuture<R> ask(
-      String address, MethodDescriptor<Q, R> method, Q request, Duration most) {
-    return calls.ask(address, method, request, most);
+      String address, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
+    return connection.call(address, method, request, timeout);
   }
 
-  /// The threads that the connections live on.
+  /// The event loops that run the connections.
   public EventLoops eventLoops() {
-    return eventLoops;
+    return connection.eventLoops();
   }
 
   @Override
   public void close() {
-    pd.close();
-    calls.close();
-    channels.close();
-    if (ownsLoops) {
-      eventLoops.close();
-    }
+    connection.close();
   }
 }

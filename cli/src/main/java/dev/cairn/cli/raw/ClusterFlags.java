@@ -1,5 +1,6 @@
 package dev.cairn.cli.raw;
 
+import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.net.tls.TlsConfig;
 import java.time.Duration;
@@ -51,13 +52,13 @@ public final class ClusterFlags {
   }
 
   /// Connections to that cluster.
-  public Cluster connect(int eventLoopThreads) {
-    return Cluster.connect(pd, timeout(), eventLoopThreads, tls());
+  public ClusterConnection connect(int eventLoopThreads) {
+    return ClusterConnection.connect(pd, timeout(), eventLoopThreads, tls());
   }
 
   /// The same for much work at once: half of the processors move bytes, the others have to say
   /// what.
-  public Cluster connectForLoad() {
+  public ClusterConnection connectForLoad() {
     return connect(Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
   }
 

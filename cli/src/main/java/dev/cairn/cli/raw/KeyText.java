@@ -31,18 +31,6 @@ public record KeyText(boolean hex) {
     return hex ? HEX.formatHex(array) : Printable.of(array);
   }
 
-  /// The first key after all keys that begin with `prefix`; empty if there is none.
-  public static ByteString prefixEnd(ByteString prefix) {
-    var bytes = prefix.toByteArray();
-    for (int last = bytes.length - 1; last >= 0; last--) {
-      if (bytes[last] != (byte) 0xff) {
-        bytes[last]++;
-        return ByteString.copyFrom(bytes, 0, last + 1);
-      }
-    }
-    return ByteString.EMPTY;
-  }
-
   private static byte[] unescape(String text) {
     var out = new ByteArrayOutputStream();
     int at = 0;

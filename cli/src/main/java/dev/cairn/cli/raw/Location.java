@@ -1,31 +1,26 @@
 package dev.cairn.cli.raw;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.client.internal.RegionRoute;
 import kvproto.kvrpcpb.Context;
 import kvproto.metapb.Peer;
 import kvproto.metapb.Region;
 
-/// Where a Region is served.
+/// A Region, its leader, the address of the leader's store, and the context for requests to it.
 ///
-/// @param region its range and peers
-/// @param leader the peer to ask
-/// @param address of the leader's store
-/// @param context what a request to it carries
+/// @deprecated Kept for programs written against earlier releases. Forwards to [RegionRoute].
+@Deprecated
 public record Location(Region region, Peer leader, String address, Context context) {
-  static Location of(Region region, Peer leader, String address) {
-    var context =
-        Context.newBuilder()
-            .setRegionId(region.getId())
-            .setRegionEpoch(region.getRegionEpoch())
-            .setPeer(leader)
-            .build();
-    return new Location(region, leader, address, context);
+  static Location of(RegionRoute route) {
+    return new Location(route.region(), route.leader(), route.address(), route.context());
   }
 
-  /// Whether `key` belongs to the Region.
+  RegionRoute toRoute() {
+    return new RegionRoute(region, leader, address, context);
+  }
+
+  /// Whether the Region contains `key`.
   public boolean holds(ByteString key) {
-    var order = ByteString.unsignedLexicographicalComparator();
-    return order.compare(region.getStartKey(), key) <= 0
-        && (region.getEndKey().isEmpty() || order.compare(key, region.getEndKey()) < 0);
+    return toRoute().contains(key);
   }
 }

@@ -3,6 +3,9 @@ package dev.cairn.cli.raw;
 import dev.cairn.cli.terminal.CommandGroup;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.client.internal.PrefixRange;
+import dev.cairn.client.internal.RawKvClient;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -45,12 +48,12 @@ public final class RawCommand extends CommandGroup {
     @Option(names = "--hex", description = "Keys and values are hexadecimal.")
     private boolean hex;
 
-    Cluster connect() {
+    ClusterConnection connect() {
       return cluster.connect(1);
     }
 
-    RawClient client(Cluster connected) {
-      return new RawClient(connected, cluster.timeout());
+    RawKvClient client(ClusterConnection connected) {
+      return new RawKvClient(connected, cluster.timeout());
     }
 
     KeyText text() {
@@ -171,7 +174,7 @@ public final class RawCommand extends CommandGroup {
     public Integer call() {
       var text = flags.text();
       var begin = text.parse(prefix == null ? from : prefix, "the start");
-      var end = prefix == null ? text.parse(to, "--to") : KeyText.prefixEnd(begin);
+      var end = prefix == null ? text.parse(to, "--to") : PrefixRange.end(begin);
       try (var cluster = flags.connect()) {
         for (var pair : flags.client(cluster).scan(begin, end, limit, keysOnly)) {
           var line = text.show(pair.getKey());

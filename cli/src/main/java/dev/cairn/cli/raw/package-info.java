@@ -1,4 +1,5 @@
-/// Raw keys from the command line, and the small client behind it: [dev.cairn.cli.raw.RawClient].
+/// The `cairn raw` commands, the connection flags that commands share, and deprecated forwarders to
+/// `dev.cairn.client.internal`.
 @NullMarked
 package dev.cairn.cli.raw;
 

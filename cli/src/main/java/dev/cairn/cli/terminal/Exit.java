@@ -1,9 +1,7 @@
 package dev.cairn.cli.terminal;
 
-import dev.cairn.base.error.CairnException;
-import java.io.UncheckedIOException;
+import dev.cairn.tools.io.ErrorLine;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.IParameterExceptionHandler;
@@ -41,7 +39,7 @@ public final class Exit implements IExecutionExceptionHandler, IParameterExcepti
     if (traces) {
       thrown.printStackTrace(console.err());
     }
-    console.note("cairn: " + oneLine(thrown));
+    console.note("cairn: " + ErrorLine.of(thrown));
     return FAILED;
   }
 
@@ -54,35 +52,7 @@ public final class Exit implements IExecutionExceptionHandler, IParameterExcepti
             ? unmatched.getSuggestions()
             : List.<String>of();
     var meant = suggestions.isEmpty() ? "" : "; did you mean " + suggestions.getFirst() + "?";
-    console.note("cairn: " + flat(String.valueOf(wrong.getMessage())) + meant + help);
+    console.note("cairn: " + ErrorLine.flat(String.valueOf(wrong.getMessage())) + meant + help);
     return USAGE;
-  }
-
-  /// The failure in one line, with its causes unless the message says all.
-  public static String oneLine(Throwable thrown) {
-    var message = message(thrown);
-    if (thrown instanceof CairnException) {
-      return message;
-    }
-    var cause = thrown.getCause();
-    while (cause != null) {
-      var deeper = message(cause);
-      if (!message.contains(deeper)) {
-        message += ": " + deeper;
-      }
-      cause = cause.getCause();
-    }
-    return thrown instanceof UncheckedIOException || thrown.getMessage() != null
-        ? message
-        : message + " (run it again with --debug for the stack trace)";
-  }
-
-  private static String message(Throwable thrown) {
-    @Nullable String message = thrown.getMessage();
-    return message == null ? thrown.getClass().getSimpleName() : flat(message);
-  }
-
-  private static String flat(String text) {
-    return text.strip().replaceAll("\\s*\\R\\s*", " ");
   }
 }

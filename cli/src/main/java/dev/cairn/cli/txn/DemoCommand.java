@@ -6,6 +6,7 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.client.internal.RemoteTxnCluster;
 import dev.cairn.client.txn.CommitOutcome;
 import dev.cairn.client.txn.Transaction;
 import dev.cairn.client.txn.TxnConfig;
@@ -37,8 +38,8 @@ final class DemoCommand implements Callable<Integer> {
     // Two phases, though one would do for so little: they are what is to be seen.
     var config = TxnConfig.DEFAULT.withPatience(flags.timeout()).inTwoPhases();
     try (var cluster = flags.connect(1);
-        var port = new GrpcTxnCluster(cluster)) {
-      var client = GrpcTxnCluster.client(new NarratedCluster(port, console), config);
+        var port = new RemoteTxnCluster(cluster)) {
+      var client = RemoteTxnCluster.client(new NarratedCluster(port, console), config);
 
       console.say("1. Alice and Bob get " + OPENED + " each.");
       var opening = client.begin();

@@ -7,6 +7,8 @@ import dev.cairn.cli.raw.KeyText;
 import dev.cairn.cli.terminal.CommandGroup;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.client.internal.PrefixRange;
+import dev.cairn.client.internal.RemoteTxnCluster;
 import dev.cairn.client.txn.CommitOutcome;
 import dev.cairn.client.txn.Snapshot;
 import dev.cairn.client.txn.Transaction;
@@ -74,18 +76,18 @@ public final class TxnCommand extends CommandGroup {
     <T> T with(Function<TxnClient, T> work) {
       var config = TxnConfig.DEFAULT.withPatience(cluster.timeout());
       try (var connected = cluster.connect(1);
-          var port = new GrpcTxnCluster(connected)) {
+          var port = new RemoteTxnCluster(connected)) {
         return otlpEndpoint.isEmpty()
-            ? work.apply(GrpcTxnCluster.client(port, config))
+            ? work.apply(RemoteTxnCluster.client(port, config))
             : traced(port, config, work);
       }
     }
 
-    private <T> T traced(GrpcTxnCluster port, TxnConfig config, Function<TxnClient, T> work) {
+    private <T> T traced(RemoteTxnCluster port, TxnConfig config, Function<TxnClient, T> work) {
       try (var collector = new Collector(otlpEndpoint, "cairn-txn", "")) {
         var whole = collector.tracer().spanBuilder("cairn txn").startSpan();
         try (var _ = whole.makeCurrent()) {
-          return work.apply(GrpcTxnCluster.client(port, config, collector.tracer()));
+          return work.apply(RemoteTxnCluster.client(port, config, collector.tracer()));
         } finally {
           whole.end();
         }
@@ -228,7 +230,7 @@ public final class TxnCommand extends CommandGroup {
     public Integer call() {
       var text = reads.flags.text();
       var begin = text.parse(prefix == null ? from : prefix, "the start");
-      var end = prefix == null ? text.parse(to, "--to") : KeyText.prefixEnd(begin);
+      var end = prefix == null ? text.parse(to, "--to") : PrefixRange.end(begin);
       for (var pair : reads.with(snapshot -> snapshot.scan(begin, end, limit))) {
         console.say(text.show(pair.getKey()) + "\t" + text.show(pair.getValue()));
       }

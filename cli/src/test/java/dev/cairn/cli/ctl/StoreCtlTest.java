@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.cli.Main;
-import dev.cairn.cli.raw.Cluster;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.pd.PdConfig;
 import dev.cairn.pd.PdServer;
@@ -39,7 +39,8 @@ final class StoreCtlTest {
   void start() {
     var config = PdConfig.of(dir.resolve("pd"), "http://127.0.0.1:0").withMaxReplicas(1);
     pd = PdServer.start(SystemEnv.create(), config);
-    try (var cluster = Cluster.connect(List.of(pd.clientAddress()), Duration.ofSeconds(10), 1)) {
+    try (var cluster =
+        ClusterConnection.connect(List.of(pd.clientAddress()), Duration.ofSeconds(10), 1)) {
       var region =
           Region.newBuilder()
               .setId(2)

@@ -45,12 +45,4 @@ final class KeyTextTest {
         .isInstanceOf(CairnException.class)
         .hasMessageContaining("KEY");
   }
-
-  @ParameterizedTest
-  @CsvSource({"61, 62", "61ff, 62", "6162, 6163", "ff, ''", "'', ''", "00ffff, 01"})
-  void aPrefixEndsWhereNoKeyBeginsWithItAnyMore(String prefix, String end) {
-    var hex = HexFormat.of();
-    assertThat(KeyText.prefixEnd(ByteString.copyFrom(hex.parseHex(prefix))))
-        .isEqualTo(ByteString.copyFrom(hex.parseHex(end)));
-  }
 }

@@ -24,6 +24,7 @@ import kvproto.tikvpb.TikvGrpc;
 
 /// One PD and one store on a fixture's directories, with stubs to call them. Also compiled against
 /// the released jars, so it uses no test library and nothing newer than that release.
+@SuppressWarnings("deprecation") // The released jars have no other way to connect.
 final class FixtureCluster implements AutoCloseable {
   /// The wall clock's time when a fixture is written.
   static final Instant WRITTEN = Instant.parse("2020-01-01T00:00:00Z");

@@ -9,7 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
-import dev.cairn.cli.raw.Cluster;
+import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.pd.PdPeers;
@@ -128,7 +128,8 @@ final class FormatLevelTest {
   }
 
   private static void registerOldStore(PdServer pd) throws IOException {
-    try (var client = Cluster.connect(List.of(pd.clientAddress()), LocalServers.TIMEOUT, 1)) {
+    try (var client =
+        ClusterConnection.connect(List.of(pd.clientAddress()), LocalServers.TIMEOUT, 1)) {
       var store = Store.newBuilder().setId(900).setAddress(URI.create(freeUrl()).getAuthority());
       var _ = PdClient.await(client.pd().putStore(store.build()));
     }

@@ -1,6 +1,7 @@
 package dev.cairn.testkit.architecture;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -43,7 +44,10 @@ final class ArrowsTest {
     var all = new ArrayList<>(table.keySet());
     table.put("sim", Set.copyOf(all));
     table.put("testkit", Set.copyOf(all));
+    // Only the consistency check may use the last three, see below.
+    table.put("tools", Set.of("client", "net", "base", "server", "store", "engine"));
     all.add("sim");
+    all.add("tools");
     table.put("cli", Set.copyOf(all));
     all.add("cli");
     table.put("it", Set.copyOf(all));
@@ -101,6 +105,19 @@ final class ArrowsTest {
   }
 
   @Test
+  void inToolsOnlyTheConsistencyCheckUsesServerSideModules() {
+    Houses.keeps(
+        noClasses()
+            .that()
+            .resideInAPackage("dev.cairn.tools..")
+            .and()
+            .resideOutsideOfPackage("dev.cairn.tools.check")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("dev.cairn.server..", "dev.cairn.store..", "dev.cairn.engine.."));
+  }
+
+  @Test
   void anArrowFromBaseToRaftAndAnUnknownModuleAreNoticed() {
     assertThat(Houses.complaints(law(Houses.broken("arrows")), "arrows"))
         .anyMatch(complaint -> complaint.contains("base must not use raft"))
@@ -123,7 +140,9 @@ final class ArrowsTest {
                 "store",
                 "pd",
                 "server",
+                "client",
                 "sim",
+                "tools",
                 "testkit"));
   }
 

@@ -26,6 +26,7 @@ final class EdgesTest {
                 "server.grpc..",
                 "pd.grpc..",
                 "client..",
+                "tools..",
                 "cli.."))
         .and(
             only(
@@ -42,6 +43,7 @@ final class EdgesTest {
                 "cdc..",
                 "backup..",
                 "server..",
+                "tools..",
                 "cli..",
                 "sim..",
                 "testkit..",

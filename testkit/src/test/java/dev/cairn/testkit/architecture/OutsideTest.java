@@ -61,6 +61,9 @@ final class OutsideTest {
         .resideOutsideOfPackages(
             root + ".base.env..",
             root + ".cli..",
+            // These talk to real clusters and never run in the simulator.
+            root + ".tools..",
+            root + ".client.internal..",
             root + ".it..",
             root + ".benchmarks..",
             // Profiles are of the real process, and take real time.

@@ -1,0 +1,262 @@
+package dev.cairn.client.internal;
+
+import com.google.common.util.concurrent.ListenableFuture;
+import com.google.common.util.concurrent.MoreExecutors;
+import com.google.protobuf.ByteString;
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.env.Env;
+import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.client.txn.Rpc;
+import dev.cairn.client.txn.TxnClient;
+import dev.cairn.client.txn.TxnCluster;
+import dev.cairn.client.txn.TxnConfig;
+import dev.cairn.net.placement.PdClient;
+import dev.cairn.net.placement.StoreLookup;
+import io.grpc.StatusRuntimeException;
+import io.opentelemetry.api.trace.Tracer;
+import io.opentelemetry.api.trace.TracerProvider;
+import java.net.ConnectException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import kvproto.metapb.Peer;
+
+/// A real cluster as the client of transactions sees it. Thread-safe; closed before the connections
+/// that it uses.
+public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
+  /// How long what goes on beside the transactions may take when all else is done.
+  private static final Duration REST_MAX = Duration.ofSeconds(5);
+
+  private final ClusterConnection cluster;
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final Map<Long, String> addresses = new ConcurrentHashMap<>();
+  private int beside;
+
+  /// Over the connections of `cluster`.
+  public RemoteTxnCluster(ClusterConnection cluster) {
+    this.cluster = cluster;
+  }
+
+  /// A client of transactions on `cluster`.
+  public static TxnClient client(TxnCluster cluster, TxnConfig config) {
+    return client(cluster, config, TracerProvider.noop().get(""));
+  }
+
+  /// The same, which makes a span for each request.
+  public static TxnClient client(TxnCluster cluster, TxnConfig config, Tracer tracer) {
+    Env env = SystemEnv.create();
+    return new TxnClient(cluster, env.clock(), env.dice(), config, tracer);
+  }
+
+  @Override
+  public OptionalLong timestamp() {
+    return OptionalLong.of(PdClient.await(cluster.pd().timestamp()));
+  }
+
+  @Override
+  public OptionalLong safePoint() {
+    return OptionalLong.of(PdClient.await(cluster.pd().gcSafePoint()));
+  }
+
+  @Override
+  public Optional<Led> region(Key stored) {
+    return PdClient.await(cluster.pd().region(ByteString.copyFrom(stored.bytes())))
+        .map(found -> new Led(found.getRegion(), found.getLeader()));
+  }
+
+  @Override
+  public <Q, R> Reply<R> send(Peer to, Rpc<Q, R> rpc, Q request, Duration patience) {
+    var address = addressOf(to);
+    return address.isEmpty()
+        ? new Reply.NotSent<>()
+        : reply(to, address, cluster.call(address, rpc.method(), request, patience));
+  }
+
+  /// Sends from the thread on which the timestamp arrives: to wake another one first would take as
+  /// long as PD does.
+  @Override
+  public <Q, R> List<Reply<R>> open(
+      List<Peer> to,
+      Rpc<Q, R> rpc,
+      Function<Long, List<Q>> requests,
+      Consumer<List<Reply<R>>> aside,
+      Duration patience) {
+    var at = to.stream().map(this::addressOf).toList();
+    if (at.contains("")) {
+      return TxnCluster.super.open(to, rpc, requests, aside, patience);
+    }
+    return PdClient.await(
+        cluster
+            .pd()
+            .timestamp()
+            .thenCompose(timestamp -> {
+              var whole = requests.apply(timestamp);
+              var calls = new ArrayList<ListenableFuture<R>>();
+              for (int i = 0; i < at.size(); i++) {
+                calls.add(cluster.call(at.get(i), rpc.method(), whole.get(i), patience));
+              }
+              var all = new CompletableFuture<List<Reply<R>>>();
+              var open = new AtomicInteger(calls.size());
+              Runnable answered =
+                  () -> {
+                    if (open.decrementAndGet() == 0) {
+                      // Wakes whoever waits, before anything else is done here.
+                      all.completeAsync(() -> replies(to, at, calls), Runnable::run);
+                      var _ = all.thenAccept(aside);
+                    }
+                  };
+              calls.forEach(call -> call.addListener(answered, MoreExecutors.directExecutor()));
+              return all;
+            }));
+  }
+
+  private <R> List<Reply<R>> replies(
+      List<Peer> from, List<String> at, List<ListenableFuture<R>> answers) {
+    var replies = new ArrayList<Reply<R>>();
+    for (int i = 0; i < at.size(); i++) {
+      replies.add(reply(from.get(i), at.get(i), answers.get(i)));
+    }
+    return replies;
+  }
+
+  /// Empty if the store is gone.
+  private String addressOf(Peer peer) {
+    var address = addresses.computeIfAbsent(peer.getStoreId(), this::address);
+    if (address.isEmpty()) {
+      addresses.remove(peer.getStoreId());
+    }
+    return address;
+  }
+
+  private <R> Reply<R> reply(Peer from, String address, ListenableFuture<R> answer) {
+    try {
+      return new Reply.Answered<>(answer.get());
+    } catch (ExecutionException failed) {
+      if (!(failed.getCause() instanceof StatusRuntimeException status)) {
+        throw new CairnException(ErrorCode.BUG, "a call to " + address + " failed", failed);
+      }
+      if (!isOfTheMoment(status)) {
+        throw new CairnException(ErrorCode.REQUEST_FAILED, address + ": " + status, status);
+      }
+      addresses.remove(from.getStoreId());
+      cluster.channels().retryNow(address);
+      return neverSent(status) ? new Reply.NotSent<>() : new Reply.Lost<>();
+    } catch (InterruptedException interrupted) {
+      throw interrupted(interrupted);
+    }
+  }
+
+  /// Empty if the store is gone.
+  private String address(long store) {
+    return switch (PdClient.await(cluster.pd().store(store))) {
+      case StoreLookup.Found(var known) -> known.getAddress();
+      case StoreLookup.Tombstone _, StoreLookup.NotFound _ -> "";
+    };
+  }
+
+  private static boolean isOfTheMoment(StatusRuntimeException status) {
+    return switch (status.getStatus().getCode()) {
+      case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, ABORTED, RESOURCE_EXHAUSTED, UNKNOWN -> true;
+      case OK,
+          INVALID_ARGUMENT,
+          NOT_FOUND,
+          ALREADY_EXISTS,
+          PERMISSION_DENIED,
+          FAILED_PRECONDITION,
+          OUT_OF_RANGE,
+          UNIMPLEMENTED,
+          INTERNAL,
+          DATA_LOSS,
+          UNAUTHENTICATED ->
+          false;
+    };
+  }
+
+  /// A call that did not even get a connection.
+  private static boolean neverSent(StatusRuntimeException broken) {
+    for (Throwable cause = broken; cause != null; cause = cause.getCause()) {
+      if (cause instanceof ConnectException) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  @Override
+  public void pause(Duration time) {
+    try {
+      Thread.sleep(time);
+    } catch (InterruptedException interrupted) {
+      throw interrupted(interrupted);
+    }
+  }
+
+  private static CairnException interrupted(InterruptedException cause) {
+    Thread.currentThread().interrupt();
+    return new CairnException(ErrorCode.REQUEST_FAILED, "interrupted", cause);
+  }
+
+  @Override
+  public void atOnce(List<Runnable> tasks) {
+    var others = tasks.subList(1, tasks.size()).stream().<Future<?>>map(threads::submit).toList();
+    tasks.getFirst().run();
+    for (var other : others) {
+      try {
+        other.get();
+      } catch (ExecutionException failed) {
+        throw new CairnException(ErrorCode.BUG, "a part of a transaction failed", failed);
+      } catch (InterruptedException interrupted) {
+        throw interrupted(interrupted);
+      }
+    }
+  }
+
+  @Override
+  public void later(Runnable task) {
+    synchronized (this) {
+      beside++;
+    }
+    threads.execute(() -> {
+      try {
+        task.run();
+      } finally {
+        ended();
+      }
+    });
+  }
+
+  private synchronized void ended() {
+    beside--;
+    notifyAll();
+  }
+
+  /// Lets what is left be done, so that the next one to come finds no locks.
+  @Override
+  public synchronized void close() {
+    long end = System.nanoTime() + REST_MAX.toNanos();
+    try {
+      for (long left = REST_MAX.toNanos(); beside > 0 && left > 0; left = end - System.nanoTime()) {
+        TimeUnit.NANOSECONDS.timedWait(this, left);
+      }
+    } catch (InterruptedException interrupted) {
+      throw interrupted(interrupted);
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+}

@@ -1,0 +1,47 @@
+package dev.cairn.client.internal;
+
+import com.google.common.util.concurrent.ListenableFuture;
+import com.google.common.util.concurrent.MoreExecutors;
+import dev.cairn.net.channel.ChannelPool;
+import io.grpc.CallOptions;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.ClientCalls;
+import io.netty.util.HashedWheelTimer;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/// Questions to stores, each with one answer. Thread-safe.
+///
+/// They do without gRPC's deadlines, each of which wakes another thread here and sets a timer at
+/// the store.
+final class StoreRpcClient implements AutoCloseable {
+  private final ChannelPool channels;
+  private final HashedWheelTimer patience =
+      new HashedWheelTimer(new DefaultThreadFactory("tool-patience", true));
+
+  /// Over the connections of `channels`, which stay the caller's.
+  StoreRpcClient(ChannelPool channels) {
+    this.channels = channels;
+  }
+
+  /// Sends a request; a call that has no answer after `most`, give or take a tenth of a second,
+  /// ends with `CANCELLED`.
+  <Q, R> ListenableFuture<R> call(
+      String address, MethodDescriptor<Q, R> method, Q request, Duration most) {
+    var call = channels.channel(address).newCall(method, CallOptions.DEFAULT);
+    var answer = ClientCalls.futureUnaryCall(call, request);
+    var end =
+        patience.newTimeout(
+            _ -> call.cancel("no answer for " + most.toMillis() + " ms", null),
+            most.toNanos(),
+            TimeUnit.NANOSECONDS);
+    answer.addListener(end::cancel, MoreExecutors.directExecutor());
+    return answer;
+  }
+
+  @Override
+  public void close() {
+    patience.stop();
+  }
+}

@@ -1,0 +1,141 @@
+package dev.cairn.tools.bench;
+
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.client.txn.TxnClient;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/// Runs concurrent transfers between accounts and checks that the total balance never changes.
+public final class BankBenchmark {
+  private final TxnClient client;
+  private final int callers;
+  private final int accounts;
+  private final boolean lock;
+  private final Consumer<String> progress;
+  private final boolean quiet;
+
+  /// Creates a benchmark.
+  ///
+  /// @param lock whether transfers use pessimistic locks
+  /// @param quiet whether to omit the progress line of each second
+  public BankBenchmark(
+      TxnClient client,
+      int callers,
+      int accounts,
+      boolean lock,
+      Consumer<String> progress,
+      boolean quiet) {
+    this.client = client;
+    this.callers = callers;
+    this.accounts = accounts;
+    this.lock = lock;
+    this.progress = progress;
+    this.quiet = quiet;
+  }
+
+  /// Runs for `time` and writes the results to `report`. Returns whether the total was always right
+  /// and at least one transfer committed.
+  public boolean run(Duration time, Consumer<String> report) throws InterruptedException {
+    // Keys that no other run has.
+    var load = new BankLoad(client, "bench-bank/%d/".formatted(client.now()), accounts, lock);
+    load.open();
+    progress.accept("%d accounts are open".formatted(accounts));
+    var run = new Run(load);
+    double seconds = run.go(time);
+    long missing = load.missing();
+    Figures.table(
+            List.of(
+                new Figures("transfer", run.transfers, seconds),
+                new Figures("sum", run.sums, seconds)))
+        .forEach(report);
+    boolean good =
+        missing == 0 && run.wrong.get() == 0 && run.transfers.total().getTotalCount() > 0;
+    report.accept(
+        missing == 0 && run.wrong.get() == 0
+            ? "the sum of all accounts was always right"
+            : "THE SUM WAS WRONG: %d are missing in the end, %d sums before were wrong"
+                .formatted(missing, run.wrong.get()));
+    if (good) {
+      load.close();
+    }
+    return good;
+  }
+
+  /// Callers at work, and one who adds up.
+  private final class Run {
+    private final BankLoad load;
+    private final Tally transfers = new Tally();
+    private final Tally sums = new Tally();
+    private final AtomicLong wrong = new AtomicLong();
+    private final AtomicBoolean over = new AtomicBoolean();
+
+    Run(BankLoad load) {
+      this.load = load;
+    }
+
+    double go(Duration time) throws InterruptedException {
+      try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        for (int i = 0; i < callers; i++) {
+          threads.execute(() -> repeat(transfers, this::transfer));
+        }
+        threads.execute(() -> repeat(sums, this::sum));
+        try {
+          return EachSecond.pass(time, this::tell);
+        } finally {
+          over.set(true);
+        }
+      }
+    }
+
+    private void repeat(Tally tally, Runnable work) {
+      while (!over.get()) {
+        try {
+          work.run();
+        } catch (CairnException failed) {
+          wrong.addAndGet(failed.code() == ErrorCode.BUG ? 1 : 0);
+          tally.failure(String.valueOf(failed.getMessage()));
+        }
+      }
+    }
+
+    private void transfer() {
+      long begun = System.nanoTime();
+      switch (load.transfer()) {
+        case DONE -> transfers.success(System.nanoTime() - begun);
+        case CONFLICT -> transfers.failure("conflict");
+        case UNKNOWN -> transfers.failure("outcome unknown");
+      }
+    }
+
+    private void sum() {
+      long begun = System.nanoTime();
+      if (load.missing() != 0) {
+        wrong.incrementAndGet();
+      }
+      sums.success(System.nanoTime() - begun);
+    }
+
+    private void tell(double since, double passed) {
+      var done = transfers.takeInterval();
+      long added = sums.takeInterval().getTotalCount();
+      if (!quiet) {
+        progress.accept(
+            String.format(
+                Locale.ROOT,
+                "%3.0f s %,8.0f transfers/s  p99 %6d µs  not done %d  sums %d, wrong %d",
+                since,
+                done.getTotalCount() / passed,
+                done.getValueAtPercentile(99),
+                transfers.failureCount(),
+                added,
+                wrong.get()));
+      }
+    }
+  }
+}

@@ -1,0 +1,146 @@
+package dev.cairn.tools.bench;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.client.txn.CommitOutcome;
+import dev.cairn.client.txn.LockOutcome;
+import dev.cairn.client.txn.Snapshot;
+import dev.cairn.client.txn.Transaction;
+import dev.cairn.client.txn.TxnClient;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+
+/// Accounts, and transfers between them. Thread-safe.
+final class BankLoad {
+  /// What is in each account at first.
+  static final long OPENED = 100;
+
+  /// Accounts that are opened or closed in one transaction.
+  private static final int AT_ONCE = 200;
+
+  private static final long AMOUNT_MAX = 10;
+
+  private final TxnClient client;
+  private final ByteString prefix;
+  private final int accounts;
+  private final boolean locks;
+
+  /// What became of a transfer.
+  enum Result {
+    /// The money is there.
+    DONE,
+    /// Somebody else was faster.
+    CONFLICT,
+    /// The cluster did not say in time.
+    UNKNOWN
+  }
+
+  /// @param prefix what keys begin with; nobody else uses it
+  /// @param locks whether accounts are locked before they are read
+  BankLoad(TxnClient client, String prefix, int accounts, boolean locks) {
+    this.client = client;
+    this.prefix = ByteString.copyFromUtf8(prefix);
+    this.accounts = accounts;
+    this.locks = locks;
+  }
+
+  private ByteString account(int number) {
+    return prefix.concat(ByteString.copyFromUtf8("%08d".formatted(number)));
+  }
+
+  /// Opens all accounts.
+  void open() {
+    inParts((transaction, account) -> put(transaction, account, OPENED));
+  }
+
+  /// Removes them.
+  void close() {
+    inParts(Transaction::delete);
+  }
+
+  private interface Change {
+    void at(Transaction transaction, ByteString account);
+  }
+
+  private void inParts(Change change) {
+    for (int from = 0; from < accounts; from += AT_ONCE) {
+      int first = from;
+      int end = Math.min(accounts, from + AT_ONCE);
+      commit(transaction -> {
+        for (int number = first; number < end; number++) {
+          change.at(transaction, account(number));
+        }
+      });
+    }
+  }
+
+  private void commit(Consumer<Transaction> work) {
+    var transaction = client.begin();
+    work.accept(transaction);
+    if (!(transaction.commit() instanceof CommitOutcome.Committed)) {
+      throw new CairnException(
+          ErrorCode.REQUEST_FAILED, "accounts cannot be written; is the cluster well?");
+    }
+  }
+
+  /// Moves some money from one account to another.
+  Result transfer() {
+    var random = ThreadLocalRandom.current();
+    int from = random.nextInt(accounts);
+    int to = (from + 1 + random.nextInt(accounts - 1)) % accounts;
+    long amount = random.nextLong(1, AMOUNT_MAX + 1);
+    var transaction = client.begin();
+    var source = account(from);
+    var target = account(to);
+    long before;
+    long there;
+    if (locks) {
+      if (!(transaction.lock(List.of(source, target)) instanceof LockOutcome.Locked(var values))) {
+        transaction.rollback();
+        return Result.CONFLICT;
+      }
+      before = amount(values.get(source));
+      there = amount(values.get(target));
+    } else {
+      before = amount(transaction.get(source).orElse(null));
+      there = amount(transaction.get(target).orElse(null));
+    }
+    put(transaction, source, before - amount);
+    put(transaction, target, there + amount);
+    return switch (transaction.commit()) {
+      case CommitOutcome.Committed _ -> Result.DONE;
+      case CommitOutcome.RolledBack _ -> Result.CONFLICT;
+      case CommitOutcome.Unknown _ -> Result.UNKNOWN;
+    };
+  }
+
+  private static void put(Transaction transaction, ByteString account, long amount) {
+    transaction.put(account, ByteString.copyFromUtf8(Long.toString(amount)));
+  }
+
+  private static long amount(@org.jspecify.annotations.Nullable ByteString value) {
+    if (value == null) {
+      throw new CairnException(ErrorCode.BUG, "an account is gone: a committed write was lost");
+    }
+    return Long.parseLong(value.toStringUtf8());
+  }
+
+  /// By how much the sum of all accounts is wrong at one moment.
+  long missing() {
+    Snapshot snapshot = client.at(client.now());
+    var end = prefix.concat(ByteString.copyFromUtf8("~"));
+    long sum = 0;
+    int found = 0;
+    for (var pair : snapshot.scan(prefix, end, accounts + 1)) {
+      sum += amount(pair.getValue());
+      found++;
+    }
+    if (found != accounts) {
+      throw new CairnException(
+          ErrorCode.BUG, "there are %d accounts, not %d".formatted(found, accounts));
+    }
+    return OPENED * accounts - sum;
+  }
+}

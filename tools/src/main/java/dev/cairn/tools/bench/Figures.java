@@ -1,0 +1,69 @@
+package dev.cairn.tools.bench;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/// What was measured of one kind of operation.
+///
+/// @param name of the operation
+/// @param tally its latencies and failures
+/// @param seconds for how long it was measured
+public record Figures(String name, Tally tally, double seconds) {
+  private static final String HEAD =
+      "      operations     per second  mean µs   p50 µs   p99 µs p99.9 µs    max µs  errors";
+
+  /// A table of those that happened at all.
+  public static List<String> table(List<Figures> all) {
+    int width = all.stream().mapToInt(one -> one.name.length()).max().orElse(0);
+    var lines = new ArrayList<String>();
+    lines.add(" ".repeat(Math.max(0, width - 5)) + HEAD);
+    for (var one : all) {
+      if (one.tally.total().getTotalCount() > 0 || one.tally.failureCount() > 0) {
+        lines.add(one.line(Math.max(5, width)));
+        for (Map.Entry<String, Long> failure : one.tally.failures().entrySet()) {
+          lines.add("      " + failure.getValue() + " × " + failure.getKey());
+        }
+      }
+    }
+    return lines;
+  }
+
+  private String line(int width) {
+    var latency = tally.total();
+    return String.format(
+        Locale.ROOT,
+        "%-" + width + "s %10d %14.0f %8.0f %8d %8d %8d %9d %7d",
+        name,
+        latency.getTotalCount(),
+        perSecond(),
+        latency.getMean(),
+        latency.getValueAtPercentile(50),
+        latency.getValueAtPercentile(99),
+        latency.getValueAtPercentile(99.9),
+        latency.getMaxValue(),
+        tally.failureCount());
+  }
+
+  public double perSecond() {
+    return tally.total().getTotalCount() / seconds;
+  }
+
+  public ObjectNode json() {
+    var latency = tally.total();
+    var out = JsonNodeFactory.instance.objectNode();
+    out.put("operations", latency.getTotalCount()).put("per_second", perSecond());
+    out.put("mean_us", latency.getMean());
+    out.put("p50_us", latency.getValueAtPercentile(50));
+    out.put("p90_us", latency.getValueAtPercentile(90));
+    out.put("p99_us", latency.getValueAtPercentile(99));
+    out.put("p999_us", latency.getValueAtPercentile(99.9));
+    out.put("max_us", latency.getMaxValue());
+    var errors = out.putObject("errors");
+    tally.failures().forEach(errors::put);
+    return out;
+  }
+}

@@ -1,0 +1,57 @@
+package dev.cairn.tools.bench;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.List;
+
+/// What a run measured.
+///
+/// @param target what was measured
+/// @param workload what was asked for
+/// @param callers how many asked at once
+/// @param connections over how many connections to a server
+/// @param seconds for how long, warm-up left out
+/// @param puts the puts
+/// @param gets the gets
+public record Report(
+    String target,
+    Workload workload,
+    int callers,
+    int connections,
+    double seconds,
+    Tally puts,
+    Tally gets) {
+
+  public List<String> lines() {
+    var lines = new ArrayList<String>();
+    lines.add(
+        "%s: %d callers, %d connections, %d keys of %d bytes, values of %d bytes, %.1f s"
+            .formatted(
+                target,
+                callers,
+                connections,
+                workload.keys(),
+                workload.keySize(),
+                workload.valueSize(),
+                seconds));
+    lines.addAll(Figures.table(List.of(figures("put", puts), figures("get", gets))));
+    return lines;
+  }
+
+  private Figures figures(String name, Tally tally) {
+    return new Figures(name, tally, seconds);
+  }
+
+  public ObjectNode json() {
+    var out = JsonNodeFactory.instance.objectNode();
+    out.put("target", target);
+    out.put("callers", callers).put("connections", connections).put("seconds", seconds);
+    out.put("keys", workload.keys());
+    out.put("key_size", workload.keySize()).put("value_size", workload.valueSize());
+    out.put("get_percent", workload.getPercent());
+    out.set("put", figures("put", puts).json());
+    out.set("get", figures("get", gets).json());
+    return out;
+  }
+}

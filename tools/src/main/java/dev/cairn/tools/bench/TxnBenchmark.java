@@ -1,0 +1,280 @@
+package dev.cairn.tools.bench;
+
+import dev.cairn.base.error.CairnException;
+import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.client.internal.RawKvClient;
+import dev.cairn.client.txn.TxnClient;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/// Measures the cost of transactions relative to raw operations. The two sides of a comparison
+/// alternate, so that background load affects both equally.
+public final class TxnBenchmark {
+  private static final int COMMITTERS = 16;
+  private static final Duration COMMITTERS_PACE = Duration.ofMillis(40);
+
+  /// Stores write their memtables out for a second or two at a time: whoever has his turn then pays
+  /// for both, so nobody's is as long.
+  private static final Duration WRITERS_TURN = Duration.ofMillis(500);
+
+  /// With shorter ones, gets in transactions lose a tenth or more beside raw ones: most likely, the
+  /// processor's caches first have to take up what is read now.
+  private static final Duration READERS_TURN = Duration.ofSeconds(2);
+
+  /// One Region alone is read through one thread of its store, and what that can do is not what a
+  /// get costs. Ten versions soon are several Regions by themselves, and raw pairs are not.
+  private static final int READ_REGIONS = 6;
+
+  private static final int VERSIONS = 10;
+
+  /// The names of the comparisons.
+  public static final List<String> KINDS = List.of("put", "commit", "get", "scan");
+
+  private final List<String> kinds;
+  private final int callers;
+  private final int keys;
+  private final int valueSize;
+  private final Consumer<String> progress;
+  private final Consumer<String> report;
+
+  /// Creates a benchmark.
+  ///
+  /// @param kinds a subset of [#KINDS]; empty for all
+  public TxnBenchmark(
+      List<String> kinds,
+      int callers,
+      int keys,
+      int valueSize,
+      Consumer<String> progress,
+      Consumer<String> report) {
+    this.kinds = List.copyOf(kinds);
+    this.callers = callers;
+    this.keys = keys;
+    this.valueSize = valueSize;
+    this.progress = progress;
+    this.report = report;
+  }
+
+  /// Loads the keys, runs the comparisons and reports the results.
+  public void run(ClusterConnection cluster, RawKvClient raw, TxnClient client, Times times)
+      throws InterruptedException {
+    PairLoad.clear(client);
+    // Reads come last, and have keys of their own: stores divide Regions that are read much, and
+    // where one side has more Regions than the other, they no longer compare.
+    var written = new PairLoad(raw, client, "put", 1, 1, keys, valueSize);
+    var read = new PairLoad(raw, client, "get", READ_REGIONS, VERSIONS, keys, valueSize);
+    var asked = new ArrayList<Question>();
+    asked.addAll(ask(cluster, written, writes(written), times));
+    asked.addAll(ask(cluster, read, reads(read), times));
+    Figures.table(asked.stream().flatMap(one -> one.sides.stream()).map(Side::figures).toList())
+        .forEach(report);
+    asked.forEach(one -> tell(one.what, one.figure.getAsDouble(), one.aim));
+    PairLoad.clear(client);
+  }
+
+  /// What is to be found out of one kind.
+  ///
+  /// @param sides what takes turns
+  /// @param what the name of the figure that comes of them
+  /// @param aim what it should be
+  private record Question(
+      String kind,
+      Callers callers,
+      List<Side> sides,
+      String what,
+      DoubleSupplier figure,
+      String aim) {}
+
+  /// How long each side runs, before it counts and then.
+  public record Times(Duration warmUp, Duration measured) {}
+
+  /// Finds out what is wanted of `questions`, and returns those.
+  private List<Question> ask(
+      ClusterConnection cluster, PairLoad load, List<Question> questions, Times times)
+      throws InterruptedException {
+    var wanted =
+        questions.stream().filter(one -> kinds.isEmpty() || kinds.contains(one.kind)).toList();
+    if (!wanted.isEmpty()) {
+      progress.accept("writing %,d keys of each kind".formatted(keys));
+      load.divide(cluster);
+      load.fill();
+    }
+    for (var question : wanted) {
+      compare(question.callers, times, question.sides);
+    }
+    return wanted;
+  }
+
+  private List<Question> writes(PairLoad load) {
+    var putRaw = Side.of("raw put", load::putRaw);
+    var put = Side.of("put", load::putInTransaction);
+    var putFew = Side.of("raw put, 16", load::putRaw);
+    var commit = new Side("commit, 16", () -> load::commitInTwoRegions);
+    return List.of(
+        new Question(
+            "put",
+            new Callers(callers, Duration.ZERO, WRITERS_TURN),
+            List.of(putRaw, put),
+            "put: transactions / raw puts",
+            () -> put.rate() / putRaw.rate(),
+            "0.7 or more"),
+        new Question(
+            "commit",
+            new Callers(COMMITTERS, COMMITTERS_PACE, WRITERS_TURN),
+            List.of(putFew, commit),
+            "commit: median latency / raw put's",
+            () -> commit.median() / putFew.median(),
+            "1.3 or less"));
+  }
+
+  private List<Question> reads(PairLoad load) {
+    var getRaw = Side.of("raw get", load::getRaw);
+    var get = new Side("get", () -> timed(load.reader()));
+    var scan = Side.of("scan", load::scan);
+    return List.of(
+        new Question(
+            "get",
+            new Callers(callers, Duration.ZERO, READERS_TURN),
+            List.of(getRaw, get),
+            "get: of ten versions / raw gets",
+            () -> get.rate() / getRaw.rate(),
+            "0.8 or more"),
+        new Question(
+            "scan",
+            new Callers(1, Duration.ZERO, READERS_TURN),
+            List.of(scan),
+            "scan: pairs a second",
+            () -> scan.rate() * keys,
+            "500,000 or more"));
+  }
+
+  private void tell(String what, double measured, String aim) {
+    report.accept(
+        String.format(
+            Locale.ROOT,
+            measured < 100 ? "%-34s %10.2f   aim: %s" : "%-34s %,10.0f   aim: %s",
+            what,
+            measured,
+            aim));
+  }
+
+  private static LongSupplier timed(Runnable work) {
+    return () -> {
+      long begun = System.nanoTime();
+      work.run();
+      return System.nanoTime() - begun;
+    };
+  }
+
+  /// Who calls.
+  ///
+  /// @param pace from one call of a caller to its next at the earliest
+  /// @param turn how long they call before others do
+  private record Callers(int number, Duration pace, Duration turn) {
+    Callers atFullSpeed() {
+      return new Callers(number, Duration.ZERO, turn);
+    }
+  }
+
+  /// The warm-up takes turns, too: what Java has compiled for one side alone, it compiles again
+  /// when the others come in between.
+  private void compare(Callers callers, Times times, List<Side> sides) throws InterruptedException {
+    var names = sides.stream().map(side -> side.name).collect(Collectors.joining(" and "));
+    progress.accept("%s, %d callers, to warm up".formatted(names, callers.number()));
+    takeTurns(callers.atFullSpeed(), times.warmUp, sides);
+    sides.forEach(Side::forget);
+    progress.accept("%s, %d callers".formatted(names, callers.number()));
+    takeTurns(callers, times.measured, sides);
+  }
+
+  private static void takeTurns(Callers callers, Duration each, List<Side> sides)
+      throws InterruptedException {
+    do {
+      for (var side : sides) {
+        side.turn(callers);
+      }
+    } while (sides.getFirst().seconds * 1e9 < each.toNanos());
+  }
+
+  /// One kind of operation, repeated by callers who wait for each answer.
+  private static final class Side {
+    private final String name;
+    private final Supplier<LongSupplier> work;
+    private final Tally tally = new Tally();
+    private double seconds;
+
+    /// @param work gives each caller what does it once, and says how many nanoseconds count
+    Side(String name, Supplier<LongSupplier> work) {
+      this.name = name;
+      this.work = work;
+    }
+
+    static Side of(String name, Runnable work) {
+      return new Side(name, () -> timed(work));
+    }
+
+    void turn(Callers callers) throws InterruptedException {
+      var over = new AtomicBoolean();
+      long begun = System.nanoTime();
+      try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        for (int i = 0; i < callers.number(); i++) {
+          // Who took breaks all at once would come back all at once, and queue.
+          var first = callers.pace().multipliedBy(i).dividedBy(callers.number());
+          threads.execute(() -> repeat(first, callers.pace(), over));
+        }
+        try {
+          TimeUnit.NANOSECONDS.sleep(callers.turn().toNanos());
+        } finally {
+          over.set(true);
+        }
+      }
+      seconds += (System.nanoTime() - begun) / 1e9;
+      tally.takeInterval();
+    }
+
+    /// Each caller keeps to its own moments: those that something has held up together would
+    /// otherwise stay together, and queue.
+    private void repeat(Duration first, Duration pace, AtomicBoolean over) {
+      var mine = work.get();
+      long next = System.nanoTime() + first.toNanos();
+      while (!over.get()) {
+        LockSupport.parkNanos(next - System.nanoTime());
+        try {
+          tally.success(mine.getAsLong());
+        } catch (CairnException failed) {
+          tally.failure(String.valueOf(failed.getMessage()));
+        }
+        long missed = Math.max(0, System.nanoTime() - next);
+        next += pace.isZero() ? missed : (missed / pace.toNanos() + 1) * pace.toNanos();
+      }
+    }
+
+    void forget() {
+      tally.reset();
+      seconds = 0;
+    }
+
+    double rate() {
+      return tally.total().getTotalCount() / seconds;
+    }
+
+    double median() {
+      return tally.total().getValueAtPercentile(50);
+    }
+
+    Figures figures() {
+      return new Figures(name, tally, seconds);
+    }
+  }
+}

@@ -1,0 +1,6 @@
+/// Closed-loop benchmarks of Cairn and etcd, and their statistics. A system under test for raw
+/// operations is a [dev.cairn.tools.bench.Target].
+@NullMarked
+package dev.cairn.tools.bench;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,330 @@
+package dev.cairn.tools.bench.tpcc;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.base.bytes.Printable;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.client.txn.TxnClient;
+import dev.cairn.tools.check.AtOnce;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import kvproto.kvrpcpb.KvPair;
+import org.jspecify.annotations.Nullable;
+
+/// Whether the tables agree with each other, as of one moment. Whatever was running, and whoever
+/// died, they must.
+public final class Audit {
+  private static final int PAGE = 2_048;
+  private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+
+  private final TxnClient client;
+  private final long timestamp;
+  private final int warehouses;
+  private final Map<Condition, String> broken = new EnumMap<>(Condition.class);
+
+  /// What each customer has paid, and what was delivered to each, by [#index].
+  private final AtomicLongArray paid;
+
+  private final AtomicLongArray delivered;
+
+  /// How much each warehouse has sold since the tables were filled.
+  private final AtomicLongArray sold;
+
+  private final AtomicLongArray receivedByDistricts;
+  private final AtomicLongArray receivedByHistory;
+
+  /// How many orders of a district are no longer new.
+  private final Map<Place, Integer> handedOut = new ConcurrentHashMap<>();
+
+  /// The conditions of clause 3.3.2, and one that it lacks: it says nothing of what is sold.
+  public enum Condition {
+    /// 3.3.2.1.
+    WAREHOUSE_RECEIVED("1", "a warehouse has received what its districts have"),
+    /// 3.3.2.2.
+    NEXT_ORDER("2", "the next order follows the newest one, which is also the newest new one"),
+    /// 3.3.2.3.
+    NEW_ORDERS("3", "new orders have no gaps"),
+    /// 3.3.2.4.
+    LINES("4", "there are as many lines as orders say"),
+    /// 3.3.2.5.
+    CARRIER("5", "an order has no carrier as long as it is new"),
+    /// 3.3.2.6.
+    LINES_EACH("6", "... in each single order"),
+    /// 3.3.2.7.
+    LINE_DELIVERED("7", "a line is delivered if its order is"),
+    /// 3.3.2.8.
+    WAREHOUSE_HISTORY("8", "a warehouse has received all payments made there"),
+    /// 3.3.2.9.
+    DISTRICT_HISTORY("9", "a district has received all payments made there"),
+    /// 3.3.2.10.
+    BALANCE("10", "a customer's balance is what was delivered less what was paid"),
+    /// 3.3.2.11, which counts no deliveries: they are taken into account here.
+    DELIVERIES("11", "all orders are new, delivered to somebody, or delivered from the beginning"),
+    /// 3.3.2.12.
+    BALANCE_PAID("12", "balance and payments of a customer make what was delivered"),
+    /// None of the specification.
+    STOCK("+", "stock has gone down by what was ordered");
+
+    private final String number;
+    private final String text;
+
+    Condition(String number, String text) {
+      this.number = number;
+      this.text = text;
+    }
+  }
+
+  private Audit(TxnClient client, int warehouses) {
+    this.client = client;
+    this.timestamp = client.now();
+    this.warehouses = warehouses;
+    int customers = warehouses * Population.DISTRICTS * Population.CUSTOMERS;
+    this.paid = new AtomicLongArray(customers);
+    this.delivered = new AtomicLongArray(customers);
+    this.sold = new AtomicLongArray(warehouses + 1);
+    this.receivedByDistricts = new AtomicLongArray(warehouses + 1);
+    this.receivedByHistory = new AtomicLongArray(warehouses + 1);
+  }
+
+  /// Reads all tables but ITEM; the conditions that do not hold, each with an example.
+  ///
+  /// @param atOnce so many districts at a time
+  public static Map<Condition, String> run(TxnClient client, int warehouses, int atOnce) {
+    var audit = new Audit(client, warehouses);
+    audit.everywhere(atOnce, audit::orders);
+    // Customers pay in other warehouses, too.
+    audit.everywhere(atOnce, audit::customers);
+    AtOnce.run(
+        IntStream.rangeClosed(1, warehouses)
+            .<Runnable>mapToObj(warehouse -> () -> audit.warehouse(warehouse))
+            .toList(),
+        atOnce);
+    return audit.broken;
+  }
+
+  /// One line for each condition.
+  public static List<String> lines(Map<Condition, String> broken) {
+    var lines = new ArrayList<String>();
+    for (var condition : Condition.values()) {
+      var example = broken.get(condition);
+      lines.add(
+          "%4s %-6s %s%s"
+              .formatted(
+                  condition.number,
+                  example == null ? "holds" : "BROKEN",
+                  condition.text,
+                  example == null ? "" : ": " + example));
+    }
+    return lines;
+  }
+
+  static String show(ByteString key) {
+    return Printable.of(key.toByteArray());
+  }
+
+  /// What a transaction sees must make sense already.
+  static void expect(boolean holds, String otherwise) {
+    if (!holds) {
+      throw new CairnException(ErrorCode.BUG, otherwise);
+    }
+  }
+
+  private record Place(int warehouse, int district) {
+    @Override
+    public String toString() {
+      return "warehouse %d, district %d".formatted(warehouse, district);
+    }
+  }
+
+  private void everywhere(int atOnce, Consumer<Place> work) {
+    var all = new ArrayList<Runnable>();
+    for (int warehouse = 1; warehouse <= warehouses; warehouse++) {
+      for (int district = 1; district <= Population.DISTRICTS; district++) {
+        var place = new Place(warehouse, district);
+        all.add(() -> work.accept(place));
+      }
+    }
+    AtOnce.run(all, atOnce);
+  }
+
+  private static int index(int warehouse, int district, int customer) {
+    return ((warehouse - 1) * Population.DISTRICTS + district - 1) * Population.CUSTOMERS
+        + customer
+        - 1;
+  }
+
+  private synchronized void check(Condition condition, boolean holds, Object where, Object what) {
+    if (!holds) {
+      broken.putIfAbsent(condition, where + ": " + what);
+    }
+  }
+
+  /// Shows all rows whose keys begin with `prefix`.
+  private void each(ByteString prefix, Consumer<KvPair> work) {
+    var snapshot = client.at(timestamp);
+    var end = Keys.behind(prefix);
+    var from = prefix;
+    List<KvPair> page;
+    do {
+      page = snapshot.scan(from, end, PAGE);
+      page.forEach(work);
+      from = page.isEmpty() ? end : page.getLast().getKey().concat(ZERO);
+    } while (page.size() == PAGE);
+  }
+
+  private static RowInput row(KvPair pair) {
+    return new RowInput(pair.getValue());
+  }
+
+  private Row.District district(Place at) {
+    var key = Keys.district(at.warehouse, at.district);
+    return client
+        .at(timestamp)
+        .get(key)
+        .map(bytes -> Row.District.read(new RowInput(bytes)))
+        .orElseThrow(() -> new CairnException(ErrorCode.BUG, at + " is gone"));
+  }
+
+  private void orders(Place at) {
+    var orders = new TreeMap<Integer, Row.Order>();
+    each(
+        Keys.orders(at.warehouse, at.district),
+        pair -> orders.put(Keys.lastNumber(pair.getKey()), Row.Order.read(row(pair))));
+    var fresh = new TreeSet<Integer>();
+    each(
+        Keys.newOrders(at.warehouse, at.district),
+        pair -> fresh.add(Keys.lastNumber(pair.getKey())));
+    var lines = new HashMap<Integer, Integer>();
+    each(
+        Keys.lines(at.warehouse, at.district),
+        pair -> {
+          int order = Keys.secondLastNumber(pair.getKey());
+          lines.merge(order, 1, Integer::sum);
+          line(at, order, orders.get(order), Row.Line.read(row(pair)));
+        });
+
+    var district = district(at);
+    check(
+        Condition.NEXT_ORDER,
+        district.nextOrder() - 1 == orders.lastKey()
+            && (fresh.isEmpty() || fresh.last().equals(orders.lastKey())),
+        at,
+        "next %d, newest %d".formatted(district.nextOrder(), orders.lastKey()));
+    check(
+        Condition.NEW_ORDERS,
+        fresh.isEmpty() || fresh.last() - fresh.first() + 1 == fresh.size(),
+        at,
+        fresh.size() + " new orders");
+    long said = orders.values().stream().mapToLong(Row.Order::lines).sum();
+    long found = lines.values().stream().mapToLong(Integer::longValue).sum();
+    check(Condition.LINES, said == found, at, "%d lines, not %d".formatted(found, said));
+    orders.forEach((number, order) -> {
+      check(Condition.CARRIER, (order.carrier() == 0) == fresh.contains(number), at, order);
+      check(Condition.LINES_EACH, lines.getOrDefault(number, 0) == order.lines(), at, order);
+    });
+    handedOut.put(at, orders.size() - fresh.size());
+    payments(at, district.received());
+  }
+
+  private void line(Place at, int number, Row.@Nullable Order order, Row.Line line) {
+    if (order == null) {
+      check(
+          Condition.LINES_EACH,
+          false,
+          at,
+          "a line of order %d, which is not there".formatted(number));
+      return;
+    }
+    boolean isDelivered = line.deliveredAt() != 0;
+    check(Condition.LINE_DELIVERED, isDelivered == (order.carrier() != 0), at, order);
+    if (isDelivered) {
+      delivered.addAndGet(index(at.warehouse, at.district, order.customer()), line.amount());
+    }
+    if (number > Population.ORDERS) {
+      sold.addAndGet(line.supplier(), line.quantity());
+    }
+  }
+
+  private void payments(Place at, long received) {
+    var sum = new AtomicLong();
+    each(
+        Keys.histories(at.warehouse, at.district),
+        pair -> {
+          var payment = Row.History.read(row(pair));
+          sum.addAndGet(payment.amount());
+          paid.addAndGet(
+              index(payment.warehouse(), payment.district(), payment.customer()), payment.amount());
+        });
+    check(
+        Condition.DISTRICT_HISTORY,
+        sum.get() == received,
+        at,
+        "%d received, %d paid".formatted(received, sum.get()));
+    receivedByHistory.addAndGet(at.warehouse, sum.get());
+    receivedByDistricts.addAndGet(at.warehouse, received);
+  }
+
+  private void customers(Place at) {
+    var deliveries = new AtomicInteger();
+    each(
+        Keys.customers(at.warehouse, at.district),
+        pair -> {
+          int number = Keys.lastNumber(pair.getKey());
+          int index = index(at.warehouse, at.district, number);
+          var account = Row.Customer.read(row(pair)).account();
+          deliveries.addAndGet(account.deliveries());
+          long worth = delivered.get(index);
+          var what =
+              "customer %d has %s, paid %d for %d"
+                  .formatted(number, account, paid.get(index), worth);
+          check(Condition.BALANCE, account.balance() == worth - paid.get(index), at, what);
+          check(Condition.BALANCE_PAID, account.balance() + account.paid() == worth, at, what);
+        });
+    int gone = handedOut.getOrDefault(at, 0);
+    check(
+        Condition.DELIVERIES,
+        gone == Population.DELIVERED + deliveries.get(),
+        at,
+        "%d orders are delivered, %d since the beginning".formatted(gone, deliveries.get()));
+  }
+
+  private void warehouse(int number) {
+    var at = "warehouse " + number;
+    long received =
+        client
+            .at(timestamp)
+            .get(Keys.warehouse(number))
+            .map(bytes -> Row.Warehouse.read(new RowInput(bytes)).received())
+            .orElseThrow(() -> new CairnException(ErrorCode.BUG, at + " is gone"));
+    long ofDistricts = receivedByDistricts.get(number);
+    long ofHistory = receivedByHistory.get(number);
+    check(
+        Condition.WAREHOUSE_RECEIVED,
+        received == ofDistricts,
+        at,
+        "%d received, %d by its districts".formatted(received, ofDistricts));
+    check(
+        Condition.WAREHOUSE_HISTORY,
+        received == ofHistory,
+        at,
+        "%d received, %d paid".formatted(received, ofHistory));
+    var gone = new AtomicLong();
+    each(Keys.stocks(number), pair -> gone.addAndGet(Row.Stock.read(row(pair)).sold()));
+    check(
+        Condition.STOCK,
+        gone.get() == sold.get(number),
+        at,
+        "%d gone, %d ordered".formatted(gone.get(), sold.get(number)));
+  }
+}

@@ -1,0 +1,95 @@
+package dev.cairn.tools.bench.tpcc;
+
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/// The specification's random numbers and texts. For one thread.
+record Draws(RandomGenerator random) {
+  private static final String LETTERS =
+      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
+  private static final List<String> SYLLABLES =
+      List.of("BAR", "OUGHT", "ABLE", "PRI", "PRES", "ESE", "ANTI", "CALLY", "ATION", "EING");
+
+  /// The constants C of clause 2.1.6. Those for last names differ between loading and running by
+  /// what 2.1.6.1 demands.
+  private static final int SHIFT_ITEM = 5_987;
+
+  private static final int SHIFT_CUSTOMER = 259;
+  private static final int SHIFT_NAME_LOADED = 157;
+  private static final int SHIFT_NAME = 223;
+
+  private static final int LAST_NAMES = 1000;
+
+  /// Both bounds are possible.
+  int between(int least, int most) {
+    return random.nextInt(least, most + 1);
+  }
+
+  /// Whether something happens that does so in `percent` of 100 cases.
+  boolean happens(int percent) {
+    return random.nextInt(100) < percent;
+  }
+
+  /// NURand: some numbers come far more often than others.
+  private int uneven(int bits, int shift, int least, int most) {
+    int drawn = between(0, bits) | between(least, most);
+    return (drawn + shift) % (most - least + 1) + least;
+  }
+
+  int item() {
+    return uneven(8191, SHIFT_ITEM, 1, Population.ITEMS);
+  }
+
+  int customer() {
+    return uneven(1023, SHIFT_CUSTOMER, 1, Population.CUSTOMERS);
+  }
+
+  /// A last name to look for.
+  String lastName() {
+    return lastName(uneven(255, SHIFT_NAME, 0, LAST_NAMES - 1));
+  }
+
+  /// That of a customer who is being loaded: each name occurs at least once.
+  String lastNameOf(int customer) {
+    return lastName(
+        customer <= LAST_NAMES ? customer - 1 : uneven(255, SHIFT_NAME_LOADED, 0, LAST_NAMES - 1));
+  }
+
+  private static String lastName(int number) {
+    return SYLLABLES.get(number / 100)
+        + SYLLABLES.get(number / 10 % 10)
+        + SYLLABLES.get(number % 10);
+  }
+
+  String text(int least, int most) {
+    var text = new StringBuilder();
+    for (int left = between(least, most); left > 0; left--) {
+      text.append(LETTERS.charAt(random.nextInt(LETTERS.length())));
+    }
+    return text.toString();
+  }
+
+  String digits(int length) {
+    var text = new StringBuilder();
+    for (int i = 0; i < length; i++) {
+      text.append(random.nextInt(10));
+    }
+    return text.toString();
+  }
+
+  /// What is said of items and stock, in a tenth of all cases with the word that marks originals.
+  String description() {
+    var text = text(26, 50);
+    if (!happens(10)) {
+      return text;
+    }
+    var word = "ORIGINAL";
+    int at = between(0, text.length() - word.length());
+    return text.substring(0, at) + word + text.substring(at + word.length());
+  }
+
+  Row.Contact contact(String name) {
+    return new Row.Contact(
+        name, text(10, 20), text(10, 20), text(10, 20), text(2, 2), digits(4) + "11111");
+  }
+}

@@ -1,0 +1,18 @@
+package dev.cairn.tools.check;
+
+import io.grpc.StatusRuntimeException;
+
+/// Why a store did not answer, in words.
+final class Refusal {
+  private Refusal() {}
+
+  /// `UNAVAILABLE, io exception, Connection refused: /127.0.0.1:20160`.
+  static String text(StatusRuntimeException refused) {
+    var status = refused.getStatus();
+    var description = status.getDescription();
+    var cause = status.getCause();
+    return status.getCode()
+        + (description == null ? "" : ", " + description)
+        + (cause == null ? "" : ", " + cause.getMessage());
+  }
+}

@@ -1,0 +1,73 @@
+package dev.cairn.tools.check;
+
+import dev.cairn.engine.replicated.Region;
+import dev.cairn.store.inspect.RegionChecksum;
+import dev.cairn.tools.check.Problem.Kind;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Checksums of a Region's replicas, all taken at the same place of the log.
+///
+/// @param region as PD knows it
+/// @param sums by replica
+record Replicas(Region region, List<Sum> sums) {
+  /// What one replica has.
+  ///
+  /// @param store the store it is on, in words
+  /// @param leads whether it led when asked
+  record Sum(long storeId, String store, long peer, boolean leads, RegionChecksum checksum) {}
+
+  Replicas {
+    sums = List.copyOf(sums);
+  }
+
+  /// What is wrong if they are not all equal. The problem's store is the one whose replica stands
+  /// alone against all others, if there is one.
+  Optional<Problem> difference() {
+    Map<RegionChecksum, List<Sum>> alike = new LinkedHashMap<>();
+    sums.forEach(sum -> alike.computeIfAbsent(sum.checksum(), _ -> new ArrayList<>()).add(sum));
+    if (alike.size() <= 1) {
+      return Optional.empty();
+    }
+    var largest = alike.values().stream().mapToInt(List::size).max().orElseThrow();
+    var odd =
+        alike.values().stream()
+            .filter(group -> group.size() < largest)
+            .flatMap(List::stream)
+            .toList();
+    boolean majority = largest * 2 > sums.size();
+    var what = new StringBuilder();
+    what.append("Region ").append(region.id()).append(" (").append(RangeText.of(region.range()));
+    what.append("): its replicas hold different data; ");
+    if (majority) {
+      what.append(String.join(" and ", odd.stream().map(Sum::store).toList()));
+      what.append(odd.size() == 1 ? " differs from the others" : " differ from the others");
+    } else {
+      what.append("none of the versions is that of most replicas");
+    }
+    var details = new ArrayList<String>();
+    for (var sum : sums) {
+      details.add(line(sum, majority && odd.contains(sum)));
+    }
+    long store = majority && odd.size() == 1 ? odd.getFirst().storeId() : 0;
+    return Optional.of(
+        new Problem(Kind.DATA_DIFFERS, region.id(), store, what.toString(), details));
+  }
+
+  private static String line(Sum sum, boolean differs) {
+    var checksum = sum.checksum();
+    return "%s, peer %d%s: at log index %d checksum %016x, %,d pairs, %,d bytes%s"
+        .formatted(
+            sum.store(),
+            sum.peer(),
+            sum.leads() ? " (leader)" : "",
+            checksum.at().index(),
+            checksum.crc64(),
+            checksum.pairs(),
+            checksum.bytes(),
+            differs ? "   <- differs" : "");
+  }
+}

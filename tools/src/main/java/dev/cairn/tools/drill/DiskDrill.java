@@ -1,0 +1,180 @@
+package dev.cairn.tools.drill;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.cairn.base.config.DurationText;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.net.tls.Tls;
+import dev.cairn.tools.bench.CheckedWorkload;
+import dev.cairn.tools.io.JsonHttp;
+import dev.cairn.tools.io.PdHttp;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/// Hangs or slows the disk of the store that leads most Regions, under load, and measures the
+/// throughput. For one thread and one run.
+final class DiskDrill {
+  private static final int BASELINE_SECONDS = 10;
+  private static final int AFTER_SECONDS = 5;
+  private static final String LEADERS = "tikv_raftstore_region_count{type=\"leader\"}";
+  private static final String EVICTED_WITH_CONF_CHANGE =
+      "cairn_leader_evictions_total{pending_conf_change=\"true\"}";
+
+  private final Kind kind;
+  private final DiskDrillConfig options;
+  private final Fleet fleet;
+  private final CheckedWorkload workload;
+  private final Consumer<String> show;
+  private final PdHttp pd;
+  private long sampledNanos;
+  private long sampledCount;
+  private long scale;
+
+  private record Target(long id, Server server, String statusAddress) {}
+
+  DiskDrill(
+      Kind kind,
+      DiskDrillConfig options,
+      Fleet fleet,
+      CheckedWorkload workload,
+      Consumer<String> show) {
+    this.kind = kind;
+    this.options = options;
+    this.fleet = fleet;
+    this.workload = workload;
+    this.show = show;
+    this.pd = new PdHttp(fleet.pdAddresses(), new JsonHttp(Load.PATIENCE, Tls.NONE));
+  }
+
+  DiskDrillResult run(Health health, int withinSeconds) throws InterruptedException {
+    show.accept("Preparing the workload: " + workload.unit());
+    workload.start();
+    int baselineSeconds = Math.min(BASELINE_SECONDS, options.warmUpSeconds());
+    show.accept("Warming up for " + options.warmUpSeconds() + " s");
+    Thread.sleep(Duration.ofSeconds(options.warmUpSeconds() - baselineSeconds));
+    var target = busiestStore();
+    var before = measure(target, -baselineSeconds, baselineSeconds);
+    inject(target);
+    var during = measure(target, 0, options.faultSeconds());
+    fleet.disk(target.server()).end();
+    show.accept("The disk works again");
+    var after = measure(target, options.faultSeconds(), AFTER_SECONDS);
+
+    show.accept("Checking the data");
+    var problems = new ArrayList<>(workload.stopAndCheck());
+    int pending = Health.metric(target.statusAddress(), EVICTED_WITH_CONF_CHANGE);
+    // On a slow disk the change is usually applied before the leader moves.
+    if (options.pendingConfChange() && kind == Kind.IO_HANG && pending == 0) {
+      problems.add(
+          "No leader was evicted with a configuration change pending, so that case was not tested.");
+    }
+    health.awaitWhole(true);
+    return new DiskDrillResult(
+        kind,
+        workload.unit(),
+        new Throughput(before, during, after),
+        withinSeconds,
+        pending,
+        problems);
+  }
+
+  private Target busiestStore() {
+    var store =
+        stores()
+            .max(Comparator.comparingInt(one -> one.at("/status/leader_count").asInt()))
+            .orElseThrow()
+            .path("store");
+    return new Target(
+        store.path("id").asLong(),
+        fleet.at(store.path("address").asText()),
+        store.path("status_address").asText());
+  }
+
+  private Stream<JsonNode> stores() {
+    return pd.get("/stores").path("stores").valueStream();
+  }
+
+  private void inject(Target target) {
+    // Planned first: the leader must get the order before it notices the fault.
+    var move = options.pendingConfChange() ? planMove(target) : null;
+    var disk = fleet.disk(target.server());
+    restartSample();
+    if (kind == Kind.IO_HANG) {
+      disk.hang();
+      show.accept("The disk of " + target.server() + " hangs");
+    } else {
+      disk.delaySyncs(options.syncDelay());
+      show.accept(
+          "Each sync of %s takes %s longer"
+              .formatted(target.server(), DurationText.of(options.syncDelay())));
+    }
+    if (move != null) {
+      pd.send("POST", "/operators", move);
+      show.accept("PD starts to move its replica of Region " + move.path("region_id"));
+    }
+  }
+
+  /// An operator that moves the most written Region that the store leads to another store.
+  private JsonNode planMove(Target target) {
+    var ids = stores().map(store -> store.at("/store/id").asLong()).toList();
+    var led =
+        pd.get("/regions")
+            .path("regions")
+            .valueStream()
+            .filter(region -> region.at("/leader/store_id").asLong() == target.id())
+            .sorted(Comparator.comparingLong(region -> -region.path("written_bytes").asLong()));
+    for (var region : led.toList()) {
+      for (long id : ids) {
+        if (region
+            .path("peers")
+            .valueStream()
+            .noneMatch(peer -> peer.path("store_id").asLong() == id)) {
+          return JsonNodeFactory.instance
+              .objectNode()
+              .put("name", "transfer-peer")
+              .put("region_id", region.path("id").asLong())
+              .put("from_store_id", target.id())
+              .put("to_store_id", id);
+        }
+      }
+    }
+    throw new CairnException(
+        ErrorCode.REQUEST_FAILED, target.server() + " leads no Region that could be moved");
+  }
+
+  private void restartSample() {
+    sampledNanos = System.nanoTime();
+    sampledCount = workload.completed();
+  }
+
+  private List<Long> measure(Target target, int firstSecond, int seconds)
+      throws InterruptedException {
+    if (firstSecond < 0) {
+      restartSample();
+    }
+    var rates = new ArrayList<Long>();
+    long startNanos = sampledNanos;
+    for (int second = 1; second <= seconds; second++) {
+      Thread.sleep(Duration.ofSeconds(second).minusNanos(System.nanoTime() - startNanos));
+      long previousNanos = sampledNanos;
+      long previousCount = sampledCount;
+      restartSample();
+      long rate = Math.round((sampledCount - previousCount) * 1e9 / (sampledNanos - previousNanos));
+      rates.add(rate);
+      scale = scale == 0 ? 2 * rate : scale;
+      fleet.mustLive();
+      show.accept(
+          "%s leaders on store %d: %d"
+              .formatted(
+                  ThroughputChart.line(firstSecond + second, rate, scale),
+                  target.id(),
+                  Health.metric(target.statusAddress(), LEADERS)));
+    }
+    return rates;
+  }
+}

@@ -1,0 +1,65 @@
+package dev.cairn.tools.drill;
+
+import com.sun.jdi.Bootstrap;
+import com.sun.jdi.VirtualMachine;
+import com.sun.jdi.connect.IllegalConnectorArgumentsException;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// A server whose disk does not answer any more, as it looks from inside: the one thread that
+/// writes its log stands still, all others go on. A debugger can do that, so the server needs to
+/// know nothing of it. For one thread.
+final class DiskHang {
+  private static final String CONNECTOR = "com.sun.jdi.SocketAttach";
+  private static final String WRITES_LOG = "-log";
+
+  private final int port;
+  private @Nullable VirtualMachine attached;
+
+  /// For a server that has a port for debuggers.
+  DiskHang(int port) {
+    this.port = port;
+  }
+
+  /// With these the server's JVM lets a debugger of this machine in.
+  List<String> jvmOptions() {
+    return List.of(
+        "-agentlib:jdwp=transport=dt_socket,server=y,suspend=n,address=127.0.0.1:" + port);
+  }
+
+  void begin() {
+    var connector =
+        Bootstrap.virtualMachineManager().attachingConnectors().stream()
+            .filter(one -> one.name().equals(CONNECTOR))
+            .findFirst()
+            .orElseThrow();
+    var arguments = connector.defaultArguments();
+    var where = Map.of("hostname", "127.0.0.1", "port", Integer.toString(port));
+    where.forEach((name, value) -> Objects.requireNonNull(arguments.get(name)).setValue(value));
+    try {
+      var machine = connector.attach(arguments);
+      attached = machine;
+      machine.allThreads().stream()
+          .filter(thread -> thread.name().endsWith(WRITES_LOG))
+          .findFirst()
+          .orElseThrow()
+          .suspend();
+    } catch (IOException | IllegalConnectorArgumentsException failed) {
+      throw new CairnException(
+          ErrorCode.REQUEST_FAILED, "the thread that writes the log cannot be stopped", failed);
+    }
+  }
+
+  /// The disk answers again.
+  void end() {
+    if (attached != null) {
+      attached.dispose();
+      attached = null;
+    }
+  }
+}

@@ -1,0 +1,83 @@
+package dev.cairn.tools.drill;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.net.placement.PdClient;
+import dev.cairn.tools.io.Scratch;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// A drill's own cluster from start to clean-up, which also happens on Ctrl-C.
+final class DrillCluster implements AutoCloseable {
+  private static final int SPLIT_RETRIES = 8;
+
+  private final Path directory;
+  private final boolean temporary;
+  private final Consumer<String> warn;
+  private final Fleet fleet;
+  private final ClusterConnection connection;
+  private final Health health;
+  private final AtomicBoolean stopped = new AtomicBoolean();
+
+  /// @param dataDir where to keep data and logs, null for a temporary directory
+  /// @param preload see [DiskFault]
+  DrillCluster(
+      ServerLauncher launcher,
+      Kind kind,
+      int stores,
+      @Nullable Path dataDir,
+      @Nullable Path preload,
+      Consumer<String> warn) {
+    this.directory = dataDir == null ? Scratch.make("cairn-drill-") : dataDir.toAbsolutePath();
+    this.temporary = dataDir == null;
+    this.warn = warn;
+    this.fleet = new Fleet(launcher, directory, kind, stores, preload);
+    this.connection = ClusterConnection.connect(fleet.pdAddresses(), Load.PATIENCE, 1);
+    this.health = new Health(fleet, connection);
+  }
+
+  /// Starts all processes, then splits at these keys and scatters the Regions.
+  void start(List<ByteString> splitKeys, Consumer<String> show) {
+    Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "shutdown"));
+    show.accept("%d PDs and %d stores start".formatted(fleet.pds().size(), fleet.stores().size()));
+    fleet.startPds();
+    health.awaitPds();
+    fleet.start();
+    health.awaitWhole(false);
+    while (!splitKeys.isEmpty()
+        && PdClient.await(connection.pd().splitRegions(splitKeys, SPLIT_RETRIES, true)) < 100) {
+      show.accept("Splitting and scattering Regions");
+    }
+    health.awaitWhole(false);
+  }
+
+  Fleet fleet() {
+    return fleet;
+  }
+
+  ClusterConnection connection() {
+    return connection;
+  }
+
+  Health health() {
+    return health;
+  }
+
+  private void stop() {
+    if (stopped.compareAndSet(false, true)) {
+      fleet.close();
+      if (temporary) {
+        Scratch.remove(directory, warn);
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    connection.close();
+    stop();
+  }
+}

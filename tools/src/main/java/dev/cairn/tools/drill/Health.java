@@ -1,0 +1,168 @@
+package dev.cairn.tools.drill;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.tools.check.RegionCheck;
+import io.grpc.StatusRuntimeException;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.health.v1.HealthGrpc;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import kvproto.pdpb.GetMembersRequest;
+import kvproto.pdpb.PDGrpc;
+
+/// Waits until the drill's own cluster is as it should be. For one thread.
+final class Health {
+  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final Duration CALL_MAX = Duration.ofSeconds(1);
+  private static final Duration LOOK_INTERVAL = Duration.ofMillis(50);
+
+  private static final int REPLICAS = 3;
+  private static final String RESTING =
+      "tikv_raftstore_hibernated_peer_state{state=\"hibernated\"} ";
+
+  private final Fleet fleet;
+  private final ClusterConnection cluster;
+
+  Health(Fleet fleet, ClusterConnection cluster) {
+    this.fleet = fleet;
+    this.cluster = cluster;
+  }
+
+  /// Waits until every server serves, and every Region has all its replicas and none is behind;
+  /// with `data`, also compares what they hold.
+  void awaitWhole(boolean data) {
+    awaitPds();
+    fleet.stores().forEach(store -> await(store + " serves", () -> serves(store)));
+    long begun = System.nanoTime();
+    while (true) {
+      var found = new RegionCheck(cluster, _ -> {}, CALL_MAX.multipliedBy(10), null).run(data);
+      if (found.isWell()) {
+        return;
+      }
+      if (System.nanoTime() - begun > PATIENCE.toNanos()) {
+        throw new CairnException(
+            ErrorCode.REQUEST_FAILED,
+            "the cluster is not whole again: " + String.join("; ", found.lines()));
+      }
+    }
+  }
+
+  /// Waits until all servers say that they have caught up, and nothing more: what any tool that
+  /// restarts one after another can do.
+  void awaitReady() {
+    var places = new ArrayList<>(fleet.statusAddresses());
+    fleet.pds().forEach(pd -> places.add(pd.address()));
+    places.forEach(place -> await(place + " is ready", () -> isReady(place)));
+  }
+
+  private static boolean isReady(String place) {
+    try {
+      var url = URI.create("http://" + place + "/ready?level=full").toURL();
+      var call = (HttpURLConnection) url.openConnection();
+      call.setConnectTimeout(Math.toIntExact(CALL_MAX.toMillis()));
+      call.setReadTimeout(Math.toIntExact(CALL_MAX.toMillis()));
+      return call.getResponseCode() == HttpURLConnection.HTTP_OK;
+    } catch (IOException _) {
+      // It is not there yet.
+      return false;
+    }
+  }
+
+  /// Waits until all PDs know who leads them.
+  void awaitPds() {
+    fleet.pds().forEach(pd -> await(pd + " knows who leads", () -> knowsLeader(pd)));
+  }
+
+  /// Waits until so many Regions rest on all stores.
+  void awaitRest(int regions) {
+    await(
+        regions + " Regions rest",
+        () ->
+            fleet.statusAddresses().stream().mapToInt(Health::resting).sum() >= REPLICAS * regions);
+  }
+
+  private static int resting(String statusAddress) {
+    return metric(statusAddress, RESTING);
+  }
+
+  /// The value of one sample of a store's metrics, given with its labels.
+  static int metric(String statusAddress, String sample) {
+    try (var metrics = URI.create("http://" + statusAddress + "/metrics").toURL().openStream()) {
+      return new String(metrics.readAllBytes(), UTF_8)
+          .lines()
+          .filter(line -> line.startsWith(sample))
+          .mapToInt(line -> (int) Double.parseDouble(line.substring(sample.length())))
+          .sum();
+    } catch (IOException failed) {
+      throw new CairnException(
+          ErrorCode.REQUEST_FAILED, statusAddress + " gives no metrics: " + failed, failed);
+    }
+  }
+
+  private boolean knowsLeader(Server pd) {
+    return PDGrpc.newBlockingStub(cluster.channels().channel(pd.address()))
+        .withDeadlineAfter(CALL_MAX.toMillis(), TimeUnit.MILLISECONDS)
+        .getMembers(GetMembersRequest.getDefaultInstance())
+        .hasLeader();
+  }
+
+  private boolean serves(Server store) {
+    return HealthGrpc.newBlockingStub(cluster.channels().channel(store.address()))
+            .withDeadlineAfter(CALL_MAX.toMillis(), TimeUnit.MILLISECONDS)
+            .check(HealthCheckRequest.getDefaultInstance())
+            .getStatus()
+        == ServingStatus.SERVING;
+  }
+
+  private void await(String what, BooleanSupplier condition) {
+    boolean met =
+        await(
+            PATIENCE,
+            () -> {
+              fleet.mustLive();
+              try {
+                return condition.getAsBoolean();
+              } catch (StatusRuntimeException _) {
+                fleet.addresses().forEach(cluster.channels()::retryNow);
+                return false;
+              }
+            });
+    if (!met) {
+      throw new CairnException(
+          ErrorCode.REQUEST_FAILED,
+          "waited in vain for %d s until %s".formatted(PATIENCE.toSeconds(), what));
+    }
+  }
+
+  /// Looks again and again; whether the condition was met in time.
+  static boolean await(Duration atMost, BooleanSupplier condition) {
+    long begun = System.nanoTime();
+    while (!condition.getAsBoolean()) {
+      if (System.nanoTime() - begun > atMost.toNanos()) {
+        return false;
+      }
+      pause();
+    }
+    return true;
+  }
+
+  /// The time between two looks.
+  static void pause() {
+    try {
+      Thread.sleep(LOOK_INTERVAL);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new CairnException(ErrorCode.REQUEST_FAILED, "interrupted", interrupted);
+    }
+  }
+}

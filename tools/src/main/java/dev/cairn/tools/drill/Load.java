@@ -1,0 +1,189 @@
+package dev.cairn.tools.drill;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.client.internal.RawKvClient;
+import dev.cairn.tools.io.ErrorLine;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// Users at work: in each place one that writes, and some that read everywhere and know another way
+/// to the stores. A call is repeated for as long as the official clients do; what fails after that
+/// is an error that a user sees. Thread-safe.
+final class Load implements AutoCloseable {
+  /// Everything that drills write begins so.
+  static final String PREFIX = "cairn-drill/";
+
+  /// How long the official clients repeat a call.
+  static final Duration PATIENCE = Duration.ofSeconds(20);
+
+  private static final Duration PAUSE = Duration.ofMillis(10);
+  private static final int KEYS_IN_TURN = 8;
+  private static final int READERS = 4;
+  private static final int PROBLEMS_MAX = 20;
+
+  private final RawKvClient writing;
+  private final RawKvClient reading;
+  private final String name;
+  private final Standstills writes;
+  private final List<CountedKey> keys = new CopyOnWriteArrayList<>();
+  private final List<Thread> threads = new ArrayList<>();
+  private final List<String> problems = new CopyOnWriteArrayList<>();
+  private final AtomicLong acknowledged = new AtomicLong();
+  private final AtomicLong errors = new AtomicLong();
+  private volatile boolean stopping;
+
+  /// Users that begin at once.
+  ///
+  /// @param writing their connections for writes
+  /// @param reading for reads: what one has learnt the other has not
+  /// @param places what the keys begin with, one writer for each
+  /// @param name different for each load
+  /// @param writes is told when a write succeeds, by place
+  Load(
+      ClusterConnection writing,
+      ClusterConnection reading,
+      List<String> places,
+      String name,
+      Standstills writes) {
+    this.writing = RawKvClient.retryingWrites(writing, PATIENCE);
+    this.reading = new RawKvClient(reading, PATIENCE);
+    this.name = name;
+    this.writes = writes;
+    places.forEach(place -> start(() -> write(place)));
+    for (int i = 0; i < READERS; i++) {
+      var dice = new SplittableRandom(i);
+      start(() -> read(dice));
+    }
+  }
+
+  /// Where keys of that number lie: a cluster may keep each place in a Region of its own.
+  static String place(int number) {
+    return "%s%03d/".formatted(PREFIX, number);
+  }
+
+  /// The first so many places.
+  static List<String> places(int count) {
+    var places = new ArrayList<String>();
+    for (int i = 0; i < count; i++) {
+      places.add(place(i));
+    }
+    return places;
+  }
+
+  /// The boundaries that give each of the first `count` places its own Region.
+  static List<ByteString> splitKeys(int count) {
+    return places(count).stream().skip(1).map(ByteString::copyFromUtf8).toList();
+  }
+
+  private void start(Runnable user) {
+    threads.add(Thread.ofVirtual().start(user));
+  }
+
+  private void write(String place) {
+    var mine = new @Nullable CountedKey[KEYS_IN_TURN];
+    int made = 0;
+    for (int turn = 0; !stopping; turn = (turn + 1) % KEYS_IN_TURN) {
+      var key = mine[turn];
+      if (key == null) {
+        key = new CountedKey(place + name + "/" + made++);
+        keys.add(key);
+        mine[turn] = key;
+      }
+      long begun = System.nanoTime();
+      try {
+        key.write(writing);
+        acknowledged.incrementAndGet();
+        writes.wentOn(place, begun, System.nanoTime());
+      } catch (CairnException failed) {
+        failed(failed);
+        mine[turn] = null;
+      }
+      pause();
+    }
+  }
+
+  private void read(SplittableRandom dice) {
+    while (!stopping) {
+      if (!keys.isEmpty()) {
+        check(keys.get(dice.nextInt(keys.size())));
+      }
+      pause();
+    }
+  }
+
+  private void check(CountedKey key) {
+    try {
+      var wrong = key.check(reading);
+      if (wrong != null) {
+        problem(wrong);
+      }
+    } catch (CairnException failed) {
+      failed(failed);
+    }
+  }
+
+  private void failed(CairnException failure) {
+    errors.incrementAndGet();
+    problem("a user saw: " + ErrorLine.of(failure));
+  }
+
+  private void problem(String what) {
+    if (problems.size() < PROBLEMS_MAX) {
+      problems.add(what);
+    }
+  }
+
+  private static void pause() {
+    try {
+      Thread.sleep(PAUSE);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// Lets the calls under way end, then reads every key that was ever written.
+  void stopAndCheck() {
+    stopping = true;
+    for (var thread : threads) {
+      try {
+        thread.join();
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+      }
+    }
+    keys.forEach(this::check);
+  }
+
+  /// Removes every key that was ever written.
+  void removeAll() {
+    keys.forEach(key -> writing.delete(key.key()));
+  }
+
+  /// Calls under way fail.
+  @Override
+  public void close() {
+    stopping = true;
+    threads.forEach(Thread::interrupt);
+  }
+
+  long acknowledged() {
+    return acknowledged.get();
+  }
+
+  /// How many calls failed for good.
+  long errors() {
+    return errors.get();
+  }
+
+  /// What was wrong, the first few.
+  List<String> problems() {
+    return List.copyOf(problems);
+  }
+}

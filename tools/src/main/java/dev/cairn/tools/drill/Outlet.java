@@ -1,0 +1,162 @@
+package dev.cairn.tools.drill;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+
+/// A server's way out to the others, which can be cut without root: a proxy (HTTP CONNECT) of its
+/// own, which gRPC uses because the JVM is told to. So it is known who calls whom.
+///
+/// What is cut falls silent, as in a network that loses everything: bytes stand still, and go on
+/// when it is open again. Thread-safe.
+final class Outlet implements AutoCloseable {
+  private static final InetAddress HERE = InetAddress.ofLiteral("127.0.0.1");
+  private static final String END_OF_REQUEST = "\r\n\r\n";
+  private static final int REQUEST_BYTES_MAX = 8 << 10;
+  private static final int BUFFER_BYTES = 64 << 10;
+
+  private final ServerSocket listener;
+  private final Set<Socket> open = ConcurrentHashMap.newKeySet();
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition changed = lock.newCondition();
+  private Predicate<String> silent = _ -> false;
+
+  Outlet() {
+    try {
+      listener = new ServerSocket(0, 0, HERE);
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+    Thread.ofPlatform().daemon().name("outlet-" + listener.getLocalPort()).start(this::accept);
+  }
+
+  /// With these a JVM's gRPC goes this way, also to this machine.
+  List<String> jvmOptions() {
+    return List.of(
+        "-Dhttps.proxyHost=" + HERE.getHostAddress(),
+        "-Dhttps.proxyPort=" + listener.getLocalPort(),
+        "-Dhttp.nonProxyHosts=");
+  }
+
+  /// From now on nothing passes to or from the addresses (`host:port`) that it called.
+  void cut(Predicate<String> called) {
+    lock.lock();
+    try {
+      silent = called;
+      changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Everything passes again.
+  void open() {
+    cut(_ -> false);
+  }
+
+  @Override
+  public void close() {
+    reset(listener);
+    open.forEach(Outlet::reset);
+    open();
+  }
+
+  private void accept() {
+    while (!listener.isClosed()) {
+      try {
+        var caller = listener.accept();
+        Thread.ofVirtual().start(() -> join(caller));
+      } catch (IOException _) {
+        // Closed, which ends the loop, or a caller that has gone already.
+      }
+    }
+  }
+
+  private void join(Socket caller) {
+    var called = new Socket();
+    open.add(caller);
+    open.add(called);
+    try {
+      var target = target(caller.getInputStream());
+      awaitPassage(target);
+      int colon = target.lastIndexOf(':');
+      int port = Integer.parseInt(target.substring(colon + 1));
+      called.connect(new InetSocketAddress(target.substring(0, colon), port));
+      caller.getOutputStream().write(("HTTP/1.1 200 OK" + END_OF_REQUEST).getBytes(US_ASCII));
+      Thread.ofVirtual().start(() -> pump(called, caller, target));
+      pump(caller, called, target);
+    } catch (IOException _) {
+      end(caller, called);
+    }
+  }
+
+  /// Reads `CONNECT host:port HTTP/1.1` and its headers.
+  private static String target(InputStream in) throws IOException {
+    var request = new StringBuilder();
+    while (request.indexOf(END_OF_REQUEST) < 0) {
+      int next = in.read();
+      if (next < 0 || request.length() == REQUEST_BYTES_MAX) {
+        throw new IOException("no request");
+      }
+      request.append((char) next);
+    }
+    var words = request.toString().split(" ", 3);
+    if (!words[0].equals("CONNECT")) {
+      throw new IOException("asked for " + words[0]);
+    }
+    return words[1];
+  }
+
+  private void pump(Socket from, Socket to, String target) {
+    var buffer = new byte[BUFFER_BYTES];
+    try {
+      var in = from.getInputStream();
+      var out = to.getOutputStream();
+      for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
+        awaitPassage(target);
+        out.write(buffer, 0, length);
+      }
+    } catch (IOException _) {
+      // One side has gone; the other hears of it below.
+    }
+    end(from, to);
+  }
+
+  private void awaitPassage(String target) {
+    lock.lock();
+    try {
+      while (silent.test(target)) {
+        changed.awaitUninterruptibly();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void end(Socket one, Socket other) {
+    reset(one);
+    reset(other);
+    open.remove(one);
+    open.remove(other);
+  }
+
+  private static void reset(AutoCloseable socket) {
+    try {
+      socket.close();
+    } catch (Exception _) {
+      // Closed on its other side at the same moment.
+    }
+  }
+}

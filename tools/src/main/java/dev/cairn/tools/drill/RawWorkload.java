@@ -1,0 +1,96 @@
+package dev.cairn.tools.drill;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.client.internal.RawKvClient;
+import dev.cairn.tools.bench.CheckedWorkload;
+import dev.cairn.tools.io.ErrorLine;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.LongAdder;
+
+/// Clients that each write and read back their own keys in all Regions, without a pause. So one
+/// stalled Region soon stalls every client, as in most applications.
+final class RawWorkload implements CheckedWorkload {
+  private static final int CLIENTS = 16;
+
+  private final RawKvClient client;
+  private final List<String> prefixes;
+  private final List<CountedKey> keys = new ArrayList<>();
+  private final List<Thread> threads = new ArrayList<>();
+  private final List<String> problems = new CopyOnWriteArrayList<>();
+  private final LongAdder completed = new LongAdder();
+  private volatile boolean stopping;
+
+  RawWorkload(ClusterConnection cluster, int regions) {
+    this.client = RawKvClient.retryingWrites(cluster, Load.PATIENCE);
+    this.prefixes = Load.places(regions);
+  }
+
+  @Override
+  public String unit() {
+    return "raw requests";
+  }
+
+  @Override
+  public List<ByteString> splitKeys(int regions) {
+    return Load.splitKeys(regions);
+  }
+
+  @Override
+  public void start() {
+    for (int i = 0; i < CLIENTS; i++) {
+      String name = System.currentTimeMillis() + "-" + i;
+      var own = prefixes.stream().map(prefix -> new CountedKey(prefix + name)).toList();
+      keys.addAll(own);
+      threads.add(Thread.ofVirtual().start(() -> work(own)));
+    }
+  }
+
+  /// A client stops at its first problem.
+  private void work(List<CountedKey> own) {
+    var random = new SplittableRandom();
+    try {
+      while (!stopping) {
+        own.get(random.nextInt(own.size())).write(client);
+        if (!check(own.get(random.nextInt(own.size())))) {
+          return;
+        }
+        completed.add(2);
+      }
+    } catch (CairnException failed) {
+      problems.add("a client saw: " + ErrorLine.of(failed));
+    }
+  }
+
+  private boolean check(CountedKey key) {
+    String wrong = key.check(client);
+    if (wrong != null) {
+      problems.add(wrong);
+    }
+    return wrong == null;
+  }
+
+  @Override
+  public long completed() {
+    return completed.sum();
+  }
+
+  @Override
+  public List<String> stopAndCheck() throws InterruptedException {
+    stopping = true;
+    for (var thread : threads) {
+      thread.join();
+    }
+    keys.forEach(this::check);
+    return List.copyOf(problems);
+  }
+
+  @Override
+  public void close() {
+    stopping = true;
+  }
+}

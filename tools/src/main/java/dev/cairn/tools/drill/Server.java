@@ -1,0 +1,143 @@
+package dev.cairn.tools.drill;
+
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// A PD or a store of the drill's own cluster: a process that can be treated badly. Thread-safe.
+final class Server {
+  private final ServerLauncher launcher;
+  private final String name;
+  private final String address;
+  private final Path log;
+  private final List<String> options;
+  private final List<String> arguments;
+  private final Map<String, String> environment;
+  private @Nullable Process process;
+  private boolean ended;
+
+  /// One that is not started yet.
+  ///
+  /// @param address where clients reach it
+  /// @param options for its JVM
+  /// @param arguments what follows `cairn`
+  /// @param environment additional variables
+  Server(
+      ServerLauncher launcher,
+      String name,
+      String address,
+      Path log,
+      List<String> options,
+      List<String> arguments,
+      Map<String, String> environment) {
+    this.environment = Map.copyOf(environment);
+    this.launcher = launcher;
+    this.name = name;
+    this.address = address;
+    this.log = log;
+    this.options = List.copyOf(options);
+    this.arguments = List.copyOf(arguments);
+  }
+
+  String address() {
+    return address;
+  }
+
+  /// "store-2 at 127.0.0.1:20161".
+  @Override
+  public String toString() {
+    return name + " at " + address;
+  }
+
+  /// Starts it unless it is alive.
+  synchronized void start() {
+    if (ended) {
+      throw new CairnException(ErrorCode.REQUEST_FAILED, "the drill is being stopped");
+    }
+    if (process != null && process.isAlive()) {
+      return;
+    }
+    try {
+      process = launcher.start(log, options, arguments, environment);
+    } catch (IOException failed) {
+      throw new CairnException(
+          ErrorCode.REQUEST_FAILED, name + " cannot be started: " + failed.getMessage(), failed);
+    }
+  }
+
+  synchronized boolean isAlive() {
+    return process != null && process.isAlive();
+  }
+
+  /// Whether it was started and is dead.
+  synchronized boolean hasEnded() {
+    return process != null && !process.isAlive();
+  }
+
+  /// SIGKILL; when this returns it is dead.
+  void kill() {
+    await(running().destroyForcibly());
+  }
+
+  /// SIGTERM; when this returns it has ended.
+  void stop() {
+    launcher.stop(running());
+  }
+
+  /// SIGSTOP: it stands still, connections and all.
+  void pause() {
+    signal("STOP");
+  }
+
+  /// SIGCONT: it goes on, if it stood still.
+  void resume() {
+    signal("CONT");
+  }
+
+  /// SIGKILL, for good: it can be started no more.
+  synchronized void end() {
+    ended = true;
+    if (process != null) {
+      await(process.destroyForcibly());
+    }
+  }
+
+  private synchronized Process running() {
+    if (process == null) {
+      throw new IllegalStateException(name + " was never started");
+    }
+    return process;
+  }
+
+  private void signal(String signal) {
+    try {
+      var pid = Long.toString(running().pid());
+      if (new ProcessBuilder("kill", "-" + signal, pid).inheritIO().start().waitFor() != 0) {
+        throw new CairnException(
+            ErrorCode.REQUEST_FAILED, "'kill -" + signal + "' of " + name + " failed");
+      }
+    } catch (IOException failed) {
+      throw new CairnException(
+          ErrorCode.REQUEST_FAILED, "there is no command 'kill' to signal " + name, failed);
+    } catch (InterruptedException interrupted) {
+      throw interrupted(interrupted);
+    }
+  }
+
+  private static void await(Process dying) {
+    try {
+      dying.waitFor();
+    } catch (InterruptedException interrupted) {
+      throw interrupted(interrupted);
+    }
+  }
+
+  private static CairnException interrupted(InterruptedException cause) {
+    Thread.currentThread().interrupt();
+    return new CairnException(ErrorCode.REQUEST_FAILED, "interrupted", cause);
+  }
+}

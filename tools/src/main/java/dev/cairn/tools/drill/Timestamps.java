@@ -1,0 +1,96 @@
+package dev.cairn.tools.drill;
+
+import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.net.placement.PdClient;
+import io.grpc.CallOptions;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import kvproto.pdpb.PDGrpc;
+import kvproto.pdpb.RequestHeader;
+import kvproto.pdpb.TsoRequest;
+import org.jspecify.annotations.Nullable;
+
+/// Asks every PD for timestamps all the time, whether it leads or not: each must be greater than
+/// all that were given out before it was asked for, whoever gave them. Thread-safe.
+final class Timestamps implements AutoCloseable {
+  /// What [Standstills] calls them.
+  static final String NAME = "timestamps";
+
+  private static final int LOGICAL_BITS = 18;
+  private static final Duration CALL_MAX = Duration.ofMillis(500);
+  private static final Duration PAUSE = Duration.ofMillis(10);
+
+  private final ClusterConnection cluster;
+  private final RequestHeader header;
+  private final Standstills flow;
+  private final AtomicLong newest = new AtomicLong();
+  private final AtomicReference<@Nullable String> wrong = new AtomicReference<>();
+  private final List<Thread> threads = new ArrayList<>();
+  private volatile boolean stopping;
+
+  /// Begins. `flow` is told of each timestamp.
+  Timestamps(ClusterConnection cluster, Standstills flow) {
+    this.cluster = cluster;
+    this.flow = flow;
+    var members = PdClient.await(cluster.pd().members());
+    header = RequestHeader.newBuilder().setClusterId(members.getHeader().getClusterId()).build();
+    for (var member : members.getMembersList()) {
+      var address = member.getClientUrls(0).replaceFirst("^https?://", "");
+      threads.add(Thread.ofVirtual().start(() -> ask(address)));
+    }
+  }
+
+  private void ask(String address) {
+    while (!stopping) {
+      long before = newest.get();
+      long begun = System.nanoTime();
+      try {
+        long timestamp = one(address);
+        if (timestamp <= before) {
+          wrong.compareAndSet(
+              null,
+              "PD at %s gave the timestamp %d after %d".formatted(address, timestamp, before));
+        }
+        newest.accumulateAndGet(timestamp, Math::max);
+        flow.wentOn(NAME, begun, System.nanoTime());
+      } catch (StatusRuntimeException _) {
+        // It does not lead, or is not there.
+        cluster.channels().retryNow(address);
+      }
+      try {
+        Thread.sleep(PAUSE);
+      } catch (InterruptedException _) {
+        return;
+      }
+    }
+  }
+
+  private long one(String address) {
+    var timestamp =
+        ClientCalls.blockingUnaryCall(
+                cluster.channels().channel(address),
+                PDGrpc.getTsoMethod(),
+                CallOptions.DEFAULT.withDeadlineAfter(CALL_MAX.toMillis(), TimeUnit.MILLISECONDS),
+                TsoRequest.newBuilder().setHeader(header).setCount(1).build())
+            .getTimestamp();
+    return (timestamp.getPhysical() << LOGICAL_BITS) + timestamp.getLogical();
+  }
+
+  /// What was wrong, if anything.
+  List<String> problems() {
+    var found = wrong.get();
+    return found == null ? List.of() : List.of(found);
+  }
+
+  @Override
+  public void close() {
+    stopping = true;
+    threads.forEach(Thread::interrupt);
+  }
+}

@@ -1,0 +1,42 @@
+package dev.cairn.tools.io;
+
+import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.tls.Tls;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// Asks processes over HTTP/1.1, sending JSON if anything.
+///
+/// @param timeout for one question
+/// @param tls how it is secured
+public record JsonHttp(Duration timeout, Tls tls) {
+  /// Where that is.
+  public URI uri(HostPort address, String path) {
+    return URI.create(tls.scheme() + "://" + address + path);
+  }
+
+  /// Asks, and waits for the answer, whatever it is.
+  public HttpResponse<String> send(String method, URI uri, @Nullable String json)
+      throws IOException, InterruptedException {
+    var builder =
+        HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(timeout);
+    if (tls.isOn()) {
+      builder.sslContext(tls.forHttp());
+    }
+    try (var http = builder.build()) {
+      var form = json == null ? BodyPublishers.noBody() : BodyPublishers.ofString(json);
+      var request = HttpRequest.newBuilder(uri).timeout(timeout).method(method, form);
+      if (json != null) {
+        request.header("Content-Type", "application/json");
+      }
+      return http.send(request.build(), BodyHandlers.ofString());
+    }
+  }
+}

@@ -1,0 +1,81 @@
+package dev.cairn.tools.io;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.net.channel.HostPort;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// PD's JSON interface.
+public final class PdHttp {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private final List<String> endpoints;
+  private final JsonHttp http;
+
+  /// Asks these PDs (`host:port`) one after the other.
+  public PdHttp(List<String> endpoints, JsonHttp http) {
+    this.endpoints = List.copyOf(endpoints);
+    this.http = http;
+  }
+
+  /// What the first PD that can be reached answers to `GET /pd/api/v1` + `path`, or to a whole path
+  /// that begins with `/pd/`.
+  public JsonNode get(String path) {
+    return send("GET", path, null);
+  }
+
+  /// The same for any method, with a body if there is one.
+  public JsonNode send(String method, String path, @Nullable JsonNode body) {
+    var form = body == null ? null : body.toString();
+    var refusals = new StringBuilder();
+    for (var endpoint : endpoints) {
+      var address = HostPort.parse(endpoint, "--pd");
+      var uri = http.uri(address, path.startsWith("/pd/") ? path : "/pd/api/v1" + path);
+      try {
+        var answer = http.send(method, uri, form);
+        if (answer.statusCode() == 403) {
+          throw new CairnException(
+              ErrorCode.REQUEST_FAILED, address + " says: " + answer.body().strip());
+        }
+        var said = JSON.readTree(answer.body());
+        if (answer.statusCode() == 200) {
+          return said;
+        }
+        throw new CairnException(ErrorCode.REQUEST_FAILED, "PD says: " + said.asText());
+      } catch (JsonProcessingException notJson) {
+        throw new CairnException(
+            ErrorCode.PD_UNREACHABLE, uri + " is not a PD: its answer is not JSON", notJson);
+      } catch (IOException failed) {
+        refusals.append(refusals.isEmpty() ? "" : "; ").append(address).append(": ");
+        refusals.append(failed.getMessage() == null ? "no connection" : failed.getMessage());
+      } catch (InterruptedException interrupted) {
+        Thread.currentThread().interrupt();
+        throw new CairnException(ErrorCode.REQUEST_FAILED, "interrupted", interrupted);
+      }
+    }
+    throw new CairnException(ErrorCode.PD_UNREACHABLE, "PD does not answer: " + refusals);
+  }
+
+  /// JSON that a process has answered with.
+  public static JsonNode parse(String answer) {
+    try {
+      return JSON.readTree(answer);
+    } catch (JsonProcessingException e) {
+      throw new CairnException(ErrorCode.REQUEST_FAILED, "the answer is not JSON: " + answer, e);
+    }
+  }
+
+  /// JSON for people and programs.
+  public static String pretty(JsonNode node) {
+    try {
+      return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(node);
+    } catch (JsonProcessingException e) {
+      throw new CairnException(ErrorCode.BUG, "an answer cannot be written as JSON", e);
+    }
+  }
+}

@@ -1,0 +1,35 @@
+package dev.cairn.tools.io;
+
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.function.Consumer;
+
+/// Temporary directories for servers that somebody tries out.
+public final class Scratch {
+  private Scratch() {}
+
+  /// A new one whose name begins with `prefix`.
+  public static Path make(String prefix) {
+    try {
+      return Files.createTempDirectory(prefix);
+    } catch (IOException failed) {
+      throw new CairnException(
+          ErrorCode.DISK_FAILED, "no temporary directory can be made; use --data-dir", failed);
+    }
+  }
+
+  /// Removes `dir` and all that is in it, or says why not.
+  public static void remove(Path dir, Consumer<String> warn) {
+    try (var files = Files.walk(dir)) {
+      for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.deleteIfExists(file);
+      }
+    } catch (IOException failed) {
+      warn.accept("cairn: " + dir + " could not be removed: " + failed + " (remove it by hand)");
+    }
+  }
+}

@@ -1,0 +1,64 @@
+package dev.cairn.tools.drill;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class VerdictTest {
+  private static Figures round(int writesMillis, long errors, String... problems) {
+    return new Figures(
+        "store-1 is killed",
+        Duration.ofMillis(writesMillis / 2),
+        Duration.ofMillis(writesMillis),
+        Duration.ofMillis(20),
+        500,
+        errors,
+        List.of(problems));
+  }
+
+  private static Verdict verdict(Figures... rounds) {
+    return new Verdict(Kind.STORE_DOWN, Duration.ofSeconds(5), List.of(rounds));
+  }
+
+  @Test
+  void goodIsWhenNobodyNoticedMuch() {
+    var verdict = verdict(round(2000, 0), round(4000, 0));
+    assertThat(verdict.isGood()).isTrue();
+    assertThat(verdict.lines())
+        .contains("1       1.00 s   2.00 s  0.02 s      0       500      store-1 is killed")
+        .contains("median  1.50 s   3.00 s  0.02 s")
+        .last()
+        .isEqualTo("Good: all 1,000 acknowledged writes are there, and no user saw an error.");
+  }
+
+  @Test
+  void oneRoundThatTookTooLongIsNotGood() {
+    var verdict = verdict(round(2000, 0), round(5010, 0), round(2000, 0));
+    assertThat(verdict.isGood()).isFalse();
+    assertThat(verdict.lines())
+        .contains("Round 2: it took 5.01 s, allowed are 5.00 s (--within)")
+        .last()
+        .isEqualTo("Not good.");
+  }
+
+  @Test
+  void errorsAndWhatIsWrongAreNotGood() {
+    assertThat(verdict(round(20, 1)).isGood()).isFalse();
+    var verdict = verdict(round(20, 0, "a holds nothing, but 4 was acknowledged or read before"));
+    assertThat(verdict.isGood()).isFalse();
+    assertThat(verdict.lines())
+        .contains("Round 1: a holds nothing, but 4 was acknowledged or read before");
+  }
+
+  @Test
+  void programsAreToldEachFigureAndTheMedian() {
+    var json = verdict(round(2000, 0), round(4000, 0), round(2500, 0)).json();
+    assertThat(json.path("drill").asText()).isEqualTo("store-down");
+    assertThat(json.path("good").asBoolean()).isTrue();
+    assertThat(json.path("rounds")).hasSize(3);
+    assertThat(json.path("rounds").path(1).path("writes_s").asDouble()).isEqualTo(4.0);
+    assertThat(json.path("median").path("writes_s").asDouble()).isEqualTo(2.5);
+  }
+}
