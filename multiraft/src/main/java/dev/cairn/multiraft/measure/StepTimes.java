@@ -8,10 +8,11 @@ import java.time.temporal.ChronoUnit;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
-/// How long the steps of a write take, under the names that TiKV's dashboards know. Thread-safe.
+/// Latency histograms for the append, commit and apply phases of a write, under TiKV's metric
+/// names. Thread-safe.
 ///
 /// ```
-/// proposed --- append (fdatasync included), and a quorum's answers ---> committed -> applied
+/// proposed --- append (including fdatasync), quorum acknowledgement ---> committed -> applied
 /// ```
 public final class StepTimes {
   private static final double FIRST_BUCKET_SECONDS = 0.00005;
@@ -23,18 +24,18 @@ public final class StepTimes {
   private final LongAdder commits = new LongAdder();
   private final LongAdder underWay = new LongAdder();
 
-  /// The sum of when those under way were proposed, in microseconds since `opened`.
+  /// Sum of the proposal times of pending entries, in microseconds since the metrics were created.
   private final LongAdder proposedMicros = new LongAdder();
 
   private final long opened;
   private final Histogram append =
-      histogram("append", "Writing a batch of entries to the Raft log, fdatasync included");
+      histogram("append", "Time to write a batch of entries to the Raft log, including fdatasync");
   private final Histogram commit =
-      histogram("commit", "From the proposal of an entry to a quorum having it");
+      histogram("commit", "Time from proposing an entry until a quorum has it");
   private final Histogram apply =
-      histogram("apply", "Writing a batch of committed entries to the engine");
+      histogram("apply", "Time to write a batch of committed entries to the engine");
 
-  /// Nothing is measured yet.
+  /// Creates empty histograms.
   public StepTimes(Clock clock) {
     this.clock = clock;
     this.opened = clock.monotonicNanos();
@@ -44,31 +45,31 @@ public final class StepTimes {
     return Histogram.builder()
         .name("tikv_raftstore_" + step + "_log_duration_seconds")
         .help(help)
-        // They would be chosen under locks and with threads of the library's own.
+        // Exemplar sampling takes locks and runs on the library's own threads.
         .withoutExemplars()
         .classicOnly()
         .classicExponentialUpperBounds(FIRST_BUCKET_SECONDS, 2, BUCKETS)
         .build();
   }
 
-  /// Shows them to Prometheus.
+  /// Registers the histograms.
   public void register(PrometheusRegistry registry) {
     registry.register(append);
     registry.register(commit);
     registry.register(apply);
   }
 
-  /// When a step begins, to be given back at its end.
+  /// Returns the start time to pass to [#appended] or [#applied].
   public long begin() {
     return clock.monotonicNanos();
   }
 
-  /// A batch that began then is in the log.
+  /// Records the duration of a log append.
   public void appended(long begun) {
     append.observe(since(begun));
   }
 
-  /// An entry is proposed. Returns now, for [#committed] or [#abandoned].
+  /// Marks a proposal as pending. Returns the time to pass to [#committed] or [#abandoned].
   public long proposed() {
     long now = clock.monotonicNanos();
     underWay.increment();
@@ -76,7 +77,7 @@ public final class StepTimes {
     return now;
   }
 
-  /// Nobody waits any more for an entry that was proposed then.
+  /// Removes a pending proposal without recording a duration.
   public void abandoned(long begun) {
     underWay.decrement();
     proposedMicros.add(-micros(begun));
@@ -86,7 +87,7 @@ public final class StepTimes {
     return TimeUnit.NANOSECONDS.toMicros(moment - opened);
   }
 
-  /// An entry that was proposed then is committed. Returns now.
+  /// Records the commit duration of a pending proposal. Returns the current time.
   public long committed(long begun) {
     abandoned(begun);
     long now = clock.monotonicNanos();
@@ -96,9 +97,9 @@ public final class StepTimes {
     return now;
   }
 
-  /// What it took from proposal to commit on average since this was last asked; or for how long
-  /// those under way have been waiting, if that is more, as when nothing is committed any more.
-  /// Zero if nobody writes. For one who asks.
+  /// Returns the mean commit duration since the previous call, or the mean age of pending proposals
+  /// if that is larger, as when commits have stalled. Zero if there are no writes. It resets the
+  /// mean, so it supports only one caller.
   public Duration takeMeanCommit() {
     long count = commits.sumThenReset();
     long nanos = committedNanos.sumThenReset();
@@ -110,7 +111,7 @@ public final class StepTimes {
     return committed.compareTo(underWayFor) > 0 ? committed : underWayFor;
   }
 
-  /// A batch that began then is applied.
+  /// Records the duration of applying a batch.
   public void applied(long begun) {
     apply.observe(since(begun));
   }

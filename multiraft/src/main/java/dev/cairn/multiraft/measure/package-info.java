@@ -1,4 +1,4 @@
-/// How long the machine room takes for what it does.
+/// Latency metrics for the Raft write path.
 @NullMarked
 package dev.cairn.multiraft.measure;
 

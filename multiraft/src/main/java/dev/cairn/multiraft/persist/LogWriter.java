@@ -9,11 +9,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jctools.queues.MpscUnboundedArrayQueue;
 
-/// The one thread that writes the Raft log.
+/// Writes the Raft log of all groups on a single thread, with group commit.
 ///
-/// While one fdatasync is under way, requests gather; the next one takes them all. So the busier
-/// the store, the more groups and entries share an fdatasync, and no delay is ever added to wait
-/// for company.
+/// Requests queue up during one fdatasync and the next write takes them together. The busier the
+/// store, the more entries share an fdatasync; a write is never delayed to fill a batch.
 public final class LogWriter {
   private static final int CHUNK = 256;
   private static final long BATCH_BYTES_MAX = 16L << 20;
@@ -27,7 +26,7 @@ public final class LogWriter {
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private final List<PersistRequest> round = new ArrayList<>();
 
-  /// Writes `log` on `loop`, and sends what had to wait for that through `transport`.
+  /// Writes `log` on `loop`. Messages that depend on a write are sent through `transport` after it.
   public LogWriter(Loop loop, RaftLog log, Transport transport, StepTimes times) {
     this.loop = loop;
     this.log = log;
@@ -35,7 +34,7 @@ public final class LogWriter {
     this.times = times;
   }
 
-  /// Takes the requests of one poller's round, which keep their order. Any thread may call it.
+  /// Queues the requests of one poller round, preserving their order. Thread-safe.
   public void submit(List<PersistRequest> requests) {
     submitted.offer(requests);
     schedule();
@@ -70,7 +69,7 @@ public final class LogWriter {
         transport.send(message);
       }
     }
-    // First of all: others wait for that, and whoever hears it here has to be woken.
+    // Flush before the callbacks: other stores are waiting, and waking local threads takes time.
     transport.flush();
     for (var request : round) {
       request.onDurable().run();
@@ -81,7 +80,7 @@ public final class LogWriter {
     }
   }
 
-  /// Writes what was submitted so far, then stops.
+  /// Writes the requests submitted so far, then stops.
   public void close() {
     loop.close();
   }

@@ -5,11 +5,10 @@ import dev.cairn.multiraft.transport.GroupMessage;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// What one group wants durable, and what may happen only then.
+/// One group's changes to the Raft log, and the actions that must wait until they are durable.
 ///
-/// @param changes puts the group's changes into a batch
-/// @param afterwards messages that depend on them
-/// @param onDurable hears that they are durable, on the writer's thread: posts to a mailbox, does
-///   no more
+/// @param changes adds the group's changes to a batch
+/// @param afterwards messages to send once the changes are durable
+/// @param onDurable runs on the writer thread, so it must only post to a mailbox
 public record PersistRequest(
     Consumer<RaftLog.Batch> changes, List<GroupMessage> afterwards, Runnable onDurable) {}

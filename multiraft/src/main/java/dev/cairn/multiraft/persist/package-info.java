@@ -1,5 +1,5 @@
-/// Makes durable what groups must not forget: one append and one fdatasync for all groups of a
-/// round.
+/// Persists Raft entries and hard state, with one append and one fdatasync for all groups in a
+/// batch.
 @NullMarked
 package dev.cairn.multiraft.persist;
 

@@ -2,23 +2,23 @@ package dev.cairn.multiraft.transport;
 
 import java.util.function.Consumer;
 
-/// Knows where stores are. Thread-safe; never blocks.
+/// Resolves store ids to addresses. Thread-safe; never blocks.
 public interface AddressBook {
-  /// Looks a store up; `found` is called once, on any thread.
+  /// Resolves a store's address; `found` is called once, on any thread.
   void find(long store, Consumer<StoreAddress> found);
 
-  /// What is known of a store.
+  /// The result of a lookup.
   sealed interface StoreAddress {
-    /// It is at `address` (host:port).
+    /// The store is at `address` (host:port).
     record At(String address) implements StoreAddress {}
 
-    /// It was removed, for good: nobody with that id will ever answer again.
+    /// The store is a tombstone; its id is never used again.
     record Removed() implements StoreAddress {}
 
-    /// The cluster has no store with that id, or not yet: one that starts late after all others.
+    /// PD has no store with this id. It may be a store that starts late and has yet to register.
     record Unregistered(long store) implements StoreAddress {}
 
-    /// Not known now; it may be later.
+    /// The lookup failed; a retry may succeed.
     record Unknown(String reason) implements StoreAddress {}
   }
 }

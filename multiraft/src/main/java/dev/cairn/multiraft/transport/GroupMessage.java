@@ -6,27 +6,27 @@ import dev.cairn.raft.Message;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What one peer of a group tells another.
+/// A message between peers of a Raft group, or between stores (group 0).
 public sealed interface GroupMessage {
-  /// The group.
+  /// The Raft group id.
   long group();
 
-  /// Who sends it.
+  /// The sender.
   PeerRef from();
 
-  /// Whom it is for.
+  /// The recipient.
   PeerRef to();
 
-  /// Which description of the group the sender has.
+  /// The sender's epoch and disk usage.
   GroupStamp stamp();
 
-  /// A message of the Raft algorithm.
+  /// A Raft protocol message.
   ///
-  /// @param keys with a request for a vote: the keys of the group, as far as the sender knows them,
-  ///   for a receiver who does not know the group yet
-  /// @param intent with a ReadIndexRequest: what is going to be read, if the leader's store is to
-  ///   know
-  /// @param received for an InstallSnapshot that has arrived here: the files that came with it
+  /// @param keys for a vote request: the group's key range as the sender knows it, for a receiver
+  ///   that does not have the group yet
+  /// @param intent for a ReadIndexRequest: the timestamp and ranges to be read, if the leader's
+  ///   store must check them
+  /// @param received for an InstallSnapshot that has arrived at this store: its files
   record OfRaft(
       long group,
       PeerRef from,
@@ -37,7 +37,7 @@ public sealed interface GroupMessage {
       @Nullable ReadIntent intent,
       @Nullable ReceivedSnapshot received)
       implements GroupMessage {
-    /// For messages that come without an intent.
+    /// Creates a message without a read intent.
     public OfRaft(
         long group,
         PeerRef from,
@@ -50,16 +50,15 @@ public sealed interface GroupMessage {
     }
   }
 
-  /// The answer to a ReadIndexRequest whose intent the leader's store objects to.
+  /// The response to a ReadIndexRequest whose read intent the leader's store rejected.
   ///
-  /// @param read the request's id
-  /// @param why for the reader; nobody in between reads it
-  @SuppressWarnings("ArrayRecordComponent") // read once, into an answer
+  /// @param read the request id
+  /// @param why for the reader; opaque to the transport
+  @SuppressWarnings("ArrayRecordComponent") // read once, never compared
   record ReadHeld(long group, PeerRef from, PeerRef to, GroupStamp stamp, long read, byte[] why)
       implements GroupMessage {}
 
-  /// From store to store, of groups that the sender leads: up to which moment each is complete. Its
-  /// group is 0.
+  /// Store-to-store message with the resolved ts of groups that the sender leads. Its group is 0.
   record Resolved(PeerRef from, PeerRef to, List<ResolvedGroup> groups) implements GroupMessage {
     public Resolved {
       groups = List.copyOf(groups);
@@ -76,31 +75,33 @@ public sealed interface GroupMessage {
     }
   }
 
-  /// About letting time stand still for the group until somebody wants something of it. A leader
-  /// asks all others ([Rest.Kind#ASK]); who has nothing left to do rests at once and agrees; once
-  /// all have, the leader rests too. Who is disturbed and needs the leader wakes it. Who rests asks
-  /// it now and then whether all is as it was ([Rest.Kind#CHECK]): it may have slept through its
+  /// A message of the hibernation protocol, which stops an idle group's ticks.
+  ///
+  /// The leader sends [Rest.Kind#ASK] to all other peers. An idle peer hibernates at once and
+  /// agrees; the leader hibernates when all have agreed. A peer that needs the leader wakes it up.
+  /// A hibernated peer periodically sends [Rest.Kind#CHECK], because it may have missed its own
   /// removal.
   ///
-  /// @param term the sender's
-  /// @param index the end of its log
+  /// @param term the sender's term
+  /// @param index the sender's last log index
   record Rest(
       long group, PeerRef from, PeerRef to, GroupStamp stamp, Kind kind, long term, long index)
       implements GroupMessage {
-    /// What the sender says.
+    /// The message type.
     public enum Kind {
-      /// I have nothing left to do; have you?
+      /// The leader is idle and asks the peer to hibernate.
       ASK,
-      /// Neither have I, and rest.
+      /// The peer is idle too and has hibernated.
       AGREE,
-      /// Wake up.
+      /// Wakes up the recipient.
       WAKE,
-      /// I rest, and you lead, as far as I know: am I still one of yours?
+      /// Stale peer check: a hibernated peer asks its last known leader whether it is still a
+      /// member.
       CHECK
     }
   }
 
-  /// From store to store, for all groups that they share: I am here. Its group is 0.
+  /// Store-to-store liveness heartbeat that covers all groups the two share. Its group is 0.
   record Alive(PeerRef from, PeerRef to, StoreStatus status) implements GroupMessage {
     @Override
     public long group() {
@@ -113,10 +114,10 @@ public sealed interface GroupMessage {
     }
   }
 
-  /// The group has ended: what it was is part of the group `target` now.
+  /// The group no longer exists: it was merged into `target`.
   record Merged(long group, PeerRef from, PeerRef to, GroupStamp stamp, long target)
       implements GroupMessage {}
 
-  /// The receiver is no member any more, as of `stamp`: it shall remove itself.
+  /// The recipient is not a member as of the message's epoch and must destroy itself.
   record Removed(long group, PeerRef from, PeerRef to, GroupStamp stamp) implements GroupMessage {}
 }

@@ -2,17 +2,17 @@ package dev.cairn.multiraft.transport;
 
 import dev.cairn.engine.replicated.DiskUsage;
 
-/// What the sender says of itself: which description of the group it has, whose two parts only ever
-/// grow, and how full its disk is.
+/// The sender's Region epoch and disk usage, attached to every message. Both epoch numbers only
+/// increase.
 ///
-/// @param confVer membership
-/// @param version shape
-/// @param disk of the sender's store
+/// @param confVer increases with each conf change
+/// @param version increases with each split or merge
+/// @param disk disk usage of the sender's store
 public record GroupStamp(long confVer, long version, DiskUsage disk) {
-  /// For groups that do not change, and for senders that know nothing yet.
+  /// For groups whose epoch never changes, and for uninitialized senders.
   public static final GroupStamp ZERO = new GroupStamp(0, 0);
 
-  /// Of a store with room on its disk.
+  /// Creates an epoch with normal disk usage.
   public GroupStamp(long confVer, long version) {
     this(confVer, version, DiskUsage.NORMAL);
   }

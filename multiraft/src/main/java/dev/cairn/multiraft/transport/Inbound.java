@@ -1,20 +1,20 @@
 package dev.cairn.multiraft.transport;
 
-/// Where messages from other stores go. Thread-safe; never blocks.
+/// Receives messages and connection events from the transport. Thread-safe; never blocks.
 public interface Inbound {
-  /// A message for a peer of this store.
+  /// Delivers a message to a peer on this store.
   void deliver(GroupMessage message);
 
-  /// Whether a snapshot that begins to arrive now would be put in; its sender tries again later if
-  /// not.
+  /// Whether this store would apply a snapshot that starts arriving now. If not, the sender retries
+  /// later.
   default boolean takesSnapshots() {
     return true;
   }
 
-  /// A store could not be reached with a message to one of its peers.
+  /// Reports that a message to a peer was dropped because its store is unreachable.
   void unreachable(long group, long peer);
 
-  /// A store was removed from the cluster, for good: whoever speaks to peers on it may stop. Told
-  /// once for each store that something was to be sent to.
+  /// Reports that a store was permanently removed, so peers can stop sending to it. Called once for
+  /// each removed store that the transport tried to send to.
   default void removed(long store) {}
 }

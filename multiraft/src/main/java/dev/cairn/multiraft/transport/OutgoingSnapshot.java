@@ -2,10 +2,9 @@ package dev.cairn.multiraft.transport;
 
 import java.nio.file.Path;
 
-/// A snapshot to be sent.
+/// The files of a snapshot to send.
 ///
-/// @param directory where the files are, named as [ReceivedSnapshot#fileIn] says
-/// @param fileCount how many there are
-/// @param header what the receiver's owner needs to know of them, opaque here
-@SuppressWarnings("ArrayRecordComponent") // handed on once, never compared
+/// @param directory holds the files, named by [ReceivedSnapshot#fileIn]
+/// @param header describes the files to the receiving state machine; opaque to the transport
+@SuppressWarnings("ArrayRecordComponent") // passed on once, never compared
 public record OutgoingSnapshot(Path directory, int fileCount, byte[] header) {}

@@ -2,8 +2,8 @@ package dev.cairn.multiraft.transport;
 
 import java.util.function.LongSupplier;
 
-/// Spreads bytes over time: whoever wants to move some asks how long to wait first. Nothing is
-/// saved up while nobody asks. Thread-safe; waits for nobody itself.
+/// Limits a byte rate by telling each caller how long to wait. Idle time earns no burst credit.
+/// Thread-safe; never sleeps.
 public final class Pacer {
   private static final double NANOS_PER_SECOND = 1e9;
 
@@ -11,18 +11,18 @@ public final class Pacer {
   private long freeAtNanos;
   private boolean used;
 
-  /// At most so many bytes a second, 0 for as many as there are.
+  /// Creates a limiter with a fixed rate; 0 means unlimited.
   public Pacer(long bytesPerSecond) {
     this(() -> bytesPerSecond);
   }
 
-  /// The same, of a number that may change at any time.
+  /// Creates a limiter whose rate may change at any time.
   public Pacer(LongSupplier bytesPerSecond) {
     this.bytesPerSecond = bytesPerSecond;
   }
 
-  /// Takes a place for `bytes` behind everybody who asked before; how many nanoseconds from now it
-  /// begins.
+  /// Reserves `bytes` after all earlier reservations. Returns the nanoseconds to wait before
+  /// transferring them.
   public synchronized long nanosUntil(long bytes, long nowNanos) {
     long pace = bytesPerSecond.getAsLong();
     if (pace == 0) {

@@ -1,8 +1,6 @@
 package dev.cairn.multiraft.transport;
 
-/// A peer and where it lives.
+/// Identifies a peer and its store.
 ///
-/// @param id the peer's id, the Raft node's id
-/// @param store the store that holds it
-/// @param learner whether it takes no part in decisions
+/// @param id the peer id, which is also its Raft node id
 public record PeerRef(long id, long store, boolean learner) {}

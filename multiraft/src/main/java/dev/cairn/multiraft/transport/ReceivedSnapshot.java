@@ -2,18 +2,18 @@ package dev.cairn.multiraft.transport;
 
 import java.nio.file.Path;
 
-/// A snapshot's files, complete and verified chunk by chunk, in a directory of their own.
+/// The files of a fully received snapshot, with every chunk's checksum verified.
 ///
-/// @param directory where they are; whoever is done with them deletes it
-/// @param header what the sender's owner says of them, opaque here
-@SuppressWarnings("ArrayRecordComponent") // handed on once, never compared
+/// @param directory holds only these files; the consumer deletes it
+/// @param header the sending state machine's description of the files; opaque to the transport
+@SuppressWarnings("ArrayRecordComponent") // passed on once, never compared
 public record ReceivedSnapshot(Path directory, byte[] header) {
-  /// Where the file at that place of the sender's list is.
+  /// The path of the file at this index in the sender's list.
   public Path file(int place) {
     return fileIn(directory, place);
   }
 
-  /// Where the file at a place of the list is kept below `directory`; the same on both sides.
+  /// The path of the file with this index in `directory`. Sender and receiver use the same names.
   public static Path fileIn(Path directory, int place) {
     return directory.resolve("data-" + place + ".sst");
   }

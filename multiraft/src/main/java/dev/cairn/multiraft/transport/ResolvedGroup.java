@@ -1,12 +1,10 @@
 package dev.cairn.multiraft.transport;
 
-/// A replica of the group that has applied up to `index` has all that will ever be committed up to
-/// `timestamp`. That stays true, whoever leads later.
+/// The resolved ts of one group. A peer that has applied up to `index` has every write that will
+/// ever commit at or before `timestamp`, regardless of later leader changes.
 ///
-/// @param group the group
-/// @param version the shape of the group that this is said of
-/// @param index what must be applied
-/// @param timestamp up to when
-/// @param term 0 if it is certain. Else it is only if the receiver still follows the sender in this
-///   term: the two are a quorum, so that nobody else can have led by now
+/// @param version the epoch version that this applies to
+/// @param term 0 if the leader has confirmed its leadership. Otherwise the value holds only if the
+///   receiver still follows the sender in this term: the two form a quorum, so no newer leader can
+///   exist
 public record ResolvedGroup(long group, long version, long index, long timestamp, long term) {}

@@ -1,6 +1,6 @@
 package dev.cairn.multiraft.transport;
 
-/// What a store tells other stores about itself.
+/// The disk health and zone that a store reports to other stores.
 ///
 /// @param diskLatencyMillis of its slower disk, negative if unknown
 /// @param diskHung whether an operation has been blocked beyond the hang threshold

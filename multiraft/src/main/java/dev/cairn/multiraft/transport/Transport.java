@@ -2,33 +2,32 @@ package dev.cairn.multiraft.transport;
 
 import java.util.function.Consumer;
 
-/// Carries messages to other stores. Thread-safe; never blocks.
+/// Sends messages to other stores. Thread-safe; never blocks.
 ///
-/// Messages may be lost, come late, twice, or out of order; Raft is built for that. What cannot be
-/// sent is dropped, and the listener given at construction hears that the store could not be
-/// reached.
+/// Messages may be lost, delayed, duplicated or reordered, which Raft tolerates. A message that
+/// cannot be sent is dropped and reported to [Inbound#unreachable].
 public interface Transport {
-  /// Takes the message; it may leave only with the next [#flush].
+  /// Queues a message; it may not be sent until the next [#flush].
   void send(GroupMessage message);
 
-  /// Sends what was taken so far.
+  /// Sends the queued messages.
   void flush();
 
-  /// Streams a snapshot in checksummed chunks; `message` is the InstallSnapshot that goes with it.
-  /// `done` hears whether the receiver has it whole; on a thread of the transport's.
+  /// Streams a snapshot in checksummed chunks, with its InstallSnapshot `message`. `done` is called
+  /// with the result on a transport thread.
   void sendSnapshot(
       GroupMessage.OfRaft message, OutgoingSnapshot snapshot, Consumer<SnapshotResult> done);
 
-  /// Gives the address (host:port) of a store, on any thread; never if it is not known.
+  /// Calls `found` with a store's address (host:port) on any thread, or never if it is unknown.
   default void locate(long store, Consumer<String> found) {}
 
-  /// How sending a snapshot ended.
+  /// The result of sending a snapshot.
   enum SnapshotResult {
-    /// It is there, whole.
+    /// The receiver has the complete snapshot.
     DELIVERED,
-    /// The receiver takes no more just now.
+    /// The receiver is not accepting snapshots now.
     RECEIVER_BUSY,
-    /// It did not arrive.
+    /// The snapshot did not arrive.
     FAILED
   }
 }

@@ -1,5 +1,5 @@
-/// How messages get from store to store. [dev.cairn.multiraft.transport.Transport] is the port;
-/// `grpc` the real one.
+/// Messages between stores, and the [dev.cairn.multiraft.transport.Transport] interface that sends
+/// them. The `grpc` subpackage implements it.
 @NullMarked
 package dev.cairn.multiraft.transport;
 

@@ -17,7 +17,7 @@ final class StepTimesTest {
 
     @Override
     public long wallMillis() {
-      throw new UnsupportedOperationException("nobody should ask");
+      throw new UnsupportedOperationException("wall time must not be used");
     }
   }
 

@@ -44,7 +44,7 @@ final class LogWriterTest {
     }
   }
 
-  /// A request that writes the hard state of `group`, and then sends as many messages.
+  /// A request that writes the hard state of `group`, then sends `messages` messages.
   private PersistRequest request(long group, int messages) {
     var message = new GroupMessage.Removed(group, PEER, PEER, GroupStamp.ZERO);
     return new PersistRequest(

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
-/// A log that keeps nothing, and notes which groups' hard states are written together.
+/// A fake log that stores nothing and records which groups' hard states are written together.
 final class NotingLog implements RaftLog {
   private final List<String> events;
   Runnable duringWrite = () -> {};

@@ -6,30 +6,30 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// A piece of a snapshot's file, in `SnapshotChunk.data`.
+/// Encodes a chunk of a snapshot file in `SnapshotChunk.data`.
 ///
 /// ```
-/// data = file(4) crc32c(4) byte...        the checksum is of the file's place and the bytes; big-endian
+/// data = file(4) crc32c(4) byte...        big-endian; the checksum covers file and the bytes
 /// ```
 ///
-/// The pieces of a file follow each other; `file` counts from 0 in the order of the header's files.
+/// A file's chunks are consecutive. `file` is its index, from 0, in the header's file list.
 final class ChunkCodec {
-  /// How many bytes of a file go into one piece.
+  /// Maximum payload of one chunk.
   static final int PIECE_BYTES = 1 << 20;
 
   private static final int HEADER = 8;
 
   private ChunkCodec() {}
 
-  /// A decoded piece.
+  /// A decoded chunk.
   record Piece(int file, ByteBuffer bytes) {}
 
-  /// Room for a piece: the bytes go in from position 8 on.
+  /// Allocates a chunk buffer, positioned after the header.
   static ByteBuffer allocate() {
     return ByteBuffer.allocate(HEADER + PIECE_BYTES).position(HEADER);
   }
 
-  /// Seals what was put into [#allocate]'s buffer.
+  /// Writes the header into a filled buffer from [#allocate].
   static ByteString encode(int file, ByteBuffer piece) {
     piece.flip();
     piece.putInt(0, file);
@@ -37,7 +37,7 @@ final class ChunkCodec {
     return UnsafeByteOperations.unsafeWrap(piece);
   }
 
-  /// The piece, or null if it is not what was sent.
+  /// Returns null if the chunk is truncated or fails its checksum.
   static @Nullable Piece decode(ByteString data) {
     if (data.size() < HEADER) {
       return null;

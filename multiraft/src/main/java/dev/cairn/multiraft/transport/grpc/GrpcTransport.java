@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Carries messages over gRPC: a link to each store that there is something to say to.
+/// Sends messages over gRPC, with one [StoreLink] per destination store, created on first use.
 ///
 /// Thread-safe.
 public final class GrpcTransport implements Transport, AutoCloseable {
@@ -31,17 +31,20 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   private final ConcurrentHashMap<Long, StoreLink> links = new ConcurrentHashMap<>();
   private volatile @Nullable Inbound inbound;
 
-  /// Sends over `channels` to where `addresses` says, snapshots at the pace of `pacer`.
+  /// Creates a transport with the default link settings. `pacer` limits snapshot traffic.
   public GrpcTransport(AddressBook addresses, ChannelPool channels, Pacer pacer, Env env) {
     this(addresses, channels, pacer, env, LinkConfig.DEFAULT);
   }
 
-  /// The same with other link settings.
+  /// Creates a transport with the given link settings.
   public GrpcTransport(
       AddressBook addresses, ChannelPool channels, Pacer pacer, Env env, LinkConfig config) {
     this.channels = channels;
     Consumer<Throwable> onBug =
-        bug -> log.atError().setCause(bug).log("no snapshot is sent any more; report this");
+        bug ->
+            log.atError()
+                .setCause(bug)
+                .log("snapshot sending has stopped; restart the store and report this bug");
     this.loop = env.loops().open("store-links", onBug);
     this.fileReader = env.loops().open("snap-read", onBug);
     this.parts = new StoreLink.Parts(addresses, channels, this::release, env, config, loop);
@@ -49,7 +52,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     loop.schedule(LOOK, this::look);
   }
 
-  /// Says who hears of stores that cannot be reached. Before the first message.
+  /// Sets the listener for unreachable and removed stores. Call it before the first message.
   public void attach(Inbound listener) {
     inbound = listener;
   }
@@ -59,7 +62,8 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     loop.schedule(LOOK, this::look);
   }
 
-  /// A store that takes another one's place may have its address.
+  /// Closes the connections to an address unless another link uses it: a replacement store may have
+  /// the address of the old one.
   private void release(String address) {
     if (links.values().stream().noneMatch(link -> link.address().equals(address))) {
       channels.drop(address);
@@ -74,7 +78,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     }
   }
 
-  /// Null before [#attach].
+  /// Returns null before [#attach].
   private @Nullable StoreLink link(long store) {
     var listener = inbound;
     return listener == null
@@ -106,7 +110,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
             });
   }
 
-  /// Ends the streams.
+  /// Closes all streams.
   @Override
   public void close() {
     loop.close();

@@ -5,7 +5,7 @@ import java.util.function.LongUnaryOperator;
 
 /// Settings of the links to other stores.
 ///
-/// @param maxBandwidth bytes a second by store id, 0 for no limit; may change at any time
+/// @param maxBandwidth bytes per second by store id, 0 for no limit; may change at any time
 /// @param retryInterval the first delay before reconnecting; it doubles with each failure
 /// @param maxRetryInterval the longest delay
 public record LinkConfig(

@@ -31,9 +31,9 @@ import kvproto.raft_serverpb.ExtraMessageType;
 import kvproto.raft_serverpb.RaftMessage;
 import org.jspecify.annotations.Nullable;
 
-/// Messages between peers as `raft_serverpb.RaftMessage` carries them. Which eraftpb field holds
-/// what, the comments in [Message] say; numbers that eraftpb has no field for travel in `context`,
-/// 8 bytes, big-endian. What is no message of Raft's travels in `extra_ctx`: see [ReadCodec].
+/// Converts between [GroupMessage] and `raft_serverpb.RaftMessage`. The comments in [Message] give
+/// the eraftpb field mapping. A number with no eraftpb field goes in `context` as 8 big-endian
+/// bytes. Read-related data goes in `extra_ctx`; see [ReadCodec].
 final class MessageCodec {
   private static final byte[] TRANSFER_CAMPAIGN = {1};
 
@@ -87,8 +87,8 @@ final class MessageCodec {
     };
   }
 
-  /// The message, with `received` attached; null if it is none that this version knows, or one that
-  /// nobody can mean.
+  /// Decodes a message and attaches `received`. Returns null if it is malformed or of a type
+  /// unknown to this version.
   static @Nullable GroupMessage decode(RaftMessage proto, @Nullable ReceivedSnapshot received) {
     long group = proto.getRegionId();
     var from = peer(proto.getFromPeer());

@@ -19,11 +19,11 @@ import kvproto.raft_serverpb.RaftMessage;
 import kvproto.raft_serverpb.SnapshotChunk;
 import kvproto.tikvpb.BatchRaftMessage;
 
-/// The receiving half of the transport: what `tikvpb.Tikv`'s methods Raft, BatchRaft and Snapshot
-/// do.
+/// The receiving side of the transport: implements `Raft`, `BatchRaft` and `Snapshot` of
+/// `tikvpb.Tikv`.
 ///
-/// Thread-safe. Messages are handed on where they arrive; chunks of snapshots are written on one
-/// loop, one chunk of each snapshot at a time.
+/// Thread-safe. Messages are delivered on the gRPC thread. Snapshot chunks are written on a single
+/// loop, with one chunk in flight per snapshot.
 public final class RaftReceiver implements AutoCloseable {
   private final Inbound inbound;
   private final SnapshotLimits limits;
@@ -34,8 +34,8 @@ public final class RaftReceiver implements AutoCloseable {
   private final AtomicLong received = new AtomicLong();
   private final AtomicInteger receiving = new AtomicInteger();
 
-  /// Hands messages to `inbound`, and keeps snapshots' files below `root`, where it first deletes
-  /// what a crash left.
+  /// Delivers messages to `inbound` and stores snapshot files under `root`, which it first clears
+  /// of crash leftovers.
   public RaftReceiver(
       Inbound inbound, SnapshotLimits limits, Env env, Path root, Consumer<Throwable> onFatal)
       throws IOException {
@@ -49,7 +49,7 @@ public final class RaftReceiver implements AutoCloseable {
     this.loop = env.loops().open("snap-recv", onFatal);
   }
 
-  /// How many snapshots are arriving.
+  /// The number of snapshots being received.
   public int receiving() {
     return receiving.get();
   }
@@ -90,7 +90,7 @@ public final class RaftReceiver implements AutoCloseable {
 
     @Override
     public void onError(Throwable failure) {
-      // The sender sees the same, reports it and connects anew.
+      // The sender sees the same error, reports it and reconnects.
     }
 
     @Override
@@ -115,7 +115,7 @@ public final class RaftReceiver implements AutoCloseable {
       call.onError(
           Status.RESOURCE_EXHAUSTED
               .withDescription(
-                  limits.receivingMax() + " snapshots are arriving already; try again later")
+                  limits.receivingMax() + " snapshots are already being received; try again later")
               .asRuntimeException());
       return new Refused();
     }
@@ -126,7 +126,7 @@ public final class RaftReceiver implements AutoCloseable {
     return new Chunks(call, arrival);
   }
 
-  /// Gives each event of one snapshot to the loop; asks for the next chunk when one is written.
+  /// Passes one snapshot stream's events to the loop, and requests the next chunk after each write.
   private final class Chunks implements StreamObserver<SnapshotChunk> {
     private final ServerCallStreamObserver<Done> call;
     private final SnapshotArrival arrival;
@@ -148,7 +148,7 @@ public final class RaftReceiver implements AutoCloseable {
       });
     }
 
-    /// HTTP/2 holds the sender back meanwhile.
+    /// HTTP/2 flow control blocks the sender until then.
     private void askForNext(int bytes) {
       long wait = limits.pacer().nanosUntil(bytes, clock.monotonicNanos());
       if (wait > 0) {

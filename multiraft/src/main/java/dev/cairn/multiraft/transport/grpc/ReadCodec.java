@@ -18,14 +18,13 @@ import kvproto.metapb.RegionEpoch;
 import kvproto.raft_cmdpb.ReadIndexRequest;
 import org.jspecify.annotations.Nullable;
 
-/// What stores tell each other so that every replica can be read, as `extra_ctx` of a RaftMessage
-/// carries it:
+/// Encodes the data for replica reads and stale reads in a RaftMessage's `extra_ctx`:
 ///
-/// | with | it is a | of |
+/// | message | encoding | content |
 /// |---|---|---|
-/// | a MsgReadIndex | `raft_cmdpb.ReadIndexRequest` | [ReadIntent] |
-/// | a rejecting MsgReadIndexResp | text for the reader | [GroupMessage.ReadHeld] |
-/// | nothing, in group 0 | `kvrpcpb.CheckLeaderRequest` | [GroupMessage.Resolved] |
+/// | MsgReadIndex | `raft_cmdpb.ReadIndexRequest` | [ReadIntent] |
+/// | rejecting MsgReadIndexResp | opaque bytes | [GroupMessage.ReadHeld] |
+/// | none, group 0 | `kvrpcpb.CheckLeaderRequest` | [GroupMessage.Resolved] |
 final class ReadCodec {
   private ReadCodec() {}
 
@@ -40,7 +39,7 @@ final class ReadCodec {
     return proto.build();
   }
 
-  /// Null if nobody can mean it.
+  /// Returns null if the bytes are malformed.
   static @Nullable ReadIntent intent(ByteString bytes) {
     try {
       var proto = ReadIndexRequest.parseFrom(bytes);

@@ -4,18 +4,19 @@ import dev.cairn.base.env.Dice;
 import dev.cairn.net.channel.Backoff;
 import java.time.Duration;
 
-/// When a link that broke connects again, and whether a line about it is due.
+/// Decides when a broken link reconnects and whether to log the failure.
 ///
-/// | what went wrong | next attempt | in the log |
-/// |---|---|---|
-/// | the store cannot be reached, or PD cannot be asked | with exponential back-off, see [LinkConfig] | once, and at most once a minute if it comes and goes |
-/// | PD has no store with that id | the same; after ten minutes of nothing else, once a minute | the same |
+/// | failure | next attempt |
+/// |---|---|
+/// | the store or PD is unreachable | exponential backoff, see [LinkConfig] |
+/// | PD has no store with the id | the same; once a minute after ten minutes of only this failure |
 ///
-/// A store that PD does not know may be one that starts last: it is never given up. Times are
-/// monotonic nanoseconds. Not thread-safe.
+/// A failure is logged once per outage, and at most once a minute if the link flaps. Retries never
+/// stop for an unregistered store, which may just be the last to start. Times are monotonic
+/// nanoseconds. Not thread-safe.
 final class Retries {
 
-  /// A connection that lasted for less was none.
+  /// A connection that breaks sooner than this does not reset the backoff.
   private static final long LASTING_NANOS = Duration.ofSeconds(1).toNanos();
 
   private static final long PATIENCE_NANOS = Duration.ofMinutes(10).toNanos();
@@ -35,7 +36,7 @@ final class Retries {
     this.backoff = new Backoff(config.retryInterval(), config.maxRetryInterval(), dice);
   }
 
-  /// The store could not be reached, or not any more: how long to wait.
+  /// Returns the delay after a failed or broken connection.
   Duration afterFailure(long now) {
     if (connected && now - connectedNanos >= LASTING_NANOS) {
       backoff.reset();
@@ -45,7 +46,7 @@ final class Retries {
     return backoff.next();
   }
 
-  /// PD does not know the store: how long to wait.
+  /// Returns the delay after PD reported the store as unregistered.
   Duration afterUnregistered(long now) {
     connected = false;
     if (!unregistered) {
@@ -55,7 +56,7 @@ final class Retries {
     return now - unregisteredNanos >= PATIENCE_NANOS ? PARKED : backoff.next();
   }
 
-  /// Whether to tell people of the trouble that there is; if so, it is told.
+  /// Returns whether to log the current failure, and if so marks it as logged.
   boolean tellOfTrouble(long now) {
     if (told || (everTold && now - toldNanos < LINE_NANOS)) {
       return false;
@@ -66,7 +67,8 @@ final class Retries {
     return true;
   }
 
-  /// The store is reached; whether to tell people, who have heard of the trouble.
+  /// Records a successful connection. Returns whether to log it, which is when the failure was
+  /// logged.
   boolean reached(long now) {
     connected = true;
     connectedNanos = now;

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// What waits to be sent to one store: a weighted fair queue by [Priority] under a bandwidth limit.
+/// Queues messages for one store: a weighted fair queue by [Priority] under a bandwidth limit.
 ///
 /// The appends to one peer form a flow that keeps its order, since the peer would reject them
 /// otherwise. A flow waits in the lane of its first item, and the flows of a lane take turns.
@@ -78,7 +78,7 @@ final class SendQueue {
     return size.get() == 0;
   }
 
-  /// Queues a message, or drops it if its lane is full. Raft finds the loss with a heartbeat.
+  /// Queues a message, or drops it if its lane is full. Raft detects the loss with a heartbeat.
   synchronized void add(GroupMessage message) {
     var item = new Item(lane(Priority.of(message)), bytes(message), new Outbound(message));
     if (item.lane.bytes >= LANE_BYTES_MAX) {
@@ -101,7 +101,7 @@ final class SendQueue {
     }
     enqueue(flow, item);
     if (!sameTerm || append.prevIndex() < flow.lastIndex) {
-      // The leader has started over, so the rest would be sent twice. The flow keeps its turn.
+      // The leader is resending, so the queued appends are duplicates. The flow keeps its turn.
       while (flow.items.size() > 1) {
         dequeue(flow);
       }

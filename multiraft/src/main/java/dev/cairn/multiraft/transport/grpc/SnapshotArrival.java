@@ -12,9 +12,9 @@ import kvproto.raft_serverpb.RaftMessage;
 import kvproto.raft_serverpb.SnapshotChunk;
 import org.jspecify.annotations.Nullable;
 
-/// One snapshot that is arriving: writes its files, and hands the message on once they are there.
+/// Receives one snapshot: writes its files, then delivers its InstallSnapshot message.
 ///
-/// Thread: the receiver's loop.
+/// Runs on the [RaftReceiver]'s loop.
 final class SnapshotArrival {
   private final Disk disk;
   private final Path directory;
@@ -33,10 +33,10 @@ final class SnapshotArrival {
     this.onEnd = onEnd;
   }
 
-  /// Takes a chunk; says what is wrong with it, or null.
+  /// Writes a chunk. Returns an error message, or null on success.
   @Nullable String add(SnapshotChunk chunk) {
     if (ended) {
-      return "the snapshot was given up";
+      return "snapshot transfer was aborted";
     }
     try {
       return chunk.hasMessage() ? begin(chunk.getMessage()) : write(chunk);
@@ -55,11 +55,11 @@ final class SnapshotArrival {
     var piece = ChunkCodec.decode(chunk.getData());
     if (piece == null) {
       abort();
-      return "a chunk does not match its checksum";
+      return "snapshot chunk checksum mismatch";
     }
     if (message == null || piece.file() < place || piece.file() > place + 1) {
       abort();
-      return "a chunk of file " + piece.file() + " after file " + place;
+      return "out-of-order snapshot chunk: file " + piece.file() + " after file " + place;
     }
     if (piece.file() != place) {
       endFile();
@@ -85,22 +85,22 @@ final class SnapshotArrival {
     }
   }
 
-  /// All chunks have come: hands the snapshot on. Says what is wrong, or null.
+  /// Delivers the snapshot after the last chunk. Returns an error message, or null on success.
   @Nullable String complete() {
     if (ended) {
-      return "the snapshot was given up";
+      return "snapshot transfer was aborted";
     }
     var first = message;
     if (first == null) {
       abort();
-      return "a snapshot without a message";
+      return "snapshot stream has no Raft message";
     }
     byte[] header = first.getMessage().getSnapshot().getData().toByteArray();
     var decoded = MessageCodec.decode(first, new ReceivedSnapshot(directory, header));
     if (!(decoded instanceof GroupMessage.OfRaft raft
         && raft.message() instanceof Message.InstallSnapshot)) {
       abort();
-      return "a snapshot with a message that announces none";
+      return "snapshot stream's Raft message is not a valid MsgSnapshot";
     }
     try {
       endFile();
@@ -112,7 +112,7 @@ final class SnapshotArrival {
     return null;
   }
 
-  /// The snapshot will not come whole.
+  /// Abandons the transfer and deletes its files.
   void abort() {
     if (ended) {
       return;
@@ -124,7 +124,7 @@ final class SnapshotArrival {
       }
       disk.deleteRecursively(directory);
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot delete the broken snapshot " + directory, e);
+      throw new UncheckedIOException("cannot delete the incomplete snapshot " + directory, e);
     }
   }
 

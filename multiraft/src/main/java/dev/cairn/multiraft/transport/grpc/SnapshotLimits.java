@@ -2,8 +2,8 @@ package dev.cairn.multiraft.transport.grpc;
 
 import dev.cairn.multiraft.transport.Pacer;
 
-/// What snapshots may take of a store.
+/// A store's limits on snapshot transfers.
 ///
-/// @param pacer for the bytes that are sent and received
-/// @param receivingMax how many may arrive at once
+/// @param pacer limits the bytes sent and received
+/// @param receivingMax maximum number of snapshots received concurrently
 public record SnapshotLimits(Pacer pacer, int receivingMax) {}

@@ -33,14 +33,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Streams snapshots, each on a virtual thread of its own: the first chunk carries the message and
-/// the header, the others the files.
+/// Streams snapshots, each on its own virtual thread. The first chunk carries the message and the
+/// header; the rest carry the files.
 ///
 /// Thread-safe.
 final class SnapshotSender {
   private static final Logger log = LoggerFactory.getLogger(SnapshotSender.class);
 
-  /// Without progress. The total time is not limited, since it depends on the bandwidth limit.
+  /// Applies to time without progress. Total time is unlimited, since it depends on the bandwidth
+  /// limit.
   private static final int IDLE_TIMEOUT_MINUTES = 10;
 
   private final AddressBook addresses;
@@ -48,13 +49,13 @@ final class SnapshotSender {
   private final Pacer pacer;
   private final Env env;
 
-  /// Wakes the senders that wait for their turn.
+  /// Wakes up senders that wait for the rate limiter.
   private final Loop waking;
 
   private final Loop fileReader;
   private final LongFunction<@Nullable StoreLink> links;
 
-  /// @param fileReader reads for the senders: a hung read would pin a virtual thread's carrier
+  /// @param fileReader performs the file reads: a hung read would pin a virtual thread's carrier
   SnapshotSender(
       StoreLink.Parts parts,
       Pacer pacer,
@@ -69,7 +70,7 @@ final class SnapshotSender {
     this.links = links;
   }
 
-  /// Waits for the limit on all snapshots, then for the link to that store.
+  /// Waits for the store-wide snapshot rate limit, then for bandwidth on the link to `store`.
   private void pace(long store, long bytes) throws InterruptedException, TimeoutException {
     var turn = new Semaphore(0);
     long wait = pacer.nanosUntil(bytes, env.clock().monotonicNanos());
@@ -129,7 +130,7 @@ final class SnapshotSender {
       log.atWarn()
           .setCause(e)
           .addKeyValue("region", message.group())
-          .log("cannot send a snapshot; another one will be made");
+          .log("failed to send snapshot; a new one will be generated");
       call.cancel(e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -164,7 +165,7 @@ final class SnapshotSender {
     }
   }
 
-  /// One call: lets the sender wait until the connection takes more.
+  /// One Snapshot RPC. Blocks the sender until the stream is ready for more.
   private static final class Call implements ClientResponseObserver<SnapshotChunk, Done> {
     private final Consumer<SnapshotResult> done;
     private final CountDownLatch started = new CountDownLatch(1);
@@ -209,7 +210,7 @@ final class SnapshotSender {
     }
 
     void cancel(Exception cause) {
-      stream.cancel("the sender gave up", cause);
+      stream.cancel("snapshot sender aborted", cause);
     }
 
     @Override

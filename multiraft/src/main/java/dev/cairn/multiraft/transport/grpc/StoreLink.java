@@ -21,17 +21,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The stream to one other store.
+/// The BatchRaft stream to one other store.
 ///
-/// Messages wait in a [SendQueue], and whoever flushes sends them in batches on its own thread,
-/// unless somebody is at it already, who then goes on. A stream that breaks is opened anew with the
-/// next message, when [Retries] says; what was queued is dropped, and its Raft groups hear that the
-/// peer could not be reached.
+/// Messages wait in a [SendQueue]. The thread that flushes sends them in batches; if another thread
+/// is already sending, that one sends them instead. When the stream breaks, queued messages are
+/// dropped and reported as unreachable, and the next message after the [Retries] delay reconnects.
 ///
-/// Connections that broke are let go, because gRPC by itself would try to reach a store that has
-/// left for another half an hour. So are those of a link that nobody uses for ten seconds, which
-/// then asks whether the store was removed. That is final: nothing is sent to it ever again, and
-/// all its peers' groups hear so.
+/// Broken connections are released, because gRPC would otherwise keep dialing a departed store for
+/// half an hour. A link that is idle for ten seconds also releases its connections, then checks
+/// whether the store was removed. Removal is final: nothing more is sent, and the listener is
+/// notified.
 ///
 /// Thread-safe.
 final class StoreLink {
@@ -58,7 +57,7 @@ final class StoreLink {
     OPEN,
     /// Waits until [#retryAtNanos]; the next message after that connects.
     BROKEN,
-    /// The store was removed: nothing is ever sent again.
+    /// The store was removed; terminal.
     REMOVED,
     CLOSED
   }
@@ -72,9 +71,9 @@ final class StoreLink {
   private volatile @Nullable ClientCallStreamObserver<BatchRaftMessage> stream;
   private volatile boolean removed;
 
-  /// What links share.
+  /// Shared by all links.
   ///
-  /// @param release takes back the connections to an address
+  /// @param release releases the connections to an address
   record Parts(
       AddressBook addresses,
       ChannelPool channels,
@@ -95,7 +94,7 @@ final class StoreLink {
     this.retries = new Retries(config, parts.env().dice());
   }
 
-  /// Where it is connected to, or tries to be; empty if nowhere.
+  /// The address that the link is connected or connecting to; empty if none.
   String address() {
     return address;
   }
@@ -149,8 +148,8 @@ final class StoreLink {
     } while (seen != 0);
   }
 
-  /// Without memory for the buffers gRPC ends the stream, and [#broken] is told; whoever flushes is
-  /// often the log's writer or a poller, and must not come to harm.
+  /// When direct memory runs out, gRPC ends the stream and the link becomes broken. The error must
+  /// not propagate, because the flushing thread is often the log writer or a poller.
   private void send(ClientCallStreamObserver<BatchRaftMessage> open, List<GroupMessage> messages) {
     var batch = BatchRaftMessage.newBuilder();
     messages.forEach(message -> batch.addMsgs(MessageCodec.encode(message)));
@@ -160,7 +159,7 @@ final class StoreLink {
       if (!String.valueOf(full.getMessage()).contains("direct")) {
         throw full;
       }
-      failed("no memory for the buffers of a message: " + full.getMessage());
+      failed("out of direct memory for message buffers: " + full.getMessage());
     }
   }
 
@@ -245,7 +244,7 @@ final class StoreLink {
         state = State.OPEN;
         stream = call;
         if (retries.reached(clock.monotonicNanos())) {
-          log.atInfo().addKeyValue("store", store).log("store can be reached again");
+          log.atInfo().addKeyValue("store", store).log("store is reachable again");
         }
       }
     }
@@ -268,7 +267,7 @@ final class StoreLink {
       log.atWarn()
           .addKeyValue("store", store)
           .addKeyValue("reason", reason)
-          .log("store cannot be reached; trying again for as long as there is something to send");
+          .log("store is unreachable; retrying while there are messages to send");
     }
   }
 
@@ -277,11 +276,11 @@ final class StoreLink {
     if (broken(now, retries.afterUnregistered(now))) {
       log.atWarn()
           .addKeyValue("store", store)
-          .log("PD does not know this store yet; trying again, in the end once a minute");
+          .log("store is not registered with PD yet; retrying with backoff, up to once a minute");
     }
   }
 
-  /// Whether people shall hear of it.
+  /// Marks the link as broken. Returns whether to log the failure.
   private boolean broken(long now, Duration wait) {
     if (state == State.CLOSED || state == State.REMOVED) {
       return false;
@@ -304,12 +303,12 @@ final class StoreLink {
       left = leave(State.REMOVED);
       removed = true;
     }
-    log.atInfo().addKeyValue("store", store).log("store was removed; nothing is sent to it again");
+    log.atInfo().addKeyValue("store", store).log("store was removed; dropping all messages to it");
     inbound.removed(store);
     letGo(left);
   }
 
-  /// Once a second. Thread: the transport's loop.
+  /// Called once a second on the transport's loop.
   void look() {
     if (used) {
       used = false;
@@ -337,7 +336,7 @@ final class StoreLink {
         });
   }
 
-  /// Where it was connected to.
+  /// Returns the previous address.
   private String leave(State next) {
     var left = address;
     state = next;
@@ -354,7 +353,7 @@ final class StoreLink {
     }
   }
 
-  /// Empties the queue, whatever the bandwidth limit.
+  /// Drops all queued messages and reports them as unreachable, ignoring the bandwidth limit.
   private void drop() {
     while (!queue.isEmpty()) {
       queue.poll(0, clock.monotonicNanos()).forEach(this::unreachable);

@@ -5,7 +5,7 @@ import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnknownFieldSet.Field;
 import dev.cairn.multiraft.transport.StoreStatus;
 
-/// Carries a [StoreStatus] in fields that kvproto's RaftMessage does not declare. Older releases
+/// Encodes a [StoreStatus] in fields that kvproto's RaftMessage does not declare. Older releases
 /// skip them, so they need no format level.
 ///
 /// ```

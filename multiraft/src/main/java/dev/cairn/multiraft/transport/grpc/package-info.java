@@ -1,7 +1,7 @@
-/// The real transport: one stream of batches to each other store (`tikvpb.Tikv/BatchRaft`), one
-/// call for each snapshot (`Tikv/Snapshot`). [dev.cairn.multiraft.transport.grpc.GrpcTransport]
-/// sends, [dev.cairn.multiraft.transport.grpc.RaftReceiver] receives. Nothing outside this package
-/// sees eraftpb.
+/// The gRPC transport: one `tikvpb.Tikv/BatchRaft` stream to each other store and one
+/// `Tikv/Snapshot` call per snapshot. [dev.cairn.multiraft.transport.grpc.GrpcTransport] sends and
+/// [dev.cairn.multiraft.transport.grpc.RaftReceiver] receives. eraftpb types do not leave this
+/// package.
 @NullMarked
 package dev.cairn.multiraft.transport.grpc;
 

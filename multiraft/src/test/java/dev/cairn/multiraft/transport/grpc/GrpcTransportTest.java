@@ -52,7 +52,7 @@ final class GrpcTransportTest {
     eventLoops.close();
   }
 
-  /// What PD says, and how often it is asked.
+  /// Returns a preset result and counts the lookups.
   private static final class Book implements AddressBook {
     private final AtomicInteger asked = new AtomicInteger();
     private volatile StoreAddress answer = new StoreAddress.Unregistered(OTHER);

@@ -54,7 +54,7 @@ final class MessageCodecTest {
 
   private final Random random = new Random(7);
 
-  /// Often small, sometimes anything, for the wire's numbers have no sign.
+  /// Usually small, but sometimes any 64-bit value, since numbers on the wire are unsigned.
   private long number() {
     return switch (random.nextInt(4)) {
       case 0 -> 0;
@@ -245,7 +245,7 @@ final class MessageCodecTest {
     assertThat(decoded != null).isEqualTo(KNOWN.contains(type));
   }
 
-  /// Nothing that another process sends may throw on the thread that receives it.
+  /// No message from another process may throw on the receiving thread.
   @Test
   void aSnapshotOfAnImpossibleConfigurationIsNoMessage() {
     var both = ConfState.newBuilder().addVoters(1).addLearners(1);

@@ -84,8 +84,8 @@ final class SnapshotArrivalTest {
     assertThat(ends).isEqualTo(1);
     assertThat(delivered).isEmpty();
     assertThat(directory).doesNotExist();
-    assertThat(arrival.add(piece(0, "late"))).isEqualTo("the snapshot was given up");
-    assertThat(arrival.complete()).isEqualTo("the snapshot was given up");
+    assertThat(arrival.add(piece(0, "late"))).isEqualTo("snapshot transfer was aborted");
+    assertThat(arrival.complete()).isEqualTo("snapshot transfer was aborted");
   }
 
   @Test
@@ -113,7 +113,7 @@ final class SnapshotArrivalTest {
     var broken = piece(0, "broken").getData().toByteArray();
     broken[broken.length - 1]++;
     assertThat(arrival.add(SnapshotChunk.newBuilder().setData(ByteString.copyFrom(broken)).build()))
-        .isEqualTo("a chunk does not match its checksum");
+        .isEqualTo("snapshot chunk checksum mismatch");
     assertGivenUp();
   }
 
@@ -121,19 +121,21 @@ final class SnapshotArrivalTest {
   void aFileThatIsLeftOutEndsTheArrival() {
     arrival.add(announcement());
     arrival.add(piece(0, "first"));
-    assertThat(arrival.add(piece(2, "third"))).isEqualTo("a chunk of file 2 after file 0");
+    assertThat(arrival.add(piece(2, "third")))
+        .isEqualTo("out-of-order snapshot chunk: file 2 after file 0");
     assertGivenUp();
   }
 
   @Test
   void aPieceBeforeTheMessageEndsTheArrival() {
-    assertThat(arrival.add(piece(0, "early"))).isEqualTo("a chunk of file 0 after file -1");
+    assertThat(arrival.add(piece(0, "early")))
+        .isEqualTo("out-of-order snapshot chunk: file 0 after file -1");
     assertGivenUp();
   }
 
   @Test
   void aStreamWithoutAMessageIsNoSnapshot() {
-    assertThat(arrival.complete()).isEqualTo("a snapshot without a message");
+    assertThat(arrival.complete()).isEqualTo("snapshot stream has no Raft message");
     assertGivenUp();
   }
 
@@ -141,7 +143,8 @@ final class SnapshotArrivalTest {
   void filesOfAMessageThatAnnouncesNoSnapshotAreDeleted() {
     arrival.add(first(new Message.TimeoutNow(1, 2, 6)));
     arrival.add(piece(0, "stray"));
-    assertThat(arrival.complete()).isEqualTo("a snapshot with a message that announces none");
+    assertThat(arrival.complete())
+        .isEqualTo("snapshot stream's Raft message is not a valid MsgSnapshot");
     assertGivenUp();
   }
 
@@ -152,7 +155,8 @@ final class SnapshotArrivalTest {
             .setMessage(RaftMessage.newBuilder().setIsTombstone(true))
             .build());
     arrival.add(piece(0, "stray"));
-    assertThat(arrival.complete()).isEqualTo("a snapshot with a message that announces none");
+    assertThat(arrival.complete())
+        .isEqualTo("snapshot stream's Raft message is not a valid MsgSnapshot");
     assertGivenUp();
   }
 
