@@ -18,12 +18,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.tikv.shade.com.google.protobuf.ByteString;
 
-/// Processes that must not start: each ends with an exit code and one line that names the thing and
-/// says what to do, and harms nobody.
+/// Startup failures: each process exits with an error code and one line that names the cause and
+/// the fix, and leaves the cluster unharmed.
 final class BadStartIT {
   @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(1);
 
-  /// A store asks PD for a minute whether it may come in after all.
+  /// A rejected store retries registering with PD for a minute.
   private static final Duration REFUSAL_TAKES_AT_MOST = Duration.ofSeconds(90);
 
   private static final int FAILED = 1;
@@ -204,7 +204,7 @@ final class BadStartIT {
     assertServing();
   }
 
-  /// Runs it to its end, and answers the one line that it ends with.
+  /// Runs the process until it exits and returns its last line.
   private String refusal(int exitCode, List<String> arguments) {
     try (var process = new CairnProcess("refused", home.resolve("refused.log"), arguments)) {
       int before = process.output().length();

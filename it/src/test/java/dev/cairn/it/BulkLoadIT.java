@@ -9,7 +9,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.tikv.common.util.Pair;
 import org.tikv.shade.com.google.protobuf.ByteString;
 
-/// The official client loads pairs in bulk, over three stores.
+/// The official client ingests pairs into a cluster of three stores.
 final class BulkLoadIT {
   @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(3);
 

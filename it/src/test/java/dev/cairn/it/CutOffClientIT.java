@@ -31,7 +31,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Clients that cannot reach who leads, and ask somebody else to hand their calls on.
+/// Request forwarding: a client that cannot reach the leader sends its calls through another
+/// member.
 final class CutOffClientIT {
   @RegisterExtension
   static final ClusterExtension CLUSTER = new ClusterExtension(() -> RealCluster.withPds(3, 3));
@@ -51,7 +52,7 @@ final class CutOffClientIT {
         MetadataUtils.newAttachHeadersInterceptor(headers));
   }
 
-  /// A stream's answers, one after the other.
+  /// Queues a stream's responses.
   private static final class Answers<T> implements StreamObserver<T> {
     private final BlockingQueue<T> come = new LinkedBlockingQueue<>();
 
@@ -62,7 +63,7 @@ final class CutOffClientIT {
 
     @Override
     public void onError(Throwable thrown) {
-      // Who waits for the next answer sees none.
+      // The wait for the next response then times out.
     }
 
     @Override

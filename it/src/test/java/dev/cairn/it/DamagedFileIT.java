@@ -24,8 +24,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Files of one store are damaged while it is down: it stops and names the file, the others serve
-/// on, and with the file whole again it comes back.
+/// Corrupts files of a stopped store. The store must exit and name the file while the others keep
+/// serving, and recover once the file is restored.
 final class DamagedFileIT {
   @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(3);
 
@@ -73,8 +73,8 @@ final class DamagedFileIT {
     var file = largest(victim.dataDir().resolve("raft"), "");
     var whole = read(file);
     write(file, Arrays.copyOf(whole, (int) (end(file) / 2)));
-    // A crash may tear the tail of the last segment. But what is gone here, this store had promised
-    // to keep: it has applied it.
+    // A crash may tear the tail of the last segment, but these missing entries were already
+    // applied, so they must have been durable.
     assertRefusedNaming("Raft log of region");
     write(file, whole);
     assertComesBack();
@@ -123,7 +123,7 @@ final class DamagedFileIT {
     }
   }
 
-  /// It starts, and ends by itself with a line that names it.
+  /// Asserts that the store exits after starting, with a last line that contains the text.
   private void assertRefusedNaming(String thing) {
     int before = victim.process().output().length();
     victim.process().start();
@@ -177,7 +177,7 @@ final class DamagedFileIT {
     }
   }
 
-  /// Where the zeros begin that a file may end with.
+  /// The file's length without trailing zeros.
   private static long end(Path file) {
     var bytes = read(file);
     int end = bytes.length;

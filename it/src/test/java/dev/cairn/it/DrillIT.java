@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `cairn drill` with a cluster of its own, as a program would run it.
+/// Runs `cairn drill` on its own cluster and checks the JSON output.
 final class DrillIT {
   private static final Duration TAKES_AT_MOST = Duration.ofMinutes(5);
 

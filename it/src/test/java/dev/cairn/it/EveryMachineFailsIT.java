@@ -19,9 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Three PDs and four stores, of which each is killed in turn; PD's leader is cut off from
-/// everybody, one store is removed, and a dead one replaced by a new machine. Users of the official
-/// client go on all the while, and what they hear is linearizable.
+/// Kills each of three PDs and four stores in turn, isolates the PD leader, removes one store and
+/// replaces a dead one. The official client must make progress throughout, with a linearizable
+/// history.
 @Tag("seeded")
 final class EveryMachineFailsIT {
   @RegisterExtension
@@ -65,7 +65,7 @@ final class EveryMachineFailsIT {
     }
   }
 
-  /// Clients have to get on, and PD to give out timestamps, with what there is.
+  /// Waits until clients make progress and PD allocates timestamps despite the fault.
   private void awaitProgress(String event, RecordedLoad load, TimestampLoad timestamps) {
     long struck = System.nanoTime();
     long enough = load.answered() + ANSWERS;

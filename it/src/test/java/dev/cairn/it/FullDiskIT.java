@@ -21,7 +21,7 @@ import kvproto.kvrpcpb.RawPutRequest;
 import kvproto.kvrpcpb.RawPutResponse;
 import org.junit.jupiter.api.Test;
 
-/// A store's disk fills up: a small file system of its own, where the system lets us mount one.
+/// Fills a store's disk, which is a small tmpfs. Skipped where mounting is not permitted.
 final class FullDiskIT {
   private static final int MIB = 1 << 20;
   private static final int DISK_MIB = 512;
@@ -29,7 +29,7 @@ final class FullDiskIT {
   private static final ByteString KEY = ByteString.copyFromUtf8("before the disk was full");
   private static final ByteString VALUE = random(256 << 10);
 
-  /// What a test does with the store, whose data directory is the small disk.
+  /// A test body; `disk` is the store's data directory.
   private interface Scenario {
     void run(RealCluster cluster, Path disk) throws IOException;
   }

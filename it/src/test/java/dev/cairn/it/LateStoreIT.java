@@ -17,9 +17,8 @@ import kvproto.metapb.PeerRole;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// The whole cluster starts cold, with a PD that does not know one of the stores: its memory is
-/// from before that store joined. The store registers late, and all is well without anybody's
-/// restart.
+/// Cold-starts a cluster with PD metadata from before one store joined. That store registers late
+/// and catches up without any further restart.
 final class LateStoreIT {
   @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(1);
 
@@ -66,12 +65,13 @@ final class LateStoreIT {
             assertThat(sums).allMatch(sum -> sum.equals(sums.getFirst()));
           });
       assertThat(first.process().output() + secondProcess.output())
-          .contains("PD does not know this store yet")
+          .contains("store is not registered with PD yet")
           .doesNotContain("store was removed");
     }
   }
 
-  /// A store gives up that does not find PD in time, and a busy machine takes long to start one.
+  /// Waits for PD, because a store exits if it finds no PD in time and a busy machine starts
+  /// slowly.
   private static void startPd(RealCluster cluster) {
     cluster.pd().process().start();
     RealCluster.awaiting("PD answers")

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// The process that leads is killed by SIGKILL under load, three times over.
+/// Kills the leader's store with SIGKILL under load, three times.
 @Tag("smoke")
 final class LeaderKillIT {
   @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.shared();
@@ -54,7 +54,7 @@ final class LeaderKillIT {
     }
   }
 
-  /// The killed one has caught up when its data is the others'.
+  /// The killed store has caught up when all checksums match.
   private static void awaitEqualReplicas(RealCluster cluster) {
     RealCluster.awaiting("the same data on all replicas")
         .untilAsserted(() -> {

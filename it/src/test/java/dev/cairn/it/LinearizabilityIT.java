@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Real processes are killed, made to stand still and cut off while clients use registers; what the
-/// clients were told is judged by the checker that also judges simulated runs.
+/// Kills, pauses and partitions real processes under a register workload, and checks the history
+/// with the simulator's linearizability checker.
 @Tag("seeded")
 final class LinearizabilityIT {
   @RegisterExtension
@@ -77,7 +77,7 @@ final class LinearizabilityIT {
     assertThat(Linearizability.check(withStaleRead(history))).isInstanceOf(Verdict.Violated.class);
   }
 
-  /// Every kind of fault on every kind of victim; PD has no proxy.
+  /// Every fault on every kind of victim, except network faults on PD, which has no proxy.
   private static List<Blow> blows(Random dice) {
     var blows = new ArrayList<Blow>();
     for (var fault : Fault.values()) {
@@ -92,7 +92,7 @@ final class LinearizabilityIT {
     return blows;
   }
 
-  /// One store or PD is in trouble until clients have got on nevertheless, then all is well again.
+  /// Injects one fault, waits until clients make progress despite it, then heals it.
   private static void strike(RealCluster cluster, RecordedLoad load, Blow blow, Random dice) {
     var victim =
         switch (blow.victim()) {
@@ -132,7 +132,7 @@ final class LinearizabilityIT {
     return history.stream().filter(one -> kind.isInstance(one.outcome())).count();
   }
 
-  /// The same history, but for one read: it returns what had been replaced before it was asked.
+  /// A copy of the history in which one read returns a value overwritten before the read began.
   private static List<Operation> withStaleRead(List<Operation> history) {
     Map<String, Operation> replacements = new HashMap<>();
     var wrong = new ArrayList<>(history);

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Two of five stores burn. Regions that had two of their three replicas there serve nothing, and
-/// say so, until an operator gives the two up.
+/// Permanently loses two of five stores. Regions with two of their three replicas there are
+/// unavailable, with a clear error, until unsafe recovery runs.
 final class LostQuorumIT {
   @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(5);
 
@@ -53,7 +53,7 @@ final class LostQuorumIT {
     RealCluster.awaiting("a store that says it knows no leader of some Regions")
         .until(() -> left.stream().anyMatch(store -> store.status("/ready/raft-leaders") == 503));
 
-    // What was never acknowledged may appear: it must not be looked for.
+    // An unacknowledged write may still be applied, so use a key that is not checked later.
     var stuckKey = key(0, stuck.getFirst()) + "/other";
     try (var client = OfficialClient.impatientTo(cluster.pd().address())) {
       assertThatThrownBy(() -> client.raw().put(shaded(stuckKey), shaded("x")))

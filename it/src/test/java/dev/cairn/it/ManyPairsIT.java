@@ -15,11 +15,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Very many pairs are loaded into Regions that are divided all the while, as one store after the
-/// other is killed and started again: each acknowledged pair is there afterwards, once, on all
-/// replicas. When most are deleted, the Regions become few again.
+/// Loads many pairs while Regions split and stores are killed and restarted in turn. Every
+/// acknowledged pair must then exist exactly once, on all replicas. After most are deleted, the
+/// Regions must merge.
 ///
-/// A hundred thousand pairs and four kills; `-Dit.pairs=1000000` loads a million, with ten.
+/// By default 100,000 pairs and four kills; `-Dit.pairs=1000000` loads a million, with ten kills.
 @Tag("soak")
 final class ManyPairsIT {
   private static final int PAIRS = Integer.getInteger("it.pairs", 100_000);
@@ -27,7 +27,7 @@ final class ManyPairsIT {
   private static final Duration LOAD_TAKES_AT_MOST = Duration.ofMinutes(60);
   private static final Duration MERGES_TAKE_AT_MOST = Duration.ofMinutes(10);
 
-  /// Far more than it takes: what is slower is stuck.
+  /// Generous: exceeding it means that writes are stuck.
   private static final Duration WRITES_STAND_STILL_AT_MOST = Duration.ofMinutes(5);
 
   private static final int THREADS = 8;
@@ -45,7 +45,7 @@ final class ManyPairsIT {
           "--set",
           "raftstore.flush-interval=5s");
 
-  /// Three such Regions together are not divided again.
+  /// Small enough that a merged Region is not split again.
   private static final List<String> MERGES =
       List.of(
           "--set",
@@ -85,7 +85,7 @@ final class ManyPairsIT {
   }
 
   private static void assertAllIsThereOnce(ManyPairs load) {
-    // PD may hear of one part of a divided Region before it hears of the other.
+    // PD may get the heartbeat of one half of a split before the other.
     RealCluster.awaiting("each key in one Region")
         .untilAsserted(() -> assertCoverAllKeysOnce(CLUSTER.cluster().pdView().regions()));
     load.checkAll(THREADS);
@@ -94,8 +94,8 @@ final class ManyPairsIT {
     assertThat(check.output()).contains("%,d pairs in all".formatted(load.left()));
   }
 
-  /// Kills one store after the other, each in the middle of a part of the load, and once the one
-  /// before serves again. However fast the load is, it does not get ahead of that.
+  /// Kills the stores in turn, each during its own share of the load and after the previous one has
+  /// recovered. The load is held back so that it cannot finish first.
   private static void killInTurn(ManyPairs load) {
     var cluster = CLUSTER.cluster();
     load.allow(0);

@@ -14,12 +14,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// PDs that join and leave while the cluster runs.
+/// Adds and removes PD members while the cluster runs.
 final class PdMembersIT {
   @RegisterExtension
   static final ClusterExtension CLUSTER = new ClusterExtension(() -> RealCluster.withPds(3, 3));
 
-  /// Far more than it takes; how long it took is reported.
+  /// Generous; the actual pause is reported.
   private static final Duration PAUSE_MAX = Duration.ofSeconds(20);
 
   private static final Duration ENDS_WITHIN = Duration.ofSeconds(30);
@@ -44,7 +44,7 @@ final class PdMembersIT {
       assertThat(timestamps.longestPause()).isLessThan(PAUSE_MAX);
       reporter.publishEntry("longest pause", timestamps.longestPause().toString());
     }
-    // The stores were started with the addresses of those that are gone.
+    // The stores were started with only the removed members' addresses.
     cluster.awaitReplicated();
     assertThat(cluster.pds()).doesNotContainAnyElementsOf(first);
     handOverByEtcdctl();
@@ -83,7 +83,7 @@ final class PdMembersIT {
 
   private static void handOverByEtcdctl() {
     var cluster = CLUSTER.cluster();
-    // It may ask any PD, but it is refused while none leads, or if the heir lags behind.
+    // Any PD accepts the request, but rejects it while there is no leader or the target lags.
     RealCluster.awaiting("PDs that could all lead")
         .until(() -> cluster.pds().stream().allMatch(pd -> pd.status("/ready?level=full") == 200));
     var before = cluster.leadingPd();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.tikv.shade.com.google.protobuf.ByteString;
 
-/// `cairn playground`: a whole cluster in one command.
+/// Tests `cairn playground`, which runs a whole cluster with one command.
 final class PlaygroundIT {
   private static final Duration STOP_TAKES_AT_MOST = Duration.ofSeconds(15);
 

@@ -30,9 +30,8 @@ import org.tikv.kvproto.Kvrpcpb.KvPair;
 import org.tikv.raw.RawKVClient;
 import org.tikv.shade.com.google.protobuf.ByteString;
 
-/// Every raw operation of the official Java client that needs no TTL, through the unmodified
-/// client. (It knows no column families, no reverse scan and no checksum; those are asked without
-/// it.)
+/// Tests every raw operation of the unmodified official Java client that needs no TTL. That client
+/// has no column families, reverse scans or checksums; other tests send those RPCs directly.
 @Tag("smoke")
 @Tag("seeded")
 final class RawClientIT {
@@ -343,7 +342,7 @@ final class RawClientIT {
     assertThat(map(client.scan(EMPTY, EMPTY))).containsExactlyEntriesOf(model);
   }
 
-  /// One random operation, on the cluster and on a map.
+  /// Applies one random operation to the cluster and to a model map.
   private record Mix(SplittableRandom dice, NavigableMap<ByteString, ByteString> model) {
     private static final int KEYS = 300;
 
@@ -472,7 +471,7 @@ final class RawClientIT {
     return pairs;
   }
 
-  /// As a map, after making sure that the pairs come in the order of their keys, each once.
+  /// Asserts that the pairs are sorted and distinct, and returns them as a map.
   private static NavigableMap<ByteString, ByteString> map(List<KvPair> pairs) {
     var map = sorted(pairs);
     assertThat(pairs).extracting(KvPair::getKey).containsExactlyElementsOf(map.keySet());
@@ -491,7 +490,7 @@ final class RawClientIT {
     return list;
   }
 
-  /// The client sorts the lists that it is given.
+  /// A mutable list, because the client sorts its argument in place.
   private static List<ByteString> sortable(ByteString... keys) {
     return new ArrayList<>(List.of(keys));
   }

@@ -26,7 +26,7 @@ import org.tikv.kvproto.Kvrpcpb.KvPair;
 import org.tikv.raw.RawKVClient;
 import org.tikv.shade.com.google.protobuf.ByteString;
 
-/// A cluster of API V1 with TTL, through the unmodified official client.
+/// Tests API V1 with TTL through the unmodified official client.
 final class RawTtlIT {
   private static final List<String> WITH_TTL =
       List.of("--set", "storage.enable-ttl=true", "--set", "storage.ttl-check-poll-interval=1s");
@@ -123,7 +123,7 @@ final class RawTtlIT {
     RealCluster.awaiting("the end of " + key).until(() -> client.get(bytes(key)).isEmpty());
   }
 
-  /// How many pairs the sweeps of all stores have deleted.
+  /// The number of expired pairs deleted, summed over all stores.
   private static long deleted() {
     long sum = 0;
     for (Member store : CLUSTER.cluster().stores()) {

@@ -28,7 +28,7 @@ import org.tikv.kvproto.Kvrpcpb.KvPair;
 import org.tikv.raw.RawKVClient;
 import org.tikv.shade.com.google.protobuf.ByteString;
 
-/// A cluster of API V2, through the unmodified official client, which works in the keyspace 0.
+/// Tests API V2 through the unmodified official client, which uses keyspace 0.
 final class RawV2IT {
   private static final List<String> VERSION_2 =
       List.of("--set", "storage.api-version=2", "--set", "storage.enable-ttl=true");
@@ -89,7 +89,7 @@ final class RawV2IT {
     assertThat(map(client.scanPrefix(bytes("divided/")))).isEqualTo(pairs);
   }
 
-  /// Some clients take a Region's end for that of their keyspace.
+  /// Some clients assume that a Region does not extend past the end of their keyspace.
   @Test
   void aKeyspaceThatSomebodyLooksForHasRegionsOfItsOwn() {
     var pd = CLUSTER.cluster().pdView();

@@ -37,8 +37,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// The raw API without a client in between: what the official Java client cannot ask for, and
-/// requests that are wrong. Each wrong one gets its exact error, and the next good one is served.
+/// Tests the raw API with direct RPCs: features that the official Java client lacks, and invalid
+/// requests. Each invalid request gets its exact error, and the store keeps serving.
 @Tag("smoke")
 final class RawWireIT {
   @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.shared();
@@ -324,7 +324,7 @@ final class RawWireIT {
     return ByteString.copyFromUtf8(text);
   }
 
-  /// What a stream of batches answered.
+  /// Collects the responses of a BatchCommands stream.
   private static final class Answers implements StreamObserver<BatchCommandsResponse> {
     final Queue<BatchCommandsResponse> received = new ConcurrentLinkedQueue<>();
     private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();

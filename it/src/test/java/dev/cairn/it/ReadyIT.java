@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Checks of `/ready` that take several processes, or limits of the system's: turned by the real
-/// fault, and back. The others are in the server module's StoreReadinessTest.
+/// Tests the `/ready` checks that need several processes or OS limits, by causing and then healing
+/// the real fault. The server module's StoreReadinessTest covers the others.
 final class ReadyIT {
   @RegisterExtension
   static final ClusterExtension CLUSTER = new ClusterExtension(() -> RealCluster.withPds(3, 1));
@@ -47,7 +47,7 @@ final class ReadyIT {
     cluster.pds().forEach(pd -> await(pd, "/ready?level=full", 200));
   }
 
-  /// The kernel's limit is lowered to what the process has open.
+  /// Lowers the process's file descriptor limit to just above its current usage.
   @Test
   void tooManyOpenFiles() throws IOException, InterruptedException {
     var store = CLUSTER.cluster().stores().getFirst();
@@ -57,7 +57,7 @@ final class ReadyIT {
     try (var files = Files.list(Path.of("/proc/" + store.process().pid() + "/fd"))) {
       open = files.count();
     }
-    // More than 95 % are taken then, and the store has some left for its work.
+    // Usage is then above 95%, but the store still has some descriptors to work with.
     setLimit(store, open * 100 / 96);
     await(store, "/ready/file-descriptors", 503);
     setLimit(store, limit);

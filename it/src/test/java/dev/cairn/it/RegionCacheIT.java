@@ -14,9 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Regions are divided, spread over four stores with their leaders, and merged again, all the
-/// while; nothing else goes wrong. Users of an unmodified client, whose idea of the Regions is
-/// always an old one, notice nothing of it: no call fails, and each answer is right.
+/// Continuously splits, scatters and merges Regions on four stores, without faults. The unmodified
+/// client's Region cache is always stale, yet no call may fail or return a wrong result.
 final class RegionCacheIT {
   private static final int USERS = 6;
   private static final int ROUNDS = 10;

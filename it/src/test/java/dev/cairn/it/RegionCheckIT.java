@@ -21,8 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// `cairn ctl region --check` against a cluster of many Regions: it finds nothing where nothing is
-/// wrong, and names what is.
+/// Runs `cairn ctl region --check` on many Regions: it passes a healthy cluster and names each
+/// injected problem.
 final class RegionCheckIT {
   private static final List<String> SMALL_REGIONS =
       List.of(
@@ -128,7 +128,7 @@ final class RegionCheckIT {
         .getId();
   }
 
-  /// Puts another value into a stopped store's files behind everybody's back; returns the old one.
+  /// Overwrites a value directly in a stopped store's engine and returns the old one.
   private static byte[] exchange(Member stopped, byte[] key, byte[] value) {
     try (var engine = RocksEngine.open(stopped.dataDir().resolve("db"), RocksOptions.unwalled());
         var batch = engine.batch()) {

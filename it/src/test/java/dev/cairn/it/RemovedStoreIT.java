@@ -20,13 +20,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// A store is removed and purged under load. The others notice, say so, and are done with it: they
-/// do not connect to it ever again, and their logs do not speak of it.
+/// Removes and purges a store under load. The other stores must stop connecting to it and stop
+/// logging about it.
 final class RemovedStoreIT {
   @RegisterExtension
   static final ClusterExtension CLUSTER = new ClusterExtension(() -> RealCluster.behindProxies(4));
 
-  /// For how long nothing may be heard; `-Dit.quiet=300` for the whole five minutes.
+  /// How long connections and log lines must stay absent; `-Dit.quiet=300` for five minutes.
   private static final Duration QUIET = Duration.ofSeconds(Long.getLong("it.quiet", 30));
 
   private static final int HANDFUL = 8;
@@ -53,7 +53,7 @@ final class RemovedStoreIT {
     var cluster = CLUSTER.cluster();
     var leaving = last(cluster);
     long id = idOf(cluster, leaving);
-    // Not the official client: it goes on calling a store that has left, out of this process.
+    // Not the official client: it would keep calling the removed store from this process.
     try (var load = load(cluster, leaving)) {
       load.start();
       if (dies) {
@@ -70,7 +70,7 @@ final class RemovedStoreIT {
       }
       assertThat(load.isAlive()).as("the load goes on").isTrue();
     }
-    // Whoever knew it in this process, too.
+    // This process must stop connecting to it too.
     cluster.channels().forget(leaving.address());
     var watch = new Watch(cluster, leaving, id);
     assertThat(Ctl.run(cluster, "store", "remove-tombstone").output()).contains("successfully");
@@ -99,7 +99,7 @@ final class RemovedStoreIT {
     return new CairnProcess(name, cluster.home().resolve(name + ".log"), line);
   }
 
-  /// At the same address, with an empty disk.
+  /// Starts a new store at the same address, with an empty disk.
   private static void anotherTakesItsPlace(RealCluster cluster, Member gone) {
     gone.wipe();
     gone.process().start();
@@ -124,7 +124,7 @@ final class RemovedStoreIT {
     return view.calls().getStore(request).getStore().getState();
   }
 
-  /// What the other stores have to do with one that has left, from now on.
+  /// Counts new connections to a removed store and new log lines that mention it.
   private static final class Watch {
     private final RealCluster cluster;
     private final Member gone;
@@ -157,7 +157,7 @@ final class RemovedStoreIT {
           .toList();
     }
 
-    /// Whether nothing has come since the last look.
+    /// Whether nothing has changed since the previous call.
     boolean isQuiet() {
       var now = toString();
       boolean quiet = now.equals(last);

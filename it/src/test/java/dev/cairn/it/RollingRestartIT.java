@@ -13,8 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// All stores and PDs are stopped as an operator stops them and started again, one after another.
-/// Users of the official client notice nothing.
+/// Gracefully restarts all stores and PDs, one at a time. The official client must see no errors.
 final class RollingRestartIT {
   @RegisterExtension
   static final ClusterExtension CLUSTER = new ClusterExtension(() -> RealCluster.withPds(3, 3));
@@ -34,7 +33,7 @@ final class RollingRestartIT {
         for (var member : cluster.members()) {
           member.process().stop(STOPS_WITHIN);
           cluster.start();
-          // As the manual tells operators to.
+          // The documented rolling restart procedure.
           RealCluster.awaiting(member.name() + " has caught up")
               .until(() -> member.status("/ready?level=full") == 200);
           awaitCalls(users);
@@ -51,7 +50,7 @@ final class RollingRestartIT {
     return users.stream().mapToLong(OwnKeys::done).sum();
   }
 
-  /// One that complains stops, and is not waited for.
+  /// Also returns after an error, because a failed workload may have stopped.
   private static void awaitCalls(List<OwnKeys> users) {
     long enough = done(users) + CALLS_BETWEEN;
     RealCluster.awaiting(CALLS_BETWEEN + " more calls")

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The same seed is the same run, in whichever JVM.
+/// A simulator seed produces the same run in different JVMs.
 final class SimulatorIT {
   private static final Duration A_RUN_TAKES_AT_MOST = Duration.ofMinutes(2);
   private static final List<String> JVM_OPTIONS =

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A store that was given 1 GiB stays below it, and alive, whatever is asked of it: it refuses what
-/// does not fit, and serves again afterwards.
+/// A store limited to 1 GiB stays alive and below the limit under overload: it rejects what does
+/// not fit, and serves again afterwards.
 @Tag("soak")
 final class SmallStoreIT {
   private static final long LIMIT_KIB = 1L << 20;
@@ -32,7 +32,7 @@ final class SmallStoreIT {
   void aStoreWithOneGibibyteStaysBelowItUnderAnyLoad(TestReporter reporter) throws IOException {
     assumeTrue(Files.isDirectory(PROC), "this system does not tell how much memory a process took");
     try (var pd = new LonePd()) {
-      // The JVM's part is what the launcher gives it of such a limit.
+      // The JVM options that the launcher derives from this limit.
       var store =
           Member.store(home, "store", pd.address(), List.of("--set", "memory-usage-limit=1GiB"))
               .withJvm(
@@ -79,7 +79,7 @@ final class SmallStoreIT {
     }
   }
 
-  /// The most memory that the process ever had resident.
+  /// The peak resident set size.
   private static long peakKib(CairnProcess process) throws IOException {
     return Files.readAllLines(PROC.resolve(process.pid() + "/status")).stream()
         .filter(line -> line.startsWith("VmHWM:"))

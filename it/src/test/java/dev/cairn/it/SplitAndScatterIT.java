@@ -17,7 +17,7 @@ import kvproto.pdpb.SplitAndScatterRegionsRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Regions divided at keys that a client chose, and spread over five stores.
+/// Splits Regions at client-chosen keys and scatters them over five stores.
 final class SplitAndScatterIT {
   @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(5);
 
@@ -72,7 +72,7 @@ final class SplitAndScatterIT {
         .hasSize(9);
   }
 
-  /// Ten Regions with three replicas on five stores: six peers and two leaders each, or nearly.
+  /// Ten Regions with three replicas on five stores: about six peers and two leaders per store.
   private static void assertEven(List<Region> regions) {
     var peers =
         count(

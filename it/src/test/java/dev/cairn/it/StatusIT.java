@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// What clients and operators ask besides data: health, HTTP, pings that keep a connection.
+/// Tests health checks, the HTTP API, metrics and keepalive pings.
 @TestMethodOrder(OrderAnnotation.class)
 final class StatusIT {
   @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(3);
@@ -47,7 +47,7 @@ final class StatusIT {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Path DEPLOY = Path.of("..", "deploy");
 
-  /// A metric in an expression, with the labels that are asked for.
+  /// Matches a metric and its label selector in an expression.
   private static final Pattern METRIC =
       Pattern.compile("\\b(?:up\\b|(?:etcd|pd|tikv|cairn|jvm|process)_\\w+(?:\\{[^}]*})?)");
 
@@ -57,7 +57,7 @@ final class StatusIT {
           .connectTimeout(Duration.ofSeconds(5))
           .build();
 
-  /// Opened first and left alone, but for pings: asked last.
+  /// Opened first, idle except for pings, and checked by the last test.
   private static final List<ManagedChannel> PINGING = new ArrayList<>();
 
   private static long pingingSince;
@@ -147,8 +147,8 @@ final class StatusIT {
     assertThat(CLUSTER.cluster().pdView().region(ByteString.EMPTY).getRegion().getId()).isNotZero();
   }
 
-  /// Dashboards and alerts fail silently when a metric is renamed, so a real Prometheus asks for
-  /// all that they ask for.
+  /// Dashboards and alerts fail silently when a metric is renamed, so a real Prometheus queries
+  /// every metric that they use.
   @Test
   @Order(6)
   void theDashboardAndTheAlertsFindWhatTheyAskFor() throws IOException {
@@ -180,7 +180,7 @@ final class StatusIT {
       }
       RealCluster.awaiting("no rule to find anything in a healthy cluster")
           .untilAsserted(() -> {
-            // Of the few writes so far, a single slow one is more than a hundredth.
+            // With so few writes, a single slow one would set the 99th percentile.
             for (int i = 0; i < 100; i++) {
               client.raw().put(key, key);
             }
@@ -196,7 +196,7 @@ final class StatusIT {
     }
   }
 
-  /// A server that minds says GOAWAY after the third ping, and the connection is lost.
+  /// A server that forbids these pings sends GOAWAY after the third and closes the connection.
   @Test
   @Order(7)
   void connectionsThatPingEveryTenSecondsWithoutCallsAreKept() {

@@ -14,14 +14,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Three PDs, of which the one that leads is killed or stopped, again and again, under load.
+/// Repeatedly kills or pauses the leader of three PDs, under load.
 final class ThreePdsIT {
   @RegisterExtension
   static final ClusterExtension CLUSTER = new ClusterExtension(() -> RealCluster.withPds(3, 3));
 
   private static final int ROUNDS = 3;
 
-  /// Far more than it takes; how long it took is reported.
+  /// Generous; the actual outage is reported.
   private static final Duration TIMESTAMPS_FLOW_WITHIN = Duration.ofSeconds(20);
 
   @Test
@@ -36,7 +36,7 @@ final class ThreePdsIT {
     reporter.publishEntry("outages", outages.toString());
   }
 
-  /// Longer than everything that PD or its clients wait for.
+  /// Pauses for longer than any timeout of PD or its clients.
   @Test
   @Tag("soak")
   void aLeaderThatWasStoppedForAMinuteGivesOutNothingOldEither(TestReporter reporter) {
@@ -44,7 +44,7 @@ final class ThreePdsIT {
     reporter.publishEntry("outages", outages.toString());
   }
 
-  /// Does it to whoever leads, and lets it last; answers for how many ms there was no timestamp.
+  /// Injects the fault into the leader in each round. Returns the TSO outages in milliseconds.
   private static List<Long> strike(Consumer<Member> fault, int rounds, Duration lasting) {
     var cluster = CLUSTER.cluster();
     cluster.start();
@@ -63,7 +63,7 @@ final class ThreePdsIT {
             .until(() -> timestamps.flowsSince(struck));
         outages.add(Duration.ofNanos(System.nanoTime() - struck).toMillis());
         RealCluster.awaiting("writes meanwhile").until(() -> load.flowsSince(struck));
-        // A new leader gives out timestamps before it does anything else.
+        // A new leader serves timestamps before anything else.
         RealCluster.awaiting("all Regions, known to the new leader")
             .until(() -> cluster.pdView().regions().size() >= regions);
         RealCluster.awaiting("the end of the fault")

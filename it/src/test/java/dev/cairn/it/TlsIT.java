@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.tikv.shade.com.google.protobuf.ByteString;
 
-/// A cluster that speaks TLS alone, with whoever shows a certificate of an allowed name: PD,
-/// stores, the official client, `cairn` itself, and openssl.
+/// Tests a TLS-only cluster that requires client certificates with an allowed common name, using
+/// the official client, the `cairn` CLI and openssl.
 final class TlsIT {
   private static final String HOST = "127.0.0.1:";
   private static final ByteString KEY = ByteString.copyFromUtf8("key");
@@ -59,7 +59,7 @@ final class TlsIT {
             return true;
           }
         });
-    // One store is enough for that answer; a store that PD knows has opened its ports.
+    // That write needs only one store. A store that PD knows has opened its ports.
     RealCluster.awaiting("PD knows every store")
         .until(() -> STORES.stream().allMatch(listing()::contains));
   }
@@ -139,7 +139,7 @@ final class TlsIT {
     }
   }
 
-  /// What `cairn ctl store` says, or nothing when it fails.
+  /// The output of `cairn ctl store`, or empty if it fails.
   private static String listing() {
     var stores = cairn("stores", "ctl", "store");
     return run(stores) == 0 ? stores.output() : "";

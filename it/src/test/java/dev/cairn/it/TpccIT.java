@@ -16,10 +16,10 @@ import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// TPC-C while one store after the other is killed and started again: in the end all tables agree.
+/// Runs TPC-C while stores are killed and restarted in turn, then checks the tables' consistency.
 ///
-/// One warehouse works for 40 seconds, with a kill every ten; `-Dit.tpcc.minutes=10` lets two work
-/// for so long, with a kill each minute.
+/// By default one warehouse runs for 40 seconds, with a kill every ten. `-Dit.tpcc.minutes=10` runs
+/// two warehouses for that long, with a kill every minute.
 @Tag("soak")
 final class TpccIT {
   private static final int MINUTES = Integer.getInteger("it.tpcc.minutes", 0);
@@ -29,7 +29,7 @@ final class TpccIT {
   private static final Duration BETWEEN_KILLS =
       MINUTES == 0 ? Duration.ofSeconds(10) : Duration.ofMinutes(1);
 
-  /// For a machine that has much else to do.
+  /// The timeout for loading and checking; generous, for a busy machine.
   private static final Duration BESIDE_WORK = Duration.ofMinutes(15);
 
   private static final String CHECKS = "reading all tables";
@@ -61,7 +61,7 @@ final class TpccIT {
     return new CairnProcess("tpcc", home.resolve(arguments[0] + ".log"), List.of("-Xmx512m"), all);
   }
 
-  /// The tables are not checked under kills: that is about the data, not about reading them.
+  /// Stops killing when the consistency check starts, which tests the data, not its availability.
   private static int killInTurnWhile(CairnProcess working) {
     var cluster = CLUSTER.cluster();
     int kills = 0;

@@ -13,8 +13,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// A transaction as a receiver of OpenTelemetry's spans sees it, from the client through the store
-/// and its log.
+/// Checks a transaction's OpenTelemetry spans, from the client through the store to its Raft log.
 final class TraceIT {
   private static final OtlpReceiver RECEIVER = new OtlpReceiver();
 

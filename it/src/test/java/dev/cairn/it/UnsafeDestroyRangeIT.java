@@ -13,7 +13,7 @@ import kvproto.kvrpcpb.UnsafeDestroyRangeResponse;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// A dropped table's last traces go, as TiDB asks for it: on every store, without a Region.
+/// Destroys a range as TiDB does for a dropped table: on every store, without a Region context.
 final class UnsafeDestroyRangeIT {
   @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(3);
 
@@ -21,7 +21,7 @@ final class UnsafeDestroyRangeIT {
     return ByteString.copyFromUtf8(text);
   }
 
-  /// As transactions keep their keys.
+  /// The key in the memcomparable encoding that transactions use.
   private static ByteString kept(String key) {
     return ByteString.copyFrom(MemComparable.encode(key.getBytes(StandardCharsets.UTF_8)));
   }

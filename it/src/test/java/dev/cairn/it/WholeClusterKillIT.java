@@ -11,7 +11,7 @@ import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// All processes, PD too, are killed by SIGKILL at once under load, and started again.
+/// Kills all processes, including PD, at once with SIGKILL under load, and restarts them.
 final class WholeClusterKillIT {
   @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(3);
 
@@ -41,8 +41,8 @@ final class WholeClusterKillIT {
     }
   }
 
-  /// A store that comes back before the others knows no leader of its Regions, and says that it has
-  /// yet to catch up.
+  /// A store that restarts before the others has no Region leaders and reports that it has not
+  /// caught up.
   private static void awaitUnready(RealCluster cluster) {
     var early = cluster.stores().getFirst();
     cluster.pd().process().start();

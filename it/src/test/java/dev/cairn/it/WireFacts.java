@@ -10,9 +10,10 @@ import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// What a file descriptor says about the wire, one entry per fact: the key is what a peer addresses
-/// (`field kvrpcpb.GetRequest#2`, `value metapb.PeerRole=1`, `method tikvpb.Tikv/KvGet`), the value
-/// is what both sides must agree on. Options, comments and the order of definitions leave no trace.
+/// Flattens a file descriptor into a map for wire compatibility checks. Each key identifies an
+/// element (`field kvrpcpb.GetRequest#2`, `value metapb.PeerRole=1`, `method tikvpb.Tikv/KvGet`);
+/// its value is what both sides must agree on. Comments, definition order and options that do not
+/// affect the wire are ignored.
 final class WireFacts {
   private final SortedMap<String, String> facts = new TreeMap<>();
 

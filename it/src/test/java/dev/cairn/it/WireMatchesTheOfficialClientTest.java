@@ -13,13 +13,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// Walks the descriptors inside the official client's jar beside our own. Everything the jar knows
-/// must be here, under the same number and with the same type; we may know more, because our tables
-/// are newer than the jar (April 2022). The jar runs on a relocated protobuf, so its descriptors
-/// cross over as bytes.
+/// Compares the descriptors in the official client's jar with ours. Everything in the jar must
+/// exist here with the same number and type; we may have more, because the jar is older (April
+/// 2022). The jar uses a shaded protobuf, so its descriptors are converted through bytes.
 final class WireMatchesTheOfficialClientTest {
 
-  /// What differs, as the comparison words it, and why that is right.
+  /// Each accepted difference, as the comparison prints it, and why it is compatible.
   private static final Map<String, String> KNOWN_DIFFERENCES =
       Map.of(
           "field kvrpcpb.PrewriteRequest#7: repeated bool is_pessimistic_lock"
@@ -42,8 +41,8 @@ final class WireMatchesTheOfficialClientTest {
           "field raft_serverpb.ExtraMessage#2: uint64 premerge_commit is uint64 index",
           "Renamed upstream, same number and type.");
 
-  /// What a store, PD and their clients speak, as far as the jar has it: it predates tsopb,
-  /// keyspacepb, resource_manager, disaggregated and apipb.
+  /// The protocol files that the jar has. It predates tsopb, keyspacepb, resource_manager,
+  /// disaggregated and apipb.
   private static final List<String> FILES =
       List.of(
           "brpb.proto",
@@ -65,7 +64,7 @@ final class WireMatchesTheOfficialClientTest {
           "tikvpb.proto",
           "tracepb.proto");
 
-  /// Options of other languages' generators; nothing of them reaches the wire.
+  /// Code generator options, which do not affect the wire format.
   private static final Set<String> PACKAGES_OF_OPTIONS =
       Set.of("google.protobuf", "gogoproto", "rustproto");
 
@@ -75,7 +74,7 @@ final class WireMatchesTheOfficialClientTest {
         .containsExactlyInAnyOrderElementsOf(KNOWN_DIFFERENCES.keySet());
   }
 
-  /// The jar has a client for etcd, too. It comes with what etcd's own files hold of users.
+  /// The jar also bundles an etcd client. Its `authpb.User` and `authpb.Role` are not compared.
   @Test
   void whatTheClientForEtcdKnowsIsHereToo() {
     var official = new TreeMap<String, String>();
@@ -86,9 +85,8 @@ final class WireMatchesTheOfficialClientTest {
     var ours = new TreeMap<String, String>();
     collect(kvproto.etcdserverpb.Etcdserverpb.getDescriptor(), ours);
     assertThat(official).hasSizeGreaterThan(300);
-    // The jar's copy of etcd's file is older. The names of roles' keys are the same on the wire,
-    // and
-    // what a range is compared by has moved to a number of its own since.
+    // The jar's etcd protocol is older. Role keys were strings, which encode like bytes, and
+    // Compare.range_end has since moved to another field number.
     assertThat(differences(official, ours))
         .containsExactlyInAnyOrder(
             "field etcdserverpb.AuthRoleRevokePermissionRequest#2: string key is bytes key",

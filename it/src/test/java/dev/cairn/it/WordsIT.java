@@ -28,8 +28,8 @@ import org.tikv.kvproto.Kvrpcpb.KvPair;
 import org.tikv.raw.RawKVClient;
 import org.tikv.shade.com.google.protobuf.ByteString;
 
-/// The words of a real dictionary and 100,000 random pairs, stored and read back completely in each
-/// way there is.
+/// Stores a dictionary and 100,000 random pairs, and reads all of them back by get, batch get, scan
+/// and checksum.
 @Tag("seeded")
 final class WordsIT {
   @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(3);
@@ -124,8 +124,8 @@ final class WordsIT {
     } while (!start.isEmpty());
   }
 
-  /// Each replica's, all of the same epoch: a Region as hot as this one may be split between two
-  /// looks at it, and then refuses who knows it as it was.
+  /// The checksum of each replica, all at the same epoch. It retries because a hot Region may split
+  /// in between and then rejects the stale epoch.
   private static SequencedMap<Replica, RawChecksumResponse> checksumsOfRegionWith(
       com.google.protobuf.ByteString key) {
     var checksums = new LinkedHashMap<Replica, RawChecksumResponse>();
@@ -145,7 +145,7 @@ final class WordsIT {
     return end.isEmpty() ? behind : behind.headMap(end, false);
   }
 
-  /// Hands all keys out, some at a time, to threads, and throws what they throw.
+  /// Runs the task in parallel on batches of all keys, and fails if it throws.
   private static void onManyThreads(Consumer<List<ByteString>> task) {
     Queue<List<ByteString>> batches = new ConcurrentLinkedQueue<>();
     var keys = List.copyOf(STORED.keySet());

@@ -1,6 +1,5 @@
-/// Tests of the whole: against the unmodified official client, and against separate processes.
-/// Classes named `…Test` are pure and run in every build; classes named `…IT` start processes and
-/// run in `verify`.
+/// End-to-end tests with the unmodified official client and real processes. `*Test` classes start
+/// no processes and run in every build; `*IT` classes start processes and run in `verify`.
 @NullMarked
 package dev.cairn.it;
 

@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Passes the bytes of TCP connections on to one server, as long as it may.
+/// Forwards TCP connections to one server, subject to a [Passage].
 ///
 /// Thread-safe.
 final class Cable {
@@ -24,7 +24,7 @@ final class Cable {
     this.server = server;
   }
 
-  /// From now on.
+  /// Applies to existing and future connections.
   void set(Passage next) {
     lock.lock();
     try {
@@ -38,7 +38,7 @@ final class Cable {
     }
   }
 
-  /// Connects a caller with the server. The first bytes that the caller hears are `greeting`.
+  /// Connects a client to the server. The client first receives `greeting`.
   void join(Socket caller, byte[] greeting) {
     var callee = new Socket();
     open.add(caller);
@@ -67,12 +67,12 @@ final class Cable {
         out.write(buffer, 0, length);
       }
     } catch (IOException _) {
-      // One side has gone; the other hears of it below.
+      // One side closed; the other is reset below.
     }
     end(from, to);
   }
 
-  /// Returns once bytes pass, and throws once they never will on this connection.
+  /// Blocks while the link is stalled, and throws if it is cut.
   private void awaitPassage() throws IOException {
     lock.lock();
     try {
@@ -101,7 +101,7 @@ final class Cable {
       }
       socket.close();
     } catch (IOException _) {
-      // Closed on its other side at the same moment.
+      // Closed concurrently.
     }
   }
 }

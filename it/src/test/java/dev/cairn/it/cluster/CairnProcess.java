@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// One `cairn …` command line as a process of its own, which can be started again after its death.
-/// What it writes is appended to one log.
+/// Runs one `cairn` command line as a restartable child process. The output of all runs is appended
+/// to one log file.
 ///
 /// Not thread-safe.
 public final class CairnProcess implements AutoCloseable {
@@ -44,16 +44,15 @@ public final class CairnProcess implements AutoCloseable {
   private String classPath = classPath();
   private @Nullable Process process;
 
-  /// A process that is not started yet.
+  /// Creates the process without starting it.
   ///
-  /// @param name what messages call it
-  /// @param log the file for what it writes
-  /// @param arguments what follows `cairn`
+  /// @param name used in failure messages
+  /// @param arguments the arguments after `cairn`
   public CairnProcess(String name, Path log, List<String> arguments) {
     this(name, log, List.of("-Xmx256m"), arguments);
   }
 
-  /// The same with options of its own for the JVM.
+  /// Creates the process with custom JVM options.
   public CairnProcess(String name, Path log, List<String> jvmOptions, List<String> arguments) {
     this.name = name;
     this.log = log;
@@ -61,12 +60,12 @@ public final class CairnProcess implements AutoCloseable {
     this.arguments = List.copyOf(arguments);
   }
 
-  /// The same command line, not started yet, with other options for the JVM.
+  /// An unstarted copy with different JVM options.
   CairnProcess withJvm(List<String> options) {
     return new CairnProcess(name, log, options, arguments);
   }
 
-  /// What messages call it.
+  /// The name used in failure messages.
   public String name() {
     return name;
   }
@@ -86,7 +85,7 @@ public final class CairnProcess implements AutoCloseable {
     classPath = classPath();
   }
 
-  /// Starts it; it must not be alive.
+  /// Starts the process, which must not be running.
   public void start() {
     if (isAlive()) {
       throw new IllegalStateException(name + " is alive already");
@@ -98,7 +97,7 @@ public final class CairnProcess implements AutoCloseable {
               .redirectErrorStream(true)
               .redirectInput(Redirect.from(new File("/dev/null")))
               .redirectOutput(Redirect.appendTo(log.toFile()));
-      // As the launcher does.
+      // Same settings as the launcher.
       builder.environment().putIfAbsent("GLIBC_TUNABLES", "glibc.malloc.hugetlb=1");
       builder.environment().putIfAbsent("MALLOC_TOP_PAD_", "67108864");
       builder.environment().putIfAbsent("MALLOC_ARENA_MAX", "2");
@@ -111,29 +110,29 @@ public final class CairnProcess implements AutoCloseable {
     Undertaker.watch(process);
   }
 
-  /// SIGKILL, without waiting for the death.
+  /// Sends SIGKILL without waiting.
   public void strike() {
     running().destroyForcibly();
   }
 
-  /// SIGKILL; when this returns it is dead.
+  /// Sends SIGKILL and waits for the exit.
   public void kill() {
     strike();
     awaitDeath(DEATH_TAKES_AT_MOST);
   }
 
-  /// SIGTERM; when this returns it is dead. Answers its exit code.
+  /// Sends SIGTERM, waits for the exit and returns the exit code.
   public int stop(Duration atMost) {
     running().destroy();
     return awaitDeath(atMost);
   }
 
-  /// SIGSTOP: it stands still, connections and all, until it is resumed or killed.
+  /// Sends SIGSTOP. Its connections stay open.
   public void pause() {
     signal("STOP");
   }
 
-  /// SIGCONT: it goes on.
+  /// Sends SIGCONT.
   public void resume() {
     signal("CONT");
   }
@@ -152,7 +151,7 @@ public final class CairnProcess implements AutoCloseable {
     }
   }
 
-  /// Waits until it has ended, and answers its exit code.
+  /// Waits for the exit and returns the exit code.
   public int awaitDeath(Duration atMost) {
     var dying = running();
     try {
@@ -168,17 +167,17 @@ public final class CairnProcess implements AutoCloseable {
     return dying.exitValue();
   }
 
-  /// Whether it runs.
+  /// Whether the process is running.
   public boolean isAlive() {
     return process != null && process.isAlive();
   }
 
-  /// Its process id.
+  /// The process id.
   public long pid() {
     return running().pid();
   }
 
-  /// All that it wrote since it was first started.
+  /// The output of all runs so far.
   public String output() {
     try {
       return Files.exists(log) ? Files.readString(log) : "";
@@ -187,7 +186,7 @@ public final class CairnProcess implements AutoCloseable {
     }
   }
 
-  /// The last lines that it wrote.
+  /// The last lines of the output.
   public String logTail(int lines) {
     if (!Files.exists(log)) {
       return "";
@@ -237,8 +236,8 @@ public final class CairnProcess implements AutoCloseable {
     return line;
   }
 
-  /// The class path of the command line: this JVM's, without what only tests need. The official
-  /// client above all must not be there: it brings classes of its own for etcd and others.
+  /// This JVM's class path without test-only entries. The official client in particular must be
+  /// absent, because it bundles its own etcd classes, among others.
   private static String classPath() {
     return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
         .filter(entry -> !isForTestsOnly(entry))

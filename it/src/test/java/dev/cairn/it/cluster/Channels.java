@@ -7,24 +7,23 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/// Plain channels to processes, one an address, kept until closed. Thread-safe.
+/// Caches one plaintext gRPC channel per address. Thread-safe.
 public final class Channels implements AutoCloseable {
   private static final int MESSAGE_BYTES_MAX = 256 << 20;
 
   private final SortedMap<String, ManagedChannel> channels = new TreeMap<>();
 
-  /// The channel to `host:port`. A call waits for nobody: it fails at once while nobody listens.
+  /// The channel to `host:port`. Calls fail fast while the server is down.
   public synchronized ManagedChannel to(String address) {
     return channels.computeIfAbsent(address, Channels::open);
   }
 
-  /// Connects anew at once to processes that were down, instead of after the usual back-off.
+  /// Resets the connect backoff, so that restarted processes are reached at once.
   public synchronized void retryNow() {
     channels.values().forEach(ManagedChannel::resetConnectBackoff);
   }
 
-  /// Lets go of a process that is gone for good, instead of trying to reach it for as long as the
-  /// test lasts.
+  /// Closes the channel to a permanently stopped process, so that it stops reconnecting.
   public synchronized void forget(String address) {
     var channel = channels.remove(address);
     if (channel != null) {

@@ -10,9 +10,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.LifecycleMethodExecutionExceptionHandler;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 
-/// One cluster for the tests of a class: as a static field with `@RegisterExtension` it starts the
-/// cluster before the first test and ends it after the last. What PD says and the ends of all logs
-/// are added to a failure.
+/// Runs one cluster for all tests of a class; use it as a static `@RegisterExtension` field. Adds
+/// PD's view of the cluster and the tail of every log to each failure.
 public final class ClusterExtension
     implements BeforeAllCallback,
         AfterAllCallback,
@@ -22,12 +21,12 @@ public final class ClusterExtension
   private boolean reusable;
   private @Nullable RealCluster cluster;
 
-  /// A cluster of that many stores.
+  /// A cluster with this many stores.
   public ClusterExtension(int stores) {
     this(() -> new RealCluster(stores));
   }
 
-  /// The cluster that `maker` makes.
+  /// A cluster created by the supplier.
   public ClusterExtension(Supplier<RealCluster> maker) {
     this(_ -> maker.get(), false);
   }
@@ -43,7 +42,7 @@ public final class ClusterExtension
     return new ClusterExtension(context -> SharedCluster.of(context).acquire(), true);
   }
 
-  /// The cluster.
+  /// The running cluster.
   public RealCluster cluster() {
     return Objects.requireNonNull(cluster, "the cluster lives while tests run");
   }

@@ -6,10 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// `cairn ctl …` as a process of its own, as an operator runs it.
+/// The result of running `cairn ctl` as a child process.
 ///
-/// @param code its exit code
-/// @param output all that it said
+/// @param code the exit code
+/// @param output standard output and standard error
 public record Ctl(int code, String output) {
   private static final Duration TAKES_AT_MOST = Duration.ofMinutes(1);
   private static final AtomicInteger RUNS = new AtomicInteger();

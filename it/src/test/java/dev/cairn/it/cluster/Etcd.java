@@ -5,13 +5,13 @@ import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 
-/// The system's etcd as a process, alone and empty: what PD's answers are compared with.
+/// Runs the installed etcd as an empty single-node cluster, the reference for PD's etcd API.
 public final class Etcd implements AutoCloseable {
   private final Channels channels = new Channels();
   private final String address = "127.0.0.1:" + Ports.free();
   private final ForeignProgram program;
 
-  /// Starts it and waits until it serves.
+  /// Starts etcd and waits until it serves.
   public Etcd() {
     var peers = "http://127.0.0.1:" + Ports.free();
     var clients = "http://" + address;
@@ -36,7 +36,7 @@ public final class Etcd implements AutoCloseable {
         });
   }
 
-  /// A channel to it.
+  /// A channel to the client port.
   public ManagedChannel channel() {
     return channels.to(address);
   }

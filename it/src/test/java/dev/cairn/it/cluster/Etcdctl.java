@@ -8,18 +8,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// The system's `etcdctl` against one address.
+/// Runs the installed `etcdctl` against one address.
 ///
 /// @param address `host:port`
 public record Etcdctl(String address) {
   private static final long SECONDS_PER_COMMAND = 60;
 
-  /// Runs a command that ends well and answers what it printed.
+  /// Runs a command that must succeed and returns its output.
   public String run(String... arguments) {
     return runWith("", arguments);
   }
 
-  /// The same with something to read.
+  /// Like [#run], with standard input.
   public String runWith(String input, String... arguments) {
     try (var command = start(arguments)) {
       command.write(input);
@@ -31,7 +31,7 @@ public record Etcdctl(String address) {
     }
   }
 
-  /// Runs a command that fails and answers what it printed.
+  /// Runs a command that must fail and returns its output.
   public String fail(String... arguments) {
     try (var command = start(arguments)) {
       if (command.awaitEnd() == 0) {
@@ -41,7 +41,7 @@ public record Etcdctl(String address) {
     }
   }
 
-  /// Starts a command that goes on until it is closed.
+  /// Starts a command that runs until it is closed.
   public Running start(String... arguments) {
     var line = new ArrayList<>(List.of("etcdctl", "--endpoints=" + address));
     line.addAll(List.of(arguments));
@@ -56,7 +56,7 @@ public record Etcdctl(String address) {
     }
   }
 
-  /// A command under way.
+  /// A running command.
   public static final class Running implements AutoCloseable {
     private final Process process;
     private final StringBuilder output = new StringBuilder();
@@ -79,19 +79,19 @@ public record Etcdctl(String address) {
       }
     }
 
-    /// All that it printed so far.
+    /// The output so far.
     public String output() {
       synchronized (output) {
         return output.toString();
       }
     }
 
-    /// Waits until it has printed that.
+    /// Waits until the output contains `text`.
     public void awaitOutput(String text) {
       RealCluster.awaiting("'" + text + "' from etcdctl").until(() -> output().contains(text));
     }
 
-    /// Writes something for it to read, and that there is no more.
+    /// Writes to standard input and closes it.
     public void write(String text) {
       try (var out = process.outputWriter(UTF_8)) {
         out.write(text);
@@ -100,7 +100,7 @@ public record Etcdctl(String address) {
       }
     }
 
-    /// Writes something for it to read, with more to come.
+    /// Writes to standard input and leaves it open.
     public void say(String text) {
       try {
         var out = process.outputWriter(UTF_8);
@@ -111,7 +111,7 @@ public record Etcdctl(String address) {
       }
     }
 
-    /// Interrupts it as people do.
+    /// Sends SIGTERM and waits for the exit.
     public void interrupt() {
       process.destroy();
       awaitEnd();

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
-/// A program that others have made, as a process with a directory of its own, which goes with it.
+/// Runs a third-party program in a temporary directory that is deleted on close.
 public final class ForeignProgram implements AutoCloseable {
   private final String name;
   private final Path home;
@@ -21,13 +21,13 @@ public final class ForeignProgram implements AutoCloseable {
     this.process = process;
   }
 
-  /// Whether a program is where the system looks for programs.
+  /// Whether the program is on the `PATH`.
   public static boolean isInstalled(String program) {
     return Arrays.stream(System.getenv("PATH").split(File.pathSeparator, -1))
         .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
   }
 
-  /// An empty directory for a program.
+  /// Creates a temporary directory for a program.
   static Path home(String name) {
     try {
       return Files.createTempDirectory("cairn-it-" + name + '-');
@@ -36,8 +36,7 @@ public final class ForeignProgram implements AutoCloseable {
     }
   }
 
-  /// Starts the program that the first word of `line` names; its output goes into the file `log` in
-  /// `home`.
+  /// Starts a command line. Its output goes to the file `log` in `home`.
   static ForeignProgram start(Path home, String... line) {
     try {
       var process =

@@ -10,13 +10,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// A PD without stores, serving from the start until closed, with a directory of its own.
+/// A single PD without stores, in a temporary directory.
 public final class LonePd implements AutoCloseable {
   private final Channels channels = new Channels();
   private final Path home;
   private final Member pd;
 
-  /// Starts it and waits until it serves.
+  /// Starts PD and waits until it serves.
   public LonePd() {
     try {
       home = Files.createTempDirectory("cairn-it-");
@@ -27,7 +27,7 @@ public final class LonePd implements AutoCloseable {
     start();
   }
 
-  /// Starts it again after its death.
+  /// Starts or restarts PD and waits until it serves.
   public void start() {
     pd.process().start();
     RealCluster.awaiting("PD serves")
@@ -40,7 +40,7 @@ public final class LonePd implements AutoCloseable {
         });
   }
 
-  /// Kills it.
+  /// Sends SIGKILL and waits for the exit.
   public void kill() {
     pd.process().kill();
   }
@@ -50,12 +50,12 @@ public final class LonePd implements AutoCloseable {
     return pd.address();
   }
 
-  /// What it says.
+  /// Queries this PD.
   public PdView view() {
     return new PdView(channels, () -> List.of(pd.address()));
   }
 
-  /// A channel to it.
+  /// A channel to the client port.
   public ManagedChannel channel() {
     return channels.to(pd.address());
   }

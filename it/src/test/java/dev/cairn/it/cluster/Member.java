@@ -13,13 +13,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// A PD or a store of a cluster: a process with its addresses and its data directory.
+/// A PD or store process of a test cluster, with its addresses and data directory.
 ///
-/// @param process the process
-/// @param address where clients call it, `host:port`
-/// @param statusAddress where its HTTP is; PD has one address for both
-/// @param peerAddress where others of its kind call it; only several PDs have one for that
-/// @param dataDir its data directory
+/// @param address the client address, `host:port`
+/// @param statusAddress the HTTP address; for PD, the same as `address`
+/// @param peerAddress the peer address; differs from `address` only with several PDs
 public record Member(
     CairnProcess process, String address, String statusAddress, String peerAddress, Path dataDir) {
   private static final String HOST = "127.0.0.1:";
@@ -41,7 +39,7 @@ public record Member(
     return new Member(process(home, name, arguments), address, address, peerAddress, dataDir);
   }
 
-  /// Several PDs that found a cluster together, not started yet.
+  /// Several PDs that bootstrap a cluster together, not started yet.
   static List<Member> pds(Path home, int count) {
     var addresses = new ArrayList<String>();
     for (int i = 1; i <= count; i++) {
@@ -74,7 +72,7 @@ public record Member(
     return store(home, name, pdAddress, address, home.resolve(name), more);
   }
 
-  /// A store that everybody else reaches only through the proxy, not started yet.
+  /// A store that is reachable only through the proxy, not started yet.
   public static Member storeBehind(TcpProxy proxy, Path home, String name, String pdAddress) {
     var addresses = List.of("--addr", proxy.target(), "--advertise-addr", proxy.address());
     return store(home, name, pdAddress, proxy.address(), addresses, home.resolve(name));
@@ -98,7 +96,7 @@ public record Member(
     return new Member(process(home, name, arguments), address, statusAddress, address, dataDir);
   }
 
-  /// The same with other options for its JVM, not started yet.
+  /// An unstarted copy with different JVM options.
   public Member withJvm(String... options) {
     return withJvm(List.of(options));
   }
@@ -107,12 +105,12 @@ public record Member(
     return new Member(process.withJvm(options), address, statusAddress, peerAddress, dataDir);
   }
 
-  /// Its process's name.
+  /// The process name.
   public String name() {
     return process.name();
   }
 
-  /// The HTTP status with which it answers on its status port, 0 if it does not.
+  /// The HTTP status of a GET on the status port, or 0 if there is no response.
   public int status(String path) {
     try {
       var url = URI.create("http://" + statusAddress + path).toURL();
@@ -141,12 +139,12 @@ public record Member(
     }
   }
 
-  /// How many Regions a store leads, by its own count.
+  /// The number of Regions that this store leads, from its metrics.
   public int leaders() {
     return (int) metric("tikv_raftstore_region_count{type=\"leader\"}");
   }
 
-  /// Removes its data. It must be dead.
+  /// Deletes the data directory. The process must not be running.
   public void wipe() {
     if (process.isAlive()) {
       throw new IllegalStateException(name() + " is alive: its data cannot be wiped");

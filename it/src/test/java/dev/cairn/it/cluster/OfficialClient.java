@@ -6,12 +6,9 @@ import org.tikv.common.TiConfiguration;
 import org.tikv.common.TiSession;
 import org.tikv.raw.RawKVClient;
 
-/// The unmodified official client: a session and its raw client. Thread-safe, as both are.
-///
-/// @param session speaks to PD, and holds the connections
-/// @param raw reads and writes
+/// A session and raw client of the unmodified official Java client. Thread-safe.
 public record OfficialClient(TiSession session, RawKVClient raw) implements AutoCloseable {
-  /// The client forgets to shut its channels down when a store is gone, and complains about it.
+  /// Silenced: the client leaks its channels to a departed store, and logs warnings about that.
   private static final Logger NOISE =
       Logger.getLogger("org.tikv.shade.io.grpc.internal.ManagedChannelOrphanWrapper");
 
@@ -19,8 +16,8 @@ public record OfficialClient(TiSession session, RawKVClient raw) implements Auto
     NOISE.setLevel(Level.OFF);
   }
 
-  /// The client gives a call up after 200 ms by default, which a small machine under load exceeds
-  /// without any fault.
+  /// The client's default RPC timeout is 200 ms, which a small, loaded machine exceeds without any
+  /// fault.
   private static final int CALL_MILLIS_MAX = 3_000;
 
   private static final int OPERATION_MILLIS_MAX = 20_000;
@@ -31,31 +28,31 @@ public record OfficialClient(TiSession session, RawKVClient raw) implements Auto
     return of(configuration(address, OPERATION_MILLIS_MAX));
   }
 
-  /// Connects to the PD at `address`; an operation fails soon that finds nobody.
+  /// Connects with a short operation timeout.
   public static OfficialClient impatientTo(String address) {
     return of(configuration(address, IMPATIENT_MILLIS_MAX));
   }
 
-  /// Connects to the PD at `address`; compare-and-swap is allowed only so.
+  /// Connects in atomic mode, which compare-and-swap requires.
   public static OfficialClient atomicTo(String address) {
     return of(atomic(address));
   }
 
-  /// The same, and an operation fails soon that finds nobody.
+  /// Connects in atomic mode with a short operation timeout.
   public static OfficialClient atomicImpatientTo(String address) {
     var configuration = configuration(address, IMPATIENT_MILLIS_MAX);
     configuration.setEnableAtomicForCAS(true);
     return of(configuration);
   }
 
-  /// Connects to the PD at `address` as a client of API V2, compare-and-swap allowed.
+  /// Connects with API V2 in atomic mode.
   public static OfficialClient secondVersionTo(String address) {
     var configuration = atomic(address);
     configuration.setApiVersion(TiConfiguration.ApiVersion.V2);
     return of(configuration);
   }
 
-  /// The same without compare-and-swap, and an operation fails soon that is refused.
+  /// Connects with API V2 and a short operation timeout.
   public static OfficialClient secondVersionImpatientTo(String address) {
     var configuration = configuration(address, IMPATIENT_MILLIS_MAX);
     configuration.setApiVersion(TiConfiguration.ApiVersion.V2);
@@ -74,8 +71,7 @@ public record OfficialClient(TiSession session, RawKVClient raw) implements Auto
     return of(configuration);
   }
 
-  /// Connects to the PD at `address` over TLS with these files; an operation fails soon that finds
-  /// nobody.
+  /// Connects over TLS with these files and a short operation timeout.
   public static OfficialClient securedTo(
       String address, String authority, String certificate, String key) {
     var configuration = configuration(address, IMPATIENT_MILLIS_MAX);
@@ -86,8 +82,8 @@ public record OfficialClient(TiSession session, RawKVClient raw) implements Auto
     return of(configuration);
   }
 
-  /// The client repeats a compare-and-swap that is not answered in time, and the second one finds
-  /// what the first has written. So a call gets as much time as its operation.
+  /// The client retries a compare-and-swap that times out, and the retry then conflicts with the
+  /// first attempt's write. So the RPC timeout is raised to the operation timeout.
   private static TiConfiguration atomic(String address) {
     var configuration = configuration(address, OPERATION_MILLIS_MAX);
     configuration.setTimeout(OPERATION_MILLIS_MAX);
@@ -111,7 +107,7 @@ public record OfficialClient(TiSession session, RawKVClient raw) implements Auto
     return new OfficialClient(session, session.createRawClient());
   }
 
-  /// A timestamp of PD's.
+  /// A timestamp from PD.
   public long timestamp() {
     return session.getTimestamp().getVersion();
   }

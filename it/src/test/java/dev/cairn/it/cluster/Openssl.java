@@ -10,14 +10,13 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The system's openssl as an authority that gives out certificates for this machine, and as a
-/// client that looks at servers' certificates.
+/// Uses the installed openssl as a CA for localhost certificates and as a TLS client.
 ///
-/// @param dir where its files are: `ca.pem`, and `NAME.pem` and `NAME.key` of each certificate
+/// @param dir holds `ca.pem`, and `NAME.pem` and `NAME.key` for each certificate
 public record Openssl(Path dir) {
   private static final String EXTENSIONS = "subjectAltName=IP:127.0.0.1,DNS:localhost\n";
 
-  /// An authority whose files are in `dir`.
+  /// Creates a CA in `dir`.
   public Openssl {
     write(dir.resolve("extensions"), EXTENSIONS);
     run(
@@ -34,12 +33,12 @@ public record Openssl(Path dir) {
     }
   }
 
-  /// A file of the authority's.
+  /// The path of a file in the CA's directory.
   public String file(String name) {
     return dir.resolve(name).toString();
   }
 
-  /// Gives `name` a certificate with that common name; a file that is there is replaced.
+  /// Issues the certificate `name` with this common name, replacing any existing files.
   public void issue(String name, String commonName) {
     run(
         dir,
@@ -62,16 +61,14 @@ public record Openssl(Path dir) {
     }
   }
 
-  /// What `openssl s_client` says of a server, asked for HTTP/2.
-  ///
-  /// @param more further arguments
+  /// Runs `openssl s_client` against a server with ALPN h2 and returns the output.
   public String connect(String address, String more) {
     return run(
         dir,
         "s_client -connect " + address + " -alpn h2 -CAfile ca.pem -verify_return_error " + more);
   }
 
-  /// Runs it to its end; all that it says, whatever its exit code.
+  /// Runs openssl and returns its output, whatever the exit code.
   private static String run(Path dir, String arguments) {
     var line = new ArrayList<>(List.of("openssl"));
     line.addAll(List.of(arguments.split(" ")));

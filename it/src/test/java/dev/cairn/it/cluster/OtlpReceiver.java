@@ -16,7 +16,7 @@ public final class OtlpReceiver implements AutoCloseable {
   private final List<Span> spans = new CopyOnWriteArrayList<>();
   private final HttpServer server;
 
-  /// Not started yet.
+  /// Binds a free port without starting to serve.
   public OtlpReceiver() {
     try {
       server =

@@ -13,10 +13,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.regex.Pattern;
 
-/// The only way out of one process: it calls all others through this proxy (HTTP's CONNECT, RFC
-/// 9110, 9.3.6, which gRPC uses if the JVM is told so), so it can be cut off from any of them.
-/// Together, the outlets of all processes make any partition of a network on one machine, without
-/// root's rights.
+/// An HTTP CONNECT proxy (RFC 9110, 9.3.6) for all outgoing gRPC connections of one process, which
+/// can be cut per destination. With one proxy per process, a test can create any network partition
+/// on one machine without root.
 ///
 /// Thread-safe.
 final class Outlet implements AutoCloseable {
@@ -39,16 +38,16 @@ final class Outlet implements AutoCloseable {
     Thread.ofPlatform().daemon().name("outlet-" + listener.getLocalPort()).start(this::accept);
   }
 
-  /// What the process's JVM has to be told.
+  /// The JVM options that route a process through this proxy.
   List<String> jvmOptions() {
     return List.of(
         "-Dhttps.proxyHost=" + HERE.getHostAddress(),
         "-Dhttps.proxyPort=" + listener.getLocalPort(),
-        // By default, local addresses are called without a proxy.
+        // By default, local addresses bypass the proxy.
         "-Dhttp.nonProxyHosts=");
   }
 
-  /// What happens from now on to connections with whoever listens at `address`, `host:port`.
+  /// Sets the state of existing and future connections to `address` (`host:port`).
   void set(String address, Passage next) {
     cable(Integer.parseInt(address.substring(address.lastIndexOf(':') + 1))).set(next);
   }
@@ -73,7 +72,7 @@ final class Outlet implements AutoCloseable {
         var caller = listener.accept();
         Thread.ofVirtual().start(() -> connect(caller));
       } catch (IOException _) {
-        // Closed, which ends the loop, or a caller that has gone already.
+        // The listener was closed, which ends the loop, or the client disconnected.
       }
     }
   }
@@ -82,7 +81,7 @@ final class Outlet implements AutoCloseable {
     try {
       cable(wantedPort(caller)).join(caller, CONNECTED);
     } catch (IOException _) {
-      // The caller has gone before it said where it wants to go.
+      // The client disconnected before it sent a valid request.
     }
   }
 

@@ -1,11 +1,11 @@
 package dev.cairn.it.cluster;
 
-/// What happens to the bytes of connections.
+/// The state of proxied connections.
 public enum Passage {
-  /// They pass.
+  /// Bytes are forwarded.
   OPEN,
-  /// Connections are reset, new ones too.
+  /// Existing and new connections are reset.
   CUT,
-  /// They stand still in both directions, and pass once it is open again: late, and in order.
+  /// Bytes are held in both directions, and delivered in order when the link reopens.
   SILENT
 }

@@ -20,7 +20,7 @@ import kvproto.pdpb.RequestHeader;
 import kvproto.pdpb.ScanRegionsRequest;
 import org.jspecify.annotations.Nullable;
 
-/// What PD says, asked anew at each call. Throws `StatusRuntimeException` while PD is down.
+/// Queries PD, without caching. Throws `StatusRuntimeException` while PD is down.
 public final class PdView {
   private static final long SECONDS_PER_CALL = 5;
 
@@ -32,7 +32,7 @@ public final class PdView {
     this.members = members;
   }
 
-  /// The `host:port` of the PD that leads, according to the first that answers.
+  /// The `host:port` of the PD leader, according to the first member that knows one.
   public String leader() {
     @Nullable StatusRuntimeException last = null;
     for (var address : members.get()) {
@@ -53,12 +53,12 @@ public final class PdView {
         : last;
   }
 
-  /// Calls with a deadline of their own each.
+  /// A stub for the leader, with a fresh deadline.
   public PDGrpc.PDBlockingStub calls() {
     return calls(SECONDS_PER_CALL);
   }
 
-  /// The same for what PD answers only once Regions have been divided.
+  /// A stub with a long deadline, for calls that wait for Region splits.
   public PDGrpc.PDBlockingStub patientCalls() {
     return calls(RealCluster.DEADLINE.toSeconds());
   }
@@ -69,7 +69,7 @@ public final class PdView {
     return PDGrpc.newBlockingStub(channels.to(leader)).withDeadlineAfter(seconds, TimeUnit.SECONDS);
   }
 
-  /// What every request carries.
+  /// The request header with the cluster id.
   public RequestHeader header() {
     var members = calls().getMembers(GetMembersRequest.getDefaultInstance());
     return RequestHeader.newBuilder().setClusterId(members.getHeader().getClusterId()).build();
@@ -105,7 +105,7 @@ public final class PdView {
         .build();
   }
 
-  /// Whether PD is about to move, spread, merge or divide any Region.
+  /// Whether any Region has a running operator.
   public boolean isOperating() {
     var question = GetOperatorRequest.newBuilder().setHeader(header());
     return regions().stream()
@@ -120,7 +120,7 @@ public final class PdView {
     return calls().getStore(request).getStore().getAddress();
   }
 
-  /// For people: everything above.
+  /// The stores and Regions, for failure messages.
   String describe() {
     return "stores:\n" + stores() + "\nregions:\n" + regions();
   }

@@ -9,10 +9,10 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Free ports of 127.0.0.1, each given out once.
+/// Allocates free ports on 127.0.0.1, each only once.
 ///
-/// They lie below the range from which the system serves outgoing connections (32768 and up on
-/// Linux), so that a port stays free while the process that owns it is down.
+/// They are below the ephemeral range (32768 and up on Linux), so a port stays free while the
+/// process that owns it is down.
 ///
 /// Concurrent test JVMs take their ports from different blocks. A JVM reserves a block by listening
 /// on its first port until it exits.
@@ -26,7 +26,7 @@ public final class Ports {
 
   private Ports() {}
 
-  /// The next port that nobody listens on.
+  /// The next free port.
   public static synchronized int free() {
     while (true) {
       if (RESERVATIONS.isEmpty() || next == RESERVATIONS.getLast().getLocalPort() + BLOCK_SIZE) {
@@ -56,7 +56,7 @@ public final class Ports {
         "no free port from " + FIRST + " to " + (FIRST + BLOCKS * BLOCK_SIZE));
   }
 
-  /// The first of `count` ports in a row that nobody listens on.
+  /// The first of `count` consecutive free ports.
   public static synchronized int freeRun(int count) {
     int first = free();
     for (int port = first; port < first + count - 1; ) {
@@ -67,7 +67,7 @@ public final class Ports {
     return first;
   }
 
-  /// Whether nobody listens on the port.
+  /// Whether the port can be bound.
   public static boolean isFree(int port) {
     try (var socket = new ServerSocket()) {
       socket.setReuseAddress(true);

@@ -15,8 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// The system's Prometheus as a process that scrapes a cluster every second, with the alerts that
-/// the project ships.
+/// Runs the installed Prometheus with the project's alert rules, scraping a cluster every second.
 public final class Prometheus implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -24,9 +23,7 @@ public final class Prometheus implements AutoCloseable {
   private final String address = "127.0.0.1:" + Ports.free();
   private final ForeignProgram program;
 
-  /// Starts it and waits until it answers.
-  ///
-  /// @param alerts the file with the rules
+  /// Starts Prometheus with the rules file `alerts` and waits until it responds.
   public Prometheus(RealCluster cluster, Path alerts) {
     var home = ForeignProgram.home("prometheus");
     try {
@@ -62,18 +59,18 @@ public final class Prometheus implements AutoCloseable {
     return String.join(", ", members.stream().map(Member::statusAddress).toList());
   }
 
-  /// What a query finds, a series each.
+  /// The series that a query returns.
   public JsonNode query(String expression) {
     return ask("query?query=" + URLEncoder.encode(expression, StandardCharsets.UTF_8))
         .path("result");
   }
 
-  /// The rules it has read.
+  /// The loaded rules.
   public JsonNode rules() {
     return ask("rules").path("groups").path(0).path("rules");
   }
 
-  /// Throws [IllegalStateException] if it refuses to answer.
+  /// Throws [IllegalStateException] if the API returns an error.
   private JsonNode ask(String path) {
     var request =
         HttpRequest.newBuilder(URI.create("http://" + address + "/api/v1/" + path))

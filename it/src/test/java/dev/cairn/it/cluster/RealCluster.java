@@ -28,13 +28,13 @@ import kvproto.pdpb.Region;
 import kvproto.pdpb.SplitAndScatterRegionsRequest;
 import org.awaitility.core.ConditionFactory;
 
-/// A PD and some stores as processes of their own, on free ports and with data directories of their
-/// own below one temporary directory. A test class holds one by [ClusterExtension].
+/// A cluster of PD and store processes on free ports, with data directories under one temporary
+/// directory. Test classes get one from [ClusterExtension].
 ///
-/// Not thread-safe, but for sessions and what PD says.
+/// Not thread-safe, except for client sessions and PD queries.
 public final class RealCluster implements AutoCloseable {
-  /// How long a condition is awaited that says nothing about time; `-Dit.deadline=SECONDS` for a
-  /// machine that has much else to do.
+  /// The timeout for conditions whose duration is not under test. Raise it on a busy machine with
+  /// `-Dit.deadline=SECONDS`.
   public static final Duration DEADLINE =
       Duration.ofSeconds(Long.getLong("it.deadline", 300).longValue());
 
@@ -50,17 +50,17 @@ public final class RealCluster implements AutoCloseable {
   private final List<Member> pds;
   private final PdView pdView;
 
-  /// A cluster of that many stores, not started yet.
+  /// A cluster with this many stores, not started yet.
   public RealCluster(int storeCount) {
     this(storeCount, List.of());
   }
 
-  /// The same, with more arguments for each store.
+  /// A cluster with extra arguments for each store.
   public RealCluster(int storeCount, List<String> storeArguments) {
     this(storeCount, storeArguments, List.of());
   }
 
-  /// The same, with more arguments for PD, too.
+  /// A cluster with extra arguments for each store and for PD.
   public RealCluster(int storeCount, List<String> storeArguments, List<String> pdArguments) {
     this(pdArguments);
     for (int i = 1; i <= storeCount; i++) {
@@ -68,7 +68,7 @@ public final class RealCluster implements AutoCloseable {
     }
   }
 
-  /// A cluster of stores that everybody reaches only through a proxy each, not started yet.
+  /// A cluster in which each store is reachable only through its own proxy, not started yet.
   public static RealCluster behindProxies(int storeCount) {
     var cluster = new RealCluster(List.of());
     for (int i = 1; i <= storeCount; i++) {
@@ -97,7 +97,7 @@ public final class RealCluster implements AutoCloseable {
     return cluster;
   }
 
-  /// A cluster of several PDs and of stores that know all of them, not started yet.
+  /// A cluster with several PDs, not started yet.
   public static RealCluster withPds(int pdCount, int storeCount) {
     var cluster = new RealCluster(home -> Member.pds(home, pdCount));
     for (int i = 1; i <= storeCount; i++) {
@@ -107,7 +107,7 @@ public final class RealCluster implements AutoCloseable {
     return cluster;
   }
 
-  /// The same, but each process can be cut off from all others: [#isolate].
+  /// Like [#withPds], but supports [#isolate].
   public static RealCluster wired(int pdCount, int storeCount) {
     var cluster = new RealCluster(home -> Member.pds(home, pdCount));
     cluster.pds.replaceAll(cluster::wire);
@@ -146,7 +146,7 @@ public final class RealCluster implements AutoCloseable {
     var started = members().stream().filter(member -> !member.process().isAlive()).toList();
     started.forEach(member -> member.process().start());
     awaitReplicated();
-    // What PD remembers of replicas says nothing of who is still on its way.
+    // PD's persisted Region metadata does not show whether a process is still starting.
     for (var member : started) {
       if (pds.contains(member)) {
         awaitPd(member);
@@ -167,7 +167,7 @@ public final class RealCluster implements AutoCloseable {
         });
   }
 
-  /// Below it are the data directories and the logs.
+  /// The parent directory of the data directories and logs.
   public Path home() {
     return home;
   }
@@ -182,7 +182,7 @@ public final class RealCluster implements AutoCloseable {
     return List.copyOf(pds);
   }
 
-  /// The PD that leads, according to the first that answers.
+  /// The PD leader, according to the first member that knows one.
   public Member leadingPd() {
     var address = pdView.leader();
     return pds.stream().filter(pd -> pd.address().equals(address)).findFirst().orElseThrow();
@@ -196,14 +196,14 @@ public final class RealCluster implements AutoCloseable {
     return pd;
   }
 
-  /// That PD belongs to the cluster no more, and is dead.
+  /// Drops a stopped PD from this object's member list.
   public void forgetPd(Member pd) {
     if (pd.process().isAlive() || !pds.remove(pd)) {
       throw new IllegalStateException(pd.name() + " is alive, or not a PD");
     }
   }
 
-  /// Where all PDs are, as clients and stores are told.
+  /// The comma-separated client addresses of all PDs.
   public String pdAddresses() {
     return String.join(",", pds.stream().map(Member::address).toList());
   }
@@ -213,27 +213,27 @@ public final class RealCluster implements AutoCloseable {
     return List.copyOf(stores);
   }
 
-  /// One more store for a [#wired] cluster, on a free port and with an empty disk; not started yet.
+  /// Adds an empty store to a [#wired] cluster, without starting it.
   public Member addStore(String name) {
     var store = wire(Member.store(home, name, pdAddresses(), List.of()));
     stores.add(store);
     return store;
   }
 
-  /// From now on the cluster is well without this store, which is dead.
+  /// Drops a stopped store, so that waits no longer expect it.
   public void retire(Member store) {
     if (isAlive(store) || !stores.remove(store)) {
       throw new IllegalStateException(store.name() + " is alive, or unknown");
     }
   }
 
-  /// Nothing that this process and others send each other arrives, until it [#rejoin]s. Of a
-  /// [#wired] cluster.
+  /// Stalls all traffic between this process and the others until [#rejoin]. Requires a [#wired]
+  /// cluster.
   public void isolate(Member member) {
     pass(member, Passage.SILENT);
   }
 
-  /// It and the others reach each other again.
+  /// Ends the partition.
   public void rejoin(Member member) {
     pass(member, Passage.OPEN);
   }
@@ -250,7 +250,7 @@ public final class RealCluster implements AutoCloseable {
     }
   }
 
-  /// The proxy before that store.
+  /// The proxy in front of a store.
   public TcpProxy proxy(Member store) {
     return Objects.requireNonNull(proxies.get(store), "made by behindProxies");
   }
@@ -262,7 +262,7 @@ public final class RealCluster implements AutoCloseable {
     return all;
   }
 
-  /// What PD says.
+  /// Queries PD.
   public PdView pdView() {
     return pdView;
   }
@@ -272,12 +272,12 @@ public final class RealCluster implements AutoCloseable {
     return channels;
   }
 
-  /// An official client, to be closed.
+  /// A new official client, which the caller must close.
   public OfficialClient client() {
     return OfficialClient.to(pdAddresses());
   }
 
-  /// Waits for a condition that may fail to be asked for while processes are down.
+  /// Waits for a condition, ignoring gRPC errors from processes that are down.
   public static ConditionFactory awaiting(String what) {
     return await(what)
         .atMost(DEADLINE)
@@ -287,8 +287,8 @@ public final class RealCluster implements AutoCloseable {
         .ignoreException(StatusRuntimeException.class);
   }
 
-  /// Waits until all stores are up, and every Region has a leader and its replicas, on all stores
-  /// or three of them, none behind.
+  /// Waits until all stores are up and every Region has a leader and three up-to-date voters, or
+  /// one per store if there are fewer stores.
   public void awaitReplicated() {
     int wanted = Math.min(REPLICAS, stores.size());
     awaiting(wanted + " replicas of everything, with a leader")
@@ -302,13 +302,13 @@ public final class RealCluster implements AutoCloseable {
         });
   }
 
-  /// Waits until PD does nothing to any Region, and everything is replicated. PD may begin anew.
+  /// Waits until no operator is running and everything is replicated. PD may start new ones later.
   public void awaitSettled() {
     awaiting("the end of all operators").until(() -> !pdView.isOperating());
     awaitReplicated();
   }
 
-  /// Lets Regions begin at these keys, and returns when they are spread over the stores.
+  /// Splits Regions at these keys and waits until they are scattered.
   public void spreadRegions(List<String> keys) {
     var wish =
         SplitAndScatterRegionsRequest.newBuilder().setHeader(pdView.header()).setRetryLimit(20);
@@ -317,11 +317,11 @@ public final class RealCluster implements AutoCloseable {
     if (answer.getSplitFinishedPercentage() != 100) {
       throw new AssertionError("not all Regions were divided: " + answer);
     }
-    // PD answers once it has begun to spread them.
+    // PD responds as soon as scattering has started.
     awaitSettled();
   }
 
-  /// Waits until a store that was started answers.
+  /// Waits until a started store passes its health check.
   public void awaitServing(Member store, Duration atMost) {
     awaiting(store.name() + " serves")
         .atMost(atMost)
@@ -372,7 +372,7 @@ public final class RealCluster implements AutoCloseable {
         .orElseThrow(() -> new AssertionError("no replica on " + store.name()));
   }
 
-  /// Waits until a store answers as the leader of the Region that holds the key.
+  /// Waits until a store serves as the leader of the Region that holds the key.
   public Member awaitLeader(ByteString key) {
     var found = new ArrayList<Member>();
     awaiting("a leader")
@@ -396,7 +396,7 @@ public final class RealCluster implements AutoCloseable {
         .orElseThrow(() -> new AssertionError("PD knows a store at " + address));
   }
 
-  /// For people: what PD says, and the end of every log.
+  /// PD's view and the tail of every log, for failure messages.
   String describe() {
     var text = new StringBuilder("=== the cluster in " + home + "\n");
     try {
@@ -412,7 +412,7 @@ public final class RealCluster implements AutoCloseable {
     return text.toString();
   }
 
-  /// Kills what is alive and removes all data.
+  /// Kills all processes and deletes all data.
   @Override
   public void close() {
     channels.close();

@@ -6,18 +6,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// `cairn ctl region` as a process of its own, as an operator runs it.
+/// The result of running `cairn ctl region --check` as a child process.
 ///
-/// @param code its exit code
-/// @param output all that it said
+/// @param code the exit code
+/// @param output standard output and standard error
 public record RegionTool(int code, String output) {
   private static final Duration TAKES_AT_MOST = Duration.ofMinutes(10);
   private static final AtomicInteger RUNS = new AtomicInteger();
 
-  /// PD's own limit.
+  /// PD's default `merge-schedule-limit`.
   private static final int MERGES_MAX = 8;
 
-  /// `cairn ctl region --check` of the whole cluster, with more arguments.
+  /// Checks the cluster, with extra arguments.
   public static RegionTool check(RealCluster cluster, String... more) {
     var arguments = new ArrayList<>(List.of("ctl", "region", "--check", "--timeout", "60"));
     arguments.addAll(List.of("--pd", cluster.pd().address()));
@@ -31,7 +31,8 @@ public record RegionTool(int code, String output) {
     }
   }
 
-  /// The same, while PD merges nothing: pairs of Regions that become one meanwhile are not counted.
+  /// Checks with merges disabled, because keys of Regions that merge during the check are not
+  /// counted.
   public static RegionTool checkWithoutMerges(RealCluster cluster) {
     limitMerges(cluster, 0);
     cluster.awaitSettled();

@@ -13,22 +13,20 @@ import kvproto.metapb.Peer;
 import kvproto.metapb.Region;
 import kvproto.tikvpb.TikvGrpc;
 
-/// One replica of a Region on one store, asked without a client in between.
+/// Sends RPCs directly to one peer of a Region, without a client library.
 ///
-/// @param channels to the stores
-/// @param address of the store
-/// @param region as PD describes it
-/// @param peer the replica
+/// @param address the store's address
+/// @param region as PD reported it
 public record Replica(Channels channels, String address, Region region, Peer peer) {
   private static final long SECONDS_PER_CALL = 20;
 
-  /// Calls with a deadline of their own each.
+  /// A stub with a fresh deadline.
   public TikvGrpc.TikvBlockingStub calls() {
     return TikvGrpc.newBlockingStub(channels.to(address))
         .withDeadlineAfter(SECONDS_PER_CALL, TimeUnit.SECONDS);
   }
 
-  /// What a request to this replica carries if only the leader may answer.
+  /// The context for a request that only the leader may serve.
   public Context toLeader() {
     return Context.newBuilder()
         .setRegionId(region.getId())
@@ -37,26 +35,25 @@ public record Replica(Channels channels, String address, Region region, Peer pee
         .build();
   }
 
-  /// What a request to this replica carries if a follower may answer, after asking the leader how
-  /// far it must have come.
+  /// The context for a replica read, which a follower serves after a read index.
   public Context toAnyReplica() {
     return toLeader().toBuilder().setReplicaRead(true).build();
   }
 
-  /// Whether it answers as the leader.
+  /// Whether this peer serves leader reads.
   public boolean leads() {
     var request =
         RawGetRequest.newBuilder().setContext(toLeader()).setKey(region.getStartKey()).build();
     return !calls().rawGet(request).hasRegionError();
   }
 
-  /// Reads a key here.
+  /// Reads a key with a replica read.
   public RawGetResponse get(ByteString key) {
     return calls()
         .rawGet(RawGetRequest.newBuilder().setContext(toAnyReplica()).setKey(key).build());
   }
 
-  /// The checksum over all of the Region's data here, up to date when asked.
+  /// The checksum of this peer's whole Region, up to date as of the call.
   public RawChecksumResponse checksum() {
     var all = KeyRange.newBuilder().setStartKey(region.getStartKey()).setEndKey(region.getEndKey());
     return calls()

@@ -7,7 +7,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// The way into a server of 127.0.0.1, which can be cut.
+/// A proxy in front of one local server, whose connections can be cut or stalled.
 ///
 /// Thread-safe.
 public final class TcpProxy implements AutoCloseable {
@@ -19,7 +19,7 @@ public final class TcpProxy implements AutoCloseable {
   private final Cable cable = new Cable(target);
   private final AtomicInteger callers = new AtomicInteger();
 
-  /// Between two free ports.
+  /// Picks free ports for the proxy and the server.
   public TcpProxy() {
     try {
       listener = new ServerSocket();
@@ -30,22 +30,22 @@ public final class TcpProxy implements AutoCloseable {
     Thread.ofPlatform().daemon().name("proxy-" + listener.getLocalPort()).start(this::accept);
   }
 
-  /// Where it listens, `host:port`.
+  /// The proxy's `host:port`.
   public String address() {
     return HERE.getHostAddress() + ":" + listener.getLocalPort();
   }
 
-  /// Where the server has to listen, `host:port`.
+  /// The `host:port` on which the server must listen.
   public String target() {
     return HERE.getHostAddress() + ":" + target.getPort();
   }
 
-  /// How many connections were begun so far, whatever became of them.
+  /// The number of connections accepted so far.
   public int callers() {
     return callers.get();
   }
 
-  /// From now on.
+  /// Applies to existing and future connections.
   public void set(Passage next) {
     cable.set(next);
   }
@@ -67,7 +67,7 @@ public final class TcpProxy implements AutoCloseable {
         callers.incrementAndGet();
         cable.join(caller, NOTHING);
       } catch (IOException _) {
-        // Closed, which ends the loop, or a caller that has gone already.
+        // The listener was closed, which ends the loop, or the client disconnected.
       }
     }
   }

@@ -9,10 +9,10 @@ import java.lang.ProcessBuilder.Redirect;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Sees to it that no process started here outlives this JVM, even if the JVM is killed.
+/// Kills child processes when this JVM exits, even if the JVM is killed.
 ///
-/// A shell reads, line by line, which processes are alive now. When its input ends, which the
-/// system brings about however this JVM dies, it kills the last ones it heard of.
+/// A shell reads the current list of live process ids, one list per line. However the JVM dies, the
+/// shell's input reaches end of file, and it kills the processes in the last list.
 final class Undertaker {
   private static final Undertaker INSTANCE = new Undertaker();
   private static final String SCRIPT =

@@ -1,9 +1,9 @@
-/// Real processes: starting, killing, wiping and asking them.
+/// The harness that starts, kills, wipes and queries real processes.
 ///
-/// [dev.cairn.it.cluster.RealCluster] is where to begin: a PD and some stores, each a JVM of its
-/// own on free ports of 127.0.0.1 with a data directory of its own. Nothing here waits a fixed
-/// time: conditions are awaited, with a deadline. No process outlives the JVM of the test, however
-/// that one ends ([dev.cairn.it.cluster.Undertaker]).
+/// Start at [dev.cairn.it.cluster.RealCluster]: PD and stores, each in its own JVM with its own
+/// data directory, on free ports of 127.0.0.1. The harness never sleeps for a fixed time; it waits
+/// for conditions with a deadline. No process outlives the test JVM
+/// ([dev.cairn.it.cluster.Undertaker]).
 @NullMarked
 package dev.cairn.it.cluster;
 

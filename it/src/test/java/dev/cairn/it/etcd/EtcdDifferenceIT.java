@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 
-/// PD answers clients of etcd as the system's etcd does.
+/// Differential test of PD's etcd API against the installed etcd.
 @Tag("seeded")
 final class EtcdDifferenceIT {
   private static final int QUESTIONS = Integer.getInteger("it.etcd.questions", 3000);

@@ -13,8 +13,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/// The system's `etcdctl`, an unmodified client of etcd, works against PD. Each test has keys of
-/// its own.
+/// Runs the installed, unmodified `etcdctl` against PD. Each test uses its own keys.
 final class EtcdctlIT {
   private static @Nullable LonePd pd;
 
@@ -101,7 +100,7 @@ final class EtcdctlIT {
   @Test
   void aLeaseKeepsItsKeysUntilItEndsOrIsRevoked() {
     var ctl = etcdctl();
-    // Each must last until the next etcdctl has started, on a busy machine, too.
+    // Each lease must outlast the start of the next etcdctl, even on a busy machine.
     var kept = grant(10);
     try (var keeper = ctl.start("lease", "keep-alive", kept)) {
       keeper.awaitOutput("keepalived with TTL(10)");
@@ -183,7 +182,7 @@ final class EtcdctlIT {
     assertThat(ctl.run("lease", "timetolive", lease, "--keys")).contains("kept/b");
   }
 
-  /// The newest revision.
+  /// The current revision.
   private static long revision() {
     var status = etcdctl().run("get", "nothing", "--write-out=json");
     var found = Pattern.compile("\"revision\":(\\d+)").matcher(status);
@@ -191,7 +190,7 @@ final class EtcdctlIT {
     return Long.parseLong(found.group(1));
   }
 
-  /// The id of a new lease, as `etcdctl` wants it.
+  /// Grants a lease and returns its id in `etcdctl`'s format.
   private static String grant(int seconds) {
     var answer = etcdctl().run("lease", "grant", "" + seconds);
     var found = Pattern.compile("lease (\\w+) granted").matcher(answer);

@@ -15,14 +15,12 @@ import kvproto.etcdserverpb.LeaseStatus;
 import kvproto.etcdserverpb.LeaseTimeToLiveResponse;
 import kvproto.etcdserverpb.ResponseHeader;
 
-/// A request that has one answer.
-///
-/// @param method where it goes
-/// @param request what is asked
+/// A unary etcd RPC that can be sent to either server.
 record Question<Q extends Message, A extends Message>(MethodDescriptor<Q, A> method, Q request) {
   private static final long SECONDS = 20;
 
-  /// All fields of the answer but who gave it and in which term, or the status and its words.
+  /// Returns the response as text without the cluster id, member id and term, or the error's code
+  /// and description.
   String ask(Channel channel) {
     try {
       var options = CallOptions.DEFAULT.withDeadlineAfter(SECONDS, TimeUnit.SECONDS);
@@ -41,7 +39,7 @@ record Question<Q extends Message, A extends Message>(MethodDescriptor<Q, A> met
         switch (answer) {
           case ResponseHeader header ->
               header.toBuilder().clearClusterId().clearMemberId().clearRaftTerm();
-          // The two were not asked at the same moment, and etcd has no order for keys.
+          // The servers are called at different times, and etcd does not order a lease's keys.
           case LeaseTimeToLiveResponse lease ->
               lease.toBuilder()
                   .setTTL(Long.signum(lease.getTTL()))

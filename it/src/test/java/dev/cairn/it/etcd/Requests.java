@@ -22,10 +22,10 @@ import kvproto.etcdserverpb.RequestOp;
 import kvproto.etcdserverpb.TxnRequest;
 import kvproto.etcdserverpb.WatchCreateRequest;
 
-/// Requests from a seed: few keys, values and leases, so that they meet; good ones, odd ones and
-/// wrong ones.
+/// Generates valid, unusual and invalid etcd requests from a seed. It uses few keys, values and
+/// leases, so that requests interact.
 final class Requests {
-  /// So few that Go's sort leaves equal pairs in the order of their keys.
+  /// Few enough that Go's unstable sort leaves equal pairs in key order.
   private static final int KEYS = 10;
 
   private static final int LEASES = 4;
@@ -35,7 +35,7 @@ final class Requests {
   private final SplittableRandom dice;
   private final Set<Long> compactions = new HashSet<>();
 
-  /// The newest revision that was heard of, to ask around it.
+  /// The latest revision seen; requests use revisions near it.
   private long revision = 1;
 
   Requests(long seed) {
@@ -46,7 +46,7 @@ final class Requests {
     revision = Math.max(revision, newest);
   }
 
-  /// The next request that has one answer.
+  /// The next unary request.
   Question<?, ?> next() {
     int what = dice.nextInt(100);
     if (what < 30) {
@@ -90,8 +90,8 @@ final class Requests {
         LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance());
   }
 
-  /// A watch of the past; it hears of changes of the key it begins with. It does not begin at a
-  /// compaction, because etcd 3.4 forgets what that very revision deleted, and PD does not.
+  /// A watch, usually from a past revision, that covers its start key. It never starts at a
+  /// compaction revision, because etcd 3.4 omits that revision's deletes and PD does not.
   WatchCreateRequest.Builder watch() {
     long from = oneIn(4) ? 0 : Math.clamp(somewhere(), 1, revision);
     var request =
@@ -169,8 +169,8 @@ final class Requests {
     return request.addAllSuccess(steps(depth)).addAllFailure(steps(depth)).build();
   }
 
-  /// etcd 3.4 dies of a transaction that deletes a range without end and then puts a key of it that
-  /// shall keep its value or lease, and of the same transaction again whenever it is started.
+  /// etcd 3.4 crashes on a transaction that deletes an unbounded range and then puts a key in it
+  /// with `ignore_value` or `ignore_lease`, and crashes again on every restart.
   private static boolean isDeadly(TxnRequest txn) {
     var text = txn.toString();
     return text.contains("range_end: \"\\000\"") && text.contains("ignore_");
@@ -233,7 +233,7 @@ final class Requests {
     return 1L + dice.nextInt(LEASES);
   }
 
-  /// Near the newest revision, sometimes beyond it, rarely none at all.
+  /// Near the latest revision, sometimes beyond it, and rarely zero or negative.
   private long somewhere() {
     return oneIn(30) ? -dice.nextInt(3) : revision + 2 - dice.nextInt(30);
   }

@@ -21,8 +21,8 @@ import kvproto.etcdserverpb.WatchRequest;
 import kvproto.etcdserverpb.WatchResponse;
 import kvproto.mvccpb.Event;
 
-/// Asks two servers the same, one after the other: what the second says must be what the first
-/// said, field by field, and so must the words of every refusal.
+/// Sends the same requests to etcd and PD, and asserts that every response field and error message
+/// matches.
 final class SideBySide {
   private static final int WATCH_EVERY = 20;
   private static final Pattern REVISION = Pattern.compile("header \\{\\s+revision: (\\d+)");
@@ -66,8 +66,8 @@ final class SideBySide {
     }
   }
 
-  /// Watches until the last change made here has come, or the watch ends. In how many pieces the
-  /// events come is nobody's promise.
+  /// Watches until the last change made here arrives or the watch ends. How events are batched into
+  /// responses is unspecified, so it is not compared.
   private static String watch(ManagedChannel channel, WatchCreateRequest.Builder request)
       throws InterruptedException {
     var answers = new LinkedBlockingQueue<WatchResponse>();
@@ -107,7 +107,7 @@ final class SideBySide {
     return heard.append(events).toString();
   }
 
-  /// Puts and deletes the key, and answers the revision that the watch hears of last.
+  /// Puts and deletes the key. Returns the last revision that the watch will report.
   private static long change(ManagedChannel channel, ByteString key, boolean onlyPuts) {
     var calls = KVGrpc.newBlockingStub(channel).withDeadlineAfter(20, TimeUnit.SECONDS);
     long put = calls.put(PutRequest.newBuilder().setKey(key).build()).getHeader().getRevision();

@@ -1,4 +1,4 @@
-/// PD as an etcd server: compared with the system's etcd, and driven by the system's `etcdctl`.
+/// Tests of PD's etcd API: compared with the installed etcd, and driven by the installed `etcdctl`.
 @NullMarked
 package dev.cairn.it.etcd;
 

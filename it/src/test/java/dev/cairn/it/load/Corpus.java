@@ -13,14 +13,14 @@ import java.util.TreeMap;
 import java.util.zip.GZIPInputStream;
 import org.tikv.shade.com.google.protobuf.ByteString;
 
-/// Pairs to be stored, in the order of their keys' bytes, unsigned.
+/// Test data sets, as maps sorted by unsigned key bytes.
 public final class Corpus {
   private static final int KEY_BYTES_MAX = 40;
   private static final int VALUE_BYTES_MAX = 256;
 
   private Corpus() {}
 
-  /// The words of a dictionary of American English, each with itself, reversed, as its value.
+  /// The words of an American English dictionary; each value is the reversed word.
   public static NavigableMap<ByteString, ByteString> words(String prefix) {
     var resource =
         Objects.requireNonNull(Corpus.class.getResourceAsStream("/words/american-english.gz"));
@@ -37,7 +37,7 @@ public final class Corpus {
     return pairs;
   }
 
-  /// As many pairs of random bytes: keys of 1 to 40 bytes behind the prefix, values of 0 to 256.
+  /// Random pairs: keys of 1 to 40 bytes after the prefix, values of 0 to 256 bytes.
   public static NavigableMap<ByteString, ByteString> random(String prefix, long seed, int count) {
     var dice = new SplittableRandom(seed);
     var before = ByteString.copyFromUtf8(prefix);
@@ -50,7 +50,7 @@ public final class Corpus {
     return pairs;
   }
 
-  /// A map in the order of the keys' bytes.
+  /// An empty map sorted by unsigned key bytes.
   public static NavigableMap<ByteString, ByteString> empty() {
     return new TreeMap<>(ByteString.unsignedLexicographicalComparator());
   }

@@ -22,15 +22,14 @@ import org.tikv.kvproto.Kvrpcpb.KvPair;
 import org.tikv.raw.RawKVClient;
 import org.tikv.shade.com.google.protobuf.ByteString;
 
-/// Puts very many pairs, in batches that touch Regions everywhere at once, each again until it is
-/// acknowledged; and reads them back. Pairs follow from their numbers, so none is kept here.
+/// Writes many pairs in batches that span all Regions, retrying each until it is acknowledged, and
+/// reads them back. Pairs are derived from their numbers, so none is kept in memory.
 ///
-/// A batch that fails is no fault: the world may be broken just then. One that succeeded and is not
-/// there is.
+/// A failed batch is expected under faults; a lost acknowledged one is a bug.
 public final class ManyPairs implements AutoCloseable {
   private static final int BATCH = 500;
 
-  /// Of so many pairs one stays when most are deleted.
+  /// [#deleteMost] keeps one pair in this many.
   private static final int KEEP_ONE_OF = 50;
 
   private static final int READ_ATTEMPTS = 10;
@@ -38,7 +37,7 @@ public final class ManyPairs implements AutoCloseable {
   private static final int VALUE_BYTES_MIN = 60;
   private static final int VALUE_BYTES_MORE = 120;
 
-  /// Odd, so that numbers go to keys one to one, far apart.
+  /// Odd, so that multiplying by it scatters numbers without collisions.
   private static final int SPREAD = 0x9E3779B1;
 
   private final RawKVClient client;
@@ -53,7 +52,7 @@ public final class ManyPairs implements AutoCloseable {
   private volatile boolean mostDeleted;
   private int allowed;
 
-  /// Threads that are not started yet.
+  /// Creates the threads without starting them.
   public ManyPairs(RawKVClient client, int pairs, int threadCount) {
     this.client = client;
     this.pairs = pairs;
@@ -94,14 +93,14 @@ public final class ManyPairs implements AutoCloseable {
         .toByteArray();
   }
 
-  /// Begins.
+  /// Starts the threads.
   public ManyPairs start() {
     threads.forEach(Thread::start);
     return this;
   }
 
-  /// Lets the load go on up to so many pairs, and then wait for more leave. Before the first call
-  /// it needs none.
+  /// Makes the load pause after `upTo` pairs until the limit is raised. There is no limit
+  /// initially.
   public synchronized void allow(int upTo) {
     allowed = upTo;
     notifyAll();
@@ -118,7 +117,7 @@ public final class ManyPairs implements AutoCloseable {
     }
   }
 
-  /// Deletes most pairs, each batch again until that is acknowledged.
+  /// Deletes most pairs, retrying each batch until it is acknowledged.
   public void deleteMost() {
     for (int next = 0; next < batches(); next++) {
       var keys =
@@ -144,7 +143,7 @@ public final class ManyPairs implements AutoCloseable {
     return number % KEEP_ONE_OF == 0;
   }
 
-  /// How many pairs there shall be once all is acknowledged.
+  /// The expected number of pairs once everything is acknowledged.
   public int left() {
     return mostDeleted ? Math.ceilDiv(pairs, KEEP_ONE_OF) : pairs;
   }
@@ -187,12 +186,12 @@ public final class ManyPairs implements AutoCloseable {
     return acknowledged.get();
   }
 
-  /// What failing calls threw, and how many those were; for people.
+  /// A summary of the failed calls.
   public String failures() {
     return failedCalls + " calls failed: " + failures.stream().distinct().limit(20).toList();
   }
 
-  /// Whether all are acknowledged, or cannot be any more.
+  /// Whether all writer threads have ended.
   public boolean isDone() {
     return threads.stream().noneMatch(Thread::isAlive);
   }
@@ -218,7 +217,7 @@ public final class ManyPairs implements AutoCloseable {
     }
   }
 
-  /// Reads every pair, on some threads, and compares it: all that shall be there are, and no other.
+  /// Reads all keys in parallel and asserts that exactly the expected pairs exist.
   public void checkAll(int threadCount) {
     var next = new AtomicInteger();
     var found = new AtomicLong();
@@ -257,8 +256,8 @@ public final class ManyPairs implements AutoCloseable {
     return answer.size();
   }
 
-  /// Reads until the client gets an answer. It gives a batch two seconds, and pauses for up to half
-  /// a second for each Region of its that is no more; just after many merges that is not enough.
+  /// Retries a failed read. The client allows a batch two seconds and backs off for up to half a
+  /// second per stale Region, which is not enough right after many merges.
   private List<KvPair> read(List<ByteString> keys) {
     for (int attempt = 1; ; attempt++) {
       try {
@@ -271,7 +270,7 @@ public final class ManyPairs implements AutoCloseable {
     }
   }
 
-  /// The client says what is wrong only in the innermost causes.
+  /// Joins the cause chain, since only the innermost causes are informative.
   private static String causes(Throwable failed) {
     return Stream.iterate(failed, Objects::nonNull, Throwable::getCause)
         .map(String::valueOf)

@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
 import org.tikv.shade.com.google.protobuf.ByteString;
 import org.tikv.txn.KVClient;
 
-/// Moves money between accounts in several Regions by transactions of the official client, and adds
-/// all accounts up meanwhile: the sum never changes, whatever dies.
+/// A bank workload on the official client: transfers between accounts in several Regions, while a
+/// reader checks that the total never changes.
 public final class OfficialBank implements AutoCloseable {
   private static final int ACCOUNTS = 12;
   private static final int OPENED = 100;
   private static final int TELLERS = 4;
 
-  /// Whoever dies between the two phases keeps others away for no longer.
+  /// The lock TTL: how long a transaction abandoned after prewrite blocks others.
   private static final long LOCK_MILLIS = 3_000;
 
   private final OfficialClient client;
@@ -40,7 +40,7 @@ public final class OfficialBank implements AutoCloseable {
   private final AtomicReference<String> lastRefusal = new AtomicReference<>("none");
   private final AtomicReference<@Nullable String> wrong = new AtomicReference<>();
 
-  /// Opens all accounts; each begins with another one of `prefixes`.
+  /// Creates the accounts, cycling through `prefixes` for their keys.
   public OfficialBank(OfficialClient client, List<String> prefixes) {
     this.client = client;
     this.reader = client.session().createKVClient();
@@ -53,7 +53,7 @@ public final class OfficialBank implements AutoCloseable {
     new OfficialTransaction(client, client.timestamp(), opened, LOCK_MILLIS).prewrite().commit();
   }
 
-  /// Lets tellers work, and an auditor.
+  /// Starts the transfer threads and the thread that checks the total.
   public void start() {
     for (int i = 0; i < TELLERS; i++) {
       var _ = repeat(this::transfer);
@@ -67,7 +67,7 @@ public final class OfficialBank implements AutoCloseable {
         try {
           work.run();
         } catch (RuntimeException refused) {
-          // A conflict, or nobody served it in time: both may be, and neither moves money.
+          // A conflict or a timeout. Both are allowed, and neither may change the total.
           refusals.incrementAndGet();
           lastRefusal.set(refused.toString());
         }
@@ -104,7 +104,7 @@ public final class OfficialBank implements AutoCloseable {
     sums.incrementAndGet();
   }
 
-  /// Waits until more money was moved, and added up.
+  /// Waits for more transfers and more checks of the total.
   public void awaitWork() {
     int moved = transfers.get();
     int added = sums.get();
@@ -112,7 +112,7 @@ public final class OfficialBank implements AutoCloseable {
         .until(() -> transfers.get() > moved + TELLERS && sums.get() > added + 1);
   }
 
-  /// Ends the work; nothing may have been lost or made.
+  /// Stops the workload and asserts that the total never changed.
   public void check() {
     over.set(true);
     threads.close();

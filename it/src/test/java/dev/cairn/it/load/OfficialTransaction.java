@@ -12,8 +12,8 @@ import org.tikv.common.util.BackOffer;
 import org.tikv.common.util.ConcreteBackOffer;
 import org.tikv.txn.TwoPhaseCommitter;
 
-/// A transaction of the official client's, step by step. Its first key is its primary one. For one
-/// thread.
+/// Drives a two-phase commit of the official client step by step. The smallest key is the primary.
+/// Not thread-safe.
 public final class OfficialTransaction {
   private static final int PATIENCE_MILLIS = 20_000;
   private static final int IMPATIENCE_MILLIS = 500;
@@ -24,7 +24,7 @@ public final class OfficialTransaction {
   private final byte[] primary;
   private final TwoPhaseCommitter committer;
 
-  /// One that began at `startTs` and puts `pairs`, whose locks last for `ttlMillis`.
+  /// A transaction that starts at `startTs` and puts `pairs`, with a lock TTL of `ttlMillis`.
   public OfficialTransaction(
       OfficialClient client, long startTs, Map<String, String> pairs, long ttlMillis) {
     this.client = client;
@@ -34,7 +34,7 @@ public final class OfficialTransaction {
     this.committer = new TwoPhaseCommitter(client.session(), startTs, ttlMillis);
   }
 
-  /// For how long the client tries what shall succeed.
+  /// The backoff budget for calls that are expected to succeed.
   public static BackOffer patience() {
     return ConcreteBackOffer.newCustomBackOff(PATIENCE_MILLIS);
   }
@@ -47,12 +47,12 @@ public final class OfficialTransaction {
     return List.copyOf(pairs.tailMap(pairs.firstKey(), false).keySet());
   }
 
-  /// When it began.
+  /// The start timestamp.
   public long startTs() {
     return startTs;
   }
 
-  /// Locks all keys.
+  /// Prewrites all keys.
   public OfficialTransaction prewrite() {
     committer.prewritePrimaryKey(patience(), primary, utf8(pairs.firstEntry().getValue()));
     var others =
@@ -63,14 +63,15 @@ public final class OfficialTransaction {
     return this;
   }
 
-  /// The transaction is committed with this; the client could go away now.
+  /// Commits the primary key, which commits the transaction, and returns the commit timestamp.
   public long commitPrimary() {
     long commitTs = client.timestamp();
     committer.commitPrimaryKey(patience(), primary, commitTs);
     return commitTs;
   }
 
-  /// Where that must fail: the client tries again whatever the reason is.
+  /// For a commit that is expected to fail: uses a short budget, since the client retries every
+  /// error.
   public void commitPrimary(long commitTs) {
     committer.commitPrimaryKey(
         ConcreteBackOffer.newCustomBackOff(IMPATIENCE_MILLIS), primary, commitTs);

@@ -13,11 +13,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.tikv.raw.RawKVClient;
 import org.tikv.shade.com.google.protobuf.ByteString;
 
-/// A user with keys of its own, so that it knows what each call has to answer: writes, deletes and
-/// reads them one by one, in batches and by scans, and complains of each call that fails and each
-/// wrong answer.
+/// A workload on a private key range, so that every result is predictable. Runs single, batch and
+/// scan operations, and records each failed call and wrong result.
 public final class OwnKeys implements AutoCloseable {
-  /// How many keys a user has.
+  /// The number of keys per user.
   public static final int COUNT = 300;
 
   private static final int BATCH = 40;
@@ -38,7 +37,7 @@ public final class OwnKeys implements AutoCloseable {
     this.thread = Thread.ofPlatform().name("user-" + user).unstarted(this::work);
   }
 
-  /// Begins.
+  /// Starts the workload for one user.
   public static OwnKeys start(RawKVClient client, int user) {
     var keys = new OwnKeys(client, user);
     keys.thread.start();
@@ -50,12 +49,12 @@ public final class OwnKeys implements AutoCloseable {
     return ByteString.copyFromUtf8("own/%d/%04d".formatted(user, number));
   }
 
-  /// How many calls were answered.
+  /// The number of completed calls.
   public long done() {
     return done.get();
   }
 
-  /// What went wrong.
+  /// The failed calls and wrong results.
   public List<String> complaints() {
     return List.copyOf(complaints);
   }
@@ -149,7 +148,7 @@ public final class OwnKeys implements AutoCloseable {
     }
   }
 
-  /// Stops, after the call that is under way.
+  /// Stops after the current call.
   @Override
   public void close() {
     stopping = true;

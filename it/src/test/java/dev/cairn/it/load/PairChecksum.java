@@ -3,14 +3,14 @@ package dev.cairn.it.load;
 import java.util.Map;
 import org.tikv.shade.com.google.protobuf.ByteString;
 
-/// What `RawChecksum` must answer for pairs: the exclusive or of the CRC-64 (ECMA-182, reflected,
-/// as in the XZ format) of each key with its value, how many they are, and their bytes.
+/// The expected result of `RawChecksum`: the XOR of the CRC-64 (ECMA-182, reflected, as in XZ) of
+/// each key and its value, the number of pairs, and their size.
 ///
-/// Computed bit by bit, so that it shares nothing with the store's.
+/// Computed bit by bit, so that it shares no code with the store.
 public record PairChecksum(long checksum, long pairs, long bytes) {
   private static final long POLYNOMIAL = 0xC96C5795D7870F42L;
 
-  /// Of these pairs.
+  /// Computes the checksum of these pairs.
   public static PairChecksum of(Map<ByteString, ByteString> pairs) {
     long checksum = 0;
     long bytes = 0;

@@ -22,13 +22,12 @@ import org.tikv.common.exception.RawCASConflictException;
 import org.tikv.raw.RawKVClient;
 import org.tikv.shade.com.google.protobuf.ByteString;
 
-/// Threads that use registers without a pause through the official client, and write down what they
-/// asked and heard for [dev.cairn.sim.check.Linearizability].
+/// A register workload on the official client that records a history for
+/// [dev.cairn.sim.check.Linearizability].
 ///
-/// The client repeats a call whose answer it did not get, without telling. So only what has its
-/// effect at most once however often it arrives is asked: registers that all threads share are
-/// changed by compare-and-swap alone, from one unique value to the next; others are written once,
-/// ever.
+/// The client silently retries a call whose response was lost, so every write must take effect at
+/// most once: shared registers change only by compare-and-swap between unique values, and the
+/// others are written only once.
 public final class RecordedLoad implements AutoCloseable {
   private static final int SHARED_REGISTERS = 8;
   private static final Duration CALLS_TAKE_AT_MOST = Duration.ofSeconds(90);
@@ -42,10 +41,9 @@ public final class RecordedLoad implements AutoCloseable {
   private volatile boolean stopping;
   private volatile @Nullable RuntimeException lastFailure;
 
-  /// Threads that are not started yet.
+  /// Creates the threads without starting them.
   ///
-  /// @param client what they call, allowed to compare and swap
-  /// @param seed what they draw from
+  /// @param client must be in atomic mode
   public RecordedLoad(RawKVClient client, long seed, int threadCount) {
     this.client = client;
     this.seed = seed;
@@ -55,17 +53,17 @@ public final class RecordedLoad implements AutoCloseable {
     }
   }
 
-  /// Begins.
+  /// Starts the threads.
   public void start() {
     threads.forEach(Thread::start);
   }
 
-  /// How many operations were answered so far.
+  /// The number of completed operations.
   public long answered() {
     return answered.get();
   }
 
-  /// Lets the calls under way end, and no more begin.
+  /// Stops after the calls in progress.
   public void stop() {
     stopping = true;
     for (Thread thread : threads) {
@@ -81,7 +79,7 @@ public final class RecordedLoad implements AutoCloseable {
     }
   }
 
-  /// What was asked and heard so far, in the order of asking.
+  /// The operations so far, in invocation order.
   public List<Operation> history() {
     var history = new ArrayList<Operation>(operations.size());
     operations.stream()
@@ -151,7 +149,7 @@ public final class RecordedLoad implements AutoCloseable {
         heard(call, asked, new Outcome.Read(value));
         seen.put(key, value);
       } catch (RuntimeException e) {
-        // A read that nobody heard the answer of says nothing.
+        // A failed read does not constrain the history.
         lastFailure = e;
       }
     }
@@ -177,7 +175,8 @@ public final class RecordedLoad implements AutoCloseable {
         heard(call, asked, new Outcome.Swapped(true, expected));
         seen.put(key, Optional.of(call.value()));
       } catch (RawCASConflictException e) {
-        // The answer to the last try: an earlier one, whose answer was lost, may have written.
+        // This is the last attempt's result: an earlier one whose response was lost may have
+        // written.
         var found = e.getPrevValue().map(ByteString::toStringUtf8);
         heard(new Call.Get(key), asked, new Outcome.Read(found));
         operations.add(

@@ -7,12 +7,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.tikv.raw.RawKVClient;
 import org.tikv.shade.com.google.protobuf.ByteString;
 
-/// A key with one writer, whose value counts up: 1, 2, 3. So a history is linearizable if no read
-/// returns less than was acknowledged, or read by anybody, before it began, nor more than was ever
-/// tried.
+/// A counter key with a single writer. Its history is linearizable if no read returns less than a
+/// value acknowledged or read before it began, or more than the last attempted write.
 ///
-/// A write whose outcome is unknown is the last one: it may take effect at any time later, which is
-/// no fault of the store's.
+/// A write with an unknown outcome must be the last one, because it may take effect at any later
+/// time.
 ///
 /// Thread-safe, with one writer at a time.
 final class Register {
@@ -26,7 +25,7 @@ final class Register {
     this.key = ByteString.copyFrom(name, US_ASCII);
   }
 
-  /// Writes the next number. If this throws, the register is not to be written again.
+  /// Writes the next number. If this throws, the register must not be written again.
   void increment(RawKVClient client) {
     long next = tried + 1;
     tried = next;
@@ -34,7 +33,7 @@ final class Register {
     floor.accumulateAndGet(next, Math::max);
   }
 
-  /// Reads it, and throws [AssertionError] if what is read must not be.
+  /// Reads the register and throws [AssertionError] if the value is not linearizable.
   void check(RawKVClient client) {
     long atLeast = floor.get();
     long found = number(client.get(key));

@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.tikv.raw.RawKVClient;
 
-/// Threads that write and read registers without a pause, and check every answer. A call that fails
-/// is no fault: the world may be broken just then. A wrong answer is.
+/// Continuously writes and reads registers, and checks every result. A failed call is expected
+/// under faults; a wrong result is a bug.
 public final class RegisterLoad implements AutoCloseable {
   private static final int REGISTERS_PER_WRITER = 8;
   private static final Duration CALLS_TAKE_AT_MOST = Duration.ofSeconds(90);
@@ -31,9 +31,9 @@ public final class RegisterLoad implements AutoCloseable {
   private volatile boolean stopping;
   private volatile @Nullable RuntimeException lastFailure;
 
-  /// Threads that are not started yet.
+  /// Creates the threads without starting them.
   ///
-  /// @param client what they call; the test keeps it open until they have ended
+  /// @param client must stay open until the threads have ended
   /// @param name the prefix of all keys
   public RegisterLoad(RawKVClient client, String name, int writerCount, int readerCount) {
     this.client = client;
@@ -49,7 +49,7 @@ public final class RegisterLoad implements AutoCloseable {
     }
   }
 
-  /// Begins.
+  /// Starts the threads.
   public RegisterLoad start() {
     threads.forEach(Thread::start);
     return this;
@@ -65,7 +65,7 @@ public final class RegisterLoad implements AutoCloseable {
     return acknowledged.get();
   }
 
-  /// Throws what was wrong so far.
+  /// Throws the violations found so far.
   public void check() {
     var first = wrong.peek();
     if (first != null) {
@@ -74,7 +74,7 @@ public final class RegisterLoad implements AutoCloseable {
     }
   }
 
-  /// Lets the calls under way end, and no more begin.
+  /// Stops after the calls in progress.
   public void stop() {
     stopping = true;
     for (Thread thread : threads) {
@@ -90,7 +90,7 @@ public final class RegisterLoad implements AutoCloseable {
     }
   }
 
-  /// Reads every register ever written, with any client. All must answer.
+  /// Checks every register ever written, through `reader`. Every read must succeed.
   public void checkAll(RawKVClient reader) {
     check();
     assertThat(acknowledged.get()).as("acknowledged writes; %s", this).isPositive();

@@ -17,8 +17,8 @@ import kvproto.pdpb.RequestHeader;
 import kvproto.pdpb.TsoRequest;
 import org.jspecify.annotations.Nullable;
 
-/// Asks every PD in turn for timestamps, without a pause, whether it leads or not: each one must be
-/// greater than all before, whoever gives it out.
+/// Continuously requests timestamps from every PD in turn, leader or not, and checks that they
+/// strictly increase.
 public final class TimestampLoad implements AutoCloseable {
   private static final int LOGICAL_BITS = 18;
   private static final long CALLS_TAKE_AT_MOST_MILLIS = 500;
@@ -34,12 +34,12 @@ public final class TimestampLoad implements AutoCloseable {
   private final AtomicReference<@Nullable String> wrong = new AtomicReference<>();
   private volatile boolean stopping;
 
-  /// Begins to ask the PDs at these addresses.
+  /// Starts requesting from the PDs at these addresses.
   public TimestampLoad(Channels channels, List<String> addresses) {
     this(channels, () -> addresses);
   }
 
-  /// The same for PDs that come and go.
+  /// Starts requesting from a changing set of PDs.
   public TimestampLoad(Channels channels, Supplier<List<String>> addresses) {
     this.channels = channels;
     this.addresses = addresses;
@@ -53,7 +53,7 @@ public final class TimestampLoad implements AutoCloseable {
         try {
           took(address, one(address), asked);
         } catch (StatusRuntimeException _) {
-          // It does not lead, or is not there.
+          // Not the leader, or down.
         }
       }
     }
@@ -88,7 +88,7 @@ public final class TimestampLoad implements AutoCloseable {
     lastAskedNanos.set(asked);
   }
 
-  /// Whether a timestamp was given out that was asked for after `nanoTime`.
+  /// Whether a request that started after `nanoTime` has succeeded.
   public boolean flowsSince(long nanoTime) {
     return lastAskedNanos.get() - nanoTime > 0;
   }
@@ -98,7 +98,7 @@ public final class TimestampLoad implements AutoCloseable {
     return Duration.ofNanos(longestPauseNanos.get());
   }
 
-  /// Fails if one was not greater than all before.
+  /// Fails if a timestamp did not increase.
   public void check() {
     assertThat(wrong.get()).isNull();
   }

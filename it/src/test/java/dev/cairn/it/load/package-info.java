@@ -1,5 +1,4 @@
-/// What is written to a cluster and what must be read back: registers under load, words, random
-/// pairs.
+/// Workloads and data sets for the integration tests, with the checks of their results.
 @NullMarked
 package dev.cairn.it.load;
 

@@ -113,7 +113,7 @@ final class RollingUpgradeIT {
     assertThat(cluster.members()).allMatch(member -> member.process().isAlive(), "alive");
   }
 
-  /// Two advances of the safe point: stores sweep for the first while the second is awaited.
+  /// Waits for two safe point advances: stores run GC for the first during the wait for the second.
   private void awaitGcRounds() {
     var seen = new HashSet<Long>();
     RealCluster.awaiting("two GC rounds")
