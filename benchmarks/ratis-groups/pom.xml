@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Stands alone, is no module of the project: benchmarks/ratis-groups/run builds it. -->
+<!-- Standalone, not a module of the project; built by benchmarks/ratis-groups/run. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
@@ -8,7 +8,7 @@
   <version>0</version>
 
   <properties>
-    <!-- 17, so that it runs with whatever JVM Ratis is to be measured on. -->
+    <!-- 17, so that Ratis can be measured on older JVMs too. -->
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <ratis.version>3.3.0</ratis.version>
@@ -17,7 +17,7 @@
   <dependencies>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId><version>${ratis.version}</version></dependency>
-    <!-- A server does not start without an implementation of the metrics. -->
+    <!-- The server needs a metrics implementation to start. -->
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-default</artifactId><version>${ratis.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><version>2.0.18</version><scope>runtime</scope></dependency>
   </dependencies>

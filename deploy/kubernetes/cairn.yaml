@@ -1,7 +1,7 @@
 # Three PDs and three stores. Clients connect to pd:2379.
 #
-# A pod counts as ready once it has caught up with the others (/ready?level=full): so an update restarts the next one only
-# then, and no drain takes a second one away before that. Clients find PDs and stores by their own names, ready or not.
+# A pod is ready once it has caught up (/ready?level=full), so neither a rolling update nor a drain takes down a second
+# pod before then. Clients reach PDs and stores by their pod DNS names, which resolve whether or not the pod is ready.
 apiVersion: v1
 kind: Service
 metadata: {name: pd}
@@ -47,7 +47,7 @@ metadata: {name: pd}
 spec:
   serviceName: pd-member
   replicas: 3
-  podManagementPolicy: Parallel # none is ready before a majority is there
+  podManagementPolicy: Parallel # no pod is ready until a majority is running
   selector: {matchLabels: {app: cairn-pd}}
   template:
     metadata:
@@ -93,7 +93,7 @@ spec:
       labels: {app: cairn-store}
       annotations: {prometheus.io/scrape: "true", prometheus.io/port: "20180"}
     spec:
-      terminationGracePeriodSeconds: 120 # leaderships are handed over first
+      terminationGracePeriodSeconds: 120 # time to transfer leaders
       securityContext: {fsGroup: 1000}
       topologySpreadConstraints:
         - {maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {app: cairn-store}}}

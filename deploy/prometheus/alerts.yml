@@ -1,4 +1,4 @@
-# What somebody should hear of. Critical: data cannot be reached, or soon not. Warning: look at it today.
+# Alert rules for Cairn. Critical: data is unavailable or soon will be. Warning: investigate the same day.
 groups:
   - name: cairn
     rules:
@@ -7,36 +7,36 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} Regions have lost most of their replicas and refuse every request"
-          action: "Bring their stores back. `cairn ctl region` names them; see operations.md, \"When most replicas of a Region are gone\"."
+          summary: "{{ $value }} Regions have lost their quorum and reject all requests"
+          action: "Restart their stores; `cairn ctl region` lists them. If the stores are lost for good, see `cairn ctl unsafe-recovery` in operations.md."
       - alert: NoPdLeads
         expr: (sum(etcd_server_is_leader) or vector(0)) < 1
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "No PD leads: no transaction can begin, and nothing heals"
-          action: "Start PDs until a majority is there."
+          summary: "PD has no leader: transactions cannot start and scheduling has stopped"
+          action: "Start PD members until a majority is running."
       - alert: ProcessDown
         expr: up == 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.job }} {{ $labels.instance }} does not answer"
-          action: "Start it again; its log says why it stopped."
+          summary: "{{ $labels.job }} {{ $labels.instance }} is not responding"
+          action: "Check its log for the cause and restart it."
       - alert: StoreSilent
         expr: pd_cluster_status{type=~"store_disconnected_count|store_down_count"} > 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} stores are silent: {{ $labels.type }}"
-          action: "`cairn ctl store` names them. After half an hour PD replaces their replicas."
+          summary: "{{ $value }} stores have stopped sending heartbeats: {{ $labels.type }}"
+          action: "`cairn ctl store` lists them. By default, PD replaces their replicas after 30 minutes."
       - alert: SlowDisk
         expr: tikv_raftstore_slow_score >= 80
         for: 30s
         labels: {severity: warning}
         annotations:
           summary: "The {{ $labels.type }} disk of {{ $labels.instance }} is slow or hung"
-          action: "Its leaders move by themselves. Check the device; see slow-disks.md."
+          action: "Its leaders are evicted automatically. Check the device; see slow-disks.md."
       - alert: SemiSyncFallback
         expr: cairn_semi_sync_fallback_regions > 0
         for: 1m
@@ -50,35 +50,35 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.job }} {{ $labels.instance }} is not ready"
-          action: "Ask it why: /ready?level=full"
+          action: "GET /ready?level=full shows the failing checks."
       - alert: ReplicasMissing
         expr: pd_regions_status{type=~"miss-peer-region-count|down-peer-region-count"} > 0
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} Regions have fewer replicas than wanted: {{ $labels.type }}"
-          action: "Are there enough stores with room? `cairn ctl store`, `cairn ctl operator`."
+          summary: "{{ $value }} Regions are under-replicated: {{ $labels.type }}"
+          action: "Check that enough stores have free space (`cairn ctl store`) and that repairs are running (`cairn ctl operator`)."
       - alert: DiskAlmostFull
         expr: pd_scheduler_store_status{type="store_available"} / ignoring(type) pd_scheduler_store_status{type="store_capacity"} < 0.1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Store {{ $labels.store }} at {{ $labels.address }} has less than a tenth of its disk left"
-          action: "Add a store, or delete data: before the disk is full, the store refuses writes."
+          summary: "Store {{ $labels.store }} at {{ $labels.address }} has less than 10% free disk space"
+          action: "Add a store or delete data. The store rejects writes when its disk is almost full."
       - alert: SlowWrites
         expr: histogram_quantile(0.99, sum by (instance, le) (rate(tikv_raftstore_commit_log_duration_seconds_bucket[5m]))) > 0.5
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "One in a hundred writes to {{ $labels.instance }} takes {{ $value }} s to reach a quorum"
-          action: "Look at \"Steps of a write\" in the dashboard: a slow disk shows in append, a slow network only in commit."
+          summary: "The p99 Raft commit latency of {{ $labels.instance }} is {{ $value }} s"
+          action: "See \"Write path\" in the dashboard: a slow disk shows in append, a slow network only in commit."
       - alert: HeapAlmostFull
         expr: jvm_memory_pool_collection_used_bytes{pool=~"Tenured Gen|.*Old Gen"} / jvm_memory_pool_collection_max_bytes{pool=~"Tenured Gen|.*Old Gen"} > 0.95
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.job }} {{ $labels.instance }} has nearly no heap left after cleaning up"
-          action: "Give it more memory, or fewer Regions."
+          summary: "{{ $labels.job }} {{ $labels.instance }} has an old generation over 95% full after JVM garbage collection"
+          action: "Give it more memory or reduce its Region count."
       - alert: GcSafePointStalled
         expr: >-
           changes(max by (scope) (cairn_gc_safe_point_seconds{type="gc"})[1h:1m]) == 0

@@ -1,4 +1,4 @@
-# Scrapes a Cairn cluster; put your addresses in. For `cairn playground` it is right as it is.
+# Scrapes a Cairn cluster. The addresses are those of `cairn playground`; replace them with your own.
 global:
   scrape_interval: 15s
 rule_files: [alerts.yml]

@@ -29,7 +29,7 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Many idle Raft groups on Apache Ratis: a server of them, and a client that adds them to three.
+ * Runs an Apache Ratis server, or a client that adds many idle Raft groups to three servers.
  *
  * <p>Peers are given as id=host:port,...
  */
@@ -87,7 +87,7 @@ public final class RatisGroups {
     new CountDownLatch(1).await();
   }
 
-  /** All that Ratis can be told in favour of many groups without load. */
+  /** Tunes Ratis as far as possible for many idle groups. */
   private static RaftProperties serverProperties(File dir, String address) {
     var properties = new RaftProperties();
     RaftServerConfigKeys.setStorageDir(properties, List.of(dir));
@@ -101,16 +101,16 @@ public final class RatisGroups {
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, seconds(5));
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, seconds(15));
     RaftServerConfigKeys.Rpc.setRequestTimeout(properties, seconds(30));
-    // Else a follower that woke up late sleeps a whole timeout again.
+    // Otherwise a follower that wakes up late sleeps for another whole timeout.
     RaftServerConfigKeys.setSleepDeviationThreshold(properties, seconds(10));
 
-    // The buffer for writes is kept by each group and must hold what is appended at once.
+    // Each group has its own write buffer, which must hold the largest append.
     RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("64KB"));
     RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("4KB"));
     RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf("8KB"));
     RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf("4KB"));
 
-    // One stream to a follower, not one more for heartbeats.
+    // One stream per follower, without a second one for heartbeats.
     GrpcConfigKeys.Server.setHeartbeatChannel(properties, false);
     return properties;
   }
@@ -158,7 +158,7 @@ public final class RatisGroups {
     for (int i = next.getAndIncrement(); i < wanted && failure.get() == null; ) {
       var group = RaftGroup.valueOf(RaftGroupId.randomId(), peers);
       for (int n = 0; n < peers.size(); n++) {
-        // Another server is the first to have the group each time, so that each leads some.
+        // Rotate the server that gets the group first, so that each leads some.
         var peer = peers.get((i + n) % peers.size()).getId();
         try {
           var reply = client.getGroupManagementApi(peer).add(group);
@@ -166,7 +166,7 @@ public final class RatisGroups {
             throw new IOException(String.valueOf(reply.getException()));
           }
         } catch (IOException | RuntimeException e) {
-          stopped(peer + " did not take one more: " + root(e));
+          stopped(peer + " failed to add a group: " + root(e));
           return;
         }
       }
@@ -190,7 +190,7 @@ public final class RatisGroups {
       try {
         removeThoseWithLeader(without, leaders);
       } catch (IOException e) {
-        stopped("a server does not answer any more: " + root(e));
+        stopped("a server stopped responding: " + root(e));
         return false;
       }
       if (without.isEmpty()) {
@@ -207,7 +207,7 @@ public final class RatisGroups {
     }
   }
 
-  /** Asks one server for each group, not the same for all. */
+  /** Queries one server per group, spreading the queries over the servers. */
   private void removeThoseWithLeader(List<RaftGroupId> groups, Map<String, Integer> leaders)
       throws IOException {
     for (var all = groups.iterator(); all.hasNext(); ) {
@@ -222,7 +222,7 @@ public final class RatisGroups {
     }
   }
 
-  /** Empty if that server knows none. */
+  /** Empty if the server knows no leader. */
   private static String leader(RoleInfoProto role, RaftPeerId asked) {
     return role.getRole() == RaftPeerRole.LEADER
         ? asked.toString()
