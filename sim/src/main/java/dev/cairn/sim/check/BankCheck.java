@@ -5,23 +5,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Money moves between accounts and neither appears nor vanishes, and no account goes below zero.
+/// Checks the bank workload: the total is constant and no balance is negative.
 public final class BankCheck {
   private BankCheck() {}
 
-  /// All accounts as somebody saw them at once.
-  ///
-  /// @param client who
-  /// @param nanos when the answer came
-  /// @param balances by account
+  /// One client's atomic read of all balances, completed at `nanos`.
   public record Sight(int client, long nanos, Map<String, Long> balances) {
-    /// Copies the map.
     public Sight {
       balances = new TreeMap<>(balances);
     }
   }
 
-  /// The first sight that breaks the law.
+  /// Returns an anomaly for the first read with a wrong total or a negative balance.
   public static Optional<Complaint> complain(List<Sight> sights, long total) {
     for (var sight : sights) {
       long sum = sight.balances().values().stream().mapToLong(Long::longValue).sum();
@@ -29,8 +24,8 @@ public final class BankCheck {
       if (sum != total || negative) {
         return Optional.of(
             new Complaint(
-                "money neither appears nor vanishes",
-                "client %d saw %d in all, of %d, at %.6f s"
+                "the bank total is constant and no balance is negative",
+                "client %d read a total of %d (expected %d) at %.6f s"
                     .formatted(sight.client(), sum, total, sight.nanos() / 1e9),
                 List.of(sight.balances().toString())));
       }

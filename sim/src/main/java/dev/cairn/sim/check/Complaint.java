@@ -2,21 +2,20 @@ package dev.cairn.sim.check;
 
 import java.util.List;
 
-/// Something that a correct system would not have answered.
+/// A checker's finding: part of a history that no correct system could have produced.
 ///
-/// @param invariant the law, in a few words
-/// @param why what breaks it, in a sentence
-/// @param evidence what people need to see, a line each
-/// @param operations the numbers of the operations that disagree, where there are any
+/// @param invariant the name of the violated invariant
+/// @param why one sentence on what violates it
+/// @param evidence supporting lines for the report
+/// @param operations the numbers of the conflicting register operations, if any
 public record Complaint(
     String invariant, String why, List<String> evidence, List<Integer> operations) {
-  /// Copies the lists.
   public Complaint {
     evidence = List.copyOf(evidence);
     operations = List.copyOf(operations);
   }
 
-  /// A complaint that is not about operations of registers.
+  /// An anomaly that involves no register operations.
   public Complaint(String invariant, String why, List<String> evidence) {
     this(invariant, why, evidence, List.of());
   }

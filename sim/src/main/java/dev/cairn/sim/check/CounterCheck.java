@@ -6,27 +6,25 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongBinaryOperator;
 
-/// A counter that only grows is read no lower than what was surely counted before the reading
-/// began, and no higher than what may have been counted before it ended.
+/// Checks a grow-only counter: a read is at least the sum of the additions acknowledged before it
+/// began, and at most the sum of those invoked before it completed.
 public final class CounterCheck {
-  /// Acts that began within this before a wrong reading are shown with it.
+  /// Operations invoked this long before an invalid read are reported with it.
   private static final long NEAR_NANOS = 100_000_000;
 
   private CounterCheck() {}
 
-  /// One thing that a client did to the counter, times in nanoseconds of one clock.
+  /// An operation on the counter. Times are nanoseconds of one shared clock.
   public sealed interface Act {
-    /// When it was asked.
     long asked();
 
-    /// It added `by`, at least 0; `answered` is [Long#MAX_VALUE] if nobody knows whether it did.
+    /// Adds `by`, at least 0. The completion time is [Long#MAX_VALUE] if the outcome is unknown.
     record Add(long asked, long answered, long by) implements Act {}
 
-    /// It read `value`.
     record Look(long asked, long answered, long value) implements Act {}
   }
 
-  /// The first reading that breaks the law.
+  /// Returns an anomaly for the first read outside its bounds.
   public static Optional<Complaint> complain(List<Act> acts) {
     var counted = new Growing(Long::sum);
     var begun = new Growing(Long::sum);
@@ -61,12 +59,12 @@ public final class CounterCheck {
         .filter(near -> near.asked() > look.asked() - NEAR_NANOS && near.asked() < look.answered())
         .forEach(near -> lines.add(near.toString()));
     return new Complaint(
-        "a counter counts everything once",
-        "read %d, but it was at least %d and at most %d".formatted(look.value(), least, most),
+        "a counter counts every addition once",
+        "read %d, expected at least %d and at most %d".formatted(look.value(), least, most),
         lines);
   }
 
-  /// A number that only grows, by time.
+  /// A non-decreasing function of time.
   private static final class Growing {
     private final LongBinaryOperator adding;
     private final TreeMap<Long, Long> values = new TreeMap<>();
@@ -79,7 +77,7 @@ public final class CounterCheck {
       values.merge(time, value, adding::applyAsLong);
     }
 
-    /// From here on each moment has what came up to it, not only what came at it.
+    /// Replaces the value at each time with the running total up to that time.
     void accumulate() {
       long[] sum = {0};
       values.replaceAll((_, value) -> sum[0] = adding.applyAsLong(sum[0], value));

@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Whether transactions over append lists kept a level of isolation: Elle's idea (Kingsbury &
-/// Alvaro, VLDB 2020). Lists show the order of their appends, so every read says which transactions
-/// came before it and which after; a circle of such statements is an anomaly.
+/// Checks a list-append history against an isolation level, as Elle does (Kingsbury & Alvaro, VLDB
+/// 2020). A list reveals the order of its appends, so each read yields dependencies between
+/// transactions. A cycle of dependencies is an anomaly.
 public final class Cycles {
   private final VersionOrder versions;
   private final List<Transaction> history;
@@ -28,8 +28,8 @@ public final class Cycles {
     this.versions = new VersionOrder(history);
   }
 
-  /// The first thing found that the level forbids, empty if there is none. Transactions of unknown
-  /// ending count as committed where somebody saw what they appended.
+  /// Returns the first anomaly that `level` forbids. A transaction with an unknown outcome counts
+  /// as committed if any read observed one of its appends.
   public static Optional<Complaint> complain(List<Transaction> history, Isolation level) {
     return new Cycles(history, level).judge();
   }
@@ -56,7 +56,7 @@ public final class Cycles {
           versions.writer(key, order.get(place - 1)),
           versions.writer(key, order.get(place)),
           Kind.WRITE_WRITE,
-          "%s: %d stands before %d".formatted(key, order.get(place - 1), order.get(place)));
+          "%s: %d precedes %d".formatted(key, order.get(place - 1), order.get(place)));
     }
     if (!order.isEmpty()) {
       for (long unread : versions.unread(key)) {
@@ -64,7 +64,7 @@ public final class Cycles {
             versions.writer(key, order.getLast()),
             versions.writer(key, unread),
             Kind.WRITE_WRITE,
-            "%s: nobody who read %d saw %d yet".formatted(key, order.getLast(), unread));
+            "%s: no read of %d includes %d".formatted(key, order.getLast(), unread));
       }
     }
   }
@@ -81,7 +81,7 @@ public final class Cycles {
               versions.writer(key, values.getLast()),
               reader,
               Kind.WRITE_READ,
-              "%s: it read %d".formatted(key, values.getLast()));
+              "%s: the read includes %d".formatted(key, values.getLast()));
         }
         if (values.size() < order.size()) {
           long next = order.get(values.size());
@@ -89,14 +89,14 @@ public final class Cycles {
               reader,
               versions.writer(key, next),
               Kind.READ_WRITE,
-              "%s: it did not read %d yet".formatted(key, next));
+              "%s: the read does not include %d".formatted(key, next));
         } else {
           for (long unread : versions.unread(key)) {
             add(
                 reader,
                 versions.writer(key, unread),
                 Kind.READ_WRITE,
-                "%s: it did not read %d yet".formatted(key, unread));
+                "%s: the read does not include %d".formatted(key, unread));
           }
         }
       }
@@ -109,8 +109,8 @@ public final class Cycles {
     }
   }
 
-  /// Whoever had ended when another began comes before it. Only those who ended last are linked:
-  /// the others come before one of these.
+  /// Orders each transaction after those that completed before it began. Only the latest of those
+  /// get an edge; the rest follow by transitivity.
   private void addRealTime() {
     var byAsked =
         history.stream()
@@ -131,7 +131,7 @@ public final class Cycles {
         frontier.add(done);
       }
       for (var earlier : frontier) {
-        add(earlier, begins, Kind.REAL_TIME, "it had ended before the other began");
+        add(earlier, begins, Kind.REAL_TIME, "the first completed before the second began");
       }
     }
   }
@@ -141,11 +141,11 @@ public final class Cycles {
     boolean time = circle.stream().anyMatch(one -> one.kind() == Kind.REAL_TIME);
     boolean sees = circle.stream().anyMatch(one -> one.kind() == Kind.WRITE_READ);
     var name = reads > 1 ? "G2" : reads == 1 ? "G-single" : sees ? "G1c" : "G0";
-    return name + (time ? "-realtime" : "") + ": transactions come one after the other";
+    return name + (time ? "-realtime" : "") + ": transactions have no dependency cycle";
   }
 
   private static String describe(List<Dependency> circle) {
-    var path = new StringBuilder("a circle: ");
+    var path = new StringBuilder("cycle: ");
     circle.forEach(one -> path.append('T').append(one.from()).append(" -> "));
     return path.append('T').append(circle.getFirst().from()).toString();
   }

@@ -1,20 +1,15 @@
 package dev.cairn.sim.check;
 
-/// That one transaction must come before another.
-///
-/// @param from the number of the earlier one
-/// @param to the number of the later one
-/// @param why what says so, in words
+/// An edge of the dependency graph: transaction `from` must precede transaction `to`.
 record Dependency(int from, int to, Kind kind, String why) {
-  /// Sorts of dependencies.
   enum Kind {
-    /// It appended what the other one appended behind.
+    /// `to` appended after an element that `from` appended (ww).
     WRITE_WRITE,
-    /// It appended what the other one read.
+    /// `to` read an element that `from` appended (wr).
     WRITE_READ,
-    /// It did not read yet what the other one appended.
+    /// `from` did not see an element that `to` appended (rw, an anti-dependency).
     READ_WRITE,
-    /// It had ended when the other one began.
+    /// `from` completed before `to` began.
     REAL_TIME
   }
 

@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// What depends on what, and the circles in it. Strongly connected components by Tarjan (1972),
-/// then the shortest circle through one of the members, by breadth.
+/// A graph of transaction dependencies with cycle detection. It finds the strongly connected
+/// components (Tarjan 1972), then searches each breadth-first for a short cycle.
 final class DependencyGraph {
   private final Map<Integer, List<Dependency>> from = new TreeMap<>();
 
@@ -24,9 +24,10 @@ final class DependencyGraph {
     from.computeIfAbsent(dependency.to(), _ -> new ArrayList<>());
   }
 
-  /// A shortest circle.
+  /// Returns a short cycle, if there is one.
   ///
-  /// @param snapshots whether circles are permitted in which two READ_WRITE follow each other
+  /// @param snapshots whether to ignore cycles with two consecutive READ_WRITE edges, which
+  ///   snapshot isolation allows
   Optional<List<Dependency>> circle(boolean snapshots) {
     for (var component : components()) {
       for (int start : component) {
@@ -39,15 +40,15 @@ final class DependencyGraph {
     return Optional.empty();
   }
 
-  /// A node of the search: where it is, and whether the last step was a READ_WRITE.
+  /// A search state: the node, and whether a READ_WRITE edge led to it.
   private record Place(int node, boolean afterReadWrite) {}
 
-  /// How a place was reached: from where (null: from the start) and by what.
+  /// The edge that led to a state, and the previous state (null at the start).
   private record Reached(@Nullable Place before, Dependency by) {}
 
   private Optional<List<Dependency>> circleThrough(
       int start, Set<Integer> component, boolean snapshots) {
-    // Whether the circle's last step, which leads back, may be a READ_WRITE hangs on its first.
+    // The first edge decides whether the edge that closes the cycle may be a READ_WRITE.
     for (var first : from.getOrDefault(start, List.of())) {
       if (!component.contains(first.to())) {
         continue;
@@ -90,7 +91,7 @@ final class DependencyGraph {
     return path;
   }
 
-  /// Groups of nodes that all lead to each other, each of two or more.
+  /// The strongly connected components with at least two nodes.
   private List<Set<Integer>> components() {
     var found = new ArrayList<Set<Integer>>();
     var search = new Tarjan(found);
@@ -98,7 +99,7 @@ final class DependencyGraph {
     return found;
   }
 
-  /// Without recursion: histories are long.
+  /// Iterative, because long histories would overflow the stack.
   private final class Tarjan {
     private final List<Set<Integer>> found;
     private final Map<Integer, Integer> index = new TreeMap<>();

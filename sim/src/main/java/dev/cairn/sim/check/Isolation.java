@@ -1,12 +1,12 @@
 package dev.cairn.sim.check;
 
-/// How far transactions may see each other (Adya 1999; Kingsbury & Alvaro 2020).
+/// An isolation level to check a history against (Adya 1999; Kingsbury & Alvaro 2020).
 public enum Isolation {
-  /// Each sees one moment of committed data, and no two that wrote the same key overlapped. Two
-  /// anti-dependencies in a row may close a circle (write skew).
+  /// Each transaction reads one committed snapshot, and writers of the same key do not overlap. A
+  /// cycle with two consecutive anti-dependencies (write skew) is allowed.
   SNAPSHOT_ISOLATION,
-  /// As if one after the other.
+  /// Equivalent to some serial order.
   SERIALIZABLE,
-  /// As if one after the other, in an order that real time agrees with.
+  /// Equivalent to a serial order that is consistent with real time.
   STRICT_SERIALIZABLE
 }

@@ -3,27 +3,27 @@ package dev.cairn.sim.check;
 import java.util.List;
 import java.util.Optional;
 
-/// Whether leases last as long as they were granted for, and take their keys with them.
+/// Checks that etcd leases last for their TTL and that their keys are deleted on expiry.
 public final class LeaseCheck {
   private LeaseCheck() {}
 
-  /// The end of a lease, as its client saw it by its key.
+  /// A lease's expiry, as its client observed it through the attached key.
   ///
-  /// @param client who had it
-  /// @param lease its id
-  /// @param ttlNanos for how long it was granted, or renewed, last
-  /// @param sinceNanos how long ago that was asked for, by the fastest clock that may count
-  /// @param gone whether its key was gone by then
+  /// @param ttlNanos the TTL of the last grant or renewal
+  /// @param sinceNanos the time since that request was sent, by the fastest PD member's clock
+  /// @param gone whether the key had been deleted by then
   public record Ending(int client, long lease, long ttlNanos, long sinceNanos, boolean gone) {}
 
-  /// The first lease that ended early, or not at all.
+  /// Returns an anomaly for the first lease that expired early or never.
   public static Optional<Complaint> complain(List<Ending> endings) {
     return endings.stream()
         .filter(ending -> !ending.gone() || ending.sinceNanos() < ending.ttlNanos())
         .findFirst()
         .map(ending ->
             new Complaint(
-                ending.gone() ? "a lease never ends early" : "a lease takes its keys with it",
+                ending.gone()
+                    ? "a lease never expires early"
+                    : "an expired lease's keys are deleted",
                 ending.toString(),
                 List.of()));
   }

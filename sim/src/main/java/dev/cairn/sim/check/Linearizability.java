@@ -11,28 +11,28 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Whether registers answered as if each operation had happened at one moment between question and
-/// answer (Herlihy & Wing 1990).
+/// Checks that register histories are linearizable: each operation appears to take effect
+/// atomically between its invocation and its completion (Herlihy & Wing 1990).
 ///
-/// Registers are independent, so each is judged alone. What surely had no effect is left out; so is
-/// a write of unknown fate whose value nobody ever saw, for whether it happened makes no difference
-/// to anybody: values are unique, and a compare-and-set always tells what it found.
+/// Registers are independent and are checked separately. Rejected operations are dropped. So is a
+/// write with an unknown outcome whose value was never observed: it cannot affect the verdict,
+/// because values are unique and a compare-and-set always returns the value it found.
 public final class Linearizability {
   private static final int CONFIGURATIONS_MAX = 2_000_000;
 
   private final int configurationsMax;
 
-  /// Looks at no more than that many configurations of a register, which bounds memory and time.
+  /// Limits the configurations explored per register, which bounds memory and time.
   public Linearizability(int configurationsMax) {
     this.configurationsMax = configurationsMax;
   }
 
-  /// Judges with a bound that no history of a sane test reaches.
+  /// Checks with a default limit that ordinary test histories do not reach.
   public static Verdict check(List<Operation> history) {
     return new Linearizability(CONFIGURATIONS_MAX).judge(history);
   }
 
-  /// The same as a complaint, empty if all is well. A history that nobody can judge is a complaint.
+  /// Like [#check], but returns an anomaly. An undecided history also counts as one.
   public static Optional<Complaint> complain(List<Operation> history) {
     return switch (check(history)) {
       case Verdict.Linearizable _ -> Optional.empty();
@@ -40,19 +40,19 @@ public final class Linearizability {
           Optional.of(
               new Complaint(
                   "registers are linearizable",
-                  "no order of these operations on " + key + " explains what was answered",
+                  "no order of these operations on " + key + " explains their results",
                   operations.stream().map(Linearizability::line).toList(),
                   operations.stream().map(Operation::number).toList()));
       case Verdict.Undecided(var key, var configurations) ->
           Optional.of(
               new Complaint(
-                  "histories can be judged",
+                  "the linearizability search finishes",
                   "gave up on %s after %d configurations".formatted(key, configurations),
                   List.of()));
     };
   }
 
-  /// One operation as a line for people.
+  /// Formats an operation as one line of a report.
   static String line(Operation operation) {
     var answered =
         operation.answered() == Operation.NEVER
@@ -68,7 +68,7 @@ public final class Linearizability {
             operation.outcome());
   }
 
-  /// Judges.
+  /// Checks the history with this instance's limit.
   public Verdict judge(List<Operation> history) {
     Map<String, List<Operation>> byKey = new TreeMap<>();
     for (var operation : history) {
@@ -110,7 +110,7 @@ public final class Linearizability {
         .toList();
   }
 
-  /// The value that it writes if it happens.
+  /// The value that the operation writes if it takes effect.
   static Optional<String> written(Operation operation) {
     return switch (operation.call()) {
       case Call.Put(_, var value) -> Optional.of(value);
@@ -119,7 +119,7 @@ public final class Linearizability {
     };
   }
 
-  /// All values that an answer depended on.
+  /// All values that some result may depend on.
   static Set<String> seenValues(List<Operation> operations) {
     var seen = new TreeSet<String>();
     for (var operation : operations) {
@@ -128,7 +128,7 @@ public final class Linearizability {
         case Outcome.Swapped(_, var previous) -> previous.ifPresent(seen::add);
         case Outcome.Done _, Outcome.Refused _, Outcome.Unknown _ -> {}
       }
-      // An unknown compare-and-set may have found what it expected.
+      // A compare-and-set with an unknown outcome may have found its expected value.
       if (operation.call() instanceof Call.CompareAndSet(_, var expected, _)) {
         expected.ifPresent(seen::add);
       }

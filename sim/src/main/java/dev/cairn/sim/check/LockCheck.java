@@ -3,26 +3,25 @@ package dev.cairn.sim.check;
 import java.util.List;
 import java.util.Optional;
 
-/// Who has locked all keys that it needs can commit, as long as its locks have not run out: no
-/// change of a Region that is planned takes them away.
+/// Checks that a transaction with unexpired pessimistic locks on all its keys can commit: planned
+/// Region changes must not lose locks.
 public final class LockCheck {
   private LockCheck() {}
 
-  /// A transaction that was refused although it had its locks, and had them in time.
+  /// A transaction that was rolled back although its locks had not expired.
   ///
-  /// @param client who began it
-  /// @param at when it was refused, in nanoseconds since the world began
-  /// @param why what the store said
+  /// @param at when, in nanoseconds of virtual time
+  /// @param why the store's error
   public record Refusal(int client, long at, String why) {}
 
-  /// Judges a run in which no leader went without a word.
+  /// Valid only for runs in which every leader change was planned.
   public static Optional<Complaint> complain(List<Refusal> refusals) {
     return refusals.isEmpty()
         ? Optional.empty()
         : Optional.of(
             new Complaint(
-                "who has locked its keys can commit",
-                "%d transactions lost locks that had not run out".formatted(refusals.size()),
+                "a transaction that holds its locks can commit",
+                "%d transactions lost locks that had not expired".formatted(refusals.size()),
                 refusals.stream()
                     .map(one ->
                         "client %d, at %.3f s: %s"

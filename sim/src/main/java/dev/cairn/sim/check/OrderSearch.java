@@ -13,11 +13,11 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Looks for an order of one register's operations that explains their answers: the search of Wing
-/// & Gong (1993) over a list of calls and returns, with Lowe's memory (2017) of configurations,
-/// that is of what had happened and what the register held, that lead nowhere.
+/// Searches for a linearization of one register's operations. This is Wing & Gong's (1993)
+/// backtracking over a list of calls and returns, with Lowe's (2017) cache of visited
+/// configurations. A configuration is the set of linearized operations and the register's value.
 ///
-/// For one search.
+/// An instance runs one search.
 final class OrderSearch {
   private static final int ABSENT = 0;
 
@@ -27,13 +27,12 @@ final class OrderSearch {
   private final Event head = new Event(null, false, -1);
   private int mustHappen;
 
-  /// What was found.
   enum Found {
-    /// An order.
+    /// A linearization exists.
     ORDERED,
-    /// That there is none.
+    /// No linearization exists.
     NO_ORDER,
-    /// Neither, within the bound.
+    /// The configuration limit was reached.
     GAVE_UP
   }
 
@@ -44,11 +43,11 @@ final class OrderSearch {
     SWAP_REFUSED
   }
 
-  /// An operation as the search sees it, with values as numbers.
+  /// An operation with its values mapped to integers.
   ///
-  /// @param needs what the register must hold, where that matters
-  /// @param leaves what it holds afterwards
-  /// @param certain whether it must have happened
+  /// @param needs the value the register must hold before, if that matters
+  /// @param leaves the value it holds afterwards
+  /// @param certain whether the operation must be linearized
   private record Step(
       int number, Effect effect, int needs, int leaves, int expects, boolean certain) {
     boolean fits(int held) {
@@ -67,7 +66,7 @@ final class OrderSearch {
     }
   }
 
-  /// A call or a return in the list; a call knows its return, if it has one.
+  /// A call or a return in the linked list. A call points to its return, if it has one.
   private static final class Event {
     private final @Nullable Step step;
     private final boolean call;
@@ -120,7 +119,7 @@ final class OrderSearch {
         mustHappen++;
       }
     }
-    // Where two moments are one, the call counts as earlier: that permits more.
+    // On equal times a call sorts before a return, which allows more orders.
     events.sort((a, b) -> {
       int byTime = Long.compare(a.at, b.at);
       return byTime != 0 ? byTime : Boolean.compare(b.call, a.call);
@@ -154,7 +153,8 @@ final class OrderSearch {
             : new Step(number, Effect.SWAP_REFUSED, number(previous), 0, expected, true);
       }
       case Outcome.Unknown _ -> write(operation, number, false);
-      case Outcome.Refused _ -> throw new IllegalArgumentException("had no effect: " + operation);
+      case Outcome.Refused _ ->
+          throw new IllegalArgumentException("rejected operation: " + operation);
     };
   }
 
@@ -165,8 +165,7 @@ final class OrderSearch {
       case Call.Delete _ -> new Step(number, Effect.WRITE, 0, ABSENT, 0, certain);
       case Call.CompareAndSet(_, var expected, var value) ->
           new Step(number, Effect.SWAP, number(expected), number(Optional.of(value)), 0, certain);
-      case Call.Get _ ->
-          throw new IllegalArgumentException("a read tells what it read: " + operation);
+      case Call.Get _ -> throw new IllegalArgumentException("read without a result: " + operation);
     };
   }
 
@@ -195,8 +194,7 @@ final class OrderSearch {
         }
         continue;
       }
-      // Somebody was answered whose operation has not happened yet, or all calls were tried: what
-      // was chosen last was wrong.
+      // Reached the return of an operation that is not linearized, or tried all calls: backtrack.
       if (chosen.isEmpty()) {
         return Found.NO_ORDER;
       }
@@ -213,7 +211,7 @@ final class OrderSearch {
 
   private static Step step(Event event) {
     if (event.step == null) {
-      throw new IllegalStateException("the head of the list is no operation");
+      throw new IllegalStateException("the list head has no operation");
     }
     return event.step;
   }

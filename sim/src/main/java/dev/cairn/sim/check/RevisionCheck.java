@@ -7,14 +7,12 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Whether a map in which every change has a revision counts as it should: no revision is given
-/// twice, and whoever asks after another was answered finds the map at least as far.
+/// Checks etcd revisions: none is assigned twice, and a request never sees a lower revision than
+/// one that completed before it began.
 public final class RevisionCheck {
   private RevisionCheck() {}
 
-  /// What a revision did to one key.
-  ///
-  /// @param value what was put; empty: the key was deleted
+  /// A revision's change to one key. An empty `value` is a deletion.
   public record Change(long revision, String key, Optional<String> value) {
     String place() {
       return revision + " " + key;
@@ -26,17 +24,13 @@ public final class RevisionCheck {
     }
   }
 
-  /// One answer.
+  /// One response. Times are nanoseconds of one shared clock.
   ///
-  /// @param client who got it
-  /// @param asked when, in nanoseconds of one clock
-  /// @param answered when, in nanoseconds of the same clock
-  /// @param revision where the map stood
-  /// @param made whether that revision is the request's own
-  /// @param shown the changes it tells of
+  /// @param revision the revision in the response header
+  /// @param made whether this request created that revision
+  /// @param shown the changes that the response reveals
   public record Answer(
       int client, long asked, long answered, long revision, boolean made, List<Change> shown) {
-    /// Copies the list.
     public Answer {
       shown = List.copyOf(shown);
     }
@@ -44,7 +38,7 @@ public final class RevisionCheck {
 
   private record Told(Change change, Answer by) {}
 
-  /// The first answers that break the law.
+  /// Returns an anomaly for the first two responses that conflict.
   public static Optional<Complaint> complain(List<Answer> answers) {
     return givenTwice(answers).or(() -> fallen(answers));
   }
@@ -61,7 +55,7 @@ public final class RevisionCheck {
         }
       }
       if (other != null) {
-        return complain("a revision is given once", other, answer);
+        return complain("a revision is assigned once", other, answer);
       }
     }
     return Optional.empty();
@@ -80,7 +74,7 @@ public final class RevisionCheck {
         newest = newest == null || earlier.revision() > newest.revision() ? earlier : newest;
       }
       if (newest != null && answer.revision() < newest.revision() + (answer.made() ? 1 : 0)) {
-        return complain("revisions rise", newest, answer);
+        return complain("revisions increase", newest, answer);
       }
     }
     return Optional.empty();

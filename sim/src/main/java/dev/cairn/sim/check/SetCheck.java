@@ -6,22 +6,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// What was added stays, and nothing else is there.
+/// Checks a grow-only set: it holds every acknowledged element once, and only attempted ones.
 public final class SetCheck {
   private SetCheck() {}
 
-  /// Judges the last reading of a set.
+  /// Checks the final read of the set.
   ///
-  /// @param acknowledged what was surely added
-  /// @param attempted what may have been added, the acknowledged too
-  /// @param read what was there in the end, in the order it was read
+  /// @param attempted every element that may have been added, including the acknowledged ones
   public static Optional<Complaint> complain(
       Set<String> acknowledged, Set<String> attempted, List<String> read) {
     var there = new TreeSet<String>();
     var lines = new ArrayList<String>();
     for (String element : read) {
       if (!there.add(element)) {
-        lines.add("twice there: " + element);
+        lines.add("duplicate: " + element);
       }
       if (!attempted.contains(element)) {
         lines.add("never added: " + element);
@@ -36,7 +34,7 @@ public final class SetCheck {
         ? Optional.empty()
         : Optional.of(
             new Complaint(
-                "what was added stays, and nothing else is there",
+                "a set holds exactly the added elements",
                 "%d of %d elements are wrong".formatted(lines.size(), attempted.size()),
                 lines));
   }

@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// Makes a history that contradicts itself short enough to be read. Only what can be left out
-/// without making a contradiction of its own is: everything after the answer that gave it away,
-/// everything before if the rest contradicts itself whatever the register held by then, reads,
-/// writes that nobody saw, and deletions if nobody saw an empty register.
+/// Shrinks a non-linearizable history until it is short enough to read. It removes only operations
+/// whose absence cannot create a new anomaly: everything after the first invalid result, a prefix
+/// if the rest is invalid for every initial value, reads, unobserved writes, and deletions if no
+/// operation observed an empty register.
 final class Shrinking {
   private static final int CHUNK_MAX = 256;
-  private static final String ANY = "whatever it held before";
+  private static final String ANY = "any earlier value";
 
   private final Predicate<List<Operation>> contradicts;
 
@@ -34,7 +34,7 @@ final class Shrinking {
     for (int chunk = CHUNK_MAX; chunk >= 1; chunk /= 2) {
       kept = withoutChunks(kept, chunk, still);
     }
-    // What only those had seen that are gone now can go too.
+    // Writes that only the removed operations observed can now be removed too.
     for (int before = kept.size() + 1; kept.size() < before; ) {
       before = kept.size();
       kept = withoutChunks(kept, 1, still);
@@ -42,8 +42,8 @@ final class Shrinking {
     return kept;
   }
 
-  /// From the latest moment at which nobody waited for an answer, so that the rest contradicts
-  /// itself anyway. What never was answered may matter at any time.
+  /// The shortest suffix that starts while no operation is in flight and is invalid for every
+  /// initial value. Operations that never completed are kept: they may take effect at any time.
   private List<Operation> shortestEnd(List<Operation> operations) {
     var byAsked = operations.stream().sorted(Comparator.comparingLong(Operation::asked)).toList();
     var moments = new ArrayList<Long>();
@@ -74,7 +74,7 @@ final class Shrinking {
     return operations.stream().filter(one -> one.answered() >= moment).toList();
   }
 
-  /// Whether they contradict each other whatever the register held before them.
+  /// Whether the operations are non-linearizable for every initial value of the register.
   private boolean contradictsAnyway(List<Operation> operations) {
     if (operations.isEmpty()) {
       return false;
@@ -118,7 +118,7 @@ final class Shrinking {
     return until(operations, answers[low]);
   }
 
-  /// The history as it was known at that moment.
+  /// The history as it was known at time `at`.
   private static List<Operation> until(List<Operation> operations, long at) {
     var known = new ArrayList<Operation>();
     for (var one : operations) {
@@ -174,7 +174,7 @@ final class Shrinking {
     return Linearizability.written(one).map(value -> !seen.contains(value)).orElse(!emptySeen);
   }
 
-  /// Whether its answer, or what it may have done, hangs on an empty register.
+  /// Whether the operation's result or possible effect depends on an empty register.
   private static boolean sawEmpty(Operation one) {
     boolean answered =
         switch (one.outcome()) {

@@ -6,24 +6,20 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Timestamps are unique, and whoever asks after another was answered gets a greater one.
+/// Checks that TSO timestamps are unique and increase in real-time order.
 public final class TimestampCheck {
   private TimestampCheck() {}
 
-  /// A batch of consecutive timestamps.
+  /// A batch of `count` consecutive timestamps. Times are nanoseconds of one shared clock.
   ///
-  /// @param client who got it
-  /// @param asked when, in nanoseconds of one clock
-  /// @param answered when, in nanoseconds of the same clock
-  /// @param last the greatest of the batch: physical part and logical part as one number
-  /// @param count how many it has
+  /// @param last the greatest timestamp, with the physical and logical parts combined
   public record Batch(int client, long asked, long answered, long last, int count) {
     long first() {
       return last - count + 1;
     }
   }
 
-  /// The first batch that breaks the law.
+  /// Returns an anomaly for the first two batches that conflict.
   public static Optional<Complaint> complain(List<Batch> batches) {
     var byValue = new ArrayList<>(batches);
     byValue.sort(Comparator.comparingLong(Batch::first));
@@ -34,10 +30,9 @@ public final class TimestampCheck {
       if (before != null && batch.first() <= before.last()) {
         return complain("timestamps are unique", before, batch);
       }
-      // Every batch so far is smaller; none of them may have been asked for after this one's
-      // answer.
+      // All earlier batches are smaller, so none may have been requested after this one completed.
       if (latest != null && latestAsked > batch.answered()) {
-        return complain("timestamps rise", latest, batch);
+        return complain("timestamps increase", latest, batch);
       }
       if (batch.asked() > latestAsked) {
         latestAsked = batch.asked();

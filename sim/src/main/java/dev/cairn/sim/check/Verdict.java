@@ -3,26 +3,20 @@ package dev.cairn.sim.check;
 import dev.cairn.sim.history.Operation;
 import java.util.List;
 
-/// What came of looking for an order of operations.
+/// The result of a linearizability check.
 public sealed interface Verdict {
-  /// There is one for every register.
+  /// Every register is linearizable.
   record Linearizable() implements Verdict {}
 
-  /// There is none.
+  /// Register `key` is not linearizable.
   ///
-  /// @param key the register
-  /// @param operations those of its operations that contradict each other; without any of them that
-  ///   can soundly be left out, the others would not
+  /// @param operations the conflicting operations, shrunk until none can soundly be removed
   record Violated(String key, List<Operation> operations) implements Verdict {
-    /// Copies the list.
     public Violated {
       operations = List.copyOf(operations);
     }
   }
 
-  /// Nobody knows: looking took more memory than allowed.
-  ///
-  /// @param key the register
-  /// @param configurations how many were looked at
+  /// The search on register `key` reached its limit of `configurations`.
   record Undecided(String key, int configurations) implements Verdict {}
 }

@@ -9,10 +9,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The order of the appends to each list, as reads show it, and who appended what. Complains where
-/// reads contradict each other or show what must not be seen.
-///
-/// For one history.
+/// Infers from one history's reads the order of the appends to each list, and records the writer of
+/// each element. It also finds the anomalies that involve no cycle.
 final class VersionOrder {
   private final Map<Integer, Transaction> transactions = new TreeMap<>();
   private final Map<String, List<Long>> orders = new TreeMap<>();
@@ -29,7 +27,7 @@ final class VersionOrder {
     }
   }
 
-  /// What is wrong with a single read or two, before any circle is looked for.
+  /// Finds an anomaly in one read or between two. Call it first: it builds the orders.
   Optional<Complaint> complaint() {
     for (var transaction : transactions.values()) {
       if (transaction.ending() == Transaction.Ending.COMMITTED) {
@@ -51,7 +49,7 @@ final class VersionOrder {
   private Optional<Complaint> look(Transaction reader, Step.Read read) {
     var values = read.values();
     if (values.stream().distinct().count() != values.size()) {
-      return complain("no append happens twice", reader, read, "holds a value twice");
+      return complain("no append happens twice", reader, read, "the list holds a value twice");
     }
     var known = orders.getOrDefault(read.key(), List.of());
     boolean older = known.size() >= values.size();
@@ -75,19 +73,20 @@ final class VersionOrder {
     long value = read.values().get(place);
     var writer = writer(read.key(), value);
     if (writer == null) {
-      return complain("nothing appears from nowhere", reader, read, "nobody appended " + value);
+      return complain(
+          "every value read was appended", reader, read, "no transaction appended " + value);
     }
     if (writer.ending() == Transaction.Ending.ABORTED) {
       return complain(
-          "G1a: nothing aborted is read", reader, read, value + " is of aborted " + writer);
+          "G1a: no aborted reads", reader, read, value + " was appended by aborted " + writer);
     }
     boolean last = place == read.values().size() - 1;
     if (last && writer.number() != reader.number() && finalAppend(writer, read.key()) != value) {
       return complain(
-          "G1b: nothing intermediate is read",
+          "G1b: no intermediate reads",
           reader,
           read,
-          value + " is not the last of " + writer);
+          value + " is not the last append of " + writer);
     }
     return Optional.empty();
   }
@@ -111,7 +110,7 @@ final class VersionOrder {
             List.of(reader.toString())));
   }
 
-  /// What a transaction has seen and appended itself so far.
+  /// Checks one transaction's reads against its own earlier reads and appends.
   private static final class OwnSteps {
     private final Map<String, List<Long>> seen = new TreeMap<>();
     private final Map<String, List<Long>> appended = new TreeMap<>();
@@ -132,10 +131,10 @@ final class VersionOrder {
               size >= own.size() && read.values().subList(size - own.size(), size).equals(own);
           if (!showsOwn || (expected != null && !expected.equals(read.values()))) {
             return complain(
-                "a transaction sees what it did itself",
+                "a transaction is internally consistent",
                 self,
                 read,
-                "it had seen %s and appended %s".formatted(expected, own));
+                "it had read %s and appended %s".formatted(expected, own));
           }
           seen.put(read.key(), new ArrayList<>(read.values()));
         }
@@ -144,18 +143,18 @@ final class VersionOrder {
     }
   }
 
-  /// Who appended it, null if nobody did.
+  /// The transaction that appended the value, or null.
   @Nullable Transaction writer(String key, long value) {
     var number = writers.getOrDefault(key, Map.of()).get(value);
     return number == null ? null : transactions.get(number);
   }
 
-  /// Per list, its values in order, as far as anybody read them.
+  /// The longest observed contents of each list.
   Map<String, List<Long>> orders() {
     return orders;
   }
 
-  /// The values of a list that were certainly appended and that no read shows.
+  /// The values of a list that were certainly appended but that no read observed.
   List<Long> unread(String key) {
     var known = orders.getOrDefault(key, List.of());
     var unread = new ArrayList<Long>();
@@ -170,7 +169,7 @@ final class VersionOrder {
     return unread;
   }
 
-  /// Whether it surely committed: its client knows, or somebody saw what it appended.
+  /// Whether it certainly committed: it was acknowledged, or a read observed one of its appends.
   private boolean happened(Transaction writer) {
     return switch (writer.ending()) {
       case COMMITTED -> true;
@@ -183,7 +182,7 @@ final class VersionOrder {
     };
   }
 
-  /// Lists that anybody touched.
+  /// The keys of all lists with an append.
   List<String> keys() {
     return List.copyOf(writers.keySet());
   }

@@ -7,19 +7,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Whether watches were told everything once, in the order of revisions, however often they had to
-/// begin anew where they were.
+/// Checks that etcd watches deliver every change once and in revision order, across reconnections.
 public final class WatchCheck {
   private WatchCheck() {}
 
-  /// What a client heard of the keys that begin with `prefix`.
+  /// The changes that one client's watch on `prefix` received.
   ///
-  /// @param client who watched
-  /// @param from the first revision it wanted to hear of
-  /// @param upTo the last one of which it believes to have heard everything
-  /// @param heard in the order in which it came
+  /// @param from the start revision
+  /// @param upTo the last revision that the client considers fully delivered
+  /// @param heard in order of arrival
   public record Watched(int client, String prefix, long from, long upTo, List<Change> heard) {
-    /// Copies the list.
     public Watched {
       heard = List.copyOf(heard);
     }
@@ -31,9 +28,9 @@ public final class WatchCheck {
     }
   }
 
-  /// The first watch that was told something wrong.
+  /// Returns an anomaly for the first watch with a duplicate, reordered or missing change.
   ///
-  /// @param changes that others know of
+  /// @param changes the changes that other clients observed
   public static Optional<Complaint> complain(List<Watched> watches, List<Change> changes) {
     var all = new LinkedHashSet<>(changes);
     watches.forEach(watched -> all.addAll(watched.heard()));
@@ -48,7 +45,7 @@ public final class WatchCheck {
     long last = watched.from();
     for (var change : watched.heard()) {
       if (change.revision() < last || !places.add(change.place())) {
-        return complain("a watch hears everything once, in order", watched, change);
+        return complain("a watch delivers each change once, in order", watched, change);
       }
       last = change.revision();
     }
@@ -60,7 +57,7 @@ public final class WatchCheck {
     return all.stream()
         .filter(change -> watched.covers(change) && !heard.contains(change))
         .findFirst()
-        .flatMap(change -> complain("a watch misses nothing", watched, change));
+        .flatMap(change -> complain("a watch misses no change", watched, change));
   }
 
   private static Optional<Complaint> complain(String law, Watched watched, Change change) {

@@ -2,7 +2,7 @@ package dev.cairn.sim.fault;
 
 import dev.cairn.sim.runtime.Machine;
 
-/// Clocks that run apart.
+/// Injects clock drift and clock jumps.
 final class ClockFaults {
   private static final long HOUR_MILLIS = 3_600_000;
 
@@ -16,7 +16,7 @@ final class ClockFaults {
     return scene.chance().is(0.25) ? scene.anyPd().machine() : scene.anyStore().machine();
   }
 
-  /// Two percent, which is a hundred times what a computer's clock may be off by.
+  /// Up to two percent, a hundred times the tolerance of a real clock.
   void drift() {
     var machine = machine();
     double rate = 1 + scene.chance().between(-20, 20) / 1000.0;

@@ -21,7 +21,8 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// What operators and schedulers do: hand leaderships over, move peers, take stores away.
+/// Injects administrative and scheduling actions: leader transfers, splits, merges, conf changes
+/// and store removal.
 final class ClusterFaults {
   private static final int VOTERS_MIN = 3;
   private static final int REGIONS_MAX = 40;
@@ -59,7 +60,7 @@ final class ClusterFaults {
     }
   }
 
-  /// At keys that are there, as its leader's store sees them. Whether any were found.
+  /// Splits a random Region at keys that exist on its leader's store. Returns whether any did.
   boolean split() {
     var info = region();
     var room = scene.cluster().pd().room();
@@ -83,7 +84,8 @@ final class ClusterFaults {
     return !chosen.isEmpty();
   }
 
-  /// Two that lie beside each other; the leader refuses what cannot be. Whether there were two.
+  /// Requests a merge of two adjacent Regions, which the leader may reject. Returns whether a
+  /// neighbour was found.
   boolean merge() {
     var source = region();
     var room = scene.cluster().pd().room();
@@ -101,7 +103,7 @@ final class ClusterFaults {
     return target != null;
   }
 
-  /// No fault: it changes nothing, and what comes of it is compared by the onlooker.
+  /// Changes nothing; the invariant monitor compares the resulting checksums.
   void takeChecksum() {
     var info = region();
     var node =
@@ -111,7 +113,7 @@ final class ClusterFaults {
     }
   }
 
-  /// PD moves up to all of a Region's replicas, and its leadership.
+  /// Asks PD to scatter a Region, which may move all its peers and its leader.
   void scatter() {
     var info = region();
     if (info != null) {
@@ -136,7 +138,7 @@ final class ClusterFaults {
             outcome -> scene.began("pd", FaultKind.PD_MEMBER, " " + outcome));
   }
 
-  /// PD pursues it for a while, even if there is nothing to divide.
+  /// Asks PD to split a Region. The operator runs for a while even if there is no split key.
   void wishSplit() {
     var info = region();
     var room = scene.cluster().pd().room();
@@ -157,7 +159,7 @@ final class ClusterFaults {
     scene.cluster().pd().ask(from, room -> room.ids().next(), id -> changeMembers(region(), id));
   }
 
-  /// Orders a configuration change in every Region that the store leads.
+  /// Requests a conf change in every Region that the store leads.
   void changeMembersLedBy(long store) {
     var pd = scene.cluster().pd();
     var room = pd.room();
@@ -182,7 +184,7 @@ final class ClusterFaults {
     }
   }
 
-  /// Takes a replica away, so that PD replaces it. Whether there was one.
+  /// Removes a follower, so that PD replaces it. Returns whether a Region was found.
   boolean removeReplica() {
     var info = region();
     if (info != null) {
@@ -193,7 +195,7 @@ final class ClusterFaults {
     return info != null;
   }
 
-  /// Whether PD knows of a replica that has yet to get its data.
+  /// Whether PD knows of a learner.
   boolean hasLearner() {
     var room = scene.cluster().pd().room();
     return room != null
@@ -201,7 +203,7 @@ final class ClusterFaults {
             .anyMatch(info -> !info.learners().isEmpty());
   }
 
-  /// Never fewer than three voters: then the loss of one replica stays bearable.
+  /// Keeps at least three voters, so that the Region survives the loss of one.
   private List<PeerChange> changes(RegionInfo info, long newPeer) {
     var removable = info.voters().stream().filter(peer -> !info.isLeader(peer)).toList();
     long free = freeStore(info);
@@ -246,7 +248,7 @@ final class ClusterFaults {
     return free.isEmpty() ? 0 : scene.chance().pick(free);
   }
 
-  /// No operator puts a replica on a store that is being emptied: it will be wiped.
+  /// No peer may be added to an offline store, because the store will be wiped.
   private boolean stays(long store) {
     var room = scene.cluster().pd().room();
     var known = room == null ? null : room.driver().store(store);
@@ -268,7 +270,7 @@ final class ClusterFaults {
         _ -> {});
   }
 
-  /// As many replicas as at the beginning; asks until PD has heard it.
+  /// Restores the initial replica count, retrying until PD has applied it.
   void restoreReplicas() {
     var wanted = scene.cluster().shape().replicas();
     var room = scene.cluster().pd().room();
@@ -289,7 +291,7 @@ final class ClusterFaults {
     scene.after(LOOK_AGAIN_NANOS, this::restoreReplicas);
   }
 
-  /// PD has schedulers that only make work; one of them begins.
+  /// Enables one of PD's shuffle schedulers, which move leaders or peers at random.
   void shuffle() {
     var name = scene.chance().pick(SHUFFLERS);
     shuffles = true;
@@ -297,7 +299,7 @@ final class ClusterFaults {
     askSchedulers(schedulers -> schedulers.add(name, Map.of()), () -> {});
   }
 
-  /// Asks until PD has heard it.
+  /// Removes the shuffle schedulers, retrying until PD responds.
   void stopShuffling() {
     if (shuffles) {
       askSchedulers(
@@ -317,9 +319,9 @@ final class ClusterFaults {
             _ -> done.run());
   }
 
-  /// Whether the cluster can bear the loss of one store's data right now: all stores serve, every
-  /// Region has its voters on them, and all of these know durably that they are. (A change of
-  /// members that only its leader knows to be committed is lost with that leader.)
+  /// Whether the cluster can survive losing one store's data now: it is healthy, and every peer has
+  /// persisted its Region's configuration. Flushes all engines to ensure that, because a conf
+  /// change that only the leader knows to be committed is lost with the leader.
   boolean canLoseOne() {
     if (!isWell()) {
       return false;
@@ -329,7 +331,8 @@ final class ClusterFaults {
     return room != null && Cover.isWhole(room.driver().scan(KeyRange.ALL, 0));
   }
 
-  /// Whether all stores serve, and every Region has its voters on them.
+  /// Whether all stores are serving and every Region has three or more voters, all peers up to
+  /// date.
   boolean isWell() {
     var room = scene.cluster().pd().room();
     return room != null
@@ -383,7 +386,7 @@ final class ClusterFaults {
         .ask(from, room -> room.driver().takeOffline(id, false), _ -> awaitTombstone(node, id));
   }
 
-  /// How many stores PD can place replicas on once that one leaves.
+  /// The number of stores that remain up once `leaving` is removed.
   private long storesThatStay(long leaving) {
     var room = scene.cluster().pd().room();
     return room == null
@@ -411,7 +414,7 @@ final class ClusterFaults {
     }
   }
 
-  /// Of some stores PD shall keep no more than the id.
+  /// Purges the tombstones after an even store id, so that PD keeps only the id of some stores.
   private void purgeEverySecond(long id) {
     if (id % 2 == 0) {
       var from = scene.cluster().clients().getFirst();

@@ -7,13 +7,13 @@ import dev.cairn.sim.trace.TraceEvent.Kind;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 
-/// One change of a Region, begun while all is well, in the middle of which a store dies: which one,
-/// and at which of its steps, follows from the seed, so that seeds in a row go through all steps of
-/// all stores. A step is each use of the disk, the engine or another thing outside the process.
+/// Starts one Region change on a healthy cluster and crashes a store during it. The seed selects
+/// the store and the step, so consecutive seeds cover every step of every store. A step is one
+/// yield point: an access to the disk, the engine or another external resource.
 ///
-/// For the world's thread.
+/// Used on the simulation thread only.
 public final class CrashDrill {
-  /// So many steps cover the longest change, clients included.
+  /// Enough steps to cover the longest change, including client activity.
   public static final int STEPS = 500;
 
   private static final long LOOK_NANOS = 20_000_000;
@@ -23,17 +23,15 @@ public final class CrashDrill {
   private final Change change;
   private final long seed;
 
-  /// What a Region goes through.
+  /// The change during which a store crashes.
   public enum Change {
-    /// It is divided.
     SPLIT("split"),
-    /// It becomes a part of the one beside it.
     MERGE("merge"),
-    /// It gets a replica, which is sent all the data.
+    /// A new peer receives a snapshot.
     SNAPSHOT("snapshot"),
-    /// It has come to rest, as others are about to, and is woken.
+    /// One Region has hibernated and others are about to; they are then woken up.
     REST("rest"),
-    /// Transactions have locked keys in it, and go on to commit.
+    /// Transactions hold locks and go on to commit.
     COMMIT("commit");
 
     private final String label;
@@ -42,19 +40,19 @@ public final class CrashDrill {
       this.label = label;
     }
 
-    /// What it is called on a command line.
+    /// The value of `--crash-in`.
     public String label() {
       return label;
     }
 
-    /// The one with that label. Throws IllegalArgumentException if there is none.
+    /// Parses a label; throws [IllegalArgumentException] if it is unknown.
     public static Change of(String label) {
       return Arrays.stream(values())
           .filter(change -> change.label.equals(label))
           .findFirst()
           .orElseThrow(() ->
               new IllegalArgumentException(
-                  "there is no change '%s'; there are: %s"
+                  "unknown crash point '%s'; valid values: %s"
                       .formatted(
                           label,
                           Arrays.stream(values())
@@ -63,7 +61,6 @@ public final class CrashDrill {
     }
   }
 
-  /// A drill that has not begun.
   public CrashDrill(SimulatedCluster cluster, Chance chance, Change change, long seed) {
     this.scene = new Scene(cluster, chance);
     this.whole = new ClusterFaults(scene);
@@ -71,7 +68,7 @@ public final class CrashDrill {
     this.seed = seed;
   }
 
-  /// Begins the change as soon as it can be.
+  /// Starts the change as soon as the cluster is healthy and the change is possible.
   public void start() {
     if (!whole.isWell() || !begin()) {
       scene.after(LOOK_NANOS, this::start);
@@ -99,7 +96,7 @@ public final class CrashDrill {
     return store != null && store.restingCount() > 0;
   }
 
-  /// PD replaces it.
+  /// Waits for PD to add a replacement for the removed peer.
   private void awaitNewReplica() {
     if (whole.hasLearner()) {
       armed(true);

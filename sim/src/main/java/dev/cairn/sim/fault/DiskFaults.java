@@ -3,13 +3,13 @@ package dev.cairn.sim.fault;
 import dev.cairn.sim.runtime.DiskHealth;
 import java.util.function.BooleanSupplier;
 
-/// Disks that are slow, hang, fail, lie, are full or forget.
+/// Injects disk faults: latency, hangs, failed or ignored syncs, full disks and bit flips.
 final class DiskFaults {
   private final Scene scene;
   private final BooleanSupplier canLoseOne;
   private boolean flipped;
 
-  /// @param canLoseOne whether the cluster can bear the loss of one store's data right now
+  /// @param canLoseOne whether the cluster can survive losing one store's data now
   DiskFaults(Scene scene, BooleanSupplier canLoseOne) {
     this.scene = scene;
     this.canLoseOne = canLoseOne;
@@ -69,7 +69,7 @@ final class DiskFaults {
         () -> disk.health().capacity(DiskHealth.CAPACITY));
   }
 
-  /// Once a run, and never on two machines.
+  /// At most one bit is flipped per run.
   void flip() {
     if (flipped || !canLoseOne.getAsBoolean()) {
       return;

@@ -2,82 +2,51 @@ package dev.cairn.sim.fault;
 
 import java.util.Locale;
 
-/// Kinds of faults. A new one goes to the end: a plan draws for one after the other, and seeds that
-/// are kept as tests must go on to mean the same.
+/// The kinds of fault. Add new ones at the end: a plan draws random numbers in declaration order,
+/// and regression seeds must keep their plans.
 public enum FaultKind {
-  /// A store's process is killed, often in the middle of a write.
-  KILL("a store's process is killed and starts again"),
-  /// Power goes off: what a disk had not synced is lost or torn.
-  POWER("a store's machine, or every one, loses power"),
-  /// A store is stopped in order and started again.
-  RESTART("a store is stopped in order and started again"),
-  /// PD is killed.
-  PD_KILL("PD is killed and starts again"),
-  /// A process stops for a while, as in a long garbage collection.
-  PAUSE("a process stands still for up to ten seconds"),
-  /// Threads lose their turn wherever they reach outside.
-  STALL("threads of a store lose their turn at random places"),
-  /// Machines fall into two groups that do not hear each other.
-  PARTITION("machines fall into two groups that do not hear each other"),
-  /// A machine is heard by nobody, or hears nobody.
-  ONE_WAY("a machine is heard by nobody, or hears nobody"),
-  /// Two machines do not hear each other; all others do.
-  PARTIAL("two stores do not hear each other"),
-  /// Messages get lost.
-  LOSS("messages get lost"),
-  /// Messages arrive twice.
-  DUPLICATE("messages between stores arrive twice"),
-  /// Messages overtake each other.
-  REORDER("messages between stores overtake each other"),
-  /// A machine's links are slow.
-  SLOW_LINK("a machine's links take up to half a second"),
-  /// Syncing takes long.
+  /// Often strikes in the middle of a write.
+  KILL("a store is killed and restarted"),
+  /// Unsynced data is lost or torn.
+  POWER("one store's machine, or all of them, loses power"),
+  RESTART("a store is shut down gracefully and restarted"),
+  PD_KILL("a PD member is killed and restarted"),
+  /// Models a long JVM pause.
+  PAUSE("a process is paused for up to 12 s"),
+  STALL("a store's threads stall at random points"),
+  PARTITION("the network is partitioned into two groups"),
+  ONE_WAY("a machine cannot send, or cannot receive"),
+  /// All other links keep working.
+  PARTIAL("the link between two stores is cut"),
+  LOSS("messages are dropped"),
+  DUPLICATE("messages between stores are duplicated"),
+  REORDER("messages between stores are reordered"),
+  SLOW_LINK("a machine's messages are delayed by up to 0.5 s"),
   SLOW_DISK("a disk syncs slowly"),
-  /// Syncing does not end.
   HUNG_DISK("a disk's syncs hang for a while"),
-  /// Syncing fails.
   FAILED_SYNC("syncs of a store's disk fail"),
-  /// No room is left.
   FULL_DISK("a store's disk is full for a while"),
-  /// A bit turns over in a file.
-  BIT_FLIP("a bit turns over in a file of a store"),
-  /// Syncing does nothing and says that it did.
-  LYING_DISK("a disk says that it synced and did not", false),
-  /// A machine's clock runs fast or slow.
+  BIT_FLIP("a bit is flipped in one of a store's files"),
+  LYING_DISK("a disk acknowledges syncs without performing them", false),
   DRIFT("clocks run up to 2 % fast or slow"),
-  /// A machine's monotonic clock leaps ahead.
-  LEAP("a clock leaps ahead"),
-  /// A machine's wall clock is set.
+  LEAP("a monotonic clock jumps forward"),
   WALL_CLOCK("a wall clock is set forward or back"),
-  /// Leaders hand over.
-  TRANSFER("leaders are ordered to hand over"),
-  /// Peers are added, promoted, exchanged.
-  MEMBERSHIP("peers are added, promoted and exchanged, also several at once"),
-  /// PD is told another number of replicas.
-  REPLICAS("the wanted number of replicas changes"),
-  /// A store is emptied and leaves.
-  OFFLINE("a store is emptied, leaves, and comes back as a new one"),
-  /// A store loses everything and comes back as a new one.
-  WIPE("a store loses its data and comes back as a new one"),
-  /// Regions are divided.
-  SPLIT("Regions are divided at up to three keys"),
-  /// Regions become one.
+  TRANSFER("Region leaders are transferred"),
+  MEMBERSHIP("conf changes add, promote and replace peers, some by joint consensus"),
+  REPLICAS("PD's max-replicas setting changes"),
+  OFFLINE("a store is taken offline, drained, and rejoins as a new store"),
+  WIPE("a store loses its data and rejoins as a new store"),
+  SPLIT("Regions are split at up to three keys"),
   MERGE("Regions are merged into their neighbours"),
-  /// Replicas take checksums, which must be equal.
-  CHECKSUM("a Region's replicas take checksums of their data"),
-  /// Regions are spread.
-  SCATTER("a client wants a Region placed elsewhere"),
-  /// PD's members change.
-  PD_MEMBER("a member of PD is removed and joins again as a new one"),
-  /// A member of PD, or every one, loses power.
-  PD_POWER("a member of PD, or every one, loses power"),
-  /// A member of PD hears nothing of the others, or nothing at all.
-  PD_CUT("a member of PD is cut off from the other members, or from everybody"),
-  /// PD keeps moving leaders and replicas about.
+  /// The checksums must be equal.
+  CHECKSUM("a Region's peers compute checksums of their data"),
+  SCATTER("a client asks PD to scatter a Region"),
+  PD_MEMBER("a PD member is removed and rejoins as a new member"),
+  PD_POWER("one PD member, or all of them, loses power"),
+  PD_CUT("a PD member is cut off from the other members, or from all machines"),
   SHUFFLE("PD's schedulers shuffle leaders and replicas"),
-  /// PD is to have a Region divided, which may be too small for it.
-  SPLIT_WISH("a client wants a Region divided in the middle, which it may not have"),
-  /// Reads from engine snapshots take long enough to overlap the removal of their replica.
+  SPLIT_WISH("a client asks PD to split a Region in half, even if it is too small"),
+  /// Slow enough for a read to overlap the removal of its peer.
   SLOW_READ("reads from a store's engine snapshots are slow"),
   /// One disk hangs for longer than a failover may take.
   IO_HANG(
@@ -95,17 +64,17 @@ public enum FaultKind {
     this.onByDefault = onByDefault;
   }
 
-  /// What happens, in words.
+  /// The description that `cairn sim --list` prints.
   public String what() {
     return what;
   }
 
-  /// Whether a plan may pick it without being told to.
+  /// Whether a random plan may include it.
   public boolean isOnByDefault() {
     return onByDefault;
   }
 
-  /// As people write it: `one-way`.
+  /// The name on the command line, such as `one-way`.
   public String label() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

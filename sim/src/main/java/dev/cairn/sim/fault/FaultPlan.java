@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Which kinds of faults a run has, and how far apart two of a kind are on average, in nanoseconds.
+/// The fault kinds of a run, each with its mean interval in nanoseconds.
 public record FaultPlan(Map<FaultKind, Long> meanNanos) {
   private static final double PICKED = 0.3;
   private static final long MEAN_MIN_NANOS = 1_000_000_000L;
   private static final long MEAN_MAX_NANOS = 20_000_000_000L;
 
-  /// A flipped bit costs a replica whenever it is noticed: nothing else may cost one by then, nor
-  /// may a Region just be changing its members.
+  /// A flipped bit destroys a replica whenever it is detected. No other fault may have destroyed
+  /// one by then, and no conf change may be in progress.
   private static final Set<FaultKind> NOT_WITH_BIT_FLIP =
       Set.of(
           FaultKind.WIPE,
@@ -26,11 +26,11 @@ public record FaultPlan(Map<FaultKind, Long> meanNanos) {
           FaultKind.SHUFFLE,
           FaultKind.IO_HANG);
 
-  /// What leaders hear of before they have to go.
+  /// Faults that cause only planned leader changes.
   private static final Set<FaultKind> CALM =
       Set.of(FaultKind.TRANSFER, FaultKind.SPLIT, FaultKind.SPLIT_WISH, FaultKind.CHECKSUM);
 
-  /// What leaves the other stores and the network healthy while a disk hangs.
+  /// Faults that leave the other stores and the links between them healthy while a disk hangs.
   private static final Set<FaultKind> WITH_HANG_LIVENESS =
       Set.of(
           FaultKind.IO_HANG,
@@ -49,17 +49,15 @@ public record FaultPlan(Map<FaultKind, Long> meanNanos) {
           FaultKind.PD_POWER,
           FaultKind.PD_CUT);
 
-  /// Copies the map.
   public FaultPlan {
     meanNanos = meanNanos.isEmpty() ? Map.of() : new EnumMap<>(meanNanos);
   }
 
-  /// No faults.
   public static FaultPlan none() {
     return new FaultPlan(Map.of());
   }
 
-  /// A random subset of the kinds that are on by default, at random rates; now and then none.
+  /// A random subset of the default kinds at random rates; occasionally empty.
   public static FaultPlan random(Chance chance) {
     var picked = new EnumMap<FaultKind, Long>(FaultKind.class);
     boolean calm = chance.is(0.02);
@@ -79,7 +77,7 @@ public record FaultPlan(Map<FaultKind, Long> meanNanos) {
     return new FaultPlan(picked);
   }
 
-  /// Whether no leader loses its Region without having been told.
+  /// Whether all leader changes under this plan are planned ones.
   public boolean isCalm() {
     return CALM.containsAll(meanNanos.keySet());
   }
@@ -89,25 +87,25 @@ public record FaultPlan(Map<FaultKind, Long> meanNanos) {
     return WITH_HANG_LIVENESS.containsAll(meanNanos.keySet());
   }
 
-  /// All kinds that are on by default and may go together.
+  /// All default kinds that are compatible with each other.
   public static Set<FaultKind> all() {
     var all = EnumSet.allOf(FaultKind.class);
     all.removeIf(kind -> !kind.isOnByDefault() || kind == FaultKind.BIT_FLIP);
     return all;
   }
 
-  /// Returns `kinds`, or throws [IllegalArgumentException] if some of them together could cost more
-  /// replicas than a cluster can bear.
+  /// Returns `kinds`, or throws [IllegalArgumentException] if together they could destroy more
+  /// replicas than a cluster survives.
   public static Set<FaultKind> together(Set<FaultKind> kinds) {
     if (kinds.contains(FaultKind.BIT_FLIP) && !Collections.disjoint(kinds, NOT_WITH_BIT_FLIP)) {
       throw new IllegalArgumentException(
-          "bit-flip costs a replica, and so cannot go with wipe, offline, membership, replicas,"
-              + " shuffle or io-hang");
+          "bit-flip costs a replica and cannot be combined with wipe, offline, membership,"
+              + " replicas, shuffle or io-hang");
     }
     return kinds;
   }
 
-  /// These kinds, which go together, and no others, at random rates.
+  /// Exactly these kinds, which must be compatible, at random rates.
   public static FaultPlan of(Set<FaultKind> kinds, Chance chance) {
     together(kinds);
     var picked = new EnumMap<FaultKind, Long>(FaultKind.class);
@@ -120,12 +118,12 @@ public record FaultPlan(Map<FaultKind, Long> meanNanos) {
     return new FaultPlan(picked);
   }
 
-  /// The kinds, in order.
+  /// The kinds, in declaration order.
   public List<FaultKind> kinds() {
     return List.copyOf(meanNanos.keySet());
   }
 
-  /// The kind of that label; throws [IllegalArgumentException] with the known ones.
+  /// Parses a label; throws [IllegalArgumentException] if it is unknown.
   public static FaultKind kind(String label) {
     for (var kind : FaultKind.values()) {
       if (kind.label().equals(label)) {
@@ -133,9 +131,9 @@ public record FaultPlan(Map<FaultKind, Long> meanNanos) {
       }
     }
     throw new IllegalArgumentException(
-        "no fault is called '"
+        "unknown fault '"
             + label
-            + "'; there are "
+            + "'; valid values: "
             + String.join(", ", Arrays.stream(FaultKind.values()).map(FaultKind::label).toList()));
   }
 }

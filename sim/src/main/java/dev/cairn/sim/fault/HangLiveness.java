@@ -20,7 +20,7 @@ import java.util.TreeMap;
 /// Checks, while one store's disk is hung, that every Region with a healthy quorum serves a write
 /// and a read at least every ten seconds. It probes one key per Region without asking PD.
 ///
-/// For the world's thread.
+/// Used on the simulation thread only.
 final class HangLiveness {
   private static final long DEADLINE_NANOS = 10_000_000_000L;
   private static final long INTERVAL_NANOS = 500_000_000L;

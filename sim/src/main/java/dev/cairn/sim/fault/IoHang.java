@@ -4,7 +4,7 @@ package dev.cairn.sim.fault;
 final class IoHang {
   private static final long SECOND = 1_000_000_000L;
 
-  /// For the last store to catch up and score as healthy again.
+  /// Lets the previously hung store catch up and score as healthy again.
   private static final long PAUSE_NANOS = 6 * SECOND;
 
   private final Scene scene;

@@ -8,9 +8,9 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
 
-/// Lets the faults of a plan strike, each kind at its own pace, until the time is over.
+/// Injects the faults of a plan, each kind at its own rate, until the fault phase ends.
 ///
-/// For the world's thread.
+/// Used on the simulation thread only.
 public final class Nemesis {
   private final Scene scene;
   private final FaultPlan plan;
@@ -19,7 +19,7 @@ public final class Nemesis {
   private final IoHang ioHang;
   private final Map<FaultKind, Runnable> faults = new EnumMap<>(FaultKind.class);
 
-  /// @param untilNanos when faults stop, in the world's time
+  /// @param untilNanos the virtual time at which faults stop
   public Nemesis(SimulatedCluster cluster, Chance chance, FaultPlan plan, long untilNanos) {
     this.scene = new Scene(cluster, chance);
     this.plan = plan;
@@ -85,7 +85,7 @@ public final class Nemesis {
     };
   }
 
-  /// Begins.
+  /// Schedules the first fault of each kind.
   public void start() {
     plan.kinds().forEach(this::next);
   }
@@ -102,8 +102,7 @@ public final class Nemesis {
         });
   }
 
-  /// Mends everything: whoever was paused, cut off, slow or dead is well from now on. Flipped bits
-  /// stay.
+  /// Heals all faults except flipped bits, and restarts dead processes.
   public void mendAll() {
     var cluster = scene.cluster();
     cluster.trace().event("", Kind.HEAL, 0, 0, "everything");

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// Links that are cut, lossy or slow. Only between stores do messages arrive twice or out of order:
-/// clients and PD are asked over connections that exclude it.
+/// Injects network faults. Only messages between stores are duplicated or reordered, because the
+/// connections of clients and PD rule that out.
 final class NetworkFaults {
   private static final String EVERYWHERE = "network";
 
@@ -47,7 +47,7 @@ final class NetworkFaults {
     cut(EVERYWHERE, FaultKind.PARTITION, " " + left + " | " + right, links);
   }
 
-  /// Between stores, mostly; so that clients still reach whom the others do not hear.
+  /// Usually spares the client links, so that clients still reach the isolated store.
   void oneWay() {
     var machine = scene.anyStore().machine();
     int bound = scene.chance().is(0.7) ? 1 + scene.stores().size() : machines();
@@ -73,7 +73,7 @@ final class NetworkFaults {
     }
   }
 
-  /// Clients may still reach whom the other members do not.
+  /// Clients may still reach the member that the other members cannot.
   void cutPd() {
     var members = scene.cluster().pd().members();
     var machine = scene.chance().pick(members).machine();

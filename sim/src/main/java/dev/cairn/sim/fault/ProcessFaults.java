@@ -4,7 +4,7 @@ import dev.cairn.sim.node.PdNode;
 import dev.cairn.sim.node.StoreNode;
 import java.util.List;
 
-/// Processes that die, stop, or lose their turn.
+/// Injects process faults: kills, power loss, restarts, pauses and thread stalls.
 final class ProcessFaults {
   private static final long PORT_CALLS_MAX = 2_000;
   private static final long PD_AWAY_MIN_NANOS = 50_000_000;

@@ -8,23 +8,21 @@ import dev.cairn.sim.trace.TraceEvent.Kind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Where faults strike: the cluster, chance, and a word to the trace.
+/// What fault injectors share: the cluster, a random source, target selection and tracing.
 record Scene(SimulatedCluster cluster, Chance chance) {
   private static final long SHORT_NANOS = 10_000_000;
   private static final long LONG_NANOS = 12_000_000_000L;
 
-  /// A store whose process is up, or null.
+  /// A random store that is running and not shutting down, or null.
   @Nullable StoreNode runningStore() {
     var running = cluster.stores().stream().filter(StoreNode::isSteady).toList();
     return running.isEmpty() ? null : chance.pick(running);
   }
 
-  /// Any store's machine.
   StoreNode anyStore() {
     return chance.pick(cluster.stores());
   }
 
-  /// Any member of PD.
   PdNode anyPd() {
     var members = cluster.pd().members();
     return members.size() == 1 ? members.getFirst() : chance.pick(members);
@@ -38,7 +36,7 @@ record Scene(SimulatedCluster cluster, Chance chance) {
     cluster.trace().event(where, Kind.HEAL, 0, 0, kind.label());
   }
 
-  /// Runs `heal` after a while.
+  /// Runs `heal` after a random delay.
   void later(String where, FaultKind kind, Runnable heal) {
     after(
         chance.skewed(SHORT_NANOS, LONG_NANOS),

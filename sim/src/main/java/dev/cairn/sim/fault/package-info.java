@@ -1,6 +1,6 @@
-/// What goes wrong in a simulated cluster. [dev.cairn.sim.fault.FaultPlan] picks, from a seed, some
-/// kinds of faults and how often each strikes (swarm testing: Groce et al., ISSTA 2012);
-/// [dev.cairn.sim.fault.Nemesis] lets them strike, and in the end mends everything.
+/// Fault injection. [dev.cairn.sim.fault.FaultPlan] derives from the seed a subset of fault kinds
+/// and their rates (swarm testing: Groce et al., ISSTA 2012). [dev.cairn.sim.fault.Nemesis] injects
+/// them, and heals them at the end of the run.
 @NullMarked
 package dev.cairn.sim.fault;
 

@@ -2,13 +2,11 @@ package dev.cairn.sim.history;
 
 import java.util.Optional;
 
-/// What a client asks of one register. Values are unique among all writes of a history, which lets
-/// a checker know who wrote what was read.
+/// A request on one register. Written values are unique within a history, so a checker can match
+/// each read to its write.
 public sealed interface Call {
-  /// The register that is asked.
   String key();
 
-  /// Reads it.
   record Get(String key) implements Call {
     @Override
     public String toString() {
@@ -16,7 +14,6 @@ public sealed interface Call {
     }
   }
 
-  /// Writes it, whatever it held.
   record Put(String key, String value) implements Call {
     @Override
     public String toString() {
@@ -24,7 +21,6 @@ public sealed interface Call {
     }
   }
 
-  /// Empties it.
   record Delete(String key) implements Call {
     @Override
     public String toString() {
@@ -32,7 +28,7 @@ public sealed interface Call {
     }
   }
 
-  /// Writes `value` if the register holds `expected`; an empty `expected` is an empty register.
+  /// Writes `value` if the register holds `expected`; an empty `expected` means an absent key.
   record CompareAndSet(String key, Optional<String> expected, String value) implements Call {
     @Override
     public String toString() {

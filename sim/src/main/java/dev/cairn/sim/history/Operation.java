@@ -1,28 +1,27 @@
 package dev.cairn.sim.history;
 
-/// One operation of one client.
+/// One register operation in a history. Times are nanoseconds of a clock that all clients share.
 ///
-/// @param number counts the operations of a history from 0, in the order they were asked
-/// @param client who asked; a client asks one thing at a time
-/// @param asked when it was asked, in nanoseconds of one clock that all clients share
-/// @param answered when the answer came, in nanoseconds of the same clock; [#NEVER] exactly if the
-///   outcome is unknown
+/// @param number the position in invocation order, from 0
+/// @param client a client has one operation in flight at a time
+/// @param answered [#NEVER] if and only if the outcome is unknown
 public record Operation(
     int number, int client, long asked, long answered, Call call, Outcome outcome) {
-  /// The time of an answer that never came.
+  /// The completion time of an operation with an unknown outcome.
   public static final long NEVER = Long.MAX_VALUE;
 
-  /// Refuses times that contradict each other or the outcome.
+  /// Rejects times that contradict each other or the outcome.
   public Operation {
     if (answered < asked) {
-      throw new IllegalArgumentException("answered at " + answered + " before asked at " + asked);
+      throw new IllegalArgumentException(
+          "completed at " + answered + " before its invocation at " + asked);
     }
     if ((answered == NEVER) != (outcome instanceof Outcome.Unknown)) {
-      throw new IllegalArgumentException("only an unknown outcome is never answered: " + outcome);
+      throw new IllegalArgumentException(
+          "the completion time must be NEVER if and only if the outcome is unknown: " + outcome);
     }
   }
 
-  /// The register that was asked.
   public String key() {
     return call.key();
   }

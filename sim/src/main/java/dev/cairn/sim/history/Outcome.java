@@ -2,9 +2,9 @@ package dev.cairn.sim.history;
 
 import java.util.Optional;
 
-/// What a client was told.
+/// The result of a register operation, as its client saw it.
 public sealed interface Outcome {
-  /// The register held this; empty if nothing.
+  /// The value read; empty if the key was absent.
   record Read(Optional<String> value) implements Outcome {
     @Override
     public String toString() {
@@ -12,7 +12,7 @@ public sealed interface Outcome {
     }
   }
 
-  /// The write or the deletion was done.
+  /// The put or delete succeeded.
   record Done() implements Outcome {
     @Override
     public String toString() {
@@ -20,7 +20,7 @@ public sealed interface Outcome {
     }
   }
 
-  /// A compare-and-set was decided: whether it wrote, and what the register held before.
+  /// A completed compare-and-set: whether it wrote, and the previous value.
   record Swapped(boolean wrote, Optional<String> previous) implements Outcome {
     @Override
     public String toString() {
@@ -28,7 +28,7 @@ public sealed interface Outcome {
     }
   }
 
-  /// It certainly had no effect, and has none later.
+  /// The operation had no effect and never will (Jepsen's `:fail`).
   record Refused() implements Outcome {
     @Override
     public String toString() {
@@ -36,7 +36,7 @@ public sealed interface Outcome {
     }
   }
 
-  /// It may have had its effect at any time since it was asked, may have it yet, or never.
+  /// The operation may take effect at any time after its invocation, or never (Jepsen's `:info`).
   record Unknown() implements Outcome {
     @Override
     public String toString() {

@@ -1,5 +1,5 @@
-/// What clients asked and were told, and when: the evidence that checkers judge. Filled by the
-/// simulator's workloads and by tests of real processes alike.
+/// Histories: the operations that clients invoked, with their results and times. Both the
+/// simulator's workloads and tests of real processes record them for the checkers.
 @NullMarked
 package dev.cairn.sim.history;
 

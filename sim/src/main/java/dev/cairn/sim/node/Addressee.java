@@ -6,27 +6,25 @@ import dev.cairn.sim.runtime.Machine;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// A process that takes part in Raft groups, as others reach it.
+/// A node that receives Raft messages: a store or a PD member.
 interface Addressee {
-  /// Where it runs.
   Machine machine();
 
-  /// Whether it runs.
   boolean runs();
 
-  /// A message has come; false if nobody is there to take it.
+  /// Delivers a message; returns false if the node is not serving.
   boolean deliver(GroupMessage message);
 
-  /// A message of this process's could not be delivered.
+  /// Reports that a message from this node could not be delivered.
   void unreachable(long group, long peer);
 
-  /// A snapshot has come; `done` hears whether it was taken, if the process lives to say so.
+  /// Delivers a snapshot. `done` gets the result unless the process dies first.
   void receiveSnapshot(
       GroupMessage.OfRaft message,
       byte[] header,
       List<byte[]> files,
       Consumer<Transport.SnapshotResult> done);
 
-  /// It has just spoken as the leader of that group.
+  /// Called after this node sent a message as the leader of `group`.
   void led(long group);
 }

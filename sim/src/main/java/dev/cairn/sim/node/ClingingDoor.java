@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// Reads on a lease until it is over by the clock, though leadership may have been handed over:
+/// Serves lease reads until the lease times out, even after a leader transfer:
 /// [Mutation#STALE_READ_AFTER_TRANSFER].
 final class ClingingDoor implements ReplicatedKv {
   private final ReplicatedKv whole;

@@ -4,16 +4,15 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.pd.cluster.RegionInfo;
 import java.util.List;
 
-/// Whether ranges are the key space: every key in exactly one (invariant 5 of the architecture).
+/// Checks that ranges cover the key space with no gap or overlap.
 public final class Cover {
   private Cover() {}
 
-  /// Whether these Regions are all there must be, in the order of keys.
+  /// Whether these Regions, sorted by key, cover every key exactly once.
   public static boolean isWhole(List<RegionInfo> regions) {
     return isWholeRanges(regions.stream().map(info -> info.region().range()).toList());
   }
 
-  /// The same of ranges.
   static boolean isWholeRanges(List<KeyRange> ranges) {
     for (int i = 0; i < ranges.size(); i++) {
       var range = ranges.get(i);

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Answers writes when they are taken: [Mutation#ACK_BEFORE_QUORUM].
+/// Acknowledges writes before they are replicated: [Mutation#ACK_BEFORE_QUORUM].
 record EagerDoor(ReplicatedKv whole) implements ReplicatedKv {
   @Override
   public void write(RegionContext context, WriteCommand command, WriteListener done) {

@@ -9,8 +9,8 @@ import dev.cairn.store.region.LocalStates;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// Gives writes out as if they had been accepted under the version that is in force by now:
-/// [Mutation#EPOCH_NOT_CHECKED].
+/// Rewrites the epoch version in write entries to the Region's current one, so that stale writes
+/// pass the apply-time check: [Mutation#EPOCH_NOT_CHECKED].
 final class EpochBlindLog extends ForwardingRaftLog {
   private static final int VERSION_AT = 1;
 

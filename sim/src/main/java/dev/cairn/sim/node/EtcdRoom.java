@@ -25,11 +25,11 @@ import kvproto.etcdserverpb.WatchCreateRequest;
 import kvproto.etcdserverpb.WatchRequest;
 import org.jspecify.annotations.Nullable;
 
-/// What clients of etcd keep in PD, during one term of its leadership.
+/// PD's etcd service for one leader term, without gRPC.
 ///
-/// @param revisions takes what is asked
-/// @param loop the thread it lives on
-/// @param forgets whether watches begin with what happens next, see [Mutation#WATCH_FORGETS]
+/// @param revisions serves the requests
+/// @param loop the thread that it runs on
+/// @param forgets whether watches ignore their start revision: [Mutation#WATCH_FORGETS]
 public record EtcdRoom(Revisions revisions, Loop loop, boolean forgets) {
   private static final int HASTE = 3;
 
@@ -53,15 +53,14 @@ public record EtcdRoom(Revisions revisions, Loop loop, boolean forgets) {
     }
   }
 
-  /// As a member that does not lead has it, who can change nothing: for
-  /// [Mutation#ETCD_WITHOUT_LEASE].
+  /// A read-only service over a follower's state, for [Mutation#ETCD_WITHOUT_LEASE].
   static EtcdRoom ofFollower(Env env, MetaView view, Loop loop) {
     var header = ResponseHeader.getDefaultInstance();
     var around = new Revisions.Surroundings(env.clock(), env.dice(), loop, header, () -> true);
     return new EtcdRoom(new Revisions(new ReadOnly(view), around, _ -> {}), loop, false);
   }
 
-  /// Opens a stream with one watch on it.
+  /// Opens a stream with one watch.
   public WatchStream watch(Watching client, WatchCreateRequest request) {
     var stream = revisions.watch(client);
     var asked = forgets ? request.toBuilder().setStartRevision(0).build() : request;
@@ -87,7 +86,7 @@ public record EtcdRoom(Revisions revisions, Loop loop, boolean forgets) {
 
     @Override
     public void apply(MetaBatch batch) {
-      throw new CairnException(ErrorCode.PD_NOT_LEADING, "a follower changes nothing");
+      throw new CairnException(ErrorCode.PD_NOT_LEADING, "a PD follower cannot write");
     }
   }
 
@@ -103,7 +102,7 @@ public record EtcdRoom(Revisions revisions, Loop loop, boolean forgets) {
     }
   }
 
-  /// Says of every change at once that it is durable.
+  /// Acknowledges each batch before it is durable.
   private record HastyStore(MetaStore whole) implements MetaStore {
     @Override
     public byte @Nullable [] get(Key key) {

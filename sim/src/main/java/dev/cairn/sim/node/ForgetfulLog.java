@@ -6,7 +6,7 @@ import dev.cairn.engine.raftlog.LogEntry;
 import dev.cairn.engine.raftlog.RaftLog;
 import java.util.List;
 
-/// Stores hard states without the vote: [Mutation#VOTE_NOT_PERSISTED].
+/// Persists hard states without the vote: [Mutation#VOTE_NOT_PERSISTED].
 final class ForgetfulLog extends ForwardingRaftLog {
   ForgetfulLog(RaftLog whole) {
     super(whole);

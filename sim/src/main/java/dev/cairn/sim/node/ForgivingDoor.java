@@ -11,7 +11,7 @@ import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.mvcc.record.CommitRecord;
 import java.util.function.Consumer;
 
-/// Leaves no word of a rollback: [Mutation#ROLLBACK_LOST].
+/// Drops rollback records from writes: [Mutation#ROLLBACK_LOST].
 record ForgivingDoor(ReplicatedKv whole) implements ReplicatedKv {
   @Override
   public void write(RegionContext context, WriteCommand command, WriteListener done) {

@@ -17,25 +17,26 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/// Divides a cluster's first Region into many before anything is written to it, leaving on the disk
-/// of its one store what a split would leave.
+/// Pre-splits a new cluster's first Region, by writing to its only store the state that a split
+/// would leave.
 final class Founding {
   private static final int REGIONS_MAX = 26;
 
   private Founding() {}
 
-  /// The first key of that Region.
+  /// The start key of the Region with this index.
   static String firstKey(int region) {
     return String.valueOf((char) ('a' + region));
   }
 
-  /// Divides the store's only Region if it is still as it was founded: later, merges may make one
-  /// of all.
+  /// Splits the store's only Region if its epoch is still the initial one. A later single Region
+  /// may be the result of merges.
   ///
-  /// @param ids gives ids that nothing else has
+  /// @param ids allocates unique ids
   static void divide(Engine engine, RaftLog log, long store, int regions, LongSupplier ids) {
     if (regions < 1 || regions > REGIONS_MAX) {
-      throw new IllegalArgumentException("1 to " + REGIONS_MAX + " regions, not " + regions);
+      throw new IllegalArgumentException(
+          "the Region count must be 1 to " + REGIONS_MAX + ", got " + regions);
     }
     var states = LocalStates.all(engine);
     if (regions == 1 || states.size() != 1 || states.getFirst().region().epoch().version() > 1) {

@@ -8,9 +8,10 @@ import dev.cairn.store.region.PeerState;
 import java.util.HashSet;
 import java.util.Set;
 
-/// What a mistaken store would have written otherwise, put right (that is, wrong) behind its back.
+/// Implements [Mutation#TOMBSTONE_FORGOTTEN] and [Mutation#MERGE_WITHOUT_TAIL] by altering the
+/// engine after the store's writes.
 ///
-/// For one fiber at a time.
+/// Used by one fiber at a time.
 final class Meddling {
   private final MemoryEngine memory;
   private final Set<Long> merged = new HashSet<>();
@@ -19,7 +20,6 @@ final class Meddling {
     this.memory = memory;
   }
 
-  /// Something was written.
   void wrote(Mutation mutation) {
     if (mutation != Mutation.TOMBSTONE_FORGOTTEN && mutation != Mutation.MERGE_WITHOUT_TAIL) {
       return;

@@ -5,10 +5,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/// For an engine that never touches files.
+/// A disk that fails every access, for an engine that uses no files.
 final class NoDisk implements Disk {
   private static IOException none(Path path) {
-    return new IOException("there is no disk for " + path);
+    return new IOException("no disk is attached; cannot access " + path);
   }
 
   @Override

@@ -19,15 +19,14 @@ import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// An engine as one process uses it: each use is a moment at which the process may lose its turn or
-/// die, and flushing takes as long as the machine's disk takes to sync.
+/// One process's view of an in-memory engine. Accesses are yield points, where the process may
+/// stall or die, and a flush takes as long as a sync of the machine's disk.
 final class NodeEngine implements Engine {
   private final MemoryEngine memory;
   private final SimProcess process;
   private final Mutation mutation;
   private final Meddling meddling;
 
-  /// @param mutation the mistake that is made on purpose
   NodeEngine(MemoryEngine memory, SimProcess process, Mutation mutation) {
     this.memory = memory;
     this.process = process;

@@ -8,7 +8,7 @@ import dev.cairn.store.command.ChangePeers;
 import dev.cairn.store.report.RegionOrder;
 import java.util.List;
 
-/// PD's orders as stores get them: what the wire would do to them.
+/// Converts PD's operator steps to the commands that stores receive, in place of the gRPC encoding.
 final class Orders {
   private Orders() {}
 

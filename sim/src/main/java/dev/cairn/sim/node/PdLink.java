@@ -30,7 +30,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// PD as one process of a store reaches it, over the world's network.
+/// A store's PD client over the simulated network.
 final class PdLink implements Placement {
   private static final long PATIENCE_NANOS = 3_000_000_000L;
   private static final long PAUSE_NANOS = 1_000_000_000L;
@@ -44,8 +44,7 @@ final class PdLink implements Placement {
   private @Nullable OrderListener listener;
   private int lifeSeen;
 
-  /// @param loop runs what comes from PD
-  /// @param mutation the mistake that is made on purpose
+  /// @param loop runs the callbacks for PD's responses
   PdLink(PdNodes pd, SimProcess process, Consumer<Runnable> loop, Mutation mutation) {
     this.hidesPending = mutation == Mutation.PENDING_HIDDEN;
     this.pd = pd;
@@ -65,7 +64,7 @@ final class PdLink implements Placement {
     return found;
   }
 
-  /// A new timestamp; fails if PD does not answer in time.
+  /// Requests a timestamp; fails if PD does not respond in time.
   CompletableFuture<Long> timestamp() {
     var answer = new CompletableFuture<Long>();
     tell(
@@ -102,13 +101,13 @@ final class PdLink implements Placement {
         this::seen);
   }
 
-  /// Nobody gives up stores here, so PD never asks for that.
+  /// Never needed: the simulator does not run unsafe recovery.
   @Override
   public void storeHeartbeat(StoreReport report, List<PeerReport> peers) {
     storeHeartbeat(report);
   }
 
-  /// A new PD knows nothing of leaders: the stream to it opens anew.
+  /// A new PD leader knows no Region leaders, so all Regions report again, as on a reconnect.
   private void seen(int life) {
     var told = listener;
     if (life != lifeSeen && told != null) {
@@ -156,7 +155,7 @@ final class PdLink implements Placement {
         _ -> {});
   }
 
-  /// An order has arrived.
+  /// Delivers a command from PD.
   void order(RegionOrder order) {
     var told = listener;
     if (told != null) {
@@ -226,7 +225,7 @@ final class PdLink implements Placement {
         instanceof BootstrapOutcome.Done;
   }
 
-  /// Whether this store holds the cluster's one first Region still.
+  /// Whether the cluster still has a single Region, with a peer on this store.
   boolean mayDivide(long store) {
     return ask(room -> {
       var driver = room.driver();
@@ -238,12 +237,11 @@ final class PdLink implements Placement {
     });
   }
 
-  /// Whether PD has given this store up for good.
   boolean isTombstone(long store) {
     return ask(room -> isTombstone(room, store));
   }
 
-  /// The same of another one, without waiting.
+  /// Asks asynchronously whether another store is a tombstone.
   void askRemoved(long store, Consumer<Boolean> answer) {
     tell(room -> isTombstone(room, store), answer);
   }

@@ -41,9 +41,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The machine of one member of PD. While it leads, it answers one question after the other.
+/// A simulated PD member. As leader it serves requests one at a time.
 ///
-/// For the world's thread.
+/// Used on the simulation thread only.
 public final class PdNode implements Addressee {
   private static final Path HOME = Path.of("/pd");
   private static final Duration TICK = Duration.ofSeconds(1);
@@ -60,7 +60,7 @@ public final class PdNode implements Addressee {
   private boolean joins;
   private @Nullable Life life;
 
-  /// What lives as long as the process.
+  /// The state of one run of the process.
   private static final class Life {
     private final SimProcess process;
     private @Nullable Loop net;
@@ -96,17 +96,17 @@ public final class PdNode implements Addressee {
     return life != null && life.process.isAlive();
   }
 
-  /// The process, or null.
+  /// The current process, or null.
   public @Nullable SimProcess process() {
     return life == null ? null : life.process;
   }
 
-  /// What it knows as leader, as an onlooker sees it; null while it does not lead.
+  /// Direct access to the leader's services; null unless this member leads.
   @Nullable PdRoom room() {
     return life == null || !life.process.isAlive() ? null : life.room;
   }
 
-  /// Starts it on what it left.
+  /// Starts a process on the existing disk contents.
   public void start() {
     cluster.trace().event(machine.name(), Kind.START, 0, 0, "");
     var process = machine.start(this::failed);
@@ -116,7 +116,7 @@ public final class PdNode implements Addressee {
     process.spawn("main", () -> bringUp(started));
   }
 
-  /// Who was removed comes back as a new member, on an empty disk.
+  /// A removed member rejoins as a new member with an empty disk.
   private void failed(Throwable cause) {
     if (cause instanceof CairnException known && known.code() == ErrorCode.MEMBER_REMOVED) {
       cluster.trace().event(machine.name(), Kind.FAULT, 0, 0, "was removed, joins anew");
@@ -274,8 +274,9 @@ public final class PdNode implements Addressee {
     return thrown instanceof CairnException known && known.code() == ErrorCode.PD_NOT_LEADING;
   }
 
-  /// Answers if it leads, on the world's thread after its way back; `refused` if it does not.
-  /// Neither, if something is lost or its term ends meanwhile.
+  /// Sends a request to this member. Calls `answer` on the simulation thread when the response
+  /// arrives, or `refused` if the member does not lead. Calls neither if a message is lost, the
+  /// member is down or its term ends meanwhile.
   <T> void ask(Machine from, Function<PdRoom, T> question, Consumer<T> answer, Runnable refused) {
     send(
         from,
@@ -306,8 +307,8 @@ public final class PdNode implements Addressee {
         });
   }
 
-  /// Brings `call` to a thread of the process, with what clients of etcd keep, or null if this
-  /// member does not lead or does not run. False if no connection can be made.
+  /// Runs `call` on this member with its etcd service, or with null if it is down or does not lead.
+  /// Returns false if the link is cut.
   public boolean reach(Machine from, Consumer<@Nullable EtcdRoom> call) {
     return send(
             from,
@@ -335,7 +336,7 @@ public final class PdNode implements Addressee {
     behind.revisions().close();
   }
 
-  /// Brings something back to who has reached this member.
+  /// Sends a response from this member; `arrival` runs when it arrives.
   public void answer(Machine to, Runnable arrival) {
     var _ = send(machine, to, arrival);
   }
@@ -387,19 +388,18 @@ public final class PdNode implements Addressee {
   @Override
   public void led(long group) {}
 
-  /// Removes everything that it has on disk. It must be dead.
+  /// Erases the disk and the engine. The process must be dead.
   public void wipe() {
     machine.disk().wipe();
     memory = empty();
   }
 
-  /// Its machine loses power: what the disk had not synced is gone, too.
+  /// Kills the process and loses unsynced data.
   public void cutPower() {
     kill();
     machine.disk().losePower();
   }
 
-  /// Kills it.
   public void kill() {
     if (runs()) {
       java.util.Objects.requireNonNull(life).process.kill();
@@ -407,7 +407,7 @@ public final class PdNode implements Addressee {
     }
   }
 
-  /// It has died, by whatever.
+  /// Cleans up after the process died, for any reason.
   public void ended() {
     cluster.trace().event(machine.name(), Kind.END, 0, 0, "");
     life = null;

@@ -13,10 +13,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// PD, of one or several members, as others see it: they ask whom they take for the leader, and go
-/// on with the next one if that was wrong.
+/// The members of the simulated PD cluster, and leader discovery for their callers. Each machine
+/// calls the member it believes to lead, and moves to the next one on failure.
 ///
-/// For the world's thread.
+/// Used on the simulation thread only.
 public final class PdNodes {
   private static final long PATIENCE_NANOS = 1_000_000_000L;
   private static final long PAUSE_NANOS = 50_000_000L;
@@ -32,7 +32,6 @@ public final class PdNodes {
     members.add(member);
   }
 
-  /// All members.
   public List<PdNode> members() {
     return members;
   }
@@ -55,7 +54,7 @@ public final class PdNodes {
     return byId.get(id);
   }
 
-  /// What the leader knows, as an onlooker sees it; null while nobody serves.
+  /// Direct access to the services of the leader with the highest term; null if there is none.
   public @Nullable PdRoom room() {
     @Nullable PdRoom newest = null;
     for (var member : members) {
@@ -67,12 +66,12 @@ public final class PdNodes {
     return newest;
   }
 
-  /// Asks PD. `answer` is called on the world's thread when the answer is back, or never.
+  /// Calls the PD leader. `answer` runs on the simulation thread, or never if no response arrives.
   public <T> void ask(Machine from, Function<PdRoom, T> question, Consumer<T> answer) {
     ask(from, question, answer, ROUNDS * members.size());
   }
 
-  /// Asks PD from a fiber of that machine; null if there is no answer within so long.
+  /// Calls the PD leader from a fiber of that machine; returns null on timeout.
   <T> @Nullable T await(Machine from, Function<PdRoom, T> question, long patienceNanos) {
     var fiber = from.world().fiber();
     var answer = new AtomicReference<@Nullable T>();
@@ -108,7 +107,7 @@ public final class PdNodes {
               }
             });
     if (members.size() > 1) {
-      // It may have happened, so it is not asked again; but the next question goes elsewhere.
+      // The request may have taken effect, so it is not retried. The next goes to another member.
       from.world()
           .after(
               PATIENCE_NANOS,

@@ -14,10 +14,10 @@ import dev.cairn.pd.tso.TimestampOracle;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// What one life of PD is made of: the parts that its gRPC services would be given.
+/// The components that a PD leader's gRPC services would use, for one term.
 ///
-/// @param life counts PD's starts
-/// @param orders takes what leaders shall do
+/// @param life the leader's Raft term
+/// @param orders sends commands to Region leaders
 public record PdRoom(
     int life,
     Membership membership,
@@ -28,7 +28,7 @@ public record PdRoom(
     Consumer<List<Order>> orders) {
   private static final String GROUP = "g";
 
-  /// Takes a Region's heartbeat, and sends what follows from it.
+  /// Handles a Region heartbeat and sends the resulting command, if any.
   void regionHeartbeat(RegionInfo info) {
     if (driver.isBootstrapped()
         && driver.regionHeartbeat(info) instanceof RegionBeat.Taken(var order)
@@ -37,7 +37,7 @@ public record PdRoom(
     }
   }
 
-  /// Removes the member of that name, which joins again by itself; what came of that, for people.
+  /// Removes the named member, which then rejoins by itself. Returns the outcome for the trace.
   public String replaceMember(String name) {
     try {
       roster.remove(roster.find(name).id());
@@ -47,12 +47,12 @@ public record PdRoom(
     }
   }
 
-  /// Places a Region as one of a group, as a client wishes; what came of that, for people.
+  /// Scatters a Region within one fixed group. Returns the outcome for the trace.
   public String scatter(long region) {
     return begun(region, driver.scatter(region, GROUP));
   }
 
-  /// Has a Region divided in the middle, as a client wishes; what came of that, for people.
+  /// Splits a Region in half. Returns the outcome for the trace.
   public String split(long region) {
     return begun(region, driver.split(region, SplitPolicy.APPROXIMATE, List.of()));
   }

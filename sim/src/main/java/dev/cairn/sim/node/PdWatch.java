@@ -20,10 +20,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// What an onlooker judges of PD's decisions: that no order takes a Region's quorum away, and that
-/// no operator is pursued for ever.
+/// Checks PD's scheduling invariants: no command costs a Region its quorum, and every operator
+/// ends.
 final class PdWatch {
-  /// PD may stand still for a while, or not be led.
+  /// Allows for PD being paused or leaderless.
   private static final Duration SLACK = Duration.ofSeconds(40);
 
   private static final Duration BRIEF = Duration.ofMinutes(1);
@@ -32,23 +32,22 @@ final class PdWatch {
   private final Map<Long, Pursued> pursued = new TreeMap<>();
   private final Set<Long> complete = new HashSet<>();
 
-  /// @param life of the PD that began it
-  /// @param since when it was seen first
+  /// @param life the term of the PD leader that created the operator
+  /// @param since when the operator was first seen
   private record Pursued(int life, Operator operator, long since) {}
 
   PdWatch(SimulatedCluster cluster) {
     this.cluster = cluster;
   }
 
-  /// PD sends an order. Any fiber.
+  /// Checks a command as PD sends it. Callable from any fiber.
   void ordered(Order order) {
     var leader = cluster.nodeOf(order.leader().store());
     var state =
         leader == null ? null : LocalStates.peer(leader.memory(), order.regionId()).orElse(null);
     if (state == null || !state.region().epoch().equals(order.epoch()) || state.merge() != null) {
-      // The leader will refuse it. In a merge replicas go as soon as the target has taken them
-      // over,
-      // on each store in its own time.
+      // The leader will reject it. During a merge, each store destroys its source peer as soon as
+      // it applies the merge.
       return;
     }
     var voters =
@@ -71,8 +70,7 @@ final class PdWatch {
   private void judgeVoter(Order order, Peer peer) {
     if (!cluster.isLost(peer.store()) && !isComplete(order.regionId(), peer)) {
       cluster.violated(
-          "PD lets only those vote who have the data",
-          "%s, and the replica is empty".formatted(order));
+          "PD promotes only peers that have data", "%s, but the peer has no data".formatted(order));
     }
   }
 
@@ -80,8 +78,8 @@ final class PdWatch {
     long having = left.stream().filter(peer -> isComplete(order.regionId(), peer)).count();
     if (!Quorum.isMajority((int) having, left.size())) {
       cluster.violated(
-          "PD leaves every Region its quorum",
-          "%s, which leaves %s, of which %d have the data".formatted(order, left, having));
+          "PD preserves every Region's quorum",
+          "%s leaves voters %s, of which %d have data".formatted(order, left, having));
     }
   }
 
@@ -99,15 +97,15 @@ final class PdWatch {
     return state.phase() != PeerState.Phase.TOMBSTONE;
   }
 
-  /// A store's process has ended. What its engine forgets by that is in its log, so that a replica
-  /// that had its data still counts.
+  /// Records the initialized peers of a store whose process ended. They still count as having data,
+  /// because the Raft log holds whatever the engine loses.
   void ended(StoreNode node) {
     LocalStates.all(node.memory()).stream()
         .filter(PdWatch::isComplete)
         .forEach(state -> complete.add(state.peerId()));
   }
 
-  /// Looks at every operator.
+  /// Checks that no operator has outlived its timeout.
   void inspect() {
     var room = cluster.pd().room();
     if (room == null) {
@@ -125,12 +123,13 @@ final class PdWatch {
           || !known.operator().equals(status.operator())) {
         begun(info.id(), new Pursued(room.life(), status.operator(), cluster.world().now()));
       } else if (cluster.world().now() - known.since() > patience(known, info).toNanos()) {
-        cluster.violated("every operator ends", "PD still pursues %s".formatted(status.operator()));
+        cluster.violated(
+            "every operator ends", "PD is still running %s".formatted(status.operator()));
       }
     }
   }
 
-  /// What PD pursues now and must give up soon if nothing comes of it.
+  /// The running operators with a timeout of at most one minute.
   Set<Operator> brief() {
     return pursued.values().stream()
         .map(Pursued::operator)
@@ -143,7 +142,7 @@ final class PdWatch {
     cluster.trace().event("pd", Kind.ORDER, region, one.life(), one.operator().description());
   }
 
-  /// Nobody waits longer for a store that is gone than it takes to notice that.
+  /// An operator that waits for a lost store must end once PD has marked the store down.
   private Duration patience(Pursued one, RegionInfo region) {
     boolean vain =
         one.operator().steps().stream().anyMatch(step -> !step.isDone(region) && isVain(step));

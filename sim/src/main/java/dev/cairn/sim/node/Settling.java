@@ -8,8 +8,8 @@ import dev.cairn.store.region.PeerState;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Whether a cluster that nothing troubles has come to rest: every store serves, every Region has a
-/// leader and the replicas that PD wants, all of them equally far, and nothing is left over.
+/// Checks that a healed cluster has converged: every store serves, every Region has a leader and
+/// the configured number of voters at the same applied index, and no stale peer remains.
 final class Settling {
   private final SimulatedCluster cluster;
 
@@ -17,24 +17,24 @@ final class Settling {
     this.cluster = cluster;
   }
 
-  /// The first thing that is not as it should be, empty if there is none.
+  /// Describes the first unmet condition; empty if the cluster has converged.
   String unsettled() {
     var room = cluster.pd().room();
     if (room == null) {
-      return "PD does not serve";
+      return "PD has no leader";
     }
     int voters = room.membership().members().size();
     if (voters != cluster.pd().members().size()) {
-      return "PD has %d members that vote, and %s".formatted(voters, room.membership().learners());
+      return "PD has %d voters and the learners %s".formatted(voters, room.membership().learners());
     }
     for (var node : cluster.stores()) {
       if (node.store() == null) {
-        return node.machine().name() + " does not serve";
+        return node.machine().name() + " is not serving";
       }
     }
     var regions = room.driver().scan(KeyRange.ALL, 0);
     if (!Cover.isWhole(regions)) {
-      return "PD knows these Regions: " + regions;
+      return "PD's Regions do not cover the key space: " + regions;
     }
     int wanted = room.driver().maxReplicas();
     for (var info : regions) {
@@ -47,12 +47,12 @@ final class Settling {
     return leftOver(room);
   }
 
-  /// What PD believes, a line for each store and Region.
+  /// PD's view of the cluster, one line per store, Region and operator.
   List<String> placement() {
     var lines = new ArrayList<String>();
     var room = cluster.pd().room();
     if (room != null) {
-      lines.add("PD wants " + room.driver().maxReplicas() + " replicas");
+      lines.add("max-replicas is " + room.driver().maxReplicas() + " in PD");
       for (var store : room.driver().stores()) {
         lines.add(
             "store %d at %s is %s"
@@ -71,7 +71,7 @@ final class Settling {
       return "PD knows no leader";
     }
     if (info.voters().size() != wanted || !info.learners().isEmpty()) {
-      return "its peers are " + info.region().peers() + ", wanted are " + wanted + " voters";
+      return "its peers are " + info.region().peers() + ", expected " + wanted + " voters";
     }
     if (!info.pendingPeers().isEmpty() || !info.downPeers().isEmpty()) {
       return "pending " + info.pendingPeers() + ", down " + info.downPeers();
@@ -81,18 +81,18 @@ final class Settling {
       var node = cluster.nodeOf(peer.store());
       var store = node == null ? null : node.store();
       if (node == null || store == null || store.id() != peer.store()) {
-        return peer + " is on a store that is gone";
+        return peer + " is on a store that is down or lost";
       }
       var state = LocalStates.peer(node.memory(), info.id());
       if (state.isEmpty() || state.get().phase() != PeerState.Phase.NORMAL) {
-        return peer + " has no data, it is " + state;
+        return peer + " has no data; its state is " + state;
       }
       if (!state.get().region().equals(info.region())) {
-        return peer + " knows another description than PD: " + state.get().region();
+        return peer + " disagrees with PD about the Region: " + state.get().region();
       }
       long here = LocalStates.applied(node.memory(), info.id()).index();
       if (applied != 0 && here != applied) {
-        return "applied up to " + applied + " and " + here;
+        return "applied indexes differ: " + applied + " and " + here;
       }
       applied = here;
     }
@@ -105,7 +105,7 @@ final class Settling {
         var info = room.driver().region(state.region().id());
         boolean belongs = info != null && info.region().peer(state.peerId()) != null;
         if (state.phase() != PeerState.Phase.TOMBSTONE && !belongs) {
-          return node.machine().name() + " still has " + state;
+          return node.machine().name() + " still has the stale peer " + state;
         }
       }
     }

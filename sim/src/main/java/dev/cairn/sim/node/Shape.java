@@ -3,19 +3,17 @@ package dev.cairn.sim.node;
 import dev.cairn.pd.checker.MergeLimits;
 import java.time.Duration;
 
-/// How a simulated cluster is made.
+/// The size and configuration of a simulated cluster.
 ///
-/// @param pds how many members PD has
-/// @param stores how many stores it begins with
-/// @param regions how many Regions
-/// @param replicas how many replicas PD wants of each
-/// @param tick the stores' tick; everything that counts in ticks follows it
-/// @param preVote whether candidates ask first
-/// @param logTrimEntries after how many entries logs are cut
-/// @param raftLogBytesMax above which a store's Regions have to drop what they can
-/// @param flushBytes after how many bytes engines flush by themselves, 0: when asked to
-/// @param storeDown after how long PD gives a silent store up
-/// @param merges when PD merges Regions by itself
+/// @param pds the number of PD members
+/// @param regions the initial number of Regions
+/// @param replicas PD's max-replicas
+/// @param tick the stores' Raft tick; all tick-based timeouts scale with it
+/// @param logTrimEntries the entry count at which a Raft log is compacted
+/// @param raftLogBytesMax the Raft log size per store above which all Regions compact
+/// @param flushBytes the unflushed bytes at which an engine flushes; 0 for explicit flushes only
+/// @param storeDown how long without heartbeats until PD marks a store down
+/// @param merges the limits of PD's automatic merges
 public record Shape(
     int pds,
     int stores,
@@ -28,24 +26,22 @@ public record Shape(
     long flushBytes,
     Duration storeDown,
     MergeLimits merges) {
-  /// Ticks of the shortest election timeout.
+  /// The minimum election timeout.
   static final int ELECTION_TICKS = 10;
 
-  /// Ticks of a leader's lease.
   static final int LEASE_TICKS = 8;
 
-  /// How many stores a cluster may have: as many as replicas at least.
+  /// No fewer stores than replicas.
   public static final int STORES_MIN = 3;
 
   public static final int STORES_MAX = 9;
 
-  /// How many Regions: each begins with a letter.
+  /// Each initial Region starts at a letter of the alphabet.
   public static final int REGIONS_MAX = 20;
 
-  /// A Raft log's bound that is never reached.
+  /// A Raft log size limit that is never reached.
   public static final long RAFT_LOG_LARGE = 1L << 30;
 
-  /// The same with another bound of the Raft log.
   public Shape withRaftLogBytesMax(long bytes) {
     return new Shape(
         pds,
@@ -61,7 +57,6 @@ public record Shape(
         merges);
   }
 
-  /// The same with another number of PDs.
   public Shape withPds(int number) {
     return new Shape(
         number,
@@ -77,7 +72,7 @@ public record Shape(
         merges);
   }
 
-  /// Nothing unusual but the size.
+  /// A cluster of this size with default settings.
   public static Shape ordinary(int stores, int regions) {
     return new Shape(
         1,

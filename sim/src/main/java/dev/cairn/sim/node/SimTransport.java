@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Carries one process's messages over the world's network. Snapshots travel as one large message
-/// that takes longer, and arrive in files, synced before they are handed on.
+/// Sends one process's Raft messages over the simulated network. A snapshot travels as one slow
+/// message, and is written to synced files before delivery.
 final class SimTransport implements Transport {
   private static final long SNAPSHOT_PATIENCE_NANOS = 10_000_000_000L;
   private static final long UNREACHABLE_NANOS = 1_000_000;
@@ -29,7 +29,7 @@ final class SimTransport implements Transport {
   private final LongFunction<@Nullable Addressee> addressees;
   private final SimProcess process;
 
-  /// Sends as `node`, to those that `addressees` finds by their id.
+  /// Sends from `node`; `addressees` resolves a store or member id.
   SimTransport(
       SimulatedCluster cluster,
       Addressee node,

@@ -33,9 +33,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// A whole cluster in a world: PD, stores, and machines for clients.
+/// A simulated cluster: PD members, stores, client machines and their network.
 ///
-/// For the world's thread; what is called from fibers says so.
+/// Used on the simulation thread, except for methods that are callable from any fiber.
 public final class SimulatedCluster {
   private static final long RESTART_MIN_NANOS = 200_000_000L;
   private static final long RESTART_MAX_NANOS = 4_000_000_000L;
@@ -61,7 +61,7 @@ public final class SimulatedCluster {
   private @Nullable Violation violation;
   private GcSafePoints gcSafePoints = GcSafePoints.NONE;
 
-  /// Machines for PD, stores and clients, switched off.
+  /// Creates the machines without starting any process.
   public SimulatedCluster(
       World world, Trace trace, Chance chance, Shape shape, Mutation mutation, int clientCount) {
     this.world = world;
@@ -160,57 +160,48 @@ public final class SimulatedCluster {
     return chance.skewed(1_000_000, 500_000_000);
   }
 
-  /// The world.
   public World world() {
     return world;
   }
 
-  /// What happens.
   public Trace trace() {
     return trace;
   }
 
-  /// How the cluster is made.
   public Shape shape() {
     return shape;
   }
 
-  /// The mistake that is made on purpose.
   public Mutation mutation() {
     return mutation;
   }
 
-  /// What lies between the machines.
   public SimNetwork network() {
     return network;
   }
 
-  /// PD.
   public PdNodes pd() {
     return pd;
   }
 
-  /// The stores' machines.
   public List<StoreNode> stores() {
     return stores;
   }
 
-  /// The clients' machines.
   public List<Machine> clients() {
     return clients;
   }
 
-  /// Who sees everything.
   public Watch watch() {
     return watch;
   }
 
-  /// The machine of the store with that id, null if nobody has had it. Any fiber.
+  /// The node that hosts or hosted this store id, or null. Callable from any fiber.
   public @Nullable StoreNode nodeOf(long store) {
     return byStoreId.get(store);
   }
 
-  /// Every store there has been.
+  /// The ids of all current and former stores.
   Set<Long> storeIds() {
     return byStoreId.keySet();
   }
@@ -219,7 +210,7 @@ public final class SimulatedCluster {
     byStoreId.put(store, node);
   }
 
-  /// All that was on that machine is gone, and so are the stores that it was.
+  /// Marks every store that ran on this node as permanently lost.
   void lost(StoreNode node) {
     byStoreId.forEach((id, owner) -> {
       if (owner.equals(node)) {
@@ -228,23 +219,23 @@ public final class SimulatedCluster {
     });
   }
 
-  /// For how long that store has been gone for good, in nanoseconds; 0 if it is not.
+  /// How long the store has been permanently lost; 0 if it is not.
   long lostForNanos(long store) {
     return world.now() - lost.getOrDefault(store, world.now());
   }
 
-  /// Whether that store is gone for good.
+  /// Whether the store is permanently lost.
   boolean isLost(long store) {
     return lost.containsKey(store);
   }
 
-  /// Switches everything on.
+  /// Starts PD and the stores.
   public void start() {
     pd.members().forEach(PdNode::start);
     stores.forEach(StoreNode::start);
   }
 
-  /// Ends every process, so that no thread is left waiting.
+  /// Kills every process, so that no thread is left parked.
   public void switchOff() {
     stores.forEach(node -> node.kill(false));
     pd.members().forEach(PdNode::kill);
@@ -256,7 +247,7 @@ public final class SimulatedCluster {
     }
   }
 
-  /// Sends an order to a store's leader, as PD would. Any fiber.
+  /// Sends a command to a store as if from PD. Callable from any fiber.
   public void order(RegionOrder order, long store) {
     order(pd.members().getFirst().machine(), order, store);
   }
@@ -278,12 +269,12 @@ public final class SimulatedCluster {
     };
   }
 
-  /// From now on nobody wonders why that machine's process dies of its disk.
+  /// From now on, a fatal disk error on this node is expected and not a violation.
   public void excuse(StoreNode node) {
     excused.add(node.machine().name());
   }
 
-  /// A store cannot go on. Any fiber.
+  /// Handles a store's fatal error. Callable from any fiber.
   void storeFailed(StoreNode node, Throwable cause) {
     boolean corrupt = false;
     boolean known = false;
@@ -309,12 +300,15 @@ public final class SimulatedCluster {
     }
     trace.event(node.machine().name(), Kind.FAULT, 0, 0, "gives up: " + cause.getMessage());
     if (!known) {
-      violated("no store gives up without a fault", node.machine().name() + ": " + cause, cause);
+      violated(
+          "a store fails only after an injected fault",
+          node.machine().name() + ": " + cause,
+          cause);
     }
     bringBack(node, corrupt);
   }
 
-  /// PD has given a store up: whoever runs the machine sets it up anew. Any fiber.
+  /// Wipes and restarts a store that PD has tombstoned. Callable from any fiber.
   void storeRemoved(StoreNode node, long store) {
     trace.event(node.machine().name(), Kind.FAULT, 0, store, "was removed, starts anew");
     bringBack(node, true);
@@ -332,7 +326,7 @@ public final class SimulatedCluster {
         });
   }
 
-  /// Starts the machine's process after a while, unless somebody else does.
+  /// Starts the node after a random delay, unless it is running by then.
   public void restartSoon(StoreNode node) {
     world.after(
         chance.skewed(RESTART_MIN_NANOS, RESTART_MAX_NANOS),
@@ -343,9 +337,9 @@ public final class SimulatedCluster {
         });
   }
 
-  /// Something outside the stores broke: PD, or the simulator. Any fiber.
+  /// Reports an unexpected exception in PD, a client or the simulator. Callable from any fiber.
   public void broke(Throwable cause) {
-    violated("nothing breaks", cause.toString(), cause);
+    violated("no unexpected exception", cause.toString(), cause);
   }
 
   private void violated(String invariant, String why, Throwable cause) {
@@ -357,12 +351,12 @@ public final class SimulatedCluster {
     violated(new Violation(invariant, why, lines));
   }
 
-  /// An invariant does not hold. Any fiber.
+  /// Reports a violated invariant. Callable from any fiber.
   public void violated(String invariant, String why) {
     violated(new Violation(invariant, why, List.of()));
   }
 
-  /// An invariant does not hold; the first one counts. Any fiber.
+  /// Reports a violated invariant; only the first is kept. Callable from any fiber.
   public void violated(Violation found) {
     if (violation == null) {
       violation = found;
@@ -370,12 +364,12 @@ public final class SimulatedCluster {
     }
   }
 
-  /// What did not hold, or null.
+  /// The first violation, or null.
   public @Nullable Violation violation() {
     return violation;
   }
 
-  /// Lets the stores collect up to `safePoint`.
+  /// Advances the GC safe point that the stores poll.
   public void advanceGcSafePoint(long safePoint) {
     gcSafePoints = gcSafePoints.merge(GcSafePoints.of(safePoint));
   }

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Writes a snapshot that has arrived into files of its own.
+/// Writes a received snapshot to synced files in a new directory.
 final class SnapshotReceipt {
   private final SimProcess process;
   private final Path root;

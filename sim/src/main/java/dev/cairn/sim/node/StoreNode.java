@@ -39,9 +39,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A store's machine: what is on it survives the process, as far as a crash lets it.
+/// A simulated store. Its disk and flushed engine data survive the process.
 ///
-/// For the world's thread, where nothing else is said.
+/// Used on the simulation thread unless noted.
 public final class StoreNode implements Addressee {
   private static final Path HOME = Path.of("/store");
   private static final long HAND_OVER_NANOS = 2_000_000_000L;
@@ -53,7 +53,7 @@ public final class StoreNode implements Addressee {
   private @Nullable Life life;
   private boolean stopping;
 
-  /// What lives as long as the process.
+  /// The state of one run of the process.
   private static final class Life {
     private final SimProcess process;
     private final KeyIndexes indexes;
@@ -82,44 +82,42 @@ public final class StoreNode implements Addressee {
     return new MemoryEngine(new NoDisk(), new MemoryOptions(false, cluster.shape().flushBytes()));
   }
 
-  /// Where the store runs.
   @Override
   public Machine machine() {
     return machine;
   }
 
-  /// Whether a process is up.
   @Override
   public boolean runs() {
     return life != null && life.process.isAlive();
   }
 
-  /// Whether a process is up and not about to stop.
+  /// Whether the process is running and not shutting down.
   public boolean isSteady() {
     return runs() && !stopping;
   }
 
-  /// The process, or null.
+  /// The current process, or null.
   public @Nullable SimProcess process() {
     return life == null ? null : life.process;
   }
 
-  /// The store, once it serves; null before that and when no process is up.
+  /// The store, or null unless it is serving.
   public @Nullable Store store() {
     return life == null ? null : life.store;
   }
 
-  /// What its engine holds, as an onlooker sees it.
+  /// Direct access to the engine, without yield points.
   public MemoryEngine memory() {
     return memory;
   }
 
-  /// Its Raft log, null unless the store serves.
+  /// The Raft log, or null unless the store is serving.
   public @Nullable RaftLog log() {
     return life == null ? null : life.log;
   }
 
-  /// Starts a process on what is there.
+  /// Starts a process on the existing disk contents.
   public void start() {
     cluster.trace().event(machine.name(), Kind.START, 0, 0, "");
     stopping = false;
@@ -217,7 +215,7 @@ public final class StoreNode implements Addressee {
     };
   }
 
-  /// Runs `work` with the store's door on a thread of the process; false if nobody listens.
+  /// Runs `work` with the store's KV interface on one of its threads; false if it is not serving.
   public boolean serve(Consumer<ReplicatedKv> work) {
     var now = life;
     if (now == null || !now.process.isAlive() || now.net == null) {
@@ -236,7 +234,7 @@ public final class StoreNode implements Addressee {
     return true;
   }
 
-  /// The same with its door for transactions, which is made when it is first asked for.
+  /// Like [#serve], with the transaction service, which is created on first use.
   public boolean transact(Consumer<TxnDoor> work) {
     var now = life;
     if (now == null || !now.process.isAlive() || now.net == null) {
@@ -262,7 +260,8 @@ public final class StoreNode implements Addressee {
     return true;
   }
 
-  /// Each store polls at its own pace, so followers often learn a safe point from the log first.
+  /// Each store polls at its own interval, so followers often learn a safe point from the log
+  /// first.
   private void startGc(Store store, Env env) {
     new GarbageSweep(
             new GarbageSweep.Parts(
@@ -296,7 +295,7 @@ public final class StoreNode implements Addressee {
     onNet(store -> store.inbound().unreachable(group, peer));
   }
 
-  /// Another store was removed, for good.
+  /// Notifies this store that another one was permanently removed.
   void removed(long other) {
     cluster.trace().event(machine.name(), Kind.ORDER, 0, other, "hears that a store was removed");
     onNet(store -> store.inbound().removed(other));
@@ -341,7 +340,7 @@ public final class StoreNode implements Addressee {
         });
   }
 
-  /// An order of PD's has come.
+  /// Delivers a command from PD.
   void order(RegionOrder order) {
     var now = life;
     if (now != null && now.process.isAlive() && now.net != null && now.link != null) {
@@ -350,14 +349,14 @@ public final class StoreNode implements Addressee {
     }
   }
 
-  /// The keys of clients in a range, as an onlooker sees them.
+  /// The user keys in a range, read directly from the engine.
   public List<Key> keysIn(KeyRange range) {
     var keys = new ArrayList<Key>();
     var reads = new DataReads(memory);
     try (var cursor = reads.cursor(ColumnFamily.DEFAULT, range)) {
       for (boolean more = cursor.seekToFirst(); more; more = cursor.next()) {
         byte[] key = cursor.key();
-        // Long values of transactions lie here, too, with a timestamp behind their keys.
+        // Skip long transactional values, whose keys end in a timestamp.
         if (!MemComparable.isEncoded(Arrays.copyOf(key, Math.max(0, key.length - Long.BYTES)))) {
           keys.add(Key.of(key));
         }
@@ -374,14 +373,14 @@ public final class StoreNode implements Addressee {
     return keys;
   }
 
-  /// Whether any transaction has locked a key here, as an onlooker sees it.
+  /// Whether the lock column family has any entry.
   public boolean hasLocks() {
     try (var cursor = new DataReads(memory).cursor(ColumnFamily.LOCK, KeyRange.ALL)) {
       return cursor.seekToFirst();
     }
   }
 
-  /// Wishes that a Region led here is divided at these keys.
+  /// Requests a split at these keys of a Region that this store leads.
   public void split(Region region, List<Key> keys) {
     onNet(store -> {
       var context = new RegionContext(region.id(), store.id(), 0, region.epoch(), 0, false);
@@ -395,7 +394,7 @@ public final class StoreNode implements Addressee {
     });
   }
 
-  /// Wishes that the replicas of a Region led here take a checksum each.
+  /// Requests a checksum from every peer of a Region that this store leads.
   public void takeChecksum(long region) {
     onNet(store ->
         store.takeChecksum(
@@ -406,8 +405,7 @@ public final class StoreNode implements Addressee {
                     .event(machine.name(), Kind.ORDER, region, 0, "checksum: " + outcome)));
   }
 
-  /// Stops it as an operator would, and starts it again: leaderships are handed over, everything is
-  /// written.
+  /// Shuts down gracefully, transferring leaders and flushing, and then restarts.
   public void restart() {
     var now = life;
     if (now == null || now.store == null || now.log == null || stopping) {
@@ -437,7 +435,7 @@ public final class StoreNode implements Addressee {
         });
   }
 
-  /// Kills the process; a power cut also takes what the disk had not synced.
+  /// Kills the process; a power cut also loses unsynced data.
   public void kill(boolean powerCut) {
     var now = life;
     if (now == null) {
@@ -447,7 +445,7 @@ public final class StoreNode implements Addressee {
     ended(powerCut);
   }
 
-  /// The process has died, by whatever.
+  /// Cleans up after the process died, for any reason.
   public void ended(boolean powerCut) {
     if (life == null) {
       return;
@@ -476,14 +474,14 @@ public final class StoreNode implements Addressee {
     newest.close();
   }
 
-  /// Forgets all that is on the machine, which must have no process.
+  /// Erases the disk and the engine. The process must be dead.
   public void wipe() {
     cluster.lost(this);
     machine.disk().wipe();
     memory = empty();
   }
 
-  /// Whether anything is stored for clients, as an onlooker sees it.
+  /// Whether the engine holds no user data.
   public boolean isEmpty() {
     return memory.approximateSize(ColumnFamily.DEFAULT, KeyRange.ALL) == 0
         && memory.approximateSize(ColumnFamily.WRITE, KeyRange.ALL) == 0;

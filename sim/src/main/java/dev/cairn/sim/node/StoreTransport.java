@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// A store's way to the others that learns, as the real one does, which of them were removed: PD is
-/// asked about who cannot be reached, and nothing is ever sent to a tombstone again.
+/// A store's transport that detects removed stores, as the real one does: it asks PD about
+/// unreachable stores and sends nothing more to a tombstone.
 ///
-/// For the process's fibers.
+/// Used by the process's fibers.
 final class StoreTransport implements Transport {
   private static final long ASKS_EVERY_NANOS = 1_000_000_000L;
 
@@ -61,7 +61,7 @@ final class StoreTransport implements Transport {
             > LocalStates.applied(self.memory(), raft.group()).index();
   }
 
-  /// A connection would break that leads to a process that is gone, or nowhere.
+  /// False where a real connection would break: the store is down or the link is cut.
   private boolean isConnected(long id) {
     var node = cluster.nodeOf(id);
     var store = node == null ? null : node.store();

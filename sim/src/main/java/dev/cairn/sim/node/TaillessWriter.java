@@ -3,7 +3,7 @@ package dev.cairn.sim.node;
 import dev.cairn.engine.SstWriter;
 import org.jspecify.annotations.Nullable;
 
-/// Leaves out the last pair, unless it is the only one: [Mutation#SNAPSHOT_WITHOUT_TAIL].
+/// Omits the last key-value pair, unless it is the only one: [Mutation#SNAPSHOT_WITHOUT_TAIL].
 final class TaillessWriter implements SstWriter {
   private final SstWriter whole;
   private byte @Nullable [] key;

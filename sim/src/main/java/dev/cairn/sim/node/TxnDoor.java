@@ -40,16 +40,16 @@ import kvproto.kvrpcpb.ScanLockRequest;
 import kvproto.kvrpcpb.ScanRequest;
 import kvproto.kvrpcpb.TxnHeartBeatRequest;
 
-/// A store's door for transactional requests: what real stores serve them with, but for gRPC. Each
-/// message is answered by one.
+/// A store's transaction service: the production request handlers without gRPC. Each request gets
+/// one response.
 ///
-/// For the process's fibers.
+/// Used by the process's fibers.
 public final class TxnDoor {
-  /// Three or four for a Region; others are on their way into its log when they are answered.
+  /// Three or four in-memory locks per Region; further locks are pipelined through the Raft log.
   private static final PessimisticLocks.Limits LOCKS_IN_MEMORY =
       new PessimisticLocks.Limits(1 << 10, 1 << 20, true);
 
-  /// Ten seconds, as timestamps count.
+  /// Ten seconds as a timestamp difference.
   private static final long TOO_SOON = 10_000L << 18;
 
   private static final int THREADS = 2;
@@ -63,11 +63,9 @@ public final class TxnDoor {
   private final Transactions transactions;
   private final TxnOperations operations;
 
-  /// @param kv the store's door for reads and writes
-  /// @param store the store itself
-  /// @param indexes what it knows of the keys in its engine
-  /// @param timers runs what waits
-  /// @param onFatal hears of an exception that a thread let out
+  /// @param kv serves reads and writes; the store, possibly wrapped by a mutant
+  /// @param timers runs delayed tasks
+  /// @param onFatal receives uncaught exceptions
   TxnDoor(
       ReplicatedKv kv,
       Store store,
@@ -131,7 +129,7 @@ public final class TxnDoor {
     store.tellResolved(resolved);
   }
 
-  /// The store is about to change a Region.
+  /// Called before a planned change of a Region.
   void beforeChange(long region, Runnable change) {
     if (mutation == Mutation.LOCKS_LEFT_BEHIND) {
       change.run();
@@ -140,7 +138,7 @@ public final class TxnDoor {
     }
   }
 
-  /// Serves one request of the protocol's messages; `answer` gets the message that answers it.
+  /// Serves one kvproto request and passes the response to `answer`.
   public void serve(Object request, Consumer<Object> answer) {
     switch (request) {
       case GetRequest one ->
@@ -161,7 +159,8 @@ public final class TxnDoor {
       case PessimisticLockRequest one -> run(operations.pessimisticLock(), one, answer);
       case PessimisticRollbackRequest one -> run(operations.pessimisticRollback(), one, answer);
       case TxnHeartBeatRequest one -> run(operations.heartBeat(), one, answer);
-      default -> throw new IllegalArgumentException("no such request: " + request.getClass());
+      default ->
+          throw new IllegalArgumentException("unsupported request type: " + request.getClass());
     }
   }
 
@@ -169,7 +168,7 @@ public final class TxnDoor {
     operation.run(request, answer::accept);
   }
 
-  /// Who skips locks reads as if it did not care for them.
+  /// Implements [Mutation#LOCK_SKIPPED] by downgrading the read to read committed.
   private Context seen(Context context) {
     return mutation == Mutation.LOCK_SKIPPED
         ? context.toBuilder().setIsolationLevel(IsolationLevel.RC).build()

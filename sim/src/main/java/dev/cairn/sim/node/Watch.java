@@ -21,11 +21,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// What an onlooker who sees all machines at once can judge: one leader a term, leases that do not
-/// overlap, logs that match, what is committed stays, equal data at equal applied index. (Raft
-/// paper, figure 3; Region cover is invariant 5 of the architecture.)
+/// Checks global invariants by inspecting all machines directly: one leader per term, log matching
+/// and state machine safety (Raft paper, figure 3), disjoint leases, equal data at equal applied
+/// index, and Region coverage of the key space.
 ///
-/// For the world's thread.
+/// Used on the simulation thread only.
 public final class Watch {
   private final SimulatedCluster cluster;
   private final PdWatch decisions;
@@ -34,7 +34,7 @@ public final class Watch {
 
   private final Map<Long, TreeMap<Long, RegionChecksum>> checksums = new TreeMap<>();
 
-  /// Regions whose replicas have had the same checksum at the same time.
+  /// Regions whose peers have all reported the same checksum at some point.
   private final Set<Long> compared = new HashSet<>();
 
   private record Applied(long term, long digest, String node) {}
@@ -44,22 +44,22 @@ public final class Watch {
     this.decisions = new PdWatch(cluster);
   }
 
-  /// PD sends an order.
+  /// Called when PD sends a command.
   void ordered(Order order) {
     decisions.ordered(order);
   }
 
-  /// A store's process has ended; its engine is still as it was.
+  /// Called when a store's process has ended, before its engine loses unflushed data.
   void ended(StoreNode node) {
     decisions.ended(node);
   }
 
-  /// The operators that PD pursues now, of those that it must give up within a minute.
+  /// PD's running operators with a timeout of at most one minute.
   public Set<Operator> briefOperators() {
     return decisions.brief();
   }
 
-  /// A peer speaks as leader of a term.
+  /// Called when a peer sends a message as the leader of a term.
   void leads(long region, long term, long peer, String node) {
     var terms = leaders.computeIfAbsent(region, _ -> new TreeMap<>());
     var known = terms.putIfAbsent(term, peer);
@@ -67,13 +67,13 @@ public final class Watch {
       cluster.trace().event(node, Kind.LEADER, region, term, "peer " + peer);
     } else if (known != peer) {
       cluster.violated(
-          "one leader a term",
-          "in term %d of region %d peer %d leads, and peer %d on %s too"
+          "one leader per term",
+          "term %d of region %d has two leaders: peer %d, and peer %d on %s"
               .formatted(term, region, known, peer, node));
     }
   }
 
-  /// Each time a leader speaks, so also whenever it may have got a lease anew.
+  /// Runs on every leader message, and so whenever a lease may have been renewed.
   void compareLeases(long region, StoreNode speaker) {
     if (!holdsLease(speaker, region)) {
       return;
@@ -93,12 +93,12 @@ public final class Watch {
     return node.runs() && store != null && store.holdsLease(region);
   }
 
-  /// How many leaders there have been.
+  /// The number of Region terms that had a leader.
   public int elections() {
     return leaders.values().stream().mapToInt(TreeMap::size).sum();
   }
 
-  /// Looks at every store's disk and log.
+  /// Checks every store's engine and Raft log, and PD's operators.
   public void inspect() {
     for (var node : cluster.stores()) {
       for (var state : LocalStates.all(node.memory())) {
@@ -125,18 +125,18 @@ public final class Watch {
     }
     if (known.term() != here.term()) {
       cluster.violated(
-          "what is committed stays",
+          "committed entries never change",
           "region %d applied entry %d of term %d on %s, of term %d on %s"
               .formatted(region, at.index(), known.term(), known.node(), here.term(), here.node()));
     } else if (known.digest() != here.digest()) {
       cluster.violated(
           "equal data at equal applied index",
-          "region %d at index %d holds other data on %s than on %s"
+          "region %d at index %d has different data on %s and %s"
               .formatted(region, at.index(), here.node(), known.node()));
     }
   }
 
-  /// What peers themselves say of their data must be as equal as what an onlooker sees.
+  /// Peers must report equal checksums for the same log index.
   private void compareChecksums(StoreNode node, long region) {
     var store = node.store();
     if (store == null) {
@@ -149,19 +149,19 @@ public final class Watch {
               .putIfAbsent(checksum.at().index(), checksum);
       if (known != null && !known.equals(checksum)) {
         cluster.violated(
-            "replicas take equal checksums",
+            "replicas have equal checksums",
             "region %d has %s on %s, %s elsewhere"
                 .formatted(region, checksum, node.machine().name(), known));
       }
     }
   }
 
-  /// How often a Region's replicas have taken a checksum, each place of the log counted once.
+  /// The number of distinct Region and log index pairs with a checksum.
   public int checksums() {
     return checksums.values().stream().mapToInt(TreeMap::size).sum();
   }
 
-  /// Lets the replicas of every Region take a checksum that cannot be compared yet.
+  /// Requests a checksum of every Region whose peers have not been compared yet.
   public void takeChecksums() {
     for (var node : cluster.stores()) {
       var store = node.store();
@@ -175,13 +175,13 @@ public final class Watch {
     }
   }
 
-  /// The first Region of those that PD knows whose replicas have not yet all had the same checksum
-  /// at once; empty if there is none. PD may go on moving replicas, so that there is never a moment
-  /// at which all Regions do.
+  /// Names the first Region whose peers have never all held the same checksum; empty if there is
+  /// none. Regions are tracked separately because PD may keep moving peers, so that they never all
+  /// agree at once.
   public String whatIsNotCompared() {
     var room = cluster.pd().room();
     if (room == null) {
-      return "PD does not serve";
+      return "PD has no leader";
     }
     return room.driver().scan(KeyRange.ALL, 0).stream()
         .map(RegionInfo::region)
@@ -248,30 +248,29 @@ public final class Watch {
       if (to >= from && one.term(region, to) != other.term(region, to)) {
         cluster.violated(
             "logs match",
-            "entry %d of region %d, committed, has term %d on %s and %d on %s"
+            "committed entry %d of region %d has term %d on %s and %d on %s"
                 .formatted(
                     to, region, one.term(region, to), oneName, other.term(region, to), otherName));
       }
     }
   }
 
-  /// Whether the cluster has come to rest.
   public boolean isSettled() {
     return whatIsUnsettled().isEmpty();
   }
 
-  /// What keeps it from rest, empty if nothing does.
+  /// Describes why the cluster has not converged; empty if it has.
   public String whatIsUnsettled() {
     return new Settling(cluster).unsettled();
   }
 
-  /// What PD believes, a line for each store and Region.
+  /// PD's view of the cluster, one line per store, Region and operator.
   public List<String> placement() {
     return new Settling(cluster).placement();
   }
 
-  /// Whether every key belongs to exactly one Region in PD, and to one among the stores' newest
-  /// descriptions. Once all is quiet.
+  /// Checks that every key belongs to exactly one Region, both in PD and among the stores' newest
+  /// Region metadata. Call it only after convergence.
   public void inspectCover() {
     var room = cluster.pd().room();
     if (room != null) {
@@ -296,12 +295,12 @@ public final class Watch {
         .map(state -> state.region().range())
         .sorted((a, b) -> a.start().compareTo(b.start()))
         .forEach(ranges::add);
-    checkCover("the stores", ranges);
+    checkCover("stores", ranges);
   }
 
   private void checkCover(String where, List<KeyRange> ranges) {
     if (!Cover.isWholeRanges(ranges)) {
-      cluster.violated("every key belongs to one Region", where + " know these ranges: " + ranges);
+      cluster.violated("every key belongs to one Region", where + ": gap or overlap in " + ranges);
     }
   }
 }

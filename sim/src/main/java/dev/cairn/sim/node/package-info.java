@@ -1,9 +1,9 @@
-/// The processes of a cluster in a simulated world: stores and PD made of the code that ships, with
-/// only what lies around it replaced: messages go through [dev.cairn.sim.runtime.SimNetwork],
-/// engines are in memory and lose in a crash what was not flushed, and PD is asked without gRPC.
+/// Simulated stores and PD members. They run the production code with a replaced environment:
+/// messages go through [dev.cairn.sim.runtime.SimNetwork], engines are in memory and lose unflushed
+/// data in a crash, and PD is called without gRPC.
 ///
-/// Known mistakes ([dev.cairn.sim.node.Mutation]) are made here too, in what is wrapped around that
-/// code, never in it.
+/// Mutants ([dev.cairn.sim.node.Mutation]) are implemented here as wrappers, never in the
+/// production code.
 @NullMarked
 package dev.cairn.sim.node;
 

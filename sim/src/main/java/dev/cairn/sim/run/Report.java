@@ -13,19 +13,19 @@ import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/// A run in words and as a picture, for people.
+/// Formats the result of a run as text or HTML.
 public final class Report {
   private static final int LAST_EVENTS = 30;
 
   private Report() {}
 
-  /// What was run and what came of it, a few lines.
+  /// A few lines on the configuration and the statistics of the run.
   public static List<String> summary(Result result) {
     var shape = result.shape();
     var tally = result.tally();
     var lines = new ArrayList<String>();
     lines.add(
-        "seed %d: %d stores, Regions: %d, a tick of %d ms, %s"
+        "seed %d: %d stores, %d Regions, %d ms tick, %s"
             .formatted(
                 result.settings().seed(),
                 shape.stores(),
@@ -34,12 +34,12 @@ public final class Report {
                 shape.preVote() ? "pre-vote" : "no pre-vote"));
     lines.add("faults: " + faults(result));
     if (result.settings().mutation() != Mutation.NONE) {
-      lines.add("mistake made on purpose: " + result.settings().mutation().mistake());
+      lines.add("mutant: " + result.settings().mutation().mistake());
     }
     lines.add(
         String.format(
             Locale.ROOT,
-            "%.1f s of virtual time, %,d events; %s, %d leaders, %d faults struck",
+            "%.1f s of virtual time, %,d events; %s, %d elections, %d faults injected",
             tally.worldNanos() / 1e9,
             tally.events(),
             work(result),
@@ -55,7 +55,7 @@ public final class Report {
       case RAW ->
           String.format(
               Locale.ROOT,
-              "%,d operations on registers (%d of unknown fate)",
+              "%,d register operations (%d with unknown outcome)",
               tally.operations(),
               tally.unknown());
       case TXN -> String.format(Locale.ROOT, "%,d transactions", tally.transactions());
@@ -69,8 +69,9 @@ public final class Report {
         : String.join(", ", kinds.stream().map(FaultKind::label).toList());
   }
 
-  /// What did not hold, with the evidence and the events that led to it; empty if all is well. To
-  /// know the events before an operation of long ago, it runs the seed again.
+  /// The violation, its evidence and the preceding events; empty if the run passed. For a violation
+  /// in the history, it reruns the seed to recover the events before the last conflicting
+  /// operation.
   public static List<String> failure(Result result) {
     var lines = new ArrayList<String>();
     result
@@ -113,7 +114,7 @@ public final class Report {
     return List.copyOf(last);
   }
 
-  /// How to run it again from a shell.
+  /// The command that reproduces the run.
   public static String again(Result result) {
     var settings = result.settings();
     var command = new StringBuilder("cairn sim --seed " + settings.seed());
@@ -148,7 +149,7 @@ public final class Report {
     return command.toString();
   }
 
-  /// The picture, an HTML page.
+  /// The timeline as an HTML page.
   public static String page(Result result) {
     var numbers = result.violation().map(found -> found.operations()).orElse(List.of());
     var timeline =
@@ -158,10 +159,10 @@ public final class Report {
             result.tally().worldNanos());
     var text = new ArrayList<String>(failure(result));
     text.add("");
-    text.add("everything but messages and operations:");
+    text.add("all events except messages and operations:");
     result.landmarks().forEach(event -> text.add(event.line()));
     var title =
-        result.violation().map(found -> "Violated: " + found.invariant()).orElse("Nothing found");
+        result.violation().map(found -> "Violated: " + found.invariant()).orElse("No violation");
     return timeline.page(title, summary(result), text);
   }
 }

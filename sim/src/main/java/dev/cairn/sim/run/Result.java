@@ -8,14 +8,12 @@ import dev.cairn.sim.trace.TraceEvent;
 import java.util.List;
 import java.util.Optional;
 
-/// What came of a run.
+/// The result of one run.
 ///
-/// @param violation what did not hold, if anything
-/// @param hash over every traced event
-/// @param tally counts
-/// @param last the last events
-/// @param landmarks all events but messages and operations
-/// @param history what clients asked of registers
+/// @param hash the hash of all trace events
+/// @param last the most recent trace events
+/// @param landmarks all events except messages and operations
+/// @param history the register history
 public record Result(
     Settings settings,
     Shape shape,
@@ -26,16 +24,14 @@ public record Result(
     List<TraceEvent> last,
     List<TraceEvent> landmarks,
     List<Operation> history) {
-  /// Counts of a run.
+  /// The statistics of a run.
   ///
-  /// @param worldNanos how much virtual time passed
-  /// @param events how many events happened in the world
-  /// @param traced how many of them are in the trace
-  /// @param operations how many operations clients ran
-  /// @param unknown how many of them may or may not have happened
-  /// @param transactions how many transactions left something to judge
-  /// @param elections how many leaders there were
-  /// @param faults how often a fault struck
+  /// @param worldNanos the elapsed virtual time
+  /// @param events the number of scheduler events
+  /// @param traced the number of trace events
+  /// @param operations the number of register operations
+  /// @param unknown how many of those have an unknown outcome
+  /// @param transactions the number of transactions recorded for the checkers
   public record Tally(
       long worldNanos,
       long events,

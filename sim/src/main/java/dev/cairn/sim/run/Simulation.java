@@ -21,23 +21,22 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One run: a cluster is set up, clients and faults go on for a while, then everything is mended
-/// and has to settle, and what happened is judged. The same settings lead to the same run, to the
-/// byte of its trace.
+/// Runs one seed: bootstraps a cluster, runs workloads under faults, heals all faults, waits for
+/// convergence and checks the histories. The same settings produce a byte-identical trace.
 ///
-/// For one thread.
+/// Not thread-safe.
 public final class Simulation implements AutoCloseable {
   private static final long SECOND = 1_000_000_000L;
   private static final long FOUNDING_NANOS = 120 * SECOND;
   private static final long INSPECT_NANOS = SECOND / 2;
 
-  /// Once nothing is broken any more, requests complete within this.
+  /// After healing, all requests must complete within this time.
   private static final long LIVENESS_NANOS = 60 * SECOND;
 
-  /// And every Region has all its replicas, with equal data, within this.
+  /// After healing, every Region must have all its replicas, with equal data, within this time.
   private static final long SETTLING_NANOS = 300 * SECOND;
 
-  /// How long one wish for checksums is given.
+  /// The wait for one round of checksums.
   private static final long CHECKSUM_NANOS = 10 * SECOND;
 
   private static final int CLIENTS_MIN = 3;
@@ -72,7 +71,7 @@ public final class Simulation implements AutoCloseable {
     this.crowd = new Crowd(cluster, chance.fork());
   }
 
-  /// Runs. `listener` gets every event of the trace, if it is not null.
+  /// Runs a simulation. `listener`, if not null, receives every trace event.
   public static Result run(Settings settings, @Nullable Consumer<TraceEvent> listener) {
     try (var simulation = new Simulation(settings, listener)) {
       return simulation.run();
@@ -86,7 +85,7 @@ public final class Simulation implements AutoCloseable {
 
   private static Shape randomShape(Chance chance, Settings settings) {
     int stores = chance.is(0.6) ? 3 : (int) chance.between(4, 5);
-    // What is merged must have a neighbour.
+    // A merge drill needs a neighbour.
     int regionsMin = settings.crashIn().isPresent() ? 2 : 1;
     return new Shape(
         chance.is(0.5) ? 1 : 3,
@@ -109,7 +108,7 @@ public final class Simulation implements AutoCloseable {
     cluster.start();
     boolean founded = runUntil(() -> regionsKnown() == shape.regions(), FOUNDING_NANOS);
     if (!founded) {
-      expected(false, "the cluster can be founded", "PD knows " + regionsKnown() + " Regions");
+      expected(false, "the cluster bootstraps", "PD knows " + regionsKnown() + " Regions");
     }
     long end = world.now() + settings.length().toNanos();
     var nemesis = new Nemesis(cluster, nemesisChance, plan, end);
@@ -135,7 +134,7 @@ public final class Simulation implements AutoCloseable {
     return room == null ? 0 : room.driver().regionCount();
   }
 
-  /// Lets the world go on until `done`, or something is wrong, or the time is over.
+  /// Advances the simulation until `done`. Returns false on a violation or after `nanos`.
   private boolean runUntil(BooleanSupplier done, long nanos) {
     long deadline = world.now() + nanos;
     while (cluster.violation() == null && !done.getAsBoolean()) {
@@ -160,26 +159,22 @@ public final class Simulation implements AutoCloseable {
     expected(
         answered,
         "once faults stop, every request completes",
-        crowd.open() + " requests are still open after " + LIVENESS_NANOS / SECOND + " s");
+        crowd.open() + " requests are still in flight after " + LIVENESS_NANOS / SECOND + " s");
     boolean settled = runUntil(cluster.watch()::isSettled, SETTLING_NANOS);
-    expected(
-        settled,
-        "once faults stop, every Region gets its replicas and they become equal",
-        cluster.watch().whatIsUnsettled());
+    expected(settled, "once faults stop, the cluster converges", cluster.watch().whatIsUnsettled());
     cluster.watch().inspectCover();
     awaitOperators();
     compareChecksums();
     crowd.judge(plan.isCalm() && settings.crashIn().isEmpty());
   }
 
-  /// Whoever pursues one for too long is noticed while this waits.
+  /// Waits for the short operators to end; the monitor reports any that overruns meanwhile.
   private void awaitOperators() {
     var pursued = cluster.watch().briefOperators();
     runUntil(() -> Collections.disjoint(cluster.watch().briefOperators(), pursued), SETTLING_NANOS);
   }
 
-  /// As `cairn ctl region --check` does with real replicas: again where one has counted none, for
-  /// it may have had too many to count.
+  /// Retries as `cairn ctl region --check` does, because a busy peer may skip a checksum.
   private void compareChecksums() {
     BooleanSupplier compared = () -> cluster.watch().whatIsNotCompared().isEmpty();
     for (long waited = 0; waited < LIVENESS_NANOS; waited += CHECKSUM_NANOS) {
@@ -191,7 +186,7 @@ public final class Simulation implements AutoCloseable {
     expected(
         false,
         "once faults stop, replicas can be compared",
-        "not all have the newest checksum of " + cluster.watch().whatIsNotCompared());
+        "some peer lacks the newest checksum of " + cluster.watch().whatIsNotCompared());
   }
 
   private Result result() {

@@ -9,9 +9,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Many seeds, one after the other on each of several threads, until one fails or there are enough.
+/// Runs consecutive seeds on several threads until one fails or a limit is reached.
 ///
-/// Thread-safe; a swarm runs once.
+/// Thread-safe. An instance runs once.
 public final class Swarm {
   private final Env env;
   private final Settings settings;
@@ -24,22 +24,20 @@ public final class Swarm {
   private final AtomicLong runs = new AtomicLong();
   private final AtomicLong worldNanos = new AtomicLong();
 
-  /// When a swarm ends.
+  /// When to stop.
   ///
-  /// @param seeds after so many seeds
-  /// @param nanos or begins no more after so much time
+  /// @param seeds the maximum number of seeds
+  /// @param nanos the real time after which no further seed starts
   public record Limit(long seeds, long nanos) {}
 
-  /// What came of a swarm.
+  /// The result of a swarm.
   ///
-  /// @param runs how many seeds ran
-  /// @param worldNanos virtual time of all
-  /// @param realNanos how long it took
+  /// @param worldNanos the virtual time of all runs together
   /// @param failed the failed run with the lowest seed
   public record Outcome(long runs, long worldNanos, long realNanos, Optional<Result> failed) {}
 
-  /// @param settings the first seed, and everything else that all runs share
-  /// @param each hears of every run that ended, on any thread
+  /// @param settings the first seed, and the settings that all runs share
+  /// @param each receives the result of each run, on any thread
   public Swarm(Env env, Settings settings, Limit limit, Consumer<Result> each) {
     this.env = env;
     this.settings = settings;
@@ -49,7 +47,7 @@ public final class Swarm {
     this.beganNanos = env.clock().monotonicNanos();
   }
 
-  /// Runs on that many threads, and returns when all have ended.
+  /// Runs on that many threads and returns when all have finished.
   public Outcome run(int threads) {
     try (var pool = env.loops().pool("swarm", threads, threads, this::broke)) {
       for (int i = 0; i < threads; i++) {
@@ -58,7 +56,7 @@ public final class Swarm {
     }
     var thrown = broken.get();
     if (thrown != null) {
-      throw new IllegalStateException("the simulator itself broke", thrown);
+      throw new IllegalStateException("internal error in the simulator", thrown);
     }
     return new Outcome(
         runs.get(), worldNanos.get(), elapsed(), failed.values().stream().findFirst());

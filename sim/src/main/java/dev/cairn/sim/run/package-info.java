@@ -1,5 +1,5 @@
-/// Runs of the simulator: one seed ([dev.cairn.sim.run.Simulation]), and many of them at once
-/// ([dev.cairn.sim.run.Swarm]).
+/// Entry points of the simulator: [dev.cairn.sim.run.Simulation] runs one seed, and
+/// [dev.cairn.sim.run.Swarm] runs many in parallel.
 @NullMarked
 package dev.cairn.sim.run;
 

@@ -3,14 +3,14 @@ package dev.cairn.sim.runtime;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/// Chance that a seed decides. Independent parts of the world draw from forks of their own, so that
-/// one of them drawing more does not change what the others see.
+/// A seeded random generator. Independent components use their own forks, so that extra draws in
+/// one do not change the numbers that the others get.
 ///
-/// For one thread.
+/// Not thread-safe.
 public final class Chance {
   private final SplittableRandom random;
 
-  /// The beginning of all chance of a run.
+  /// The root generator of a run.
   public Chance(long seed) {
     this(new SplittableRandom(seed));
   }
@@ -19,22 +19,21 @@ public final class Chance {
     this.random = random;
   }
 
-  /// A source of its own, decided by this one.
+  /// An independent generator, seeded by this one.
   public Chance fork() {
     return new Chance(random.split());
   }
 
-  /// Any long.
   public long nextLong() {
     return random.nextLong();
   }
 
-  /// From 0 (included) to `bound` (excluded).
+  /// Uniform from 0 inclusive to `bound` exclusive.
   public int nextInt(int bound) {
     return random.nextInt(bound);
   }
 
-  /// From `low` to `high`, both included.
+  /// Uniform from `low` to `high`, both inclusive.
   public long between(long low, long high) {
     return low + random.nextLong(high - low + 1);
   }
@@ -44,14 +43,13 @@ public final class Chance {
     return probability > 0 && random.nextDouble() < probability;
   }
 
-  /// From `low` (included) to `high`, with every order of magnitude equally likely: most are small,
-  /// a few are large.
+  /// Log-uniform from `low` inclusive to `high`: each order of magnitude is equally likely.
   public long skewed(long low, long high) {
     double span = Math.log((double) high / low);
     return Math.min(high, (long) (low * Math.exp(random.nextDouble() * span)));
   }
 
-  /// One of them.
+  /// A uniformly chosen element.
   public <T> T pick(List<T> choices) {
     return choices.get(random.nextInt(choices.size()));
   }

@@ -3,9 +3,9 @@ package dev.cairn.sim.runtime;
 import java.util.ArrayList;
 import java.util.List;
 
-/// How a disk behaves at the moment. A new one is well.
+/// The current latency, capacity and faults of a simulated disk. A new disk is healthy.
 public final class DiskHealth {
-  /// How much fits on a disk that is well.
+  /// The capacity of a healthy disk, in bytes.
   public static final long CAPACITY = 1L << 30;
 
   private static final long SYNC_MIN_NANOS = 50_000;
@@ -27,38 +27,35 @@ public final class DiskHealth {
     this.chance = chance;
   }
 
-  /// How long a sync takes, from and to.
   public void syncsTake(long minNanos, long maxNanos) {
     syncMinNanos = minNanos;
     syncMaxNanos = maxNanos;
   }
 
-  /// Syncs take as long as a new disk's.
   public void syncsTakeNormally() {
     syncsTake(SYNC_MIN_NANOS, SYNC_MAX_NANOS);
   }
 
-  /// From now on syncs fail with this probability.
+  /// Sets the probability that a sync fails.
   public void syncsFail(double rate) {
     syncFailureRate = rate;
   }
 
-  /// From now on syncs do nothing, and say they did, with this probability.
+  /// Sets the probability that a sync reports success without persisting anything.
   public void syncsLie(double rate) {
     syncLieRate = rate;
   }
 
-  /// From now on syncs do not return.
+  /// Blocks syncs until [#unhang].
   public void hang() {
     hangs = true;
   }
 
-  /// From now on reads that miss the cache do not return.
+  /// Blocks reads that miss the cache until [#unhang].
   public void hangReads() {
     readsHang = true;
   }
 
-  /// Whether reads hang.
   public boolean readsHang() {
     return readsHang;
   }
@@ -77,7 +74,7 @@ public final class DiskHealth {
     return chance.is(CACHE_MISS_RATE);
   }
 
-  /// Syncs and reads return again, those that hang too.
+  /// Unblocks syncs and reads, including those already waiting.
   public void unhang() {
     readsHang = false;
     hangs = false;
@@ -86,12 +83,11 @@ public final class DiskHealth {
     woken.forEach(Fiber::wake);
   }
 
-  /// How much fits on it.
   public void capacity(long bytes) {
     capacityBytes = bytes;
   }
 
-  /// Makes everything well again.
+  /// Clears all faults.
   public void heal() {
     syncsTakeNormally();
     syncFailureRate = 0;
@@ -101,7 +97,7 @@ public final class DiskHealth {
     unhang();
   }
 
-  /// Lets the time of a sync pass for the fiber that runs; false if the sync fails.
+  /// Blocks the running fiber for the duration of a sync; returns false if the sync fails.
   public boolean sync(SimProcess process) {
     var fiber = process.machine().world().fiber();
     fiber.pause(chance.skewed(syncMinNanos, syncMaxNanos));
@@ -112,12 +108,12 @@ public final class DiskHealth {
     return !chance.is(syncFailureRate);
   }
 
-  /// From now on a read takes up to this long.
+  /// Sets the maximum latency of a read.
   public void readsTake(long maxNanos) {
     readMaxNanos = maxNanos;
   }
 
-  /// Lets the time of a read pass for the running fiber.
+  /// Blocks the running fiber for the duration of a read.
   public void read(SimProcess process) {
     awaitReadable(process);
     if (readMaxNanos > 0) {

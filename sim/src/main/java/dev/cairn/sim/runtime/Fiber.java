@@ -4,12 +4,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// A thread of a simulated process: a virtual thread that the world runs, piece by piece, whenever
-/// it is this one's turn. Locks work as ever; a fiber that waits for one is scheduled again when it
-/// gets it. Monitors must not be fought over by the fibers of one world, which is noticed. Those
-/// that all worlds of a JVM share, such as a class loader's, the world itself waits for.
+/// A thread of a simulated process: a virtual thread that [World] runs one continuation at a time.
+/// Locks work normally; a blocked fiber is rescheduled when it gets the lock. Fibers of one
+/// simulation must not contend for a monitor, and this is detected. For a monitor shared across
+/// simulations, such as a class loader's, the simulation thread blocks.
 ///
-/// For the world's thread and the fiber itself.
+/// Used by the simulation thread and the fiber itself.
 public final class Fiber {
   private static final long LOOK_NANOS = 10_000_000L;
   private static final int LOOKS_MAX = 200;
@@ -30,7 +30,6 @@ public final class Fiber {
     this.thread = VirtualThreads.create(name, this::runnable, () -> run(body));
   }
 
-  /// Starts a fiber of that process.
   static Fiber start(SimProcess process, String name, Runnable body) {
     var fiber = new Fiber(process, name, body);
     fiber.thread.start();
@@ -42,7 +41,7 @@ public final class Fiber {
       process.checkAlive();
       body.run();
     } catch (ProcessKilled killed) {
-      // The end of this thread, and all there is to it.
+      // The process was killed; the thread just ends.
     } catch (Throwable thrown) {
       process.broke(thrown);
     } finally {
@@ -50,11 +49,11 @@ public final class Fiber {
     }
   }
 
-  /// The JDK has a piece of this fiber to run.
+  /// The virtual thread's scheduler: the JDK calls it with the next continuation.
   private void runnable(Runnable piece) {
     var caller = Thread.currentThread();
     if (!caller.isVirtual() && !caller.equals(world.thread())) {
-      // The JDK's own thread, which wakes who waited for a monitor.
+      // Called by the JDK thread that unblocks monitor waiters.
       unblocked = piece;
       LockSupport.unpark(world.thread());
       return;
@@ -65,7 +64,7 @@ public final class Fiber {
     }
   }
 
-  /// Runs up to where it waits next.
+  /// Runs the fiber until it next blocks.
   void step() {
     var piece = continuation;
     continuation = null;
@@ -91,7 +90,7 @@ public final class Fiber {
     };
   }
 
-  /// Meanwhile no time passes in this world, so that it does not matter to it how long that takes.
+  /// Virtual time stands still meanwhile, so the length of the wait cannot affect the run.
   private Runnable awaitMonitor() {
     for (int looks = 0; looks < LOOKS_MAX; looks++) {
       var piece = unblocked;
@@ -103,15 +102,15 @@ public final class Fiber {
     }
     throw new IllegalStateException(
         thread.getName()
-            + " waits for a monitor: use a lock where a thread may wait while it holds it");
+            + " waits for a monitor: use a Lock, not synchronized, around blocking code");
   }
 
-  /// Wakes it, to go on when its turn comes. Anybody.
+  /// Schedules the fiber to continue. Callable from the simulation thread or any fiber.
   public void wake() {
     LockSupport.unpark(thread);
   }
 
-  /// Wakes it and runs it right now.
+  /// Wakes the fiber and runs it immediately.
   void wakeAndStep() {
     stepping = true;
     try {
@@ -122,7 +121,7 @@ public final class Fiber {
     step();
   }
 
-  /// The same for one of a process that is dead: some waits end only so.
+  /// Interrupts and runs a fiber of a dead process; some waits end only on an interrupt.
   void interruptAndStep() {
     stepping = true;
     try {
@@ -133,7 +132,7 @@ public final class Fiber {
     step();
   }
 
-  /// Waits to be woken; may also return without. Called by the fiber itself.
+  /// Parks until woken; may return spuriously. Called by the fiber itself.
   void await() {
     waits = true;
     LockSupport.park(this);
@@ -141,7 +140,7 @@ public final class Fiber {
     process.checkAlive();
   }
 
-  /// Lets virtual time pass for this fiber. Called by the fiber itself.
+  /// Sleeps in virtual time. Called by the fiber itself.
   public void pause(long nanos) {
     due = false;
     process.after(
@@ -155,8 +154,8 @@ public final class Fiber {
     }
   }
 
-  /// Waits until `done`, looking whenever it is woken; false if that is not so after so long.
-  /// Called by the fiber itself.
+  /// Waits until `done`, rechecking on each wake-up; returns false after `nanos`. Called by the
+  /// fiber itself.
   public boolean await(BooleanSupplier done, long nanos) {
     long deadline = world.now() + nanos;
     process.after(nanos, this::wake);
@@ -169,7 +168,6 @@ public final class Fiber {
     return true;
   }
 
-  /// Whether it has run to its end.
   boolean isEnded() {
     return ended;
   }

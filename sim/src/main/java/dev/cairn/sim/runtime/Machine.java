@@ -3,9 +3,9 @@ package dev.cairn.sim.runtime;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A machine: a clock and a disk, and at most one process at a time.
+/// A simulated machine: a clock, a disk and at most one process at a time.
 ///
-/// For the world's thread and the fibers of its process.
+/// Used by the simulation thread and the fibers of its process.
 public final class Machine {
   private static final long WALL_START_MILLIS = 1_780_000_000_000L;
 
@@ -20,7 +20,7 @@ public final class Machine {
   private double stallRate;
   private long stallMaxNanos = 1;
 
-  /// A machine with an empty disk.
+  /// Creates a machine with an empty disk.
   public Machine(World world, int number, String name, Chance chance) {
     this.world = world;
     this.number = number;
@@ -31,7 +31,6 @@ public final class Machine {
     this.disk = new SimDisk(chance.fork());
   }
 
-  /// The world it is in.
   public World world() {
     return world;
   }
@@ -40,12 +39,11 @@ public final class Machine {
     return chance;
   }
 
-  /// Its place among the world's machines.
+  /// The machine's index in the network.
   public int number() {
     return number;
   }
 
-  /// How people call it.
   public String name() {
     return name;
   }
@@ -54,22 +52,21 @@ public final class Machine {
     return clock;
   }
 
-  /// Its disk.
   public SimDisk disk() {
     return disk;
   }
 
-  /// Starts a process; there must be none. `onBroken` hears of an exception that a thread let out.
+  /// Starts a process; none may be running. `onBroken` receives uncaught exceptions.
   public SimProcess start(Consumer<Throwable> onBroken) {
     if (process != null) {
-      throw new IllegalStateException(name + " has a process already");
+      throw new IllegalStateException(name + " is already running a process");
     }
     var started = new SimProcess(this, onBroken);
     process = started;
     return started;
   }
 
-  /// The process that runs here, or null.
+  /// The running process, or null.
   public @Nullable SimProcess process() {
     return process;
   }
@@ -80,28 +77,27 @@ public final class Machine {
     disk.releaseLocks();
   }
 
-  /// What its monotonic clock shows, as an onlooker sees it.
+  /// Reads the monotonic clock from outside the process.
   public long monotonicNanos() {
     return clock.monotonicNanos();
   }
 
-  /// From now on the clock runs `rate` times as fast as true time.
+  /// Makes the clock run `rate` times as fast as virtual time.
   public void drift(double rate) {
     clock.drift(rate);
   }
 
-  /// The clock leaps ahead by so much.
+  /// Jumps the clocks forward.
   public void leap(long nanos) {
     clock.leap(nanos);
   }
 
-  /// The wall clock is set forward, or back if negative.
+  /// Shifts the wall clock forward, or back if negative.
   public void setWall(long byMillis) {
     clock.setWall(byMillis);
   }
 
-  /// From now on threads lose their turn, where they reach outside, with this probability, for up
-  /// to so long.
+  /// Makes threads stall at each yield point with probability `rate`, for up to `maxNanos`.
   public void stall(double rate, long maxNanos) {
     stallRate = rate;
     stallMaxNanos = Math.max(1, maxNanos);
@@ -115,12 +111,12 @@ public final class Machine {
     return turns.between(1, stallMaxNanos);
   }
 
-  /// How long a woken thread waits for its turn.
+  /// A random scheduling delay for a woken thread.
   long wakeUpNanos() {
     return turns.between(1_000, 30_000);
   }
 
-  /// How long a task takes.
+  /// A random duration for one task.
   long taskNanos() {
     return turns.between(500, 8_000);
   }

@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A disk as one process uses it: each use is a moment at which the process may lose its turn or
-/// die, and syncing takes time.
+/// One process's view of a [SimDisk]. Accesses are yield points, where the process may stall or
+/// die, and syncs take virtual time.
 final class ProcessDisk implements Disk {
   private final SimDisk disk;
   private final SimProcess process;
@@ -140,7 +140,7 @@ final class ProcessDisk implements Disk {
     disk.syncDirectory(found);
   }
 
-  /// What every sync costs; throws if it fails.
+  /// Waits for the duration of a sync; throws if the sync fails.
   private void takeTime(Path path) throws IOException {
     process.yieldPoint();
     if (!disk.health().sync(process)) {

@@ -1,6 +1,6 @@
 package dev.cairn.sim.runtime;
 
-/// Unwinds a thread of a process that has died. What the dying thread still tries has no effect.
+/// Unwinds a thread of a dead process. Nothing that the thread does afterwards has any effect.
 public final class ProcessKilled extends Error {
   private static final long serialVersionUID = 1;
 

@@ -5,8 +5,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// A machine's clocks. The monotonic one runs a little fast or slow and may leap ahead (as after a
-/// suspended virtual machine); the wall clock may be set to anything.
+/// A machine's clocks. The monotonic clock may drift and jump forward, as after a VM suspension.
+/// The wall clock may be set to any value.
 final class SimClock {
   private final World world;
   private final Set<SimTimer> timers = new LinkedHashSet<>();
@@ -29,20 +29,20 @@ final class SimClock {
     return wallOffsetMillis + (monotonicNanos() / 1_000_000);
   }
 
-  /// From now on the clock runs `rate` times as fast as the world's.
+  /// Makes the clock run `rate` times as fast as virtual time.
   void drift(double rate) {
     anchor(0);
     this.rate = rate;
     changed();
   }
 
-  /// The monotonic clock leaps ahead; the wall clock with it.
+  /// Jumps both the monotonic and the wall clock forward.
   void leap(long nanos) {
     anchor(nanos);
     changed();
   }
 
-  /// The wall clock is set forward, or back if negative.
+  /// Shifts the wall clock forward, or back if negative.
   void setWall(long byMillis) {
     wallOffsetMillis += byMillis;
   }
@@ -56,7 +56,7 @@ final class SimClock {
     List.copyOf(timers).forEach(SimTimer::clockChanged);
   }
 
-  /// How long the world has to wait until this clock shows `localNanos`.
+  /// The virtual time until this clock reads `localNanos`.
   long worldNanosUntil(long localNanos) {
     return Math.max(0, (long) Math.ceil((localNanos - monotonicNanos()) / rate));
   }
@@ -69,12 +69,12 @@ final class SimClock {
     timers.remove(timer);
   }
 
-  /// No process is left whose timers these are.
+  /// Drops all timers, after their process has ended.
   void forgetAll() {
     timers.clear();
   }
 
-  /// The clocks as a process reads them: reading is a moment at which it may lose its turn.
+  /// A process's view of the clocks; reading them throws once the process is dead.
   Clock seenBy(SimProcess process) {
     return new Clock() {
       @Override

@@ -2,7 +2,7 @@ package dev.cairn.sim.runtime;
 
 import dev.cairn.base.env.Dice;
 
-/// Chance as a process sees it.
+/// Adapts [Chance] to the random source of a process's environment.
 record SimDice(Chance chance) implements Dice {
   @Override
   public long nextLong() {

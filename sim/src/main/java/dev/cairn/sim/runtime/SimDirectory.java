@@ -3,7 +3,7 @@ package dev.cairn.sim.runtime;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// A directory: its names as they are, and as they were when last made durable.
+/// A simulated directory: its current entries and its durable ones.
 final class SimDirectory implements SimNode {
   private final TreeMap<String, SimNode> names = new TreeMap<>();
   private TreeMap<String, SimNode> durable = new TreeMap<>();
@@ -16,8 +16,8 @@ final class SimDirectory implements SimNode {
     return durable;
   }
 
-  /// Loses what a power cut could lose, in all that is below too. Names that were changed and not
-  /// made durable have been decided about before.
+  /// Reverts to the durable entries and applies a power loss to each. [SimDisk] has already decided
+  /// which unsynced name changes survive.
   void losePower(Chance chance) {
     names.clear();
     names.putAll(durable);
@@ -30,7 +30,7 @@ final class SimDirectory implements SimNode {
     durable = new TreeMap<>(names);
   }
 
-  /// Bytes in all files below.
+  /// The total size of all files in this subtree.
   long bytes() {
     long sum = 0;
     for (var node : names.values()) {

@@ -10,8 +10,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// A machine's disk. It outlives processes; a power cut takes from it all that [Disk] lets a crash
-/// take: content not synced, names whose directory was not.
+/// A machine's disk, which outlives its processes. A power loss may drop everything that [Disk]
+/// allows: unsynced content, and names in unsynced directories.
 public final class SimDisk {
   private final Chance chance;
   private final DiskHealth health;
@@ -19,7 +19,7 @@ public final class SimDisk {
   private final List<NameChange> notDurable = new ArrayList<>();
   private final Set<Path> locked = new HashSet<>();
 
-  /// Names that change together: what stands under each afterwards, null for nothing.
+  /// An atomic change of directory entries. A null node removes the entry.
   record NameChange(List<Place> places) {
     record Place(SimDirectory directory, String name, @Nullable SimNode node) {}
 
@@ -44,7 +44,6 @@ public final class SimDisk {
     this.health = new DiskHealth(chance.fork());
   }
 
-  /// How it behaves.
   public DiskHealth health() {
     return health;
   }
@@ -57,12 +56,12 @@ public final class SimDisk {
     return new ProcessDisk(this, process);
   }
 
-  /// The disk as somebody sees it who is no process: its reads and writes take no time.
+  /// The total size of all files.
   public long usedBytes() {
     return root.bytes();
   }
 
-  /// Loses what a power cut could lose. The machine must have no process.
+  /// Drops a random part of the unsynced state. No process may be running.
   public void losePower() {
     for (var change : notDurable) {
       if (chance.is(0.5)) {
@@ -73,15 +72,15 @@ public final class SimDisk {
     root.losePower(chance);
   }
 
-  /// Forgets everything: a new disk.
+  /// Erases everything.
   public void wipe() {
     root.names().clear();
     root.durable().clear();
     notDurable.clear();
   }
 
-  /// Turns over one bit of a file, chosen by chance among those that `wanted` takes, where that
-  /// must be noticed ([SimFile#checkableSize]). The path of the file, or null if there is none.
+  /// Flips a random bit in a random file that `wanted` accepts, at an offset where the damage must
+  /// be detected ([SimFile#checkableSize]). Returns the file's path, or null if no file qualifies.
   public @Nullable Path flipBit(Predicate<Path> wanted) {
     var files = new ArrayList<Path>();
     var contents = new ArrayList<SimFile>();
@@ -130,7 +129,7 @@ public final class SimDisk {
     return at;
   }
 
-  /// Changes names, all of them or none.
+  /// Applies the change atomically; it becomes durable with the next directory sync.
   void change(NameChange change) {
     for (var place : change.places()) {
       var names = place.directory().names();

@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The content of a file, and what a power cut would leave of it: everything up to the last sync,
-/// and of what was written since, each sector in its old or its new form.
+/// A simulated file. A power loss keeps everything up to the last sync; each sector written since
+/// then ends up with either its old or its new content.
 final class SimFile implements SimNode {
   static final int SECTOR = 512;
 
@@ -15,13 +15,13 @@ final class SimFile implements SimNode {
   private int durableSize;
   private int unsyncedFrom = Integer.MAX_VALUE;
 
-  /// Of each sector changed since the last sync, what it held before.
+  /// The previous content of each sector changed since the last sync.
   private final TreeMap<Integer, byte[]> before = new TreeMap<>();
 
   /// For each sector that a failed sync marked clean without writing it, what the disk holds.
   private final TreeMap<Integer, byte[]> unwritten = new TreeMap<>();
 
-  /// Where the pieces begin that were synced one after the other.
+  /// The start offset of each synced run of writes.
   private final TreeSet<Integer> pieces = new TreeSet<>();
 
   int size() {
@@ -83,9 +83,9 @@ final class SimFile implements SimNode {
     }
   }
 
-  /// How many bytes from the front can be damaged so that it must be noticed: all of a file that
-  /// was written in one piece, and of one that grows what is in front of the last piece. Damage to
-  /// that one looks like a write that a power cut left unfinished.
+  /// The length of the prefix in which corruption must be detected: the whole file if it was synced
+  /// once, otherwise everything before the last synced run. Damage to that run is indistinguishable
+  /// from a torn write.
   int checkableSize() {
     return pieces.size() < 2 ? size : Math.min(pieces.last(), size);
   }
@@ -114,7 +114,7 @@ final class SimFile implements SimNode {
     System.arraycopy(content, 0, bytes, start, SECTOR);
   }
 
-  /// Loses what a power cut could lose.
+  /// Drops a random part of the unsynced writes.
   void losePower(Chance chance) {
     int newSize =
         switch (chance.nextInt(3)) {
@@ -139,7 +139,6 @@ final class SimFile implements SimNode {
     sync();
   }
 
-  /// Turns one bit over.
   void flip(long bit) {
     bytes[(int) (bit / 8)] ^= (byte) (1 << (bit % 8));
   }

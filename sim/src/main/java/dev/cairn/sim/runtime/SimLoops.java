@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A process's threads. Between two tasks of a loop some virtual time passes, so that loops
-/// overtake each other in every way there is.
+/// A process's event loops and thread pools. A random amount of virtual time passes after each
+/// task, so that loops interleave in every possible way.
 final class SimLoops implements Loops {
   private final SimProcess process;
 
@@ -36,7 +36,7 @@ final class SimLoops implements Loops {
     process.spawn(name, task);
   }
 
-  /// Fibers that take tasks from one queue, and whoever waits for their end.
+  /// Fibers that share one task queue.
   private abstract class Workers {
     private final Deque<Runnable> tasks = new ArrayDeque<>();
     private final Deque<Fiber> idle = new ArrayDeque<>();
@@ -76,7 +76,7 @@ final class SimLoops implements Loops {
       } catch (ProcessKilled killed) {
         throw killed;
       } catch (Throwable thrown) {
-        // What fails in a dead process may fail because of what its death left half done.
+        // Ignore failures in a dead process: they may be caused by the kill itself.
         process.checkAlive();
         failed(thrown);
       }

@@ -3,13 +3,13 @@ package dev.cairn.sim.runtime;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What machines send each other: each link, in each direction, is slow, lossy or cut for itself.
+/// The simulated network. Each directed link has its own latency, loss rate and partition state.
 public final class SimNetwork {
   private final World world;
   private final Chance chance;
   private final List<List<Link>> links = new ArrayList<>();
 
-  /// One direction between two machines. A new one loses nothing and keeps the order.
+  /// One direction between two machines. A new link is lossless and ordered.
   public static final class Link {
     private static final long MIN_NANOS = 50_000;
     private static final long MAX_NANOS = 800_000;
@@ -22,48 +22,45 @@ public final class SimNetwork {
     private boolean cut;
     private long lastArrivalNanos;
 
-    /// How long a message takes, from and to.
     public void takes(long minNanos, long maxNanos) {
       this.minNanos = minNanos;
       this.maxNanos = maxNanos;
     }
 
-    /// As long as a new one's.
     public void takesNormally() {
       takes(MIN_NANOS, MAX_NANOS);
     }
 
-    /// How many messages get lost: from 0 to 1.
+    /// Sets the fraction of messages that are dropped, from 0 to 1.
     public void loses(double rate) {
       loss = rate;
     }
 
-    /// How many messages arrive twice: from 0 to 1.
+    /// Sets the fraction of messages that are duplicated, from 0 to 1.
     public void doubles(double rate) {
       duplication = rate;
     }
 
-    /// Whether messages arrive in the order in which they were sent.
+    /// Sets whether messages arrive in sending order.
     public void keepsOrder(boolean keeps) {
       keepsOrder = keeps;
     }
 
-    /// Nothing gets through.
+    /// Drops all messages, including those in flight.
     public void cut() {
       cut = true;
     }
 
-    /// Messages get through again.
+    /// Undoes [#cut].
     public void mend() {
       cut = false;
     }
 
-    /// Whether nothing gets through.
     public boolean isCut() {
       return cut;
     }
 
-    /// As new, but for what is under way.
+    /// Clears all faults. Messages in flight keep their delay.
     public void heal() {
       takesNormally();
       loses(0);
@@ -73,17 +70,17 @@ public final class SimNetwork {
     }
   }
 
-  /// What became of a message.
+  /// The immediate result of sending a message.
   public enum Fate {
-    /// It is under way.
+    /// The message is in flight.
     SENT,
-    /// It is lost, and the sender will not hear of that.
+    /// The message was dropped; a real sender would not notice.
     LOST,
     /// The link is cut.
     CUT
   }
 
-  /// Links between so many machines, numbered from 0.
+  /// Fully connects that many machines, numbered from 0.
   public SimNetwork(World world, int machines, Chance chance) {
     this.world = world;
     this.chance = chance;
@@ -96,22 +93,19 @@ public final class SimNetwork {
     }
   }
 
-  /// How many machines there are.
   public int machines() {
     return links.size();
   }
 
-  /// The link from one machine to another.
   public Link link(int from, int to) {
     return links.get(from).get(to);
   }
 
-  /// Every link.
   public List<Link> all() {
     return links.stream().flatMap(List::stream).toList();
   }
 
-  /// Sends; `arrive` is called when, and as often as, the message arrives.
+  /// Sends a message. `arrive` runs once for each copy that arrives.
   public Fate send(int from, int to, Runnable arrive) {
     var link = link(from, to);
     if (link.cut) {
@@ -130,7 +124,7 @@ public final class SimNetwork {
       world.after(
           arrival - world.now(),
           () -> {
-            // A cut also takes what is on the wire.
+            // A cut also drops messages in flight.
             if (!link.cut) {
               arrive.run();
             }

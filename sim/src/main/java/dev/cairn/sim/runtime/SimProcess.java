@@ -6,10 +6,9 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One life of a process on a machine: from its start to its end or its death, which takes
-/// everything but the disk's durable content with it.
+/// One run of a process on a machine. When it ends, only the disk's contents remain.
 ///
-/// For the world's thread and the process's fibers.
+/// Used by the simulation thread and the process's fibers.
 public final class SimProcess {
   private static final int UNWINDING_PASSES_MAX = 1000;
 
@@ -24,7 +23,7 @@ public final class SimProcess {
   private long portCallsLeft = Long.MAX_VALUE;
   private @Nullable Runnable onDeath;
 
-  /// @param onBroken hears of an exception that a thread let out
+  /// @param onBroken receives uncaught exceptions
   SimProcess(Machine machine, Consumer<Throwable> onBroken) {
     this.machine = machine;
     this.onBroken = onBroken;
@@ -37,17 +36,14 @@ public final class SimProcess {
             loops);
   }
 
-  /// Where it runs.
   public Machine machine() {
     return machine;
   }
 
-  /// What it sees of the outside.
   public Env env() {
     return env;
   }
 
-  /// Whether it has neither ended nor died.
   public boolean isAlive() {
     return alive;
   }
@@ -56,7 +52,7 @@ public final class SimProcess {
     return paused;
   }
 
-  /// Runs something on a thread of its own.
+  /// Runs `body` on a new fiber.
   public void spawn(String name, Runnable body) {
     if (alive) {
       fibers.removeIf(Fiber::isEnded);
@@ -70,7 +66,7 @@ public final class SimProcess {
     return fiber;
   }
 
-  /// Makes something happen to it after so many nanoseconds, if it lives then.
+  /// Schedules an action, which is dropped if the process is dead by then.
   public void after(long nanos, Runnable action) {
     machine.world().after(this, nanos, action);
   }
@@ -85,14 +81,14 @@ public final class SimProcess {
     }
   }
 
-  /// Throws if the process is dead: called wherever code reaches outside.
+  /// Throws if the process is dead. Called on every access to the environment.
   public void checkAlive() {
     if (!alive) {
       throw new ProcessKilled(machine.name());
     }
   }
 
-  /// A place where the process reaches outside, and so where it may lose its turn or die.
+  /// Marks an external access, at which the process may stall or be killed.
   public void yieldPoint() {
     checkAlive();
     if (--portCallsLeft == 0) {
@@ -107,18 +103,17 @@ public final class SimProcess {
     }
   }
 
-  /// Kills it in the middle of things: when it has reached outside so many times more.
+  /// Kills the process at its `portCalls`-th yield point from now, and then runs `then`.
   public void killAfter(long portCalls, Runnable then) {
     portCallsLeft = portCalls;
     onDeath = then;
   }
 
-  /// Stops its threads where they are; time goes on for everybody else.
+  /// Suspends all its threads while virtual time continues.
   public void pause() {
     paused = true;
   }
 
-  /// Lets a paused process go on.
   public void resume() {
     paused = false;
     var waiting = postponed;
@@ -126,7 +121,7 @@ public final class SimProcess {
     waiting.forEach(action -> after(0, action));
   }
 
-  /// Ends it at once, wherever its threads are. Not to be called from a fiber.
+  /// Kills the process immediately. Must not be called from a fiber.
   public void kill() {
     if (alive) {
       alive = false;
@@ -134,7 +129,7 @@ public final class SimProcess {
     }
   }
 
-  /// Dies by its own thread, which cannot unwind the others.
+  /// Kills the process from one of its fibers, which cannot unwind the others itself.
   private void die() {
     alive = false;
     machine
@@ -164,6 +159,6 @@ public final class SimProcess {
       }
       List.copyOf(fibers).forEach(Fiber::interruptAndStep);
     }
-    throw new IllegalStateException("threads of a dead process go on: " + fibers);
+    throw new IllegalStateException("threads of a dead process are still running: " + fibers);
   }
 }

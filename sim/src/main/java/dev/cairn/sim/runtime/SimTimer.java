@@ -3,7 +3,7 @@ package dev.cairn.sim.runtime;
 import dev.cairn.base.env.Loop;
 import java.util.function.Consumer;
 
-/// Something that a process wants to happen when its own clock has come so far.
+/// A timer that follows its machine's clock, including drift and jumps.
 final class SimTimer implements Loop.Timer {
   private final SimProcess process;
   private final Consumer<Runnable> loop;
@@ -18,7 +18,7 @@ final class SimTimer implements Loop.Timer {
     this.dueNanos = process.machine().clock().monotonicNanos() + delayNanos;
   }
 
-  /// Looks again when the clock, as it runs now, will have come so far.
+  /// Schedules a check for when the clock, at its current rate, reaches the deadline.
   void arm() {
     var clock = process.machine().clock();
     process.after(clock.worldNanosUntil(dueNanos), this::look);
@@ -39,7 +39,7 @@ final class SimTimer implements Loop.Timer {
     loop.accept(this::run);
   }
 
-  /// The clock runs differently from now on.
+  /// Reschedules after the clock's rate changed or the clock jumped.
   void clockChanged() {
     if (!over && process.isAlive()) {
       process.after(process.machine().clock().worldNanosUntil(dueNanos), this::look);

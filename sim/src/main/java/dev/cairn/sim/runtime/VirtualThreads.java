@@ -5,8 +5,8 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.util.concurrent.Executor;
 
-/// Virtual threads that run where and when an executor of ours says. The JDK can do that and has no
-/// public way to ask for it, so the JVM must be started with [#OPTION].
+/// Creates virtual threads with a custom scheduler. The JDK has no public API for this, so the JVM
+/// must be started with [#OPTION].
 final class VirtualThreads {
   static final String OPTION = "--add-opens=java.base/java.lang=ALL-UNNAMED";
 
@@ -29,8 +29,7 @@ final class VirtualThreads {
     }
   }
 
-  /// A thread that is not started yet; `scheduler` gets each piece of it to run, up to where it
-  /// waits.
+  /// Creates an unstarted thread whose continuations are passed to `scheduler`.
   static Thread create(String name, Executor scheduler, Runnable body) {
     try {
       return (Thread) NEW.invokeExact(scheduler, name, 0, body);

@@ -4,11 +4,11 @@ import java.util.PriorityQueue;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Virtual time and everything that is going to happen. Time passes only from event to event; what
-/// an event does happens at once, unless it runs a [Fiber] that waits.
+/// The discrete-event scheduler: virtual time and a queue of future events. Time advances only
+/// between events.
 ///
-/// For the thread that made it, which also runs all fibers: at any moment at most one piece of code
-/// runs.
+/// Confined to the thread that created it, the simulation thread. That thread also runs every
+/// [Fiber], so no two pieces of code ever run concurrently.
 public final class World {
   private final Thread thread = Thread.currentThread();
   private final PriorityQueue<Event> events = new PriorityQueue<>();
@@ -37,23 +37,23 @@ public final class World {
     }
   }
 
-  /// Nanoseconds since the world began.
+  /// The virtual time in nanoseconds since the start.
   public long now() {
     return nowNanos;
   }
 
-  /// How many events have happened.
+  /// The number of events processed so far.
   public long happened() {
     return happened;
   }
 
-  /// Makes something happen after so many nanoseconds.
+  /// Schedules an action after a delay.
   public void after(long nanos, Runnable action) {
     add(null, nanos, action);
   }
 
-  /// Makes something happen to a process after so many nanoseconds: not before it resumes if it is
-  /// paused then, never if it is dead.
+  /// Schedules an action of a process. It is postponed while the process is paused, and dropped if
+  /// the process is dead.
   void after(SimProcess owner, long nanos, Runnable action) {
     add(owner, nanos, action);
   }
@@ -62,21 +62,21 @@ public final class World {
     events.add(new Event(nowNanos + Math.max(0, nanos), sequence++, owner, action));
   }
 
-  /// The one that runs everything.
+  /// The simulation thread.
   Thread thread() {
     return thread;
   }
 
-  /// The fiber that runs, or null between fibers.
+  /// The running fiber, or null.
   @Nullable Fiber current() {
     return current;
   }
 
-  /// The fiber that runs. For code that may have to wait.
+  /// The running fiber, for code that may block; throws outside a fiber.
   public Fiber fiber() {
     var fiber = current;
     if (fiber == null) {
-      throw new IllegalStateException("this waits, and must run on a fiber");
+      throw new IllegalStateException("blocking code must run on a fiber");
     }
     return fiber;
   }
@@ -85,7 +85,7 @@ public final class World {
     current = fiber;
   }
 
-  /// Lets events happen until that time has come.
+  /// Processes events up to that virtual time.
   public void runUntil(long nanos) {
     while (!events.isEmpty() && events.peek().atNanos <= nanos) {
       happen(events.poll());
@@ -93,7 +93,7 @@ public final class World {
     nowNanos = Math.max(nowNanos, nanos);
   }
 
-  /// Lets events happen until `done`; false if that is not so by then.
+  /// Processes events until `done`; returns false if the deadline comes first.
   public boolean runUntil(BooleanSupplier done, long deadlineNanos) {
     while (!done.getAsBoolean()) {
       if (events.isEmpty() || events.peek().atNanos > deadlineNanos) {

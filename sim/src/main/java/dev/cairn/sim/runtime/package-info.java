@@ -1,14 +1,13 @@
-/// A world in one thread: virtual time, machines with clocks and disks, processes whose threads run
-/// one at a time in an order that a seed decides, and a network between them. It knows nothing of
-/// Regions or Raft; it is what [dev.cairn.base.env.Env] promises, kept to the letter and no
-/// further.
+/// The deterministic runtime: virtual time, machines with clocks and disks, processes whose threads
+/// run one at a time in a seeded order, and a network, all on one thread. It knows nothing of
+/// Regions or Raft. It provides the guarantees of [dev.cairn.base.env.Env] and no more.
 ///
-/// - [dev.cairn.sim.runtime.World] is time: a queue of events.
-/// - [dev.cairn.sim.runtime.Machine] survives crashes: its clock and its disk.
-/// - [dev.cairn.sim.runtime.SimProcess] does not: its threads are [dev.cairn.sim.runtime.Fiber]s.
-/// - [dev.cairn.sim.runtime.SimNetwork] carries what one machine has for another.
+/// - [dev.cairn.sim.runtime.World] holds the time and the event queue.
+/// - [dev.cairn.sim.runtime.Machine] holds what survives a crash: the clock and the disk.
+/// - [dev.cairn.sim.runtime.SimProcess] holds what does not: its [dev.cairn.sim.runtime.Fiber]s.
+/// - [dev.cairn.sim.runtime.SimNetwork] carries messages between machines.
 ///
-/// Everything random is drawn from [dev.cairn.sim.runtime.Chance], which the seed begins.
+/// All randomness comes from [dev.cairn.sim.runtime.Chance], initialized with the seed.
 @NullMarked
 package dev.cairn.sim.runtime;
 

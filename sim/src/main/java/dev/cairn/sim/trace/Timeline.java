@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Draws a run as one HTML page without scripts: when each process lived, who led what, which
-/// faults struck when, and the operations that disagree.
+/// Renders a run as one HTML page without scripts: process uptimes, elections, faults and the
+/// conflicting operations.
 ///
-/// For one page.
+/// An instance renders one page.
 public final class Timeline {
   private static final int LEFT = 90;
   private static final int ROW = 46;
@@ -27,9 +27,8 @@ public final class Timeline {
   private final double end;
   private final double scale;
 
-  /// @param landmarks the run's events but messages and operations
+  /// @param landmarks all events except messages and operations
   /// @param operations the operations to show
-  /// @param endNanos when the run ended
   public Timeline(List<TraceEvent> landmarks, List<Operation> operations, long endNanos) {
     this.landmarks = landmarks;
     this.operations = operations;
@@ -37,10 +36,7 @@ public final class Timeline {
     this.scale = Math.min(PIXELS_PER_SECOND, WIDTH_MAX / Math.max(1, end));
   }
 
-  /// The page.
-  ///
-  /// @param title what it is about
-  /// @param text lines to stand above and below the picture: a summary, evidence
+  /// Renders the page, with `summary` above the chart and `text` below it.
   public String page(String title, List<String> summary, List<String> text) {
     draw();
     return """
@@ -61,8 +57,8 @@ public final class Timeline {
     <p class="key"><span><i style="background:#9cc5e8"></i>process is up</span><span><i
      style="background:#2f6f4f"></i>becomes leader of a Region</span><span><i
      style="background:#e0703a"></i>fault</span><span><i
-     style="background:#7a4fb5"></i>order of PD</span><span><i
-     style="background:#c22b3a"></i>disagreeing operation</span>Hover for details.</p>
+     style="background:#7a4fb5"></i>PD command</span><span><i
+     style="background:#c22b3a"></i>conflicting operation</span>Hover for details.</p>
     <div class="strip">%s</div>
     <pre>%s</pre>
     </body></html>
@@ -233,7 +229,7 @@ public final class Timeline {
         .replace("\"", "&quot;");
   }
 
-  /// The operations of those numbers.
+  /// Selects the operations with these numbers.
   public static List<Operation> chosen(List<Operation> history, List<Integer> numbers) {
     var chosen = new ArrayList<Operation>();
     for (var operation : history) {

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Takes events as they happen. Keeps the last ones, and all that the picture needs; the hash
-/// covers every one. For one thread.
+/// Collects trace events. It keeps the most recent ones and those that the timeline needs, and
+/// hashes all of them, including their text. Not thread-safe.
 public final class Trace {
   private static final int LAST_MAX = 400;
   private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
@@ -22,14 +22,14 @@ public final class Trace {
   private long hash = 1;
   private long count;
 
-  /// @param clock the world's time
-  /// @param listener gets every event, or null
+  /// @param clock the virtual time
+  /// @param listener receives every event; may be null
   public Trace(LongSupplier clock, @Nullable Consumer<TraceEvent> listener) {
     this.clock = clock;
     this.listener = listener;
   }
 
-  /// Takes an event.
+  /// Records an event.
   public void event(String node, Kind kind, long region, long number, String text) {
     var event = new TraceEvent(clock.getAsLong(), node, kind, region, number, text);
     count++;
@@ -62,22 +62,21 @@ public final class Trace {
     };
   }
 
-  /// One number over every event so far, in order.
+  /// An order-sensitive hash of all events so far.
   public String hash() {
     return String.format("%016x", hash);
   }
 
-  /// How many events there were.
   public long count() {
     return count;
   }
 
-  /// The last few hundred events.
+  /// The most recent few hundred events.
   public List<TraceEvent> last() {
     return List.copyOf(last);
   }
 
-  /// All events but messages and operations.
+  /// All events except messages and operations.
   public List<TraceEvent> landmarks() {
     return List.copyOf(landmarks);
   }

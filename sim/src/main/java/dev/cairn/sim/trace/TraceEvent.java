@@ -2,47 +2,45 @@ package dev.cairn.sim.trace;
 
 import java.util.Locale;
 
-/// One event.
+/// One event in the trace.
 ///
-/// @param nanos when, since the world began
-/// @param node where: the name of a machine
-/// @param kind what sort
-/// @param region which Region it is about, 0 if none
-/// @param number a term, an index, the number of an operation, whatever the kind says; 0 if none
-/// @param text the rest
+/// @param nanos the virtual time
+/// @param node the name of the machine
+/// @param region the Region id, or 0
+/// @param number a term, index or operation number, depending on the kind; 0 if none
 public record TraceEvent(
     long nanos, String node, Kind kind, long region, long number, String text) {
-  /// Sorts of events.
+  /// The names are part of the trace and of its hash.
   public enum Kind {
     /// A process starts.
     START,
     /// A process has ended.
     END,
-    /// A store serves; the number is its id.
+    /// A store or PD leader starts serving; the number is the store id or PD's term.
     SERVES,
-    /// A peer speaks as leader for the first time in a term, the number.
+    /// A peer's first message as leader of a term; the number is the term.
     LEADER,
     /// A message arrives; the number is its term.
     ARRIVES,
     /// A message is lost; the number is its term.
     LOST,
-    /// A snapshot moves; the number is its index.
+    /// A snapshot is transferred; the number is its index.
     SNAPSHOT,
-    /// PD wants something.
+    /// PD issues a command or creates an operator.
     ORDER,
     /// A fault begins.
     FAULT,
     /// A fault ends.
     HEAL,
-    /// A client asks; the number is the operation's.
+    /// A client invokes an operation; the number is the operation's.
     ASKS,
-    /// A client is answered; the number is the operation's.
+    /// An operation completes; the number is the operation's.
     ANSWER,
-    /// Something that must hold does not.
+    /// An invariant is violated.
     VIOLATION
   }
 
-  /// The line, without an end of line.
+  /// Formats the event as one line, without a line terminator.
   public String line() {
     var line = new StringBuilder();
     line.append(String.format(Locale.ROOT, "%13.6f  %-8s %-9s", nanos / 1e9, node, kind));

@@ -1,5 +1,4 @@
-/// What happened in a simulated world: one line an event, and one number over all of them that two
-/// runs of a seed share.
+/// The trace of a run: one line per event, and a hash that is equal for two runs of the same seed.
 @NullMarked
 package dev.cairn.sim.trace;
 

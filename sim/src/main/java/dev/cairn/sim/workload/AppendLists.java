@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Appends to lists and reads them, each a transaction of one key: a read, then a compare-and-set
-/// of what was read. Lists are kept short by beginning new ones.
+/// The list-append workload on raw keys. Each single-key transaction is a read followed by a
+/// compare-and-set.
 final class AppendLists implements Workload {
   private static final int LENGTH_MAX = 40;
 
@@ -23,7 +23,7 @@ final class AppendLists implements Workload {
   private final AtomicInteger numbers;
   private int values;
 
-  /// @param numbers counts the transactions of all clients
+  /// @param numbers allocates transaction numbers across all clients
   AppendLists(Client client, List<String> keys, List<Transaction> history, AtomicInteger numbers) {
     this.client = client;
     this.keys = keys;
@@ -39,7 +39,7 @@ final class AppendLists implements Workload {
     }
   }
 
-  /// A new list every few seconds, so that none grows without end.
+  /// Switches to new lists every ten seconds, to keep them short.
   private long generation() {
     return client.cluster().world().now() / 10_000_000_000L;
   }
@@ -67,7 +67,7 @@ final class AppendLists implements Workload {
       case Outcome.Unknown _ -> record(number, asked, steps, Ending.UNKNOWN);
       case Outcome.Refused _ -> record(number, asked, steps, Ending.ABORTED);
       case Outcome.Read _, Outcome.Done _ ->
-          throw new IllegalStateException("a compare-and-set was answered as something else");
+          throw new IllegalStateException("unexpected outcome of a compare-and-set");
     }
   }
 

@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Moves money between accounts that all live in one value, by compare-and-set, and looks at them.
-/// Unfunded accounts do not exist yet: the first client that finds none opens all.
+/// The bank workload on a raw key. All accounts are in one value, which clients read and update by
+/// compare-and-set. The first client to find the key absent creates them.
 final class Bank implements Workload {
-  /// What is in all accounts together.
+  /// The sum of all balances.
   static final long TOTAL = 500;
 
   private static final int ACCOUNTS = 5;
@@ -50,7 +50,7 @@ final class Bank implements Workload {
     long amount = client.chance().between(0, balances.getOrDefault(from, 0L));
     balances.merge(from, -amount, Long::sum);
     balances.merge(to, amount, Long::sum);
-    // Every value is written once, so that a compare-and-set cannot mistake one for another.
+    // The suffix makes each value unique, which prevents ABA in compare-and-set.
     return format(balances) + "#" + client.number() + "-" + transfers++;
   }
 

@@ -30,10 +30,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A client that finds its way as real ones do: asks PD where a key lives, follows what errors tell
-/// it, tries again what surely has not happened, and never tries a write again that may have.
+/// A raw KV client that routes as real ones do: it looks up Regions in PD, follows Region errors,
+/// and retries requests that certainly had no effect. It never retries a write with an unknown
+/// outcome.
 ///
-/// For one fiber.
+/// Used by one fiber.
 public final class ClientSession {
   private static final long ATTEMPT_NANOS = 3_000_000_000L;
   private static final long OPERATION_NANOS = 20_000_000_000L;
@@ -45,7 +46,6 @@ public final class ClientSession {
   private final Chance chance;
   private final RegionCache cache = new RegionCache();
 
-  /// A client on that machine.
   public ClientSession(SimulatedCluster cluster, Machine machine, Chance chance) {
     this.cluster = cluster;
     this.machine = machine;
@@ -56,19 +56,18 @@ public final class ClientSession {
     return cluster.world().fiber();
   }
 
-  /// What came of one attempt.
+  /// The result of one attempt.
   private sealed interface Attempt {
-    /// It is decided.
     record Decided(Outcome outcome) implements Attempt {}
 
-    /// It surely has not happened.
+    /// The request certainly had no effect.
     record Again() implements Attempt {}
 
-    /// It may have happened, or may yet.
+    /// The request may have taken effect, or still may.
     record Open() implements Attempt {}
   }
 
-  /// Runs one operation to its end. `anyReplica` lets a follower answer a read.
+  /// Runs one operation to completion. `anyReplica` allows a follower read.
   public Outcome run(Call call, boolean anyReplica) {
     long deadline = cluster.world().now() + OPERATION_NANOS;
     while (cluster.world().now() < deadline) {
@@ -132,7 +131,7 @@ public final class ClientSession {
     return new Attempt.Again();
   }
 
-  /// Asks PD; empty if it does not answer in time.
+  /// Calls PD; returns empty on timeout.
   public <T> Optional<T> askPd(Function<PdRoom, T> question) {
     var asking = fiber();
     var answer = new AtomicReference<@Nullable T>();
@@ -206,13 +205,13 @@ public final class ClientSession {
     return Optional.ofNullable(bytes).map(some -> new String(some, UTF_8));
   }
 
-  /// What comes back over the wire.
+  /// A store's response.
   private sealed interface Reply {
     record Good(Outcome outcome) implements Reply {}
 
     record Bad(RegionError error) implements Reply {}
 
-    /// Nobody listens there.
+    /// The store is not serving.
     record Nobody() implements Reply {}
   }
 

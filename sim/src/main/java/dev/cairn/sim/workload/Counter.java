@@ -6,8 +6,8 @@ import dev.cairn.sim.history.Outcome;
 import java.util.List;
 import java.util.Optional;
 
-/// Counts up by compare-and-set, and looks. The value also says who wrote it last, so that each is
-/// written once.
+/// The counter workload: reads a counter and increments it by compare-and-set. The value includes
+/// its last writer, which makes each value unique.
 final class Counter implements Workload {
   private final Client client;
   private final String key;

@@ -12,10 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/// All clients of a run: starts them, stops them, has the last state read, and judges what they
-/// saw.
+/// Runs the workloads of all clients, performs the final reads and runs the checkers.
 ///
-/// For the world's thread.
+/// Used on the simulation thread only.
 public final class Crowd {
   private static final int KEYS_MAX = 12;
   private static final double WITH_ETCD = 0.5;
@@ -23,13 +22,13 @@ public final class Crowd {
   private static final long THINK_MIN_NANOS = 10_000_000;
   private static final long THINK_MAX_NANOS = 200_000_000;
 
-  /// A transaction is many requests, so its clients take more time between two.
+  /// A transaction is many requests, so its clients think longer.
   private static final long THINK_MIN_TXN_NANOS = 20_000_000;
 
   private static final long THINK_MAX_TXN_NANOS = 1_000_000_000;
 
-  /// What is recorded in a longer run is no more than in one of this length: it has to fit into
-  /// memory until the end, when it is judged.
+  /// Longer runs are slowed down to record no more than a run of this length, because the history
+  /// stays in memory until it is checked.
   private static final long FULL_SPEED_NANOS = 600_000_000_000L;
 
   private final SimulatedCluster cluster;
@@ -43,7 +42,6 @@ public final class Crowd {
   private long silentUntil;
   private boolean lastRead;
 
-  /// The clients of that cluster, which do nothing yet.
   public Crowd(SimulatedCluster cluster, Chance chance) {
     this.cluster = cluster;
     this.chance = chance;
@@ -55,8 +53,8 @@ public final class Crowd {
     }
   }
 
-  /// Starts all; the longer it will go on, the slower. With raw pairs, every client works on
-  /// registers, some on something else besides; with transactions, on accounts and on lists.
+  /// Starts the workloads. With [Load#RAW], each client runs the register workload and one other;
+  /// with [Load#TXN], the bank and list-append workloads.
   public void start(Load load, long lengthNanos) {
     long slower = Math.max(1, lengthNanos / FULL_SPEED_NANOS);
     switch (load) {
@@ -88,7 +86,7 @@ public final class Crowd {
     }
   }
 
-  /// Some also take PD for an etcd.
+  /// Some clients also use PD's etcd API.
   private void startEtcd(long think) {
     var etcd = evidence.etcd();
     for (var machine : cluster.clients().subList(0, ETCD_CLIENTS)) {
@@ -139,8 +137,7 @@ public final class Crowd {
         });
   }
 
-  /// Asks nothing for that long, once everybody has the answer to what they asked: Regions may
-  /// rest.
+  /// Pauses all clients for `nanos` after their current operation, so that Regions can hibernate.
   public void fallSilent(long nanos) {
     silentUntil = cluster.world().now() + nanos;
   }
@@ -157,7 +154,7 @@ public final class Crowd {
     }
   }
 
-  /// Everybody ends with what they are at; then everything is read once more.
+  /// Lets clients finish their current operation, and then starts the final reads.
   public void lastRound() {
     over = true;
   }
@@ -178,27 +175,27 @@ public final class Crowd {
     lastRead = true;
   }
 
-  /// Whether all have ended, and everything was read.
+  /// Whether all workloads and the final reads have finished.
   public boolean isDone() {
     return lastRead;
   }
 
-  /// How many requests are under way.
+  /// The number of register operations in flight.
   public int open() {
     return evidence.recorder().open();
   }
 
-  /// How many transactions have left something to judge.
+  /// The number of transactions recorded for the checkers.
   public int transactions() {
     return evidence.transactional().size();
   }
 
-  /// What registers were asked.
+  /// The register history.
   public List<Operation> history() {
     return evidence.recorder().history();
   }
 
-  /// Judges what was seen. `isCalm` says that no leader went without a word.
+  /// Runs the checkers. `isCalm` means that all leader changes were planned.
   public void judge(boolean isCalm) {
     evidence
         .complaint(isCalm)

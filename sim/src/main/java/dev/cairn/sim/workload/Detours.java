@@ -10,27 +10,26 @@ import kvproto.kvrpcpb.ScanRequest;
 import kvproto.metapb.Peer;
 import kvproto.metapb.Region;
 
-/// Lets some reads of a client that asks leaders go to any replica, which answers them after asking
-/// its leader, or alone. For one client's process.
+/// Redirects some of a client's reads from the leader to a random peer, as follower reads or stale
+/// reads. Used by one client process.
 final class Detours {
   private static final double SHARE = 0.3;
 
   private final Chance chance;
   private final Map<Long, Region> regions = new HashMap<>();
 
-  /// Whom a request goes to, in which words.
+  /// The target peer and the request, with its context rewritten for that peer.
   record Way(Peer to, Object request) {}
 
   Detours(Chance chance) {
     this.chance = chance;
   }
 
-  /// The client has heard of a Region.
   void learn(Region region) {
     regions.put(region.getId(), region);
   }
 
-  /// The way of a request to `leader`.
+  /// Routes a request that is addressed to `leader`.
   Way choose(Peer leader, Object request) {
     return switch (request) {
       case GetRequest get when chance.is(SHARE) -> {

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// What clients of etcd saw of the map that PD keeps for them. For one world.
+/// The history of the etcd workloads of one run.
 final class EtcdEvidence {
   private final List<Answer> answers = new ArrayList<>();
   private final List<WatchCheck.Watched> watches = new ArrayList<>();

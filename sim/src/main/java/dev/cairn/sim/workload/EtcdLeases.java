@@ -17,15 +17,15 @@ import kvproto.etcdserverpb.RangeRequest;
 import kvproto.etcdserverpb.RangeResponse;
 import org.jspecify.annotations.Nullable;
 
-/// Holds one lease after the other: puts a key under it, keeps it alive for a while, then lets it
-/// end and waits until the key is gone.
+/// The etcd lease workload. It repeatedly grants a lease, attaches a key, renews the lease for a
+/// while, and waits for the key to expire.
 final class EtcdLeases implements Workload {
   private static final int TTL_MIN = 2;
   private static final int TTL_MAX = 5;
   private static final int RENEWALS_MAX = 5;
   private static final long LOOK_NANOS = 300_000_000L;
 
-  /// Once nothing is broken any more, a lease that nobody renews ends within this.
+  /// After healing, a lease that is not renewed must expire within this time.
   private static final long ENDING_NANOS = 30_000_000_000L;
 
   private final Client client;
@@ -61,7 +61,7 @@ final class EtcdLeases implements Workload {
         : null;
   }
 
-  /// Which member's clock a lease ends by depends on who leads.
+  /// Reads every member's clock, because the lease expires by that of the current leader.
   private List<Long> clocks() {
     return client.cluster().pd().members().stream()
         .map(member -> member.machine().monotonicNanos())
@@ -81,7 +81,7 @@ final class EtcdLeases implements Workload {
       this.renewed = asked;
     }
 
-    /// Whether the key is there for sure.
+    /// Returns whether the key was certainly written.
     boolean put() {
       var request = PutRequest.newBuilder().setKey(key).setLease(id).build();
       Heard<PutResponse> heard = session.ask((revisions, reply) -> revisions.put(request, reply));

@@ -28,8 +28,8 @@ import kvproto.etcdserverpb.TxnRequest;
 import kvproto.etcdserverpb.TxnResponse;
 import kvproto.mvccpb.KeyValue;
 
-/// Reads, writes, deletes and compares keys that PD keeps for clients of etcd, one or all at once;
-/// each key is a register, and every value is written once. Now and then it compacts.
+/// The etcd register workload: gets, puts, deletes and compare-and-sets of one or all keys, with
+/// occasional compactions. Every written value is unique.
 final class EtcdRegisters implements Workload {
   private static final List<String> KEYS =
       List.of(EtcdSession.PREFIX + "a", EtcdSession.PREFIX + "b", EtcdSession.PREFIX + "c");
@@ -75,9 +75,9 @@ final class EtcdRegisters implements Workload {
     }
   }
 
-  /// What an answer means to the calls, in their order, and to revisions.
+  /// A response as the checkers need it: one outcome per call, and the revision information.
   ///
-  /// @param made whether the request made a revision
+  /// @param made whether the request created a revision
   private record Sight(List<Outcome> outcomes, long revision, boolean made, List<Change> shown) {}
 
   private <T> void run(
@@ -125,7 +125,7 @@ final class EtcdRegisters implements Workload {
         });
   }
 
-  /// All in one revision.
+  /// Writes all keys in one revision.
   private void put(List<String> keys) {
     var calls = keys.stream().map(key -> new Call.Put(key, newValue())).toList();
     var request = TxnRequest.newBuilder();
@@ -187,7 +187,7 @@ final class EtcdRegisters implements Workload {
         EtcdSession.changes(pairs));
   }
 
-  /// What is not there is not deleted, and makes no revision.
+  /// Deleting absent keys creates no revision.
   private void delete(List<String> keys, DeleteRangeRequest.Builder request) {
     this.<DeleteRangeResponse>run(
         keys.stream().map(Call.Delete::new).toList(),

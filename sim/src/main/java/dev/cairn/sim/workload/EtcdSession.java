@@ -15,15 +15,15 @@ import java.util.function.Consumer;
 import kvproto.mvccpb.KeyValue;
 import org.jspecify.annotations.Nullable;
 
-/// A client of etcd that takes PD for one, as real ones do: connected to one member at a time, and
-/// to the next when that one does not serve. What may have happened is never asked again.
+/// An etcd client of PD. Like a real one, it uses one member at a time and moves to the next if
+/// that one does not serve. It never retries a request with an unknown outcome.
 ///
-/// For one fiber.
+/// Used by one fiber.
 final class EtcdSession {
-  /// The keys that all clients share begin with it.
+  /// The prefix of the keys that all clients share.
   static final String PREFIX = "etcd/";
 
-  /// Behind every key that begins with [#PREFIX].
+  /// The exclusive end of the keys with [#PREFIX].
   static final ByteString PREFIX_END = ByteString.copyFromUtf8("etcd0");
 
   private static final long ATTEMPT_NANOS = 2_000_000_000L;
@@ -39,29 +39,25 @@ final class EtcdSession {
     this.member = client.chance().nextInt(client.cluster().pd().members().size());
   }
 
-  /// What came of a request.
+  /// The result of a request.
   sealed interface Heard<T> {
-    /// It was answered.
     record Answered<T>(T message) implements Heard<T> {}
 
-    /// It surely has not happened.
+    /// The request certainly had no effect.
     record Refused<T>(Refusal why) implements Heard<T> {}
 
-    /// It may have happened, or may yet.
+    /// The request may have taken effect, or still may.
     record Unknown<T>() implements Heard<T> {}
   }
 
-  /// The member it is connected to.
   PdNode connected() {
     return client.cluster().pd().members().get(member);
   }
 
-  /// Connects to another one from now on, if there is one.
   void goElsewhere() {
     member = (member + 1) % client.cluster().pd().members().size();
   }
 
-  /// Waits before it tries again.
   void backOff() {
     fiber().pause(client.chance().skewed(BACKOFF_MIN_NANOS, BACKOFF_MAX_NANOS));
   }
@@ -70,7 +66,7 @@ final class EtcdSession {
     return client.cluster().world().fiber();
   }
 
-  /// Asks until somebody serves.
+  /// Sends a request, retrying until the deadline while there is no leader.
   <T> Heard<T> ask(BiConsumer<Revisions, Reply<T>> question) {
     long deadline = client.cluster().world().now() + OPERATION_NANOS;
     Heard<T> heard = attempt(question);
@@ -113,7 +109,7 @@ final class EtcdSession {
     return settled(heard.get());
   }
 
-  /// Null is silence.
+  /// Classifies the result and changes member if needed. Null means a timeout.
   private <T> Heard<T> settled(@Nullable Heard<T> heard) {
     if (heard instanceof Heard.Answered<T>) {
       return heard;
@@ -128,7 +124,6 @@ final class EtcdSession {
     return new Heard.Unknown<>();
   }
 
-  /// The way back.
   private record Way<T>(Consumer<Heard<T>> back) implements Reply<T> {
     @Override
     public void answer(T message) {
@@ -141,12 +136,11 @@ final class EtcdSession {
     }
   }
 
-  /// The changes that made these pairs what they are.
   static List<Change> changes(List<KeyValue> pairs) {
     return pairs.stream().map(EtcdSession::change).toList();
   }
 
-  /// The change that made this pair what it is.
+  /// The change that last wrote this key.
   static Change change(KeyValue pair) {
     return new Change(
         pair.getModRevision(),

@@ -24,9 +24,8 @@ import kvproto.etcdserverpb.WatchResponse;
 import kvproto.mvccpb.Event;
 import org.jspecify.annotations.Nullable;
 
-/// Watches what other clients of etcd do. A stream that breaks or falls silent is followed by
-/// another one, which begins behind the last revision that was heard of in full; in the end it goes
-/// on until it has heard everything.
+/// The etcd watch workload. When a stream breaks or goes idle, it opens another after the last
+/// fully delivered revision. At the end of the run it continues until it has caught up.
 final class EtcdWatch implements Workload {
   private static final long QUIET_NANOS = 1_000_000_000L;
   private static final int UNREAD_MAX = 3;
@@ -64,7 +63,7 @@ final class EtcdWatch implements Workload {
     evidence.add(new Watched(client.number(), EtcdSession.PREFIX, from, upTo, heard));
   }
 
-  /// Where the map stands; asked until somebody says.
+  /// Reads the current revision, retrying until it succeeds.
   private long present() {
     var request = RangeRequest.newBuilder().setKey(bytes(EtcdSession.PREFIX)).build();
     while (true) {
@@ -76,7 +75,7 @@ final class EtcdWatch implements Workload {
     }
   }
 
-  /// One stream, to its end.
+  /// Consumes one stream until it ends.
   private void follow() {
     var stream = new Stream(session.connected());
     stream.open();
@@ -105,7 +104,7 @@ final class EtcdWatch implements Workload {
     }
   }
 
-  /// News ends with a whole revision; an answer without news says how far there was none.
+  /// Events always end on a revision boundary; a response without events reports progress.
   private void take(WatchResponse response, Stream stream) {
     if (response.getCompactRevision() > 0) {
       end();
@@ -133,8 +132,7 @@ final class EtcdWatch implements Workload {
     return ByteString.copyFromUtf8(text);
   }
 
-  /// A connection with one watch, both ends of it. What gets lost on the way breaks it, as it would
-  /// break a real one.
+  /// Both ends of a connection with one watch. A lost response breaks it, like a real one.
   private final class Stream implements Watching {
     private final PdNode server;
     private final Fiber reader = client.cluster().world().fiber();
@@ -202,7 +200,7 @@ final class EtcdWatch implements Workload {
               });
     }
 
-    // The server's end
+    // Server side
 
     @Override
     public boolean isReady() {

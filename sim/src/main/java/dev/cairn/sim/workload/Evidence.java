@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/// What all clients of a run saw, for each workload what its checker needs. For one world.
+/// The histories of all workloads of one run, and the checkers that apply to them.
 final class Evidence {
   private final Recorder recorder;
   private final List<Transaction> transactions = new ArrayList<>();
@@ -67,17 +67,17 @@ final class Evidence {
     return transactional;
   }
 
-  /// Every key that a set may hold.
+  /// Every element that the set may hold.
   Set<String> attempted() {
     return attempted;
   }
 
-  /// The last reading found that element.
+  /// Records an element that the final read found.
   void found(String element) {
     found.add(element);
   }
 
-  /// The first complaint of all checkers. `isCalm` says that no leader went without a word.
+  /// Returns the first anomaly of any checker. `isCalm` means that all leader changes were planned.
   Optional<Complaint> complaint(boolean isCalm) {
     return Stream.<Optional<Complaint>>of(
             Linearizability.complain(recorder.history()),

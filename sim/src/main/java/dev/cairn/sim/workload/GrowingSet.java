@@ -4,7 +4,7 @@ import dev.cairn.sim.history.Call;
 import dev.cairn.sim.history.Outcome;
 import java.util.Set;
 
-/// Adds elements, each a key of its own, all over the Regions.
+/// The set workload: adds elements as separate keys across all Regions.
 final class GrowingSet implements Workload {
   private final Client client;
   private final Set<String> acknowledged;

@@ -3,19 +3,19 @@ package dev.cairn.sim.workload;
 import java.util.Arrays;
 import java.util.Locale;
 
-/// What clients ask a cluster for.
+/// The family of workloads that a run uses.
 public enum Load {
-  /// Raw pairs, and what PD gives beside.
+  /// Raw KV, TSO and etcd requests.
   RAW,
   /// Transactions.
   TXN;
 
-  /// As people write it: `txn`.
+  /// The value of `--workload`, such as `txn`.
   public String label() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /// The load of that label; throws [IllegalArgumentException] with the known ones.
+  /// Parses a label; throws [IllegalArgumentException] if it is unknown.
   public static Load of(String label) {
     for (var load : values()) {
       if (load.label().equals(label)) {
@@ -23,9 +23,9 @@ public enum Load {
       }
     }
     throw new IllegalArgumentException(
-        "no workload is called '"
+        "unknown workload '"
             + label
-            + "'; there are "
+            + "'; valid values: "
             + String.join(", ", Arrays.stream(values()).map(Load::label).toList()));
   }
 }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Writes down what clients ask and hear. For one world.
+/// Records the register history of one run.
 public final class Recorder {
   private final SimulatedCluster cluster;
   private final List<Operation> operations = new ArrayList<>();
@@ -19,12 +19,12 @@ public final class Recorder {
 
   private record Asked(int client, long at, Call call) {}
 
-  /// Tells time and traces by that cluster.
+  /// Uses the cluster's virtual time and trace.
   public Recorder(SimulatedCluster cluster) {
     this.cluster = cluster;
   }
 
-  /// A client asks; returns the operation's number.
+  /// Records an invocation and returns the operation's number.
   public int asks(int client, Call call) {
     int number = next++;
     open.put(number, new Asked(client, cluster.world().now(), call));
@@ -32,23 +32,22 @@ public final class Recorder {
     return number;
   }
 
-  /// It is answered.
+  /// Records a completion.
   public void answered(int number, Outcome outcome) {
     var asked = open.remove(number);
     if (asked == null) {
-      throw new IllegalStateException("operation " + number + " is answered twice");
+      throw new IllegalStateException("operation " + number + " completed twice");
     }
     cluster.trace().event("client" + asked.client(), Kind.ANSWER, 0, number, outcome.toString());
     long at = outcome instanceof Outcome.Unknown ? Operation.NEVER : cluster.world().now();
     operations.add(new Operation(number, asked.client(), asked.at(), at, asked.call(), outcome));
   }
 
-  /// How many operations are under way.
   public int open() {
     return open.size();
   }
 
-  /// Everything that was answered, by number; what is under way counts as unknown.
+  /// All operations in invocation order. Those in flight have an unknown outcome.
   public List<Operation> history() {
     var all = new ArrayList<>(operations);
     open.forEach((number, asked) ->

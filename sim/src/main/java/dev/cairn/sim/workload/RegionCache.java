@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Where a client believes keys to live.
+/// A client's cache of Regions and their leaders.
 ///
-/// For one fiber.
+/// Used by one fiber.
 final class RegionCache {
   private final TreeMap<Key, Known> byStart = new TreeMap<>();
 
-  /// @param leader whom to ask first, null if nobody knows
+  /// @param leader null if unknown
   record Known(Region region, @Nullable Peer leader) {}
 
   @Nullable Known find(Key key) {

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Reads, writes, deletes and compare-and-sets registers that all clients share, for
-/// linearizability. Every value is written once.
+/// The register workload for the linearizability checker: gets, puts, deletes and compare-and-sets
+/// on shared keys. Every written value is unique.
 final class Registers implements Workload {
   private final Client client;
   private final List<String> keys;

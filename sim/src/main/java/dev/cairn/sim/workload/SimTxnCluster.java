@@ -25,13 +25,13 @@ import kvproto.kvrpcpb.CommitRequest;
 import kvproto.metapb.Peer;
 import org.jspecify.annotations.Nullable;
 
-/// A simulated cluster as the client of transactions sees it.
+/// Connects the transaction client to a simulated cluster.
 ///
-/// For the fibers of one client's process.
+/// Used by the fibers of one client process.
 final class SimTxnCluster implements TxnCluster {
   private static final int LOGICAL_BITS = 18;
 
-  /// No task of the client's goes on for longer.
+  /// The time limit of one client task.
   private static final long TASK_NANOS = 3_600_000_000_000L;
 
   private static final Duration LONG_BACKOFF = Duration.ofSeconds(15);
@@ -41,7 +41,7 @@ final class SimTxnCluster implements TxnCluster {
   private final Set<Long> tried = new TreeSet<>();
   private final Detours detours;
 
-  /// @param commitsTooEarly whether commits carry the first timestamp that can pass
+  /// @param commitsTooEarly whether to commit at `start_ts + 1`
   SimTxnCluster(Workload.Client client, boolean commitsTooEarly) {
     this.client = client;
     this.commitsTooEarly = commitsTooEarly;
@@ -121,8 +121,7 @@ final class SimTxnCluster implements TxnCluster {
         : received;
   }
 
-  @SuppressWarnings(
-      "unchecked") // the door answers each request with the message that belongs to it
+  @SuppressWarnings("unchecked") // the service returns the response type that matches the request
   private <R> Fate send(StoreNode node, Object request, Consumer<Reply<R>> back) {
     var sent = commitsTooEarly ? early(request) : request;
     return client
@@ -165,7 +164,8 @@ final class SimTxnCluster implements TxnCluster {
     return (R) message.toBuilder().setField(field, plain).build();
   }
 
-  /// Only once for each transaction: who has been refused takes a new timestamp.
+  /// Applies only to a transaction's first commit; after a rejection the client gets a new
+  /// timestamp.
   private Object early(Object request) {
     return request instanceof CommitRequest commit && tried.add(commit.getStartVersion())
         ? commit.toBuilder().setCommitVersion(commit.getStartVersion() + 1).build()

@@ -11,10 +11,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// A client of transactions for one workload, of a random kind: patient or not, committing in one
-/// phase, asynchronously, or in two.
+/// One workload's transaction client, with random timeouts and a random choice of 1PC, async commit
+/// and 2PC.
 ///
-/// For one fiber.
+/// Used by one fiber.
 final class Teller {
   private final TxnClient transactions;
   private final long lockNanos;
@@ -39,12 +39,12 @@ final class Teller {
     return transactions;
   }
 
-  /// For how long its locks surely last.
+  /// The minimum TTL of its locks.
   long lockNanos() {
     return lockNanos;
   }
 
-  /// What `work` gives; empty if the cluster did not serve it in time.
+  /// Returns the result of `work`, or empty if a request failed or timed out.
   static <T> Optional<T> attempt(Supplier<T> work) {
     try {
       return Optional.of(work.get());

@@ -3,7 +3,7 @@ package dev.cairn.sim.workload;
 import dev.cairn.sim.check.TimestampCheck.Batch;
 import java.util.List;
 
-/// Asks PD for timestamps.
+/// The TSO workload: requests batches of timestamps from PD.
 final class Timestamps implements Workload {
   private static final int LOGICAL_BITS = 18;
   private static final int BATCH_MAX = 50;

@@ -11,10 +11,10 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Moves money between accounts that lie in several Regions, a transaction each, and looks at all
-/// of them, as they are and as they were.
+/// The transactional bank workload: transfers between accounts in several Regions, and snapshot
+/// reads of all accounts at current and past timestamps.
 final class Transfers implements Workload {
-  /// What is in all accounts together, once they are opened.
+  /// The sum of all balances, once the accounts exist.
   static final long TOTAL = 600;
 
   private static final int ACCOUNTS = 6;
@@ -27,10 +27,9 @@ final class Transfers implements Workload {
   private final List<Sight> sights;
   private final Teller teller;
 
-  /// The earliest timestamp at which this client saw accounts: they exist from then on.
+  /// The earliest timestamp at which this client saw the accounts; they must exist from then on.
   private long openedBy = Long.MAX_VALUE;
 
-  /// @param accounts their keys
   Transfers(Client client, List<String> accounts, List<Sight> sights) {
     this.client = client;
     this.accounts = accounts;
@@ -38,7 +37,7 @@ final class Transfers implements Workload {
     this.teller = new Teller(client);
   }
 
-  /// The keys of all accounts in a cluster that began with so many Regions.
+  /// The account keys, spread over that many initial Regions.
   static List<String> accounts(int regions) {
     return IntStream.range(0, ACCOUNTS)
         .mapToObj(i -> (char) (FIRST.charAt(0) + i % regions) + "/account" + i)
@@ -131,7 +130,7 @@ final class Transfers implements Workload {
     return balances;
   }
 
-  /// Opens all accounts, of which there is none: they come together.
+  /// Creates all accounts in one transaction, so either all or none exist.
   private void open(Transaction transaction) {
     for (var account : accounts) {
       put(transaction, account, TOTAL / ACCOUNTS);

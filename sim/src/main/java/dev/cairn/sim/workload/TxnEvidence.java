@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/// What clients of transactions saw, for each workload what its checker needs. For one world.
+/// The histories of the transactional workloads of one run.
 final class TxnEvidence {
   private final List<BankCheck.Sight> sights = new ArrayList<>();
   private final List<Transaction> lists = new ArrayList<>();
@@ -29,12 +29,12 @@ final class TxnEvidence {
     return new TxnLists(client, locks, locks ? lockedLists : lists, refusals, numbers);
   }
 
-  /// How much was seen.
+  /// The number of recorded reads and transactions.
   int size() {
     return sights.size() + lists.size() + lockedLists.size();
   }
 
-  /// The first complaint of all checkers. `isCalm` says that no leader went without a word.
+  /// Returns the first anomaly of any checker. `isCalm` means that all leader changes were planned.
   Optional<Complaint> complaint(boolean isCalm) {
     return Stream.<Optional<Complaint>>of(
             BankCheck.complain(sights, Transfers.TOTAL),

@@ -17,14 +17,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Reads several lists and appends to some of them, in one transaction. With locks on all that is
-/// read, transactions are serializable; without, two may each append to what the other one has
-/// read.
+/// The transactional list-append workload: reads several lists and appends to some. Transactions
+/// that lock all their reads must be serializable; the others may show write skew.
 final class TxnLists implements Workload {
   private static final int STEPS_MAX = 4;
   private static final int LISTS = 4;
 
-  /// New lists every few seconds, so that none grows without end.
+  /// Switches to new lists at this interval, to keep them short.
   private static final long GENERATION_NANOS = 10_000_000_000L;
 
   private final Client client;
@@ -36,9 +35,9 @@ final class TxnLists implements Workload {
   private final Teller teller;
   private int values;
 
-  /// @param locks whether it locks what it reads
-  /// @param refusals gets those that had their locks
-  /// @param numbers counts the transactions of all clients
+  /// @param locks whether to lock the keys that are read
+  /// @param refusals collects transactions that were rolled back despite unexpired locks
+  /// @param numbers allocates transaction numbers across all clients
   TxnLists(
       Client client,
       boolean locks,
@@ -117,7 +116,7 @@ final class TxnLists implements Workload {
     }
   }
 
-  /// False if others have the locks.
+  /// Returns false if the locks could not be acquired.
   private boolean read(Transaction transaction, List<String> keys, Map<String, List<Long>> lists) {
     if (!locks || forgetsToLock) {
       for (var key : keys) {

@@ -4,16 +4,15 @@ import dev.cairn.sim.node.SimulatedCluster;
 import dev.cairn.sim.runtime.Chance;
 import dev.cairn.sim.runtime.Machine;
 
-/// A client's way to keep a cluster busy. For one fiber, which [#run] is called on.
+/// Generates one client's operations. [#run] is called on a dedicated fiber.
 public interface Workload {
-  /// Asks the cluster until [Until#isOver], one thing at a time.
+  /// Issues operations one at a time until [Until#isOver].
   void run();
 
-  /// What a workload is given.
+  /// The context that a workload runs in.
   ///
-  /// @param number counts clients from 0
-  /// @param session speaks to the cluster
-  /// @param thinkNanos how long it waits between two operations, on average
+  /// @param number the client's number, from 0
+  /// @param thinkNanos the mean pause between two operations
   record Client(
       int number,
       SimulatedCluster cluster,
@@ -23,7 +22,7 @@ public interface Workload {
       Chance chance,
       long thinkNanos,
       Until until) {
-    /// Waits between two operations.
+    /// Pauses between two operations.
     void think() {
       var fiber = cluster.world().fiber();
       fiber.pause(chance.between(1, 2 * thinkNanos));
@@ -33,12 +32,11 @@ public interface Workload {
     }
   }
 
-  /// Says when to stop.
+  /// Tells clients when to pause and when to stop.
   interface Until {
-    /// Whether clients shall ask no more.
     boolean isOver();
 
-    /// For how long they shall ask nothing now; 0 mostly.
+    /// The remaining time for which clients must pause; 0 or less if they need not.
     long silenceNanos();
   }
 }

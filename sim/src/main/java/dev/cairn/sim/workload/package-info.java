@@ -1,6 +1,6 @@
-/// What clients do in a simulated cluster, and what is recorded of it. A
-/// [dev.cairn.sim.workload.ClientSession] finds Regions and leaders as real clients do; the
-/// workloads on top of it ask for what one of the checkers can judge.
+/// Client workloads and the histories they record. [dev.cairn.sim.workload.ClientSession] finds
+/// Regions and leaders as real clients do; each workload issues operations that one of the checkers
+/// can verify.
 @NullMarked
 package dev.cairn.sim.workload;
 

@@ -18,13 +18,13 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// Anomalies by name (Adya 1999, Kingsbury & Alvaro 2020), and which level forbids which.
+/// Checks which isolation level forbids each named anomaly (Adya 1999, Kingsbury & Alvaro 2020).
 final class CyclesTest {
   private static final Set<Isolation> ALL = EnumSet.allOf(Isolation.class);
 
   private final List<Transaction> history = new ArrayList<>();
 
-  /// All transactions begun by this overlap unless told otherwise.
+  /// Transactions added by this method all overlap in time.
   private CyclesTest committed(Step... steps) {
     return add(0, 100, Ending.COMMITTED, steps);
   }
@@ -146,17 +146,19 @@ final class CyclesTest {
 
   @Test
   void aValueFromNowhere() {
-    committed(read("x", 7L)).isForbiddenBy(ALL, "from nowhere");
+    committed(read("x", 7L)).isForbiddenBy(ALL, "every value read was appended");
   }
 
   @Test
   void itsOwnAppendIsMissing() {
-    committed(append("x", 1), read("x")).isForbiddenBy(ALL, "did itself");
+    committed(append("x", 1), read("x")).isForbiddenBy(ALL, "internally consistent");
   }
 
   @Test
   void anUnrepeatableRead() {
-    committed(append("x", 1)).committed(read("x"), read("x", 1L)).isForbiddenBy(ALL, "did itself");
+    committed(append("x", 1))
+        .committed(read("x"), read("x", 1L))
+        .isForbiddenBy(ALL, "internally consistent");
   }
 
   @Test
@@ -217,8 +219,8 @@ final class CyclesTest {
     assertThat(noticed).isGreaterThan(200);
   }
 
-  /// Transactions that happen one after the other, at moments between question and answer; the last
-  /// one reads everything.
+  /// Builds a serial history, in which each transaction takes effect between its invocation and its
+  /// completion. The last one reads everything.
   private void serial(SplittableRandom dice) {
     Map<String, List<Long>> lists = new TreeMap<>();
     long value = 0;

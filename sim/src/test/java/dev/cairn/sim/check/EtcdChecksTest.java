@@ -39,35 +39,35 @@ final class EtcdChecksTest {
   @Test
   void aRevisionOfTwoChangesIsNoticed() {
     assertThat(broken(RevisionCheck.complain(List.of(wrote(1, 2, 2), wrote(1, 3, 2)))))
-        .isEqualTo("a revision is given once");
+        .isEqualTo("a revision is assigned once");
     var other = new Change(2, "a", Optional.of("something else"));
     var shown = new Answer(2, 1, 3, 4, false, List.of(other));
     assertThat(broken(RevisionCheck.complain(List.of(wrote(1, 2, 2), shown))))
-        .isEqualTo("a revision is given once");
+        .isEqualTo("a revision is assigned once");
   }
 
   @Test
   void aMapThatFallsBackIsNoticed() {
     assertThat(broken(RevisionCheck.complain(List.of(wrote(1, 2, 7), read(3, 4, 6)))))
-        .isEqualTo("revisions rise");
+        .isEqualTo("revisions increase");
     assertThat(broken(RevisionCheck.complain(List.of(read(1, 2, 7), wrote(3, 4, 7)))))
-        .isEqualTo("revisions rise");
+        .isEqualTo("revisions increase");
   }
 
   @Test
   void aWatchHearsEverythingOnceInOrder() {
     var changes = List.of(put(2, "a"), put(3, "b"), put(3, "a"), put(5, "a"), put(4, "other"));
     assertThat(watched(changes, put(3, "b"), put(3, "a"))).isEmpty();
-    assertThat(watched(changes, put(3, "a"))).isEqualTo("a watch misses nothing");
+    assertThat(watched(changes, put(3, "a"))).isEqualTo("a watch misses no change");
     assertThat(watched(changes, put(3, "b"), put(3, "a"), put(3, "b")))
-        .isEqualTo("a watch hears everything once, in order");
+        .isEqualTo("a watch delivers each change once, in order");
     assertThat(watched(changes, put(4, "a"), put(3, "b")))
-        .isEqualTo("a watch hears everything once, in order");
+        .isEqualTo("a watch delivers each change once, in order");
     assertThat(watched(changes, put(2, "a"), put(3, "b"), put(3, "a")))
-        .isEqualTo("a watch hears everything once, in order");
+        .isEqualTo("a watch delivers each change once, in order");
   }
 
-  /// From revision 3 to 4, of the keys a and b.
+  /// Checks a watch on keys a and b from revision 3 to 4.
   private static String watched(List<Change> changes, Change... heard) {
     var ofBoth =
         changes.stream()
@@ -85,8 +85,8 @@ final class EtcdChecksTest {
   void aLeaseLastsAsLongAsItWasGrantedForAndNotForEver() {
     assertThat(LeaseCheck.complain(List.of(new Ending(1, 7, 5, 5, true)))).isEmpty();
     assertThat(broken(LeaseCheck.complain(List.of(new Ending(1, 7, 5, 4, true)))))
-        .isEqualTo("a lease never ends early");
+        .isEqualTo("a lease never expires early");
     assertThat(broken(LeaseCheck.complain(List.of(new Ending(1, 7, 5, 90, false)))))
-        .isEqualTo("a lease takes its keys with it");
+        .isEqualTo("an expired lease's keys are deleted");
   }
 }

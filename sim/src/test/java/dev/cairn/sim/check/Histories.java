@@ -10,12 +10,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/// Makes histories of registers for tests. Operations are given with the moments at which they were
-/// asked and answered; clients do not matter to the checker.
+/// Builds register histories from invocation and completion times. The checker ignores clients.
 final class Histories {
   private Histories() {}
 
-  /// Puts them in the order of asking and numbers them.
+  /// Sorts the operations by invocation time and numbers them.
   static List<Operation> of(Operation... operations) {
     return numbered(Arrays.asList(operations));
   }
@@ -86,9 +85,8 @@ final class Histories {
     return new Operation(0, 0, asked, answered, call, outcome);
   }
 
-  /// What clients of a register that works would hear: each waits for its answer before it asks
-  /// again, and each operation happens at a random moment in between. One write of `oneLostIn`
-  /// never gets its answer.
+  /// A random history of a correct register: each client has one operation in flight, which takes
+  /// effect at a random time before it completes. One write in `oneLostIn` never completes.
   static List<Operation> simulated(
       SplittableRandom dice, int clients, int operations, int oneLostIn) {
     var pending = new ArrayList<Operation>();

@@ -28,13 +28,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class LinearizabilityTest {
   static List<Arguments> good() {
     return List.of(
-        named("nothing at all"),
+        named("an empty history"),
         named("an empty register", getNothing(0, 1)),
         named("a read of what was written", put(0, 1, "a"), get(2, 3, "a")),
         named("concurrent with a write: before it", put(0, 10, "a"), getNothing(1, 2)),
         named("concurrent with a write: after it", put(0, 10, "a"), get(1, 2, "a")),
         named("two writes in either order", put(0, 10, "a"), put(0, 10, "b"), get(11, 12, "a")),
-        named("answered as the other is asked", put(0, 5, "a"), getNothing(5, 6)),
+        named("completed as the other is invoked", put(0, 5, "a"), getNothing(5, 6)),
         named("deleted", put(0, 1, "a"), delete(2, 3), getNothing(4, 5)),
         named("swapped", put(0, 1, "a"), swap(2, 3, "a", "b"), get(4, 5, "b")),
         named("not swapped", put(0, 1, "a"), noSwap(2, 3, "b", "a"), get(4, 5, "a")),
@@ -61,16 +61,17 @@ final class LinearizabilityTest {
     return List.of(
         named("a stale read", put(0, 1, "a"), put(2, 3, "b"), get(4, 5, "a")),
         named("a lost write", put(0, 1, "a"), getNothing(2, 3)),
-        named("a value from nowhere", put(0, 1, "a"), get(2, 3, "z")),
+        named("a value that was never written", put(0, 1, "a"), get(2, 3, "z")),
         named("from the future", get(0, 1, "a"), put(2, 3, "a")),
         named("new, then old", put(0, 1, "a"), put(2, 9, "b"), get(3, 4, "b"), get(5, 6, "a")),
         named("a refused write that is seen", putRefused(0, 1, "a"), get(2, 3, "a")),
         named("a deletion that did nothing", put(0, 1, "a"), delete(2, 3), get(4, 5, "a")),
         named("two swaps of one value", put(0, 1, "a"), swap(2, 9, "a", "b"), swap(2, 9, "a", "c")),
-        named("a swap of what was gone", put(0, 1, "a"), put(2, 3, "b"), swap(4, 5, "a", "c")),
-        named("no swap though it was there", put(0, 1, "a"), noSwap(2, 3, "a", "a")),
+        named(
+            "a swap of an overwritten value", put(0, 1, "a"), put(2, 3, "b"), swap(4, 5, "a", "c")),
+        named("a failed swap of the current value", put(0, 1, "a"), noSwap(2, 3, "a", "a")),
         named("an unknown write undone", putUnknown(0, "a"), get(2, 3, "a"), getNothing(4, 5)),
-        named("before it was asked", get(0, 1, "a"), putUnknown(2, "a")));
+        named("read before the write was invoked", get(0, 1, "a"), putUnknown(2, "a")));
   }
 
   private static Arguments named(String name, Operation... operations) {
@@ -152,7 +153,7 @@ final class LinearizabilityTest {
     assertThat(verdict).isEqualTo(new Verdict.Undecided("x", 1_000));
   }
 
-  /// The last read returns what had been replaced before it was asked.
+  /// Makes the last read return a value that was overwritten before the read began.
   private static List<Operation> withStaleRead(List<Operation> history) {
     var wrong = new ArrayList<>(history);
     for (int i = history.size() - 1; i >= 0; i--) {
@@ -168,7 +169,7 @@ final class LinearizabilityTest {
         return Histories.numbered(wrong);
       }
     }
-    throw new AssertionError("nobody reads");
+    throw new AssertionError("the history has no read");
   }
 
   private static String firstReplaced(List<Operation> history) {
@@ -177,7 +178,7 @@ final class LinearizabilityTest {
         return value;
       }
     }
-    throw new AssertionError("nobody writes");
+    throw new AssertionError("the history has no write");
   }
 
   private static List<Operation> withOneAnswerChanged(
@@ -200,7 +201,7 @@ final class LinearizabilityTest {
     return wrong;
   }
 
-  /// The definition itself: tries every order, with every subset of the operations of unknown fate.
+  /// A brute-force checker: tries every order with every subset of the unknown operations.
   private static final class EveryOrder {
     private final List<Operation> operations;
     private final boolean[] done;
@@ -249,7 +250,7 @@ final class LinearizabilityTest {
       return true;
     }
 
-    /// What is held afterwards; empty if it cannot have happened here.
+    /// The register's value after the operation; empty if the operation is impossible here.
     private static Optional<Optional<String>> apply(Operation one, Optional<String> held) {
       return switch (one.call()) {
         case Call.Get _ ->

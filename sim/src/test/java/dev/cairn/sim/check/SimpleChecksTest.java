@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// The bank, the set, the counter and the timestamps: one law each.
+/// Tests the bank, set, counter and timestamp checkers.
 final class SimpleChecksTest {
   private static boolean bankHolds(Map<String, Long> balances) {
     return BankCheck.complain(List.of(new Sight(1, 5, balances)), 100).isEmpty();
@@ -37,7 +37,7 @@ final class SimpleChecksTest {
     assertThat(SetCheck.complain(surely, maybe, List.of("a", "b", "z")).orElseThrow().evidence())
         .containsExactly("never added: z");
     assertThat(SetCheck.complain(surely, maybe, List.of("a", "b", "a")).orElseThrow().evidence())
-        .containsExactly("twice there: a");
+        .containsExactly("duplicate: a");
   }
 
   private static boolean counterHolds(Act... acts) {
@@ -74,13 +74,13 @@ final class SimpleChecksTest {
     assertThat(timestampsHold()).isTrue();
     assertThat(timestampsHold(new Batch(1, 0, 1, 10, 10), new Batch(2, 2, 3, 11, 1))).isTrue();
     assertThat(timestampsHold(new Batch(1, 0, 1, 10, 10), new Batch(2, 2, 3, 12, 3)))
-        .as("10 was given twice")
+        .as("10 was issued twice")
         .isFalse();
     assertThat(timestampsHold(new Batch(1, 0, 1, 10, 1), new Batch(2, 2, 3, 9, 1)))
-        .as("less though asked for later")
+        .as("smaller although requested later")
         .isFalse();
     assertThat(timestampsHold(new Batch(1, 0, 5, 10, 1), new Batch(2, 2, 3, 9, 1)))
-        .as("under way at the same time")
+        .as("concurrent requests")
         .isTrue();
   }
 }

@@ -26,8 +26,7 @@ final class CrashDrillTest {
   @ParameterizedTest
   @EnumSource
   void aCrashLosesNothingWithMoreFixedSeeds(CrashDrill.Change change) {
-    // Consecutive seeds crash different stores at the same step, so these are spread over the
-    // steps.
+    // Consecutive seeds crash different stores at the same step, so space these out.
     for (long first = 10; first < 3L * CrashDrill.STEPS; first += 151) {
       assertClean(change, first, THREADS);
     }

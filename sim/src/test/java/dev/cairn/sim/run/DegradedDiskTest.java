@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Where the leaders of three simulated stores go when disks degrade, in virtual time.
+/// Tests where the leaders of three simulated stores move when disks degrade.
 @ExtendWith(Quiet.class)
 final class DegradedDiskTest {
   private static final long MILLISECOND = 1_000_000;

@@ -10,8 +10,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Seeds that nobody has tried before. `-Dsim.seed=N` begins there, `-Dsim.minutes=M` goes on for
-/// longer.
+/// Runs new random seeds. `-Dsim.seed=N` sets the first, and `-Dsim.minutes=M` the duration.
 @ExtendWith(Quiet.class)
 @Tag("soak")
 final class FreshSeedsTest {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// What a cluster does when disks fill up. The stores here keep 1 MiB free.
+/// Tests a cluster whose disks fill up. The stores reserve 1 MiB.
 @ExtendWith(Quiet.class)
 final class FullDisksTest {
   private static final long SECOND = 1_000_000_000L;

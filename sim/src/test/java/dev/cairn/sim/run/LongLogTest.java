@@ -18,8 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// Many Regions that each keep a few entries: less than any of them has to drop, and more than a
-/// store may keep in all, which is 256 KiB here.
+/// Tests many Regions whose Raft logs are each below the compaction threshold, but together exceed
+/// the store's limit of 256 KiB.
 @ExtendWith(Quiet.class)
 final class LongLogTest {
   private static final long SECOND = 1_000_000_000L;

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Known mistakes are made on purpose, and must be noticed. docs/testing.md tells how soon.
+/// Checks that the simulator detects every mutant. docs/testing.md lists how soon.
 @ExtendWith(Quiet.class)
 final class MutationsTest {
   private static final Logger log = LoggerFactory.getLogger(MutationsTest.class);
@@ -33,10 +33,10 @@ final class MutationsTest {
           Mutation.PENDING_HIDDEN,
           Mutation.LOCK_SKIPPED);
 
-  /// Within how many seeds it must be noticed, and which faults bring it out.
+  /// The seeds within which a mutant must be detected, and the faults that expose it.
   ///
-  /// @param first where to begin: shortly before the seed that noticed it when this was written, as
-  ///   the rare ones would take most of this test's time
+  /// @param first the first seed; for rare mutants, shortly before a seed known to detect them, to
+  ///   keep the test fast
   private record Bound(long first, int seeds, Set<FaultKind> faults) {
     Bound(int seeds, Set<FaultKind> faults) {
       this(1, seeds, faults);
@@ -45,7 +45,7 @@ final class MutationsTest {
 
   private static Bound bound(Mutation mutation) {
     return switch (mutation) {
-      case NONE -> throw new IllegalArgumentException("that is no mistake");
+      case NONE -> throw new IllegalArgumentException("NONE is not a mutant");
       case ACK_BEFORE_QUORUM -> new Bound(10, Set.of(FaultKind.KILL, FaultKind.PARTITION));
       case LEASE_TOO_LONG ->
           new Bound(10, Set.of(FaultKind.PARTITION, FaultKind.TRANSFER, FaultKind.PAUSE));
@@ -121,11 +121,11 @@ final class MutationsTest {
         .isPresent();
     var result = failed.get();
     log.info(
-        "{} is noticed by seed {}: {}",
+        "{} is detected by seed {}: {}",
         mutation.label(),
         result.settings().seed(),
         result.violation().orElseThrow().invariant());
-    // Without the mistake, nothing is wrong with that very seed.
+    // The same seed must pass without the mutant.
     Clean.check(Simulation.run(result.settings().with(Mutation.NONE), null));
   }
 

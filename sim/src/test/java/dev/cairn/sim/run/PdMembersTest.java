@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// Three PDs: which of them lead, and which may not take part.
+/// Tests leader priority and member admission in a PD cluster of three.
 @ExtendWith(Quiet.class)
 final class PdMembersTest {
   private static final long SECOND = 1_000_000_000L;

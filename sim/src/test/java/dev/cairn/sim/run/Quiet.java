@@ -7,8 +7,7 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.slf4j.LoggerFactory;
 
-/// Simulated clusters complain all the time, and rightly so; nobody wants to read it. Only these
-/// tests themselves speak.
+/// Turns off all logging except that of these tests, because clusters under faults log constantly.
 final class Quiet implements BeforeAllCallback, AfterAllCallback {
   private static final Logger ROOT =
       (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Seeds that once failed, each with its reason: `regression-seeds.txt`.
+/// Runs the seeds in `regression-seeds.txt`, each of which once found a bug.
 @ExtendWith(Quiet.class)
 final class RegressionSeedsTest {
   record Known(long seed, String faults, String reason) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The seed decides everything. Two JVMs are compared by `SimulatorIT`.
+/// Checks that a run is deterministic. `SimulatorIT` compares runs in two JVMs.
 @ExtendWith(Quiet.class)
 final class SameSeedTest {
   @ParameterizedTest

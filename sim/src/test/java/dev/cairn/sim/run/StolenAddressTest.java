@@ -25,8 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// A new store says that it is at the address of another one, which lives, but which PD cannot
-/// hear.
+/// Tests a new store that registers the address of a live store that is cut off from PD.
 @ExtendWith(Quiet.class)
 final class StolenAddressTest {
   private static final long SECOND = 1_000_000_000L;
@@ -78,7 +77,7 @@ final class StolenAddressTest {
     return Objects.requireNonNull(node.store()).id();
   }
 
-  /// PD hears nothing of that store for half a minute; then another one comes with its address.
+  /// Cuts the store off from PD for 30 seconds, then registers a new store with its address.
   private StorePut steal(StoreNode victim) {
     int number = victim.machine().number();
     var links = List.of(cluster.network().link(number, PD), cluster.network().link(PD, number));

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/// What a crash leaves of a simulated disk, tried out with many chances.
+/// Tests, over many seeds, what a simulated disk keeps after a crash.
 final class SimDiskTest {
   private static final Path HOME = Path.of("/home");
   private static final Path FILE = HOME.resolve("file");
@@ -38,7 +38,7 @@ final class SimDiskTest {
     });
   }
 
-  /// Runs something in a process of its own, which is dead afterwards.
+  /// Runs `body` in a new process and then kills the process.
   private void live(Body body) {
     var thrown = new ArrayList<Throwable>();
     var process = machine.start(thrown::add);
@@ -238,7 +238,7 @@ final class SimDiskTest {
     process.kill();
   }
 
-  /// What was written last cannot be told from an unfinished write.
+  /// Damage to the last synced run is indistinguishable from a torn write.
   @Test
   void noBitOfTheLastPieceOfAGrowingFileIsFlipped() {
     for (int seed = 1; seed <= 50; seed++) {

@@ -11,7 +11,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.Test;
 
-/// Virtual time, fibers, processes and the network.
+/// Tests virtual time, fibers, processes and the network.
 final class WorldTest {
   private static final long SECOND = 1_000_000_000L;
 
@@ -73,7 +73,7 @@ final class WorldTest {
     process.kill();
   }
 
-  /// A class loader's, say: another world of this JVM may load the same class just then.
+  /// For example a class loader's, while another simulation in this JVM loads the same class.
   @Test
   void theWorldWaitsForAMonitorOfAnotherWorld() throws InterruptedException {
     var monitor = new Object();
