@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/// Copies of small files. For tests only.
+/// Copies small files. For tests only.
 final class Copies {
   private Copies() {}
 
@@ -18,7 +18,7 @@ final class Copies {
     }
   }
 
-  /// Copies the files of a directory that has no others in it.
+  /// Copies a directory that has no subdirectories.
   static void copyDirectory(Disk disk, Path from, Path to) throws IOException {
     disk.createDirectories(to);
     for (String name : disk.list(from)) {

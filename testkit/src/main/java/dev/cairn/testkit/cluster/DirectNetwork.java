@@ -18,7 +18,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/// Hands messages over on one loop, in order; a store can be cut off. For tests only.
+/// An in-process network that delivers messages in order on one loop, and can isolate stores. For
+/// tests only.
 final class DirectNetwork implements AutoCloseable {
   private final Disk disk;
   private final Loop loop;
@@ -54,7 +55,6 @@ final class DirectNetwork implements AutoCloseable {
     lost = which;
   }
 
-  /// How many snapshots were handed over so far.
   long snapshotsDelivered() {
     return snapshots.get();
   }

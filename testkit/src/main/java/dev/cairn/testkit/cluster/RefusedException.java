@@ -2,7 +2,7 @@ package dev.cairn.testkit.cluster;
 
 import dev.cairn.engine.replicated.RegionError;
 
-/// A read was refused.
+/// Thrown when a store rejects a read with a Region error.
 public final class RefusedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
@@ -13,7 +13,6 @@ public final class RefusedException extends RuntimeException {
     this.error = error;
   }
 
-  /// Why.
   public RegionError error() {
     return error;
   }

@@ -18,8 +18,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/// A placement driver that remembers the newest report of each Region and orders what the test
-/// says. For tests only.
+/// A fake PD that keeps each Region's latest heartbeat and sends the commands that a test gives it.
+/// For tests only.
 final class ScriptedPlacement implements Placement {
   static final long CLUSTER = 7;
 
@@ -36,17 +36,17 @@ final class ScriptedPlacement implements Placement {
     listeners.forEach(listener -> listener.order(order));
   }
 
-  /// Who listens for the store that was started last.
+  /// The listener of the most recently started store.
   OrderListener newest() {
     return listeners.getLast();
   }
 
-  /// Whether reports of Regions are lost from now on.
+  /// Sets whether Region heartbeats are dropped.
   void deaf(boolean nowDeaf) {
     deaf = nowDeaf;
   }
 
-  /// How often it was asked for a Region.
+  /// The number of asynchronous Region lookups so far.
   long questions() {
     return questions.get();
   }
@@ -81,7 +81,7 @@ final class ScriptedPlacement implements Placement {
     buckets.put(report.region(), report);
   }
 
-  /// The newest buckets of a Region.
+  /// The latest buckets of a Region.
   Optional<RegionBuckets> buckets(long region) {
     return Optional.ofNullable(buckets.get(region));
   }

@@ -51,8 +51,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/// Stores of one cluster in this JVM. The first one founds the cluster; further ones wait until a
-/// test orders peers on them. For one thread; for tests only.
+/// A cluster of stores in this JVM. The first store bootstraps the cluster; the others stay empty
+/// until a test adds peers to them. Not thread-safe; for tests only.
 public final class StoreCluster implements AutoCloseable {
   private static final Duration TICK = Duration.ofMillis(20);
   private static final long RAFT_LOG_BYTES_MAX = 1L << 30;
@@ -68,19 +68,19 @@ public final class StoreCluster implements AutoCloseable {
   private record Node(
       long id, Engine engine, RaftLog log, Store store, Placement.OrderListener orders) {}
 
-  /// An empty cluster that keeps its files below `root`.
+  /// An empty cluster with its files under `root`.
   public StoreCluster(Path root) {
     this(root, SplitLimits.DEFAULT);
   }
 
-  /// The same, whose Regions are divided when they outgrow `limits`.
+  /// An empty cluster whose Regions split when they exceed `limits`.
   public StoreCluster(Path root, SplitLimits limits) {
     this.root = root;
     this.limits = limits;
     this.network = new DirectNetwork(env, root.resolve("network"), failures::add);
   }
 
-  /// Starts store `number`, new or from what it left on disk. Returns its id.
+  /// Starts store `number`, on its existing data if it has any, and returns its id.
   public long start(int number) throws IOException {
     var dir = root.resolve("store" + number);
     env.disk().createDirectories(dir);
@@ -132,7 +132,7 @@ public final class StoreCluster implements AutoCloseable {
         () -> SemiSyncConfig.OFF);
   }
 
-  /// Stops a store as a crash does: what its engine had not flushed is lost (its log is not).
+  /// Crashes a store: it loses unflushed engine data but keeps its Raft log.
   public void kill(int number) throws IOException {
     var dir = root.resolve("store" + number);
     var asOfNow = root.resolve("killed" + number);
@@ -144,7 +144,7 @@ public final class StoreCluster implements AutoCloseable {
     env.disk().rename(asOfNow, dir);
   }
 
-  /// Stops a store in good order.
+  /// Stops a store gracefully.
   public void stop(int number) {
     var node = node(number);
     nodes.remove(number);
@@ -154,32 +154,32 @@ public final class StoreCluster implements AutoCloseable {
     node.log().close();
   }
 
-  /// Deletes what a stopped store has on disk.
+  /// Deletes the data of a stopped store.
   public void wipe(int number) throws IOException {
     env.disk().deleteRecursively(root.resolve("store" + number));
   }
 
-  /// No message to or from the store arrives any more.
+  /// Drops all messages to and from the store.
   public void cutOff(int number) {
     network.cutOff(node(number).id());
   }
 
-  /// Messages arrive again.
+  /// Undoes [#cutOff].
   public void reconnect(int number) {
     network.reconnect(node(number).id());
   }
 
-  /// Messages like these are lost from now on. Snapshots are not.
+  /// Drops matching messages from now on, except snapshots.
   public void lose(Predicate<GroupMessage> which) {
     network.lose(which);
   }
 
-  /// Whether the placement driver hears no reports of Regions from now on; it answers questions.
+  /// Sets whether PD drops Region heartbeats. It still responds to lookups.
   public void deafenPlacement(boolean deaf) {
     placement.deaf(deaf);
   }
 
-  /// How often peers have asked the placement driver for their Region.
+  /// How often peers have looked up their Region in PD.
   public long questionsToPlacement() {
     return placement.questions();
   }
@@ -187,32 +187,28 @@ public final class StoreCluster implements AutoCloseable {
   private Node node(int number) {
     var node = nodes.get(number);
     if (node == null) {
-      throw new IllegalStateException("store " + number + " does not run");
+      throw new IllegalStateException("store " + number + " is not running");
     }
     return node;
   }
 
-  /// The store's facade.
   public Store store(int number) {
     return node(number).store();
   }
 
-  /// The store's engine.
   public Engine engine(int number) {
     return node(number).engine();
   }
 
-  /// The store's Raft log.
   public RaftLog raftLog(int number) {
     return node(number).log();
   }
 
-  /// What broke in the background; empty if all is well.
+  /// The fatal errors of background threads.
   public List<Throwable> failures() {
     return failures;
   }
 
-  /// How many snapshots were handed over so far.
   public long snapshotsDelivered() {
     return network.snapshotsDelivered();
   }
@@ -226,37 +222,37 @@ public final class StoreCluster implements AutoCloseable {
         .map(report -> report.region());
   }
 
-  /// The Region of that id as its leader last reported it.
+  /// The Region with this id as its leader last reported it.
   public Optional<Region> region(long id) {
     return placement.report(id).map(report -> report.region());
   }
 
-  /// The number of the store that holds the leader of that Region, as last reported.
+  /// The number of the store that last reported leading the Region.
   public Optional<Integer> leaderStore(long region) {
     return placement.report(region).flatMap(report -> numberOf(report.leader().store()));
   }
 
-  /// Whether the leader of that Region sees all its peers as caught up.
+  /// Whether the Region's leader reports no pending peers.
   public boolean nobodyIsPending(long region) {
     return placement.report(region).map(report -> report.pending().isEmpty()).orElse(false);
   }
 
-  /// Gives the Region's leader an order, as the placement driver would.
+  /// Sends a command to the Region's leader, as PD would.
   public void order(RegionOrder order) {
     placement.order(order);
   }
 
-  /// The peer that last reported as leader, and the peers it reported as pending.
+  /// The peer that last reported leading the first Region.
   public Optional<Peer> leader() {
     return region().flatMap(region -> placement.report(region.id())).map(one -> one.leader());
   }
 
-  /// Whether that leader sees all peers as caught up.
+  /// Whether the first Region's leader reports no pending peers.
   public boolean nobodyIsPending() {
     return region().map(region -> nobodyIsPending(region.id())).orElse(false);
   }
 
-  /// The number of the store that holds the leader.
+  /// The number of the store that leads the first Region.
   public Optional<Integer> leaderStore() {
     return leader().flatMap(peer -> numberOf(peer.store()));
   }
@@ -268,23 +264,23 @@ public final class StoreCluster implements AutoCloseable {
         .findFirst();
   }
 
-  /// Orders what one store shall do about Regions whose quorum is lost for good.
+  /// Sends an unsafe recovery command to one store.
   public void order(int number, RescueOrder order) {
     node(number).orders().rescue(order);
   }
 
-  /// Tells a store that it was removed from the cluster.
+  /// Notifies a store that it was removed from the cluster.
   public void tellRemoved(int number) {
     node(number).orders().removed();
   }
 
-  /// Orders changes of the first Region's peers, as of how it was last reported.
+  /// Requests a conf change of the first Region, at its last reported epoch.
   public void order(List<ChangePeers.PeerChange> changes) {
     var region = region().orElseThrow();
     placement.order(new RegionOrder.ChangeMembers(region.id(), region.epoch(), changes));
   }
 
-  /// Orders the leader to hand over to the peer on that store.
+  /// Requests a transfer of the first Region's leader to that store.
   public void orderTransfer(int number) {
     var region = region().orElseThrow();
     placement.order(new RegionOrder.Transfer(region.id(), region.epoch(), peerOn(number)));
@@ -295,7 +291,7 @@ public final class StoreCluster implements AutoCloseable {
     return placement.buckets(region().orElseThrow().id());
   }
 
-  /// Orders the first Region's leader to divide it at these keys; without any, in the middle.
+  /// Requests a split of the first Region at these keys, or in half if there are none.
   public void orderSplit(String... keys) {
     var region = region().orElseThrow();
     var places = Arrays.stream(keys).map(Key::of).toList();
@@ -311,7 +307,7 @@ public final class StoreCluster implements AutoCloseable {
     return peer;
   }
 
-  /// A new id, for a peer.
+  /// Allocates an id, for example for a new peer.
   public long newId() {
     return placement.allocateId();
   }
@@ -321,12 +317,12 @@ public final class StoreCluster implements AutoCloseable {
     return node(number).id();
   }
 
-  /// How a client that knows the newest description addresses the Region on that store.
+  /// A request context for the first Region on that store, with the latest epoch.
   public RegionContext context(int number, boolean anyReplica) {
     return context(number, region().orElseThrow(), anyReplica);
   }
 
-  /// Divides the first Region through the store, waiting for the outcome.
+  /// Splits the first Region through the store and waits for the outcome.
   public SplitOutcome split(int number, String... keys) {
     var done = new CompletableFuture<SplitOutcome>();
     store(number)
@@ -334,14 +330,14 @@ public final class StoreCluster implements AutoCloseable {
     return await(done);
   }
 
-  /// Puts through the store into that Region, waiting for the outcome.
+  /// Puts into that Region through the store and waits for the outcome.
   public WriteOutcome put(int number, Region region, String key, String value) {
     var done = new CompletableFuture<WriteOutcome>();
     store(number).write(context(number, region, false), put(key, value), done::complete);
     return await(done);
   }
 
-  /// Reads from that Region through the store; an exception is a refusal.
+  /// Reads from that Region through the store; throws [RefusedException] on a Region error.
   public Optional<String> get(int number, Region region, String key) {
     return get(number, context(number, region, false), key);
   }
@@ -356,17 +352,17 @@ public final class StoreCluster implements AutoCloseable {
             new Mutation.Put(ColumnFamily.DEFAULT, key.getBytes(UTF_8), value.getBytes(UTF_8))));
   }
 
-  /// Puts through the store, waiting for the outcome.
+  /// Puts into the first Region through the store and waits for the outcome.
   public WriteOutcome put(int number, String key, String value) {
     return write(number, put(key, value));
   }
 
-  /// Writes through the store, waiting for the outcome.
+  /// Writes to the first Region through the store and waits for the outcome.
   public WriteOutcome write(int number, WriteCommand command) {
     return write(number, context(number, false), command);
   }
 
-  /// Puts through the store as `context` says, waiting for the outcome.
+  /// Puts through the store with the given context and waits for the outcome.
   public WriteOutcome put(int number, RegionContext context, String key, String value) {
     return write(number, context, put(key, value));
   }
@@ -377,7 +373,8 @@ public final class StoreCluster implements AutoCloseable {
     return await(done);
   }
 
-  /// Reads through the store; an empty optional is a missing key, an exception a refusal.
+  /// Reads from the first Region through the store. Returns empty for a missing key, and throws
+  /// [RefusedException] on a Region error.
   public Optional<String> get(int number, String key, boolean anyReplica) {
     return get(number, context(number, anyReplica), key);
   }
@@ -405,7 +402,7 @@ public final class StoreCluster implements AutoCloseable {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted", e);
     } catch (java.util.concurrent.ExecutionException | java.util.concurrent.TimeoutException e) {
-      throw new IllegalStateException("no answer within 30 s", e);
+      throw new IllegalStateException("no response within 30 s", e);
     }
   }
 

@@ -1,6 +1,5 @@
-/// Stores of one cluster in one JVM, over real engines and logs but with messages handed over
-/// directly and a placement driver that does as it is told. For tests of `store` and `multiraft`
-/// through their public doors.
+/// An in-process cluster of stores with real engines and Raft logs, direct message delivery and a
+/// fake PD. It tests `store` and `multiraft` through their public APIs.
 @NullMarked
 package dev.cairn.testkit.cluster;
 

@@ -26,12 +26,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// What every [Engine] owes: order, bounds, atomicity, isolation, durability, and what becomes of
-/// its files; in the end, a random life beside a model.
+/// Contract tests for every [Engine]: ordering, bounds, atomicity, isolation, durability, file
+/// handling, and a randomized comparison with a model.
 public abstract class EngineContract extends EngineDurabilityContract {
   private static final int STEPS = 2_500;
 
-  /// For the extensions.
   protected EngineContract() {}
 
   @Test
@@ -349,7 +348,7 @@ public abstract class EngineContract extends EngineDurabilityContract {
     try {
       engine = model.live(STEPS);
     } catch (AssertionError | CairnException e) {
-      throw new AssertionError("again with -Dcairn.seed=" + seed + ": " + e.getMessage(), e);
+      throw new AssertionError("reproduce with -Dcairn.seed=" + seed + ": " + e.getMessage(), e);
     } finally {
       model.forgetPasts();
       engine = model.engine();

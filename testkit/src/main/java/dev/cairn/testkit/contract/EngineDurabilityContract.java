@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
-/// What an [Engine] owes about flushes, crashes, files and sizes.
+/// Contract tests for an [Engine]'s flushes, crashes, SST files and size estimates.
 abstract class EngineDurabilityContract extends EngineFixture {
   private static final int MANY = 20_000;
   private static final int VALUE_BYTES = 400;
@@ -116,7 +116,7 @@ abstract class EngineDurabilityContract extends EngineFixture {
     put(RAFT, "applied", "7");
     assertThat(told.get()).isEqualTo("nothing");
     engine.flush();
-    // A flush returns when it is durable; that it is told may be on another thread, a bit later.
+    // The listener may run on another thread, shortly after the flush returns.
     while (told.get().equals("nothing")) {
       Thread.onSpinWait();
     }
@@ -274,7 +274,7 @@ abstract class EngineDurabilityContract extends EngineFixture {
   @Test
   void splitKeysCutARangeIntoLikeParts() {
     fill();
-    // Of what is not flushed yet, an engine may know no more than a rough guess.
+    // An engine may only roughly estimate unflushed data.
     List<String> guesses = cuts(KeyRange.ALL, 10);
     assertThat(guesses).hasSizeBetween(1, 9).isSorted().doesNotHaveDuplicates();
     assertThat(guesses.getFirst()).isGreaterThan("000000");

@@ -19,32 +19,32 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/// An engine to try, how it begins and ends, and the verbs of the tests.
+/// The lifecycle of the engine under test, and helper methods for the contract tests.
 abstract class EngineFixture {
   static final byte[] NO_BYTES = {};
 
-  /// What [#texts] says where there is no value.
+  /// What [#texts] returns for an absent value.
   static final String MISSING = "(missing)";
 
-  /// A place for files.
   @TempDir
   @SuppressWarnings("NullAway.Init")
   protected Path directory;
 
-  /// The engine under test, empty at first.
+  /// The engine under test, initially empty.
   @SuppressWarnings("NullAway.Init")
   protected Engine engine;
 
-  /// A new engine whose files, if it has any, live in `home`, which does not exist yet.
+  /// Opens a new engine, optionally with a WAL. Its files, if any, go in `home`, which does not
+  /// exist yet.
   protected abstract Engine open(Path home, boolean walled);
 
   /// Closes the engine and opens it again.
   protected abstract Engine restart(Engine running);
 
-  /// Opens what would be left if the process died now; the engine that was running is gone.
+  /// Simulates a crash of `running`, which becomes unusable, and opens what survives.
   protected abstract Engine crash(Engine running);
 
-  /// Opens, without a log of its own, what [Engine#checkpoint] left.
+  /// Opens the result of [Engine#checkpoint], without a WAL.
   protected abstract Engine openCheckpoint(Path checkpoint);
 
   @BeforeEach
@@ -61,7 +61,7 @@ abstract class EngineFixture {
     write(batch -> batch.put(family, bytes(key), bytes(value)));
   }
 
-  /// Every key with the value `value of KEY`.
+  /// Puts each key with the value `value of KEY`.
   final void putAll(ColumnFamily family, String... keys) {
     write(batch -> {
       for (String key : keys) {
@@ -91,7 +91,7 @@ abstract class EngineFixture {
     return value == null ? null : text(value);
   }
 
-  /// A file of pairs, given as key, value, key, value.
+  /// Writes an SST file from alternating keys and values.
   final Path file(String name, String... pairs) {
     Path path = directory.resolve(name);
     try (SstWriter writer = engine.sstWriter(path)) {
@@ -143,7 +143,7 @@ abstract class EngineFixture {
     return texts;
   }
 
-  /// Bytes that no compression makes smaller, the same for the same seed.
+  /// Incompressible bytes, determined by the seed.
   static byte[] noise(int length, long seed) {
     var bytes = new byte[length];
     new Random(seed).nextBytes(bytes);

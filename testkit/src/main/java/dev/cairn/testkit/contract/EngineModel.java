@@ -25,8 +25,8 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Leads an engine and a model of it (a sorted map a family) through the same random life, and
-/// compares what they say.
+/// Applies the same random operations to an engine and to a model, one sorted map per column
+/// family, and compares their results.
 final class EngineModel {
   private static final byte[] ALPHABET = {0, 1, 'a', 'b', (byte) 0x80, (byte) 0xff};
   private static final int SNAPSHOTS_MAX = 4;
@@ -56,7 +56,7 @@ final class EngineModel {
     this.restart = restart;
   }
 
-  /// Gives back the engine that is open at the end.
+  /// Runs the steps and returns the engine that is open at the end.
   Engine live(int steps) {
     for (int i = 0; i < steps; i++) {
       step();
@@ -65,7 +65,7 @@ final class EngineModel {
     return engine;
   }
 
-  /// The engine that is open, also in the middle of a life that failed.
+  /// The currently open engine, also after a failed step.
   Engine engine() {
     return engine;
   }
@@ -257,7 +257,7 @@ final class EngineModel {
     return families[random.nextInt(families.length)];
   }
 
-  /// Few enough that they meet often.
+  /// Draws from a small key space, so that keys often collide.
   private Key key() {
     var key = new byte[random.nextInt(4)];
     for (int i = 0; i < key.length; i++) {

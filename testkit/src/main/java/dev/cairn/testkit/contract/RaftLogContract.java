@@ -19,8 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What every [RaftLog] does. Each step is done to the log and to a [RaftLogModel]; they must agree
-/// after it, after garbage was collected, and after the log was opened again.
+/// Contract tests for every [RaftLog]. Each step is applied to the log and to a [RaftLogModel];
+/// they must agree after the step, after garbage collection and after reopening.
 public abstract class RaftLogContract {
   private static final int STEPS = 200;
 
@@ -29,7 +29,7 @@ public abstract class RaftLogContract {
   private final RaftLogModel model = new RaftLogModel();
   private @Nullable RaftLog opened;
 
-  /// Opens the log in `directory`, creating it if it is not there.
+  /// Opens the log in `directory`, creating it if needed.
   protected abstract RaftLog open(Path directory);
 
   private RaftLog log() {
@@ -324,7 +324,7 @@ public abstract class RaftLogContract {
         anyStep(random);
       }
     } catch (AssertionError | RuntimeException thrown) {
-      throw new AssertionError("again with -Draftlog.seed=" + seed, thrown);
+      throw new AssertionError("reproduce with -Draftlog.seed=" + seed, thrown);
     }
   }
 

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// What a [RaftLog] must hold, kept in the plainest way, and compared with one. For one thread.
+/// A simple in-memory model of a [RaftLog], to compare an implementation with. Not thread-safe.
 public final class RaftLogModel implements RaftLog.Batch {
   private final SortedMap<Long, Group> groups = new TreeMap<>();
 
@@ -44,7 +44,7 @@ public final class RaftLogModel implements RaftLog.Batch {
     }
   }
 
-  /// The same, to go on differently from here.
+  /// An independent copy.
   public RaftLogModel copy() {
     var copy = new RaftLogModel();
     groups.forEach((id, group) -> copy.groups.put(id, group.copy()));
@@ -103,31 +103,29 @@ public final class RaftLogModel implements RaftLog.Batch {
     return 0;
   }
 
-  /// Index of the last entry dropped from the front, 0 for none.
+  /// The index of the last entry truncated from the front, or 0.
   public long truncatedIndex(long group) {
     Group own = groups.get(group);
     return own == null ? 0 : own.truncatedIndex;
   }
 
-  /// Index of the last entry.
   public long lastIndex(long group) {
     Group own = groups.get(group);
     return own == null ? 0 : own.lastIndex();
   }
 
-  /// The term of the entry at `index`.
   public long term(long group, long index) {
     Group own = groups.get(group);
     return own == null ? 0 : own.term(index);
   }
 
-  /// Fails unless the log holds exactly this.
+  /// Asserts that the log matches this model.
   public void check(RaftLog log) {
     assertThat(log.groups()).as("groups").isEqualTo(new TreeSet<>(groups.keySet()));
     groups.forEach((id, group) -> check(log, id, group));
   }
 
-  /// Whether the log holds exactly this.
+  /// Whether the log matches this model.
   public boolean matches(RaftLog log) {
     try {
       check(log);
@@ -139,10 +137,12 @@ public final class RaftLogModel implements RaftLog.Batch {
 
   private static void check(RaftLog log, long id, Group group) {
     assertThat(log.hardState(id)).as("hard state of %d", id).isEqualTo(group.hardState);
-    assertThat(log.truncatedIndex(id)).as("truncated of %d", id).isEqualTo(group.truncatedIndex);
-    assertThat(log.truncatedTerm(id)).as("its term of %d", id).isEqualTo(group.truncatedTerm);
-    assertThat(log.lastIndex(id)).as("last of %d", id).isEqualTo(group.lastIndex());
-    assertThat(log.lastTerm(id)).as("its term").isEqualTo(group.term(group.lastIndex()));
+    assertThat(log.truncatedIndex(id))
+        .as("truncated index of %d", id)
+        .isEqualTo(group.truncatedIndex);
+    assertThat(log.truncatedTerm(id)).as("truncated term of %d", id).isEqualTo(group.truncatedTerm);
+    assertThat(log.lastIndex(id)).as("last index of %d", id).isEqualTo(group.lastIndex());
+    assertThat(log.lastTerm(id)).as("last term").isEqualTo(group.term(group.lastIndex()));
     assertThat(log.note(id)).as("note of %d", id).isEqualTo(group.note);
     long bytes = group.entries.values().stream().mapToLong(entry -> entry.data().length).sum();
     assertThat(log.sizeBytes(id)).as("size of %d", id).isEqualTo(bytes);

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
-/// Makes up changes that a [RaftLog] must accept in the state that a [RaftLogModel] is in: mostly
-/// appends and truncations that follow them, as a store does, and everything else now and then.
+/// Generates random changes that are valid in a [RaftLogModel]'s current state: mostly appends and
+/// truncations, as a store issues them, and occasionally the other kinds.
 final class RaftLogSteps {
   private static final int GROUPS = 6;
 
@@ -22,7 +22,7 @@ final class RaftLogSteps {
     this.state = state;
   }
 
-  /// The changes of one batch; `model` is left as it is.
+  /// Generates the changes of one batch without modifying `model`.
   static List<Consumer<RaftLog.Batch>> any(SplittableRandom random, RaftLogModel model) {
     var steps = new RaftLogSteps(random, model.copy());
     int count = 1 + random.nextInt(4);

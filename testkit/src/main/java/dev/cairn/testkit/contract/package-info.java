@@ -1,5 +1,6 @@
-/// One abstract suite per port, run against every implementation of it: what the port's comments
-/// promise, as tests. A new implementation extends the suite and says how it is opened.
+/// Contract tests: one abstract suite per storage interface, which checks the documented guarantees
+/// against every implementation. A new implementation extends the suite and supplies a way to open
+/// it.
 @NullMarked
 package dev.cairn.testkit.contract;
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Replicas take checksums of their data at the same place of the log.
+/// Tests that peers compute checksums of their data at the same log index.
 final class ChecksumsTest {
   @TempDir Path root;
   private StoreCluster cluster;
@@ -62,7 +62,7 @@ final class ChecksumsTest {
     return cluster.store(number).inspection().checksums(region);
   }
 
-  /// The checksum of each store, all of the same place of the log, after one was wished for.
+  /// Requests a checksum and returns each store's result, all for the same log index.
   private List<RegionChecksum> checksums(long region) {
     until(() -> wish(leader(), region) instanceof WriteOutcome.Applied);
     until(() -> !taken(leader(), region).isEmpty());
@@ -101,7 +101,7 @@ final class ChecksumsTest {
     put("a", "1");
     put("b", "2");
     int damaged = leader() % 3 + 1;
-    // What is not applied there yet must not overwrite it.
+    // Otherwise an entry that is not yet applied there could overwrite the change.
     checksums(region());
     change(cluster.engine(damaged), "a", "0");
     var sums = checksums(region());

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Data of a range destroyed on one store, across its Regions.
+/// Tests destroying a key range that spans several Regions on one store.
 final class DestroyRangeTest {
   @TempDir Path root;
   private StoreCluster cluster;

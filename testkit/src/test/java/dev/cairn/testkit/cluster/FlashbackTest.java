@@ -41,7 +41,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A Region of three stores returns to what it was at 10, whatever happens to its leader.
+/// Tests a flashback of a three-peer Region to timestamp 10, across leader changes and restarts.
 final class FlashbackTest {
   private static final Flashback.Goal GOAL = new Flashback.Goal(KeyRange.ALL, 10, 20, 0);
   private static final Flashback.Goal WHOLE = new Flashback.Goal(KeyRange.ALL, 10, 20, 21);
@@ -126,7 +126,7 @@ final class FlashbackTest {
     return outcome.equals(new TxnOutcome.Answered<>(""));
   }
 
-  /// The value as of that moment, or why it is not told.
+  /// The value at that timestamp, or the error.
   private String read(String key, long timestamp) {
     int number = leader();
     return read(number, cluster.context(number, false).at(timestamp), key);

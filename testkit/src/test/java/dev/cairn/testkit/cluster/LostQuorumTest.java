@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Most of a Region's stores are silent, for a while or for ever.
+/// Tests the temporary or permanent loss of a majority of a Region's stores.
 final class LostQuorumTest {
   @TempDir Path root;
   private StoreCluster cluster;
@@ -58,7 +58,7 @@ final class LostQuorumTest {
     }
   }
 
-  /// Writes, waits until all have it, and names a store that does not lead.
+  /// Writes data, waits until all stores have it, and returns a follower's store.
   private int fill() throws IOException {
     growToThree(cluster);
     for (int i = 0; i < 50; i++) {
@@ -113,7 +113,7 @@ final class LostQuorumTest {
     assertThat(cluster.region().orElseThrow().peers())
         .extracting(Peer::role)
         .containsExactlyInAnyOrder(Peer.Role.VOTER, Peer.Role.LEARNER, Peer.Role.LEARNER);
-    // It can change its members again, and needs nobody's word for it.
+    // Conf changes work again, without the lost peers.
     for (var peer : cluster.region().orElseThrow().peers()) {
       if (peer.isLearner()) {
         until(() -> {
@@ -126,7 +126,7 @@ final class LostQuorumTest {
     assertThat(cluster.get(survivor, "after", false)).contains("rescue");
   }
 
-  /// It was taken for lost, and was only cut off.
+  /// The store was declared lost but was only partitioned.
   @Test
   void aRemovedStoreThatLeadsServesNothingMore() {
     put("k", "v");
@@ -171,7 +171,7 @@ final class LostQuorumTest {
     var order = new RescueOrder(Set.of(99L), List.of(), List.of(region));
     cluster.order(2, order);
     until(() -> cluster.put(2, region, "new", "life") instanceof WriteOutcome.Applied);
-    // PD says it until it hears that it is so.
+    // PD repeats the command until a report shows that it was applied.
     cluster.order(2, order);
     assertThat(cluster.get(2, region, "new")).contains("life");
     assertThat(cluster.get(2, region, "k")).isEmpty();

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Two Regions become one, on several stores, through the stores' public doors.
+/// Tests Region merges on several stores, through the stores' public API.
 final class MergeTest {
   private static final List<Integer> STORES = List.of(1, 2, 3);
 
@@ -52,7 +52,7 @@ final class MergeTest {
     right = parts.get().getLast();
     put(left, "a", "1");
     put(right, "z", "2");
-    // A store that is cut off before it has divided the Region holds every merge up.
+    // A store that is isolated before it applies the split would block every merge.
     until(() -> cluster.nobodyIsPending(left.id()) && cluster.nobodyIsPending(right.id()));
   }
 
@@ -154,7 +154,7 @@ final class MergeTest {
     assertThat(get("a")).isEqualTo("later");
   }
 
-  /// Whether the merge is completed or taken back depends on how far it had come.
+  /// The merge is committed or rolled back, depending on how far it had progressed.
   @Test
   void regionsInTheMiddleOfAMergeAreBroughtBackWhenMostStoresAreLost() {
     long target = right.id();

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A store that has a split in its log, never hears that it is committed, and is asked for votes by
-/// the part that has taken the divided Region over.
+/// Tests a store that has a split in its log but never learns that it committed. The parent is then
+/// merged into the new Region, which needs this store's vote.
 final class MissedSplitTest {
   @TempDir Path root;
   private StoreCluster cluster;

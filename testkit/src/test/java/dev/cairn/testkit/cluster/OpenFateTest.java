@@ -23,8 +23,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A leader gives up a write that others may already have, and may carry out. Its locks in memory
-/// go with it: nobody may read there who would need them.
+/// Tests a leader that abandons a write that followers may still commit. The write's memory locks
+/// are released with it, so that peer must not serve reads that depend on them.
 final class OpenFateTest {
   @TempDir Path root;
   private StoreCluster cluster;
@@ -56,8 +56,8 @@ final class OpenFateTest {
     return read instanceof ReadOutcome.Granted(var view) && view.confirm() == null;
   }
 
-  /// Found by `cairn sim --seed 74005568 --seconds 30 --workload txn`: who asked about a
-  /// transaction saw nothing of it, while it was committed.
+  /// Found by `cairn sim --seed 74005568 --seconds 30 --workload txn`: a status check found no
+  /// trace of a transaction that was being committed.
   @Test
   void aStoreThatStopsServesNobodyWhoComesAfterwards() {
     var isProposed = new AtomicBoolean();

@@ -41,8 +41,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Pessimistic locks that only a leader's memory has outlive each change of their Region that is
-/// planned.
+/// Tests that in-memory pessimistic locks survive leader transfers, splits and merges.
 final class PlannedChangesTest {
   private static final long HOLDER = 10;
   private static final long OTHER = 20;
@@ -91,7 +90,7 @@ final class PlannedChangesTest {
     assertThat(failure.get()).isNull();
   }
 
-  /// Asks whoever leads the key's Region for a lock, until one answers.
+  /// Requests a lock from the key's leader, retrying until one responds.
   private PessimisticLockResponse lock(long startTs, String key) {
     var request =
         PessimisticLockRequest.newBuilder()
@@ -181,7 +180,7 @@ final class PlannedChangesTest {
     assertStillHas("c");
   }
 
-  /// Else the Region of the lock would not be that of the key's versions.
+  /// Otherwise a key's lock and its versions could end up in different Regions.
   @Test
   void noKeyIsPartedFromWhatIsRememberedOfIt() {
     takes("c");

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Transactions that read at replicas which do not lead: three stores, one Region.
+/// Tests transactional follower reads and stale reads, on three stores with one Region.
 final class ReplicaReadsTest {
   private static final Key KEY = StoredKeys.of(Key.of("k").bytes());
 
@@ -79,7 +79,7 @@ final class ReplicaReadsTest {
     return read(store, new ReadFrom.AnyReplica(new ReadIntent(timestamp, List.of(only))));
   }
 
-  /// What all stores have in memory, for any of them may come to lead.
+  /// Installs the same memory locks on every store, because any of them may become leader.
   private MemoryLocks guard() {
     var memory = new MemoryLocks();
     IntStream.rangeClosed(1, 3)
@@ -91,8 +91,8 @@ final class ReplicaReadsTest {
     return Lock.of(Lock.Kind.PUT, KEY, startTs).minCommitTs(minCommitTs).build();
   }
 
-  /// Otherwise a transaction that the leader's store lets commit by itself could change what the
-  /// follower has told already.
+  /// Otherwise an async commit or 1PC on the leader could change a result that the follower has
+  /// already returned.
   @Test
   void whoCommitsByItselfDoesSoLaterThanAFollowerWasRead() {
     var memory = guard();
@@ -115,7 +115,7 @@ final class ReplicaReadsTest {
     until(() -> readNewest(follower, 50) instanceof ReadOutcome.Granted);
   }
 
-  // The past
+  // Stale reads
 
   private boolean isPast(int store, long timestamp) {
     return read(store, new ReadFrom.Past(timestamp)) instanceof ReadOutcome.Granted;
@@ -126,7 +126,7 @@ final class ReplicaReadsTest {
         .collect(Collectors.toMap(view -> view, _ -> timestamp));
   }
 
-  /// The leader's store looks at its locks again and again; it finds none.
+  /// Keeps publishing the leader's resolved ts until the store can serve a stale read.
   private void untilPast(int store, long timestamp) {
     until(() -> {
       IntStream.rangeClosed(1, 3)

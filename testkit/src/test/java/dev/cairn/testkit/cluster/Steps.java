@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 
-/// How tests get a cluster to where they begin.
+/// Setup steps that the cluster tests share.
 final class Steps {
   private Steps() {}
 
@@ -28,7 +28,7 @@ final class Steps {
     join(cluster, 3);
   }
 
-  /// Stops the other two of three stores, for ever; their ids.
+  /// Permanently stops the other two of three stores and returns their ids.
   static Set<Long> loseAllBut(StoreCluster cluster, int survivor) {
     var lost = new TreeSet<Long>();
     for (int number = 1; number <= 3; number++) {
@@ -40,7 +40,7 @@ final class Steps {
     return lost;
   }
 
-  /// What PD does in a round when those stores are given up and one is left.
+  /// Drives unsafe recovery on the one surviving store, as PD would.
   static void rescue(StoreCluster cluster, int survivor, Set<Long> lost) {
     long store = cluster.idOf(survivor);
     var remains =
@@ -52,7 +52,7 @@ final class Steps {
     cluster.order(survivor, new RescueOrder(lost, lead, List.of()));
   }
 
-  /// Adds a replica on that store: as a learner first, promoted once it has caught up.
+  /// Adds a peer on that store as a learner, and promotes it once it has caught up.
   static void join(StoreCluster cluster, int number) throws IOException {
     long store = cluster.start(number);
     long peer = cluster.newId();

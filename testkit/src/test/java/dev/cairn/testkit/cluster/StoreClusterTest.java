@@ -38,7 +38,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The life of a Region on several stores, through the stores' public doors.
+/// Tests the lifecycle of a Region on several stores, through the stores' public API.
 final class StoreClusterTest {
   @TempDir Path root;
   private StoreCluster cluster;
@@ -61,12 +61,12 @@ final class StoreClusterTest {
     return cluster.leaderStore().orElseThrow();
   }
 
-  /// Puts at whoever leads, until it is applied.
+  /// Puts at the current leader, retrying until the write is applied.
   private void put(String key, String value) {
     until(() -> cluster.put(leader(), key, value) instanceof WriteOutcome.Applied);
   }
 
-  /// Whether that store answers a read at all, and with this value.
+  /// Whether that store serves the read and returns this value.
   private boolean holds(int number, String key, String value, boolean anyReplica) {
     try {
       return cluster.get(number, key, anyReplica).equals(Optional.of(value));
@@ -109,7 +109,6 @@ final class StoreClusterTest {
             && known.store() == cluster.idOf(leader));
   }
 
-  /// With a pace of elections that the time until it asks the others is a multiple of.
   @Test
   void aQuietRegionRestsOnAllStoresAndWakesForAWrite() throws IOException {
     growToThree(cluster);
@@ -228,7 +227,7 @@ final class StoreClusterTest {
       cluster.orderSplit("m", "t");
       return cluster.region().orElseThrow().range().start().equals(Key.of("t"));
     });
-    // The same order once more is for an epoch that is over, and so is one for keys elsewhere.
+    // A repeated command has a stale epoch and is ignored, as is one with keys outside the Region.
     cluster.orderSplit("m");
     for (int store = 1; store <= 3; store++) {
       int replica = store;
@@ -267,7 +266,7 @@ final class StoreClusterTest {
     cluster.start(1);
     until(() -> cluster.leaderStore().isPresent());
     assertThat(cluster.buckets()).isEmpty();
-    // Nothing that files would make small.
+    // Incompressible values.
     var random = new Random(1);
     for (int i = 0; i < 200; i++) {
       put("k%03d".formatted(i), new BigInteger(8 << 10, random).toString(Character.MAX_RADIX));
@@ -361,7 +360,7 @@ final class StoreClusterTest {
           found.set(cluster.get(store, part, key));
           return true;
         } catch (RefusedException _) {
-          // The next one may lead.
+          // Try the next store.
         }
       }
       return false;
@@ -430,7 +429,7 @@ final class StoreClusterTest {
     int victim = leader() == 3 ? 2 : 3;
     var peer = cluster.peerOn(victim);
     until(() -> cluster.store(leader()).restingCount() == 1);
-    // The stores know of each other that they are alive: nothing wakes the Region there.
+    // The stores see each other as alive, so nothing wakes the Region there.
     cluster.lose(message ->
         message.to().store() == peer.store() && !(message instanceof GroupMessage.Alive));
     until(() -> {
@@ -449,7 +448,7 @@ final class StoreClusterTest {
     long store = cluster.start(2);
     var peer = new Peer(cluster.newId(), store, Peer.Role.LEARNER);
     cluster.deafenPlacement(true);
-    // It is spoken to, so it comes to life, but nobody learns that it needs a snapshot.
+    // The peer is created by a message, but the leader never learns that it needs a snapshot.
     cluster.lose(message -> message.from().id() == peer.id());
     cluster.order(List.of(new PeerChange(Kind.ADD_LEARNER, peer.id(), store)));
     until(() -> cluster.store(2).regionCount() == 1);
@@ -462,7 +461,7 @@ final class StoreClusterTest {
     until(() -> holds(2, "a", "1", true));
   }
 
-  /// A peer that was removed before it had data knows the newest epoch, but not whose it is.
+  /// A peer removed before it was initialized knows the newest epoch, but not the members.
   @Test
   void aTombstoneDoesNotTellALiveVoterThatItWasRemoved() throws IOException {
     growToThree(cluster);
@@ -502,7 +501,7 @@ final class StoreClusterTest {
     until(() -> holds(behind, "a", "2", true));
   }
 
-  /// Beside the tombstone of an earlier peer, whose remains a restart clears.
+  /// The store also has the tombstone of an earlier peer, whose remains a restart clears.
   @Test
   void aPeerWithoutDataKeepsItsTermThroughARestart() throws IOException {
     growToThree(cluster);
@@ -515,7 +514,7 @@ final class StoreClusterTest {
     });
     until(() -> cluster.raftLog(victim).groups().isEmpty());
     long id = cluster.newId();
-    // It is spoken to and cannot answer, so nobody sends it data.
+    // The peer receives messages but cannot respond, so it gets no snapshot.
     cluster.lose(message -> message.from().id() == id);
     until(() -> {
       cluster.order(List.of(new PeerChange(Kind.ADD_LEARNER, id, old.store())));
@@ -530,8 +529,8 @@ final class StoreClusterTest {
     until(() -> holds(victim, "a", "1", true));
   }
 
-  /// The other one has the change in its log and does not know that it is committed, so it cannot
-  /// be elected without the one that is removed.
+  /// The other peer has the conf change in its log but does not know that it committed, so it needs
+  /// the removed peer's vote.
   @Test
   void aLeaderThatAppliedItsOwnRemovalHelpsTheOthersEvenAfterACrash() throws IOException {
     join(cluster, 2);
@@ -558,8 +557,8 @@ final class StoreClusterTest {
     until(() -> cluster.store(leaving).regionCount() == 0);
   }
 
-  /// Whether a message is one of those by which a leader is elected and commits, but not one that
-  /// tells others that anything behind `end` is committed.
+  /// Whether a message helps to elect a leader or to commit, without revealing a commit index
+  /// beyond `end`.
   private static boolean elects(Message message, long end) {
     return switch (message) {
       case Message.VoteRequest _ -> true;

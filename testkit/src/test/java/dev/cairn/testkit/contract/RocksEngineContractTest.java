@@ -36,7 +36,7 @@ final class RocksEngineContractTest extends EngineContract {
     return RocksEngine.open(home, options);
   }
 
-  /// Closing would flush, so what a crash leaves is a copy of the files as they are before.
+  /// Closing would flush, so a crash is simulated by copying the files first.
   @Override
   protected Engine crash(Engine running) {
     Path left = home;
@@ -52,8 +52,7 @@ final class RocksEngineContractTest extends EngineContract {
     return RocksEngine.open(home, options);
   }
 
-  /// Compactions go on meanwhile: a copy counts only if it is of one moment. Else gives back
-  /// `home`.
+  /// Returns a copy of the files, or `home` if a concurrent compaction changed them meanwhile.
   private Path copyUnlessItChanges() throws IOException {
     Path copy = home.resolveSibling("crash-" + crashes++);
     Files.createDirectory(copy);

@@ -20,7 +20,7 @@ class SegmentRaftLogContractTest {
     }
   }
 
-  /// Every few batches a new segment, every read from a file, rewriting a few entries at a time.
+  /// Rotates segments every few batches, reads only from files, and rewrites in small steps.
   @Nested
   class WithTinySegmentsAndWithoutACache extends RaftLogContract {
     @Override
@@ -30,7 +30,7 @@ class SegmentRaftLogContractTest {
     }
   }
 
-  /// Entries are in memory and in files by turns.
+  /// Reads come partly from the cache and partly from files.
   @Nested
   class WithSmallSegmentsAndASmallCache extends RaftLogContract {
     @Override
