@@ -6,11 +6,11 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import org.jspecify.annotations.Nullable;
 
-/// A client address, `http://host:port`, or `https://` with TLS.
+/// A URL of the form `http://host:port`, or `https://host:port` with TLS.
 ///
 /// @param scheme `http` or `https`
-/// @param host a name or an address, IPv6 in brackets
-/// @param port 0 for any free one
+/// @param host a host name or IP address, IPv6 in brackets
+/// @param port 0 for any free port
 record ClientUrl(String scheme, String host, int port) {
   static ClientUrl parse(String flag, String text) {
     try {
@@ -29,7 +29,7 @@ record ClientUrl(String scheme, String host, int port) {
     throw invalid(flag, text, null);
   }
 
-  /// The same, with the port that was found free if any would do.
+  /// Returns this URL with port 0 replaced by `boundPort`.
   ClientUrl at(int boundPort) {
     return new ClientUrl(scheme, host, port == 0 ? boundPort : port);
   }
@@ -39,12 +39,12 @@ record ClientUrl(String scheme, String host, int port) {
     return host + ":" + port;
   }
 
-  /// Whether it stands for every interface, so that nobody can connect to it.
+  /// Whether the host is a wildcard address, which clients cannot connect to.
   boolean isWildcard() {
     return host.equals("0.0.0.0") || host.equals("[::]");
   }
 
-  /// The host as sockets want it, without brackets.
+  /// The host without IPv6 brackets.
   String socketHost() {
     return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
   }

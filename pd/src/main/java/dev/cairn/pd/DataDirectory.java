@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 
-/// PD's directory, held for this process. The file `CAIRN` in it says whose it is:
+/// PD's data directory, locked by this process. The marker file `CAIRN` identifies it:
 ///
 /// ```
 /// kind=pd
@@ -20,8 +20,8 @@ import java.util.Map;
 /// cluster=<decimal>       once the cluster's id is known
 /// ```
 ///
-/// A directory with a file `CAIRN` of another kind, or with files but without one, is not PD's and
-/// is refused untouched.
+/// A directory with a marker of another kind, or with files but no marker, is rejected and left
+/// unchanged.
 final class DataDirectory implements MarkedDirectory, AutoCloseable {
   private static final String MARKER = "CAIRN";
   private static final String KIND = "pd";
@@ -42,7 +42,7 @@ final class DataDirectory implements MarkedDirectory, AutoCloseable {
     this.format = new MarkerFormat(path, FIRST_VERSION);
   }
 
-  /// Takes the directory, which is made if it is missing. Throws [CairnException]: DATA_DIR_IN_USE,
+  /// Locks the directory, creating it if needed. Throws [CairnException]: DATA_DIR_IN_USE,
   /// DATA_DIR_FOREIGN, DATA_VERSION_UNKNOWN, DISK_FAILED.
   static DataDirectory open(Disk disk, Path path) {
     try {
@@ -64,22 +64,20 @@ final class DataDirectory implements MarkedDirectory, AutoCloseable {
     }
   }
 
-  /// Where the engine's files go.
   Path engine() {
     return path.resolve("meta");
   }
 
-  /// Where the Raft log goes.
   Path raftLog() {
     return path.resolve("raft");
   }
 
-  /// Where snapshots are kept on their way, in directories of their own.
+  /// Holds snapshots that are being sent or received, one subdirectory each.
   Path snapshots() {
     return path.resolve("snap");
   }
 
-  /// Notes whose memory this is. Refuses if it was another cluster's.
+  /// Records the cluster id in the marker. Throws if the marker names another cluster.
   synchronized void claim(long clusterId) {
     try {
       var cluster = Long.toUnsignedString(clusterId);
@@ -87,7 +85,11 @@ final class DataDirectory implements MarkedDirectory, AutoCloseable {
       if (!marked.equals(cluster)) {
         throw new CairnException(
             ErrorCode.DATA_DIR_FOREIGN,
-            path + " is marked cluster=" + marked + ", but its memory is of cluster=" + cluster);
+            path
+                + " is marked cluster="
+                + marked
+                + ", but its metadata belongs to cluster="
+                + cluster);
       }
       marker.amend(Map.of("cluster", cluster));
     } catch (IOException e) {
@@ -107,11 +109,11 @@ final class DataDirectory implements MarkedDirectory, AutoCloseable {
   private void checkMarker() throws IOException {
     if (!marker.exists()) {
       for (String name : disk.list(path)) {
-        // Left over: the lock, a marker that was being written, the mount point's own directory.
+        // Allowed: the lock file, a partly written marker, and a mount point's lost+found.
         if (!name.equals("LOCK.cairn") && !name.startsWith(MARKER) && !name.equals("lost+found")) {
           throw new CairnException(
               ErrorCode.DATA_DIR_FOREIGN,
-              "data directory " + path + " holds '" + name + "' and is not marked as PD's");
+              "data directory " + path + " contains '" + name + "' but has no PD marker file");
         }
       }
       marker.write(Map.of("kind", KIND, "version", Integer.toString(FIRST_VERSION)));
@@ -121,7 +123,7 @@ final class DataDirectory implements MarkedDirectory, AutoCloseable {
     if (!KIND.equals(lines.get("kind"))) {
       throw new CairnException(
           ErrorCode.DATA_DIR_FOREIGN,
-          "data directory " + path + " is not PD's: it is marked " + lines);
+          "data directory " + path + " is not a PD data directory: its marker is " + lines);
     }
     markedLevel = format.parse(lines);
   }

@@ -21,9 +21,9 @@ import kvproto.etcdserverpb.PutResponse;
 import kvproto.etcdserverpb.RangeRequest;
 import kvproto.etcdserverpb.RangeResponse;
 
-/// Upstream's GC keys in PD's etcd. Their values are decimal timestamps.
+/// Reads and writes upstream's GC keys in PD's etcd store. Their values are decimal timestamps.
 ///
-/// Thread: any but the loop of `revisions`.
+/// Thread: any but the etcd store's loop.
 record EtcdGcKeys(Revisions revisions) implements GcEtcd {
   private static final String TXN_SAFE_POINT = "/tidb/store/gcworker/saved_safe_point";
   private static final String MIN_START_TS = "/tidb/server/minstartts";

@@ -9,9 +9,9 @@ import dev.cairn.pd.replica.Tenure;
 import dev.cairn.pd.revisions.Revisions;
 import java.util.function.Consumer;
 
-/// What clients of etcd keep, and the thread it lives on.
+/// The etcd store of one leader term and the loop it runs on.
 record EtcdRoom(Revisions revisions, Loop loop) {
-  /// Reads everything. Throws [CairnException] if that fails; `onFatal` hears of what fails later.
+  /// Loads the store; throws [CairnException] if that fails. Later failures go to `onFatal`.
   static EtcdRoom open(Env env, Tenure tenure, Membership membership, Consumer<Throwable> onFatal) {
     var loop = env.loops().open("pd-etcd", onFatal);
     var header = EtcdServices.header(membership, tenure.term());
@@ -24,7 +24,7 @@ record EtcdRoom(Revisions revisions, Loop loop) {
     }
   }
 
-  /// Answers nobody any more. May be called again.
+  /// Stops serving. Idempotent.
   void close() {
     revisions.close();
     loop.close();

@@ -9,20 +9,20 @@ import dev.cairn.pd.health.HealthConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/// How one PD is set up. [#of] has the defaults.
+/// The configuration of a PD member. [#of] supplies the defaults.
 ///
-/// @param name how people call this PD; flag `--name`
-/// @param dataDir its own directory, made if missing; flag `--data-dir`
-/// @param clientUrl where it listens, `http://host:port`; port 0 takes any free one; flag
+/// @param name the member name; flag `--name`
+/// @param dataDir the data directory, created if missing; flag `--data-dir`
+/// @param clientUrl the listen URL for clients, `http://host:port`; port 0 picks a free port; flag
 ///   `--client-urls`
-/// @param advertiseClientUrl what it tells clients, reachable by them; empty: the listening
-///   address; flag `--advertise-client-urls`
-/// @param peers the other members
-/// @param schedule how eagerly Regions are changed; what people change while PD runs wins over it
-/// @param replication how Regions are replicated; the same
-/// @param health how the stores' health is looked at
-/// @param tsoWindow how far ahead the bound of timestamps is saved
-/// @param tls how ports and connections are secured; all addresses then begin with `https://`
+/// @param advertiseClientUrl the URL advertised to clients; empty means the listen URL; flag
+///   `--advertise-client-urls`
+/// @param peers how the members find each other
+/// @param schedule scheduling settings; changes made at runtime take precedence
+/// @param replication replication settings; changes made at runtime take precedence
+/// @param health settings for store health checks
+/// @param tsoWindow how far ahead the TSO upper bound is persisted
+/// @param tls TLS settings; with TLS, all URLs must begin with `https://`
 public record PdConfig(
     String name,
     Path dataDir,
@@ -47,11 +47,11 @@ public record PdConfig(
         mergedBytes == 0 || mergedBytes >= 1024,
         "max-merge-region-size is "
             + mergedBytes
-            + " bytes, so that nothing would be merged: write a size with its unit, as \"54MiB\"");
+            + " bytes, too small to merge any Region: give the size with a unit, such as \"54MiB\"");
     require(tsoWindow.toMillis() >= 1, "tso-save-interval must be at least 1 ms");
   }
 
-  /// The defaults: 3 replicas, stores given up after 30 minutes, a window of 3 seconds.
+  /// The defaults: 3 replicas, a store is down after 30 minutes, a TSO window of 3 seconds.
   public static PdConfig of(Path dataDir, String clientUrl) {
     return new PdConfig(
         "pd",
@@ -66,7 +66,7 @@ public record PdConfig(
         TlsConfig.NONE);
   }
 
-  /// The same under another name.
+  /// Returns a copy with the given member name.
   public PdConfig withName(String other) {
     return new PdConfig(
         other,
@@ -81,13 +81,13 @@ public record PdConfig(
         tls);
   }
 
-  /// The same, telling clients another address.
+  /// Returns a copy with the given advertised client URL.
   public PdConfig withAdvertiseClientUrl(String other) {
     return new PdConfig(
         name, dataDir, clientUrl, other, peers, schedule, replication, health, tsoWindow, tls);
   }
 
-  /// The same with another number of replicas.
+  /// Returns a copy with the given number of replicas.
   public PdConfig withMaxReplicas(int other) {
     return new PdConfig(
         name,
@@ -102,7 +102,7 @@ public record PdConfig(
         tls);
   }
 
-  /// The same with other members.
+  /// Returns a copy with the given peer settings.
   public PdConfig withPeers(PdPeers others) {
     return new PdConfig(
         name,
@@ -117,7 +117,7 @@ public record PdConfig(
         tls);
   }
 
-  /// The same, secured.
+  /// Returns a copy with the given TLS settings.
   public PdConfig withTls(TlsConfig other) {
     return new PdConfig(
         name,
@@ -136,7 +136,7 @@ public record PdConfig(
     var scheme = tls.isOn() ? "https://" : "http://";
     require(
         url.isEmpty() || url.startsWith(scheme),
-        "%s '%s' must be one address of the form %shost:port; https goes with certificates"
+        "%s '%s' must be one address of the form %shost:port; use https if and only if TLS certificates are configured"
             .formatted(flag, url, scheme));
   }
 

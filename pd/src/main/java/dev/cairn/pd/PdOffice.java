@@ -41,10 +41,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What a PD does while it leads: everything that decides is made from the memory of its term, and
-/// thrown away with it. Read [#open] from top to bottom.
+/// Starts and stops the services that run only on the PD leader. [#open] builds them from the
+/// metadata at the start of each term; they are discarded when the term ends.
 ///
-/// Thread: the replica's, for offices.
+/// Thread: the replica's leadership loop.
 final class PdOffice implements Office {
   private static final Logger log = LoggerFactory.getLogger(PdOffice.class);
   private static final Duration TICK = Duration.ofSeconds(1);
@@ -56,24 +56,18 @@ final class PdOffice implements Office {
   private final CompletableFuture<Void> begun = new CompletableFuture<>();
   private @Nullable Open open;
 
-  /// What decides about Regions while this PD leads; read by others.
+  /// Non-null while this member is the leader; read by other threads.
   private volatile @Nullable Driver driving;
 
   private volatile @Nullable GcStates gcStates;
 
-  /// What an office works with.
+  /// The objects that outlive a term.
   ///
-  /// @param env the outside
-  /// @param config how PD is set up
-  /// @param membership who this PD is, and who the others are
-  /// @param self this PD, with where it is reached now
-  /// @param port serves what the office offers
-  /// @param introductions asks the others where clients reach them
-  /// @param probes asks stores whether they serve
-  /// @param directory is marked with the cluster
-  /// @param durable runs what waits for the log
-  /// @param questions answers what takes long
-  /// @param onFatal hears what PD cannot go on with
+  /// @param self this member, with its current URLs
+  /// @param introductions fetches the other members' names, client URLs and format levels
+  /// @param durable runs requests that wait for a metadata commit
+  /// @param questions runs slow queries
+  /// @param onFatal receives failures that must stop PD
   record Parts(
       Env env,
       PdConfig config,
@@ -103,17 +97,17 @@ final class PdOffice implements Office {
     }
   }
 
-  /// Completes when this PD serves as leader for the first time.
+  /// Completes when this member first serves as leader.
   CompletableFuture<Void> begun() {
     return begun;
   }
 
-  /// What decides about Regions, or null while this PD does not lead. Any thread.
+  /// The scheduling driver, or null unless this member is the leader. Any thread.
   @Nullable Driver driver() {
     return driving;
   }
 
-  /// The state of every GC scope; empty while this PD does not lead. Any thread.
+  /// The state of every GC scope; empty unless this member is the leader. Any thread.
   List<GcState> gcStates() {
     var current = gcStates;
     return current == null ? List.of() : current.recentStates();
@@ -135,7 +129,7 @@ final class PdOffice implements Office {
     oracle.keepAhead();
     var threads = new PdService.Threads(parts.durable(), parts.questions());
     parts.port().serveTimestamps(oracle, threads, parts.onFatal());
-    log.atInfo().addKeyValue("term", tenure.term()).log("PD leads and gives timestamps");
+    log.atInfo().addKeyValue("term", tenure.term()).log("PD leader is serving timestamps");
     var driver = new Driver(tenure, env.clock(), ids, config.schedule(), config.replication());
     driving = driver;
     var formats = openFormats(tenure, driver);
@@ -143,7 +137,7 @@ final class PdOffice implements Office {
     var etcd = EtcdRoom.open(env, tenure, membership, this::ended);
     var gc = openGc(tenure, keyspaces, etcd);
 
-    var patient = env.loops().open("pd-wishes", this::ended);
+    var patient = env.loops().open("pd-region-jobs", this::ended);
     var rooms =
         new PdService.Rooms(
             env.clock(),
@@ -187,7 +181,7 @@ final class PdOffice implements Office {
         .addKeyValue("cluster", Long.toUnsignedString(membership.clusterId()))
         .addKeyValue("term", tenure.term())
         .addKeyValue("client_url", parts.self().clientUrls().getFirst())
-        .log("PD leads and serves");
+        .log("PD leader is ready to serve");
     return new Open(service, etcd, keeper, List.of(patient, timer));
   }
 
@@ -256,8 +250,8 @@ final class PdOffice implements Office {
       log.atWarn()
           .addKeyValue("peer_urls", self.peerUrls())
           .log(
-              "--advertise-peer-urls is another PD's address; this one is known by its earlier"
-                  + " address until it is started with one of its own");
+              "--advertise-peer-urls is in use by another member; this member keeps its previous"
+                  + " peer URL until it is restarted with a unique one");
     } else if (!self.peerUrls().isEmpty()) {
       roster.move(self.id(), self.peerUrls());
     }
@@ -271,12 +265,12 @@ final class PdOffice implements Office {
     });
   }
 
-  /// That it leads no more is no failure, wherever it is noticed first.
+  /// Losing leadership is not fatal, whichever thread notices it first.
   private void ended(Throwable thrown) {
     if (thrown instanceof CairnException known && known.code() == ErrorCode.PD_NOT_LEADING) {
       log.atInfo()
           .addKeyValue("reason", known.getMessage())
-          .log("PD's work as leader is cut short");
+          .log("leader task aborted: leadership lost");
     } else {
       parts.onFatal().accept(thrown);
     }
@@ -295,7 +289,7 @@ final class PdOffice implements Office {
       over.etcd().close();
       over.loops().forEach(Loop::close);
       over.service().close();
-      log.atInfo().log("PD leads no more");
+      log.atInfo().log("PD leader stepped down");
     }
   }
 }

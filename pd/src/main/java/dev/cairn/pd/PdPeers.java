@@ -8,26 +8,25 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 
-/// How a PD and the other members of its cluster find each other. All are empty for one that is
-/// alone.
+/// The settings by which PD members find each other. All are empty for a standalone PD.
 ///
-/// @param url where it listens for other PDs, `http://host:port`; flag `--peer-urls`
-/// @param advertiseUrl where they reach it instead; flag `--advertise-peer-urls`
-/// @param initialCluster the PDs that found the cluster, `name=http://host:port,...`, this one
-///   among them; flag `--initial-cluster`
-/// @param join client addresses of PDs that run already, `http://host:port,...`, whose cluster this
-///   one shall join; flag `--join`
+/// @param url the listen URL for other members, `http://host:port`; flag `--peer-urls`
+/// @param advertiseUrl the URL advertised to other members, if different; flag
+///   `--advertise-peer-urls`
+/// @param initialCluster the initial members including this one, `name=http://host:port,...`; flag
+///   `--initial-cluster`
+/// @param join client URLs of a running cluster to join, `http://host:port,...`; flag `--join`
 public record PdPeers(String url, String advertiseUrl, String initialCluster, String join) {
-  /// Nobody.
+  /// A standalone PD.
   public static final PdPeers NONE = new PdPeers("", "", "", "");
 
   public PdPeers {
     require(
         initialCluster.isBlank() || join.isBlank(),
-        "--initial-cluster founds a cluster and --join joins one: give one of them");
+        "--initial-cluster and --join are mutually exclusive: the first creates a cluster, the second joins one");
   }
 
-  /// Who founds the cluster. Throws [CairnException]: CONFIG_INVALID.
+  /// Parses the initial members. Throws [CairnException]: CONFIG_INVALID.
   Founding founding(String name) {
     var urls = new TreeMap<String, String>();
     for (var one : initialCluster.split(",", -1)) {
@@ -35,12 +34,14 @@ public record PdPeers(String url, String advertiseUrl, String initialCluster, St
         int equals = one.indexOf('=');
         require(
             equals > 0,
-            "--initial-cluster '" + initialCluster + "' must be like pd1=http://host:port,pd2=...");
+            "--initial-cluster '"
+                + initialCluster
+                + "' must have the form pd1=http://host:port,pd2=...");
         var member = one.substring(0, equals).strip();
         var address = ClientUrl.parse("--initial-cluster", one.substring(equals + 1).strip());
         require(
             urls.put(member, address.toString()) == null,
-            "--initial-cluster names '" + member + "' twice");
+            "--initial-cluster lists '" + member + "' twice");
       }
     }
     if (urls.isEmpty()) {
@@ -49,8 +50,7 @@ public record PdPeers(String url, String advertiseUrl, String initialCluster, St
     return new Founding(name, urls);
   }
 
-  /// The PDs whose cluster this one shall join; none for a founder. Throws [CairnException]:
-  /// CONFIG_INVALID.
+  /// The `--join` URLs; empty for an initial member. Throws [CairnException]: CONFIG_INVALID.
   List<URI> joined() {
     return Arrays.stream(join.split(",", -1))
         .filter(one -> !one.isBlank())
@@ -58,13 +58,13 @@ public record PdPeers(String url, String advertiseUrl, String initialCluster, St
         .toList();
   }
 
-  /// Where it listens for other PDs. Throws [CairnException], CONFIG_INVALID, if that is not said.
+  /// The peer listen URL. Throws [CairnException] (CONFIG_INVALID) if it is not set.
   URI listen() {
-    require(!url.isEmpty(), "one of several PDs needs --peer-urls, where the others reach it");
+    require(!url.isEmpty(), "--peer-urls is required in a PD cluster with several members");
     return URI.create(ClientUrl.parse("--peer-urls", url).toString());
   }
 
-  /// Where other PDs reach it. Throws [CairnException], CONFIG_INVALID, if that is not said.
+  /// The advertised peer URL. Throws [CairnException] (CONFIG_INVALID) if there is none.
   String address() {
     var flag = "--advertise-peer-urls";
     if (!advertiseUrl.isEmpty()) {
@@ -73,7 +73,7 @@ public record PdPeers(String url, String advertiseUrl, String initialCluster, St
     var listen = ClientUrl.parse("--peer-urls", listen().toString());
     require(
         !listen.isWildcard(),
-        "PD listens for others on all interfaces (%s): say with %s where they reach it"
+        "--peer-urls is a wildcard address (%s): set %s to a URL that other members can reach"
             .formatted(listen, flag));
     return listen.toString();
   }

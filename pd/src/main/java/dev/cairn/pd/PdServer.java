@@ -61,10 +61,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One running PD, alone or one of several. Read [#start] from top to bottom: its directory, its
-/// copy of PD's memory, its ports. What it does while it leads is in [PdOffice]. Thread-safe.
+/// A running PD member. [#start] opens its data directory, its metadata replica and its ports, in
+/// that order. The leader-only services are in [PdOffice]. Thread-safe.
 public final class PdServer implements AutoCloseable {
-  /// The version that PD and the cluster go by; clients of TiKV derive from it what they may use.
+  /// The version reported for PD and the cluster; TiKV clients enable features based on it.
   public static final String VERSION = "8.5.0";
 
   private static final Logger log = LoggerFactory.getLogger(PdServer.class);
@@ -96,15 +96,15 @@ public final class PdServer implements AutoCloseable {
     this.failure = failure;
   }
 
-  /// Starts a PD on its data directory. One that is alone serves when this returns; one of several
-  /// as soon as a majority of them is there. Throws [CairnException]: CONFIG_INVALID,
+  /// Starts a PD member. A standalone PD is serving when this returns; a member of a larger cluster
+  /// serves once a majority is up. Throws [CairnException], leaving nothing open: CONFIG_INVALID,
   /// ADDRESS_IN_USE, DATA_DIR_IN_USE, DATA_DIR_FOREIGN, DATA_VERSION_UNKNOWN, FILE_CORRUPT,
-  /// DISK_FULL, DISK_FAILED. Nothing is left open then.
+  /// DISK_FULL, DISK_FAILED.
   public static PdServer start(Env env, PdConfig config) {
     return start(env, config, List.of());
   }
 
-  /// The same with more pages, about what only the caller knows.
+  /// Starts a PD member that also serves the given status routes.
   public static PdServer start(Env env, PdConfig config, List<StatusRoute> more) {
     var opened = new Opened();
     boolean started = false;
@@ -228,10 +228,10 @@ public final class PdServer implements AutoCloseable {
         .addKeyValue("client_url", advertised)
         .addKeyValue("members", membership.members().size())
         .addKeyValue("data_dir", config.dataDir())
-        .log("PD is there");
+        .log("PD started");
   }
 
-  /// Whether it has heard of most Regions, if it leads.
+  /// False only before startup, or on a leader that lacks heartbeats from most Regions.
   private static boolean knowsRegions(@Nullable PdOffice office) {
     var driver = driver(office);
     return office != null && (driver == null || driver.knowsRegions());
@@ -270,15 +270,15 @@ public final class PdServer implements AutoCloseable {
     return new Pages(known, gathered, answering);
   }
 
-  /// Where other PDs reach this one from now on; none if that is not news: how it listens says
-  /// little about how others see it.
+  /// The peer URLs to record for this member, or none to keep the recorded ones. The listen URL
+  /// never replaces a recorded URL, as other members may not be able to reach it.
   private static List<String> newPeerUrls(Member known, PdPeers peers) {
     boolean isNews =
         !peers.advertiseUrl().isEmpty() || (known.peerUrls().isEmpty() && !peers.url().isEmpty());
     return isNews ? List.of(peers.address()) : List.of();
   }
 
-  /// This PD's copy of the memory, and its ways to the others'.
+  /// This member's metadata replica and its connections to the other members.
   private record Copy(Replica replica, PeerLinks links, Membership membership) {}
 
   private static Copy openCopy(
@@ -296,7 +296,7 @@ public final class PdServer implements AutoCloseable {
     opened.add(raftLog::close);
     var identity = identity(env, config, tls, engine, raftLog, directory);
     var snapshots = directory.snapshots();
-    // What the disk says counts, not what the cluster was founded with.
+    // The stored membership takes precedence over --initial-cluster.
     var known = new Membership(new EngineView(engine), identity.self(), () -> 0);
     boolean alone = known.everybody().size() == 1;
     var listen = alone && config.peers().url().isEmpty() ? null : config.peers().listen();
@@ -331,7 +331,8 @@ public final class PdServer implements AutoCloseable {
       if (pd.toString().equals(self) || pd.toString().equals(config.advertiseClientUrl())) {
         throw new CairnException(
             ErrorCode.CONFIG_INVALID,
-            "--join names this PD itself, %s: name PDs that run already".formatted(pd));
+            "--join lists this member's own URL %s: list only members of the running cluster"
+                .formatted(pd));
       }
     }
     var accepted = call.join(config.name(), config.peers().address());
@@ -340,18 +341,18 @@ public final class PdServer implements AutoCloseable {
     log.atInfo()
         .addKeyValue("name", config.name())
         .addKeyValue("members", enrolment.members().stream().map(Member::name).toList())
-        .log("PD joins a cluster and takes over its memory");
+        .log("joining the PD cluster as a learner; waiting for a metadata snapshot");
     return enrolment.begin(engine, raftLog, env.disk());
   }
 
-  /// A member that starts again with `--join` needs nobody's answer, but should not be silent about
-  /// belonging elsewhere.
+  /// A member that restarts with `--join` needs no response from those URLs, but fails if they
+  /// belong to another cluster.
   private static void checkCluster(long own, JoinCall call) {
     long there = own == 0 ? 0 : call.clusterId();
     if (there != 0 && there != own) {
       throw new CairnException(
           ErrorCode.DATA_DIR_FOREIGN,
-          "the data directory is of cluster %s, and --join leads to cluster %s"
+          "the data directory belongs to cluster %s, but --join points to cluster %s"
               .formatted(Long.toUnsignedString(own), Long.toUnsignedString(there)));
     }
   }
@@ -375,32 +376,32 @@ public final class PdServer implements AutoCloseable {
     if (listen.isWildcard()) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID,
-          "PD listens on all interfaces ("
+          "--client-urls is a wildcard address ("
               + listen
-              + "): say with "
+              + "): set "
               + flag
-              + " where clients reach it");
+              + " to a URL that clients can reach");
     }
     return listen;
   }
 
-  /// Where clients reach this PD, `host:port`.
+  /// The advertised client address, `host:port`.
   public String clientAddress() {
     return advertised.address();
   }
 
-  /// The cluster's id, made when its first PD led first; 0 before.
+  /// The cluster id, generated by the first leader; 0 until then.
   public long clusterId() {
     return membership.clusterId();
   }
 
-  /// Whether this PD leads.
+  /// Whether this member is the leader.
   public boolean leads() {
     return replica.leader() == membership.self().id();
   }
 
-  /// Fails with the cause when PD cannot go on (its disk, a bug); the owner then closes it. Never
-  /// completes otherwise.
+  /// Completes exceptionally on a fatal error, such as a disk failure or a bug; the owner must then
+  /// close the server. Never completes normally.
   public CompletionStage<Void> failure() {
     return failure.minimalCompletionStage();
   }
@@ -410,17 +411,17 @@ public final class PdServer implements AutoCloseable {
     if (first && !wasRemoved(thrown)) {
       log.atError()
           .setCause(thrown)
-          .log("PD cannot go on and must be stopped; what it answered so far is safe");
+          .log("fatal error; PD must be stopped; acknowledged changes are durable");
     }
   }
 
-  /// Whether that is how a PD ends that was removed from its cluster: as it was asked to.
+  /// Whether the failure only means that this member was removed from its cluster.
   public static boolean wasRemoved(Throwable thrown) {
     return thrown instanceof CairnException known && known.code() == ErrorCode.MEMBER_REMOVED;
   }
 
-  /// Hands leadership over if there is somebody to take it, ends all streams, and lets everything
-  /// go.
+  /// Transfers leadership if another member can take it, ends all streams and releases all
+  /// resources.
   @Override
   public void close() {
     if (!closed.compareAndSet(false, true)) {
@@ -428,10 +429,10 @@ public final class PdServer implements AutoCloseable {
     }
     port.refuseHealth();
     opened.close();
-    log.atInfo().log("PD has stopped");
+    log.atInfo().log("PD stopped");
   }
 
-  /// What ends what has been opened, to be run in reverse order.
+  /// Close actions, run in reverse order of registration.
   private static final class Opened {
     private final Deque<Runnable> ends = new ArrayDeque<>();
 

@@ -1,11 +1,11 @@
-/// The Placement Driver: what the cluster is made of, where every key lives, what time it is, and
-/// what should move.
+/// The Placement Driver: tracks stores and Regions, allocates ids and timestamps, and schedules
+/// Regions.
 ///
-/// `PdServer` wires the rooms, top to bottom: `meta` is the only one that touches storage;
-/// `member`, `tso`, `cluster` and `safepoint` keep their state behind it; `operator` and `checker`
-/// decide about Regions; `rescue` brings back those whose majority is lost for good; `driver` puts
-/// all of these behind one lock; `revisions` is what clients of etcd keep with PD; `grpc` and
-/// `http` speak to the outside on one port.
+/// `PdServer` wires the packages together. All storage access goes through `meta`, where
+/// `membership`, `tso`, `cluster` and `safepoint` keep their state. `operator` and `checker` decide
+/// on Region changes, `unsaferecovery` restores Regions that have lost their quorum, and `driver`
+/// runs these under one lock. `etcd` stores the data of etcd clients. `grpc` and `http` serve the
+/// APIs on one port.
 @NullMarked
 package dev.cairn.pd;
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Real PDs on free ports of this machine that come, go and lead in turn.
+/// Joins, removals and leader changes among real PD members on local ports.
 final class ChangingMembersTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -148,7 +148,7 @@ final class ChangingMembersTest {
     } catch (CompletionException e) {
       return Objects.requireNonNull(e.getCause());
     }
-    throw new AssertionError("it has ended without a reason");
+    throw new AssertionError("the server stopped without a failure");
   }
 
   @Test
@@ -174,7 +174,7 @@ final class ChangingMembersTest {
     assertThatThrownBy(() -> PdServer.start(env, known("a")))
         .isInstanceOfSatisfying(
             CairnException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.MEMBER_REMOVED))
-        .hasMessageContaining("give --join");
+        .hasMessageContaining("start it with --join");
   }
 
   @Test
@@ -202,16 +202,16 @@ final class ChangingMembersTest {
     var another = config("x").withName("a").withPeers(joining(taken.clientUrl()));
     assertThatThrownBy(() -> PdServer.start(env, another))
         .hasMessageContaining(
-            "PD 'a' cannot join: PD 'a' at " + taken.peers().url() + " is a member already");
+            "PD 'a' cannot join: PD 'a' at " + taken.peers().url() + " is already a member");
     var itself = config("y");
     assertThatThrownBy(() -> PdServer.start(env, itself.withPeers(joining(itself.clientUrl()))))
-        .hasMessageContaining("--join names this PD itself");
+        .hasMessageContaining("--join lists this member's own URL");
 
     found("elsewhere");
     close("elsewhere");
     var stray = known("elsewhere").withPeers(joining(taken.clientUrl()));
     assertThatThrownBy(() -> PdServer.start(env, stray))
-        .hasMessageContaining("and --join leads to cluster");
+        .hasMessageContaining("but --join points to cluster");
     assertThat(voters("a")).containsExactly("a");
   }
 }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// As clients of API V2 find their keyspace, and people make one.
+/// Keyspace lookup over gRPC and keyspace management over HTTP.
 final class KeyspacesOnTheWireTest {
   @TempDir private Path dir;
   private PdServer pd;
@@ -97,6 +97,6 @@ final class KeyspacesOnTheWireTest {
             .setId(1)
             .setState(KeyspaceState.TOMBSTONE);
     assertThat(calls.updateKeyspaceState(change.build()).getHeader().getError().getMessage())
-        .contains("cannot be tombstone after that");
+        .contains("cannot become tombstone");
   }
 }

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What clients of recent years ask of PD, and older ones do not.
+/// RPCs that only recent clients use.
 final class NewerClientsTest {
   @TempDir private Path dir;
   private PdServer pd;

@@ -28,13 +28,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A second PD, whose threads stand still or die, says so at `/ready`. What else can be wrong with
-/// a PD is in `ReadyIT`.
+/// A second PD member reports stalled or failed threads at `/ready`. `ReadyIT` covers the other
+/// checks.
 @Tag("full")
 final class PdReadinessTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-  /// More than may be on its way while all is well.
+  /// Above the lag that counts as normal.
   private static final int CHANGES = 200;
 
   private final HttpClient web = HttpClient.newHttpClient();
@@ -69,7 +69,7 @@ final class PdReadinessTest {
     }
   }
 
-  /// Real threads, of which a test can stop one.
+  /// Real loops that a test can stall.
   private record Threads(Loops real, Map<String, Loop> open) implements Loops {
     Threads(Loops real) {
       this(real, new ConcurrentHashMap<>());
@@ -147,7 +147,7 @@ final class PdReadinessTest {
       }
       awaitStatus("/ready/caught-up", 503);
       assertThat(ask("/ready").statusCode()).isEqualTo(200);
-      assertThat(ask("/ready?level=full").body()).contains("has yet to take over");
+      assertThat(ask("/ready?level=full").body()).contains("still catching up");
     } finally {
       held.countDown();
     }
@@ -156,10 +156,10 @@ final class PdReadinessTest {
 
   @Test
   void aThreadThatDoesNothing() {
-    var held = hold("pd-office");
+    var held = hold("pd-leader");
     try {
       awaitStatus("/ready/threads", 503);
-      assertThat(ask("/ready/threads").body()).contains("pd-office for ");
+      assertThat(ask("/ready/threads").body()).contains("pd-leader for ");
     } finally {
       held.countDown();
     }

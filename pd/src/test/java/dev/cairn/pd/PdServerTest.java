@@ -78,7 +78,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A real PD on a free port of this machine.
+/// Tests against a real PD on a local port.
 final class PdServerTest {
   private final Env env = SystemEnv.create();
   private final HttpClient web = HttpClient.newHttpClient();
@@ -162,7 +162,7 @@ final class PdServerTest {
     assertThat(calls.getExternalTimestamp(ask).getTimestamp()).isEqualTo(101);
   }
 
-  /// What is wrong with it, empty if nothing is.
+  /// Returns the error message, or an empty string on success.
   private String moveExternal(long timestamp) {
     var request =
         SetExternalTimestampRequest.newBuilder().setHeader(header).setTimestamp(timestamp).build();
@@ -359,7 +359,7 @@ final class PdServerTest {
     var orders = new Answers<RegionHeartbeatResponse>();
     var reports = PDGrpc.newStub(channel).regionHeartbeat(orders);
     reports.onNext(report(bootstrap().getRegion()));
-    // What makes no sense is answered; then the report before it has been taken.
+    // An invalid heartbeat gets a response, which shows that the previous one was processed.
     reports.onNext(RegionHeartbeatRequest.newBuilder().setHeader(header).build());
     assertThat(orders.next().getHeader().hasError()).isTrue();
     var created = post("{\"name\":\"split-region\",\"region_id\":2,\"policy\":\"approximate\"}");
@@ -368,7 +368,7 @@ final class PdServerTest {
     assertThat(post("{\"name\":\"scatter-region\",\"region_id\":2}").statusCode()).isEqualTo(400);
     assertThat(post("{\"name\":\"scatter-region\",\"region_id\":9}").statusCode()).isEqualTo(404);
     assertThat(post("{\"name\":\"split-region\",\"region_id\":2,\"policy\":\"?\"}").body())
-        .contains("is none of scan, approximate, usekey");
+        .contains("must be one of scan, approximate, usekey");
     assertThat(post("no form").body()).contains("the body must be JSON");
     reports.onCompleted();
   }
@@ -403,7 +403,7 @@ final class PdServerTest {
     later.onNext(buckets(6, ByteString.EMPTY, key));
     later.onCompleted();
     assertThat(ends.next().getHeader().hasError()).isFalse();
-    // Those of another range are not told.
+    // Buckets of another range are not returned.
     assertThat(calls.getRegion(byKey.build()).hasBuckets()).isFalse();
   }
 
@@ -535,7 +535,7 @@ final class PdServerTest {
   void pingsWithoutCallsAreWelcome() throws InterruptedException {
     var pings = new PingingClient(pd.clientAddress(), Duration.ofMillis(50));
     try (pings) {
-      // gRPC's own server would hang up at the third.
+      // grpc-java's server would disconnect at the third ping.
       assertThat(pings.acknowledged(40)).isEqualTo(40);
       assertThat(pings.isOpen()).isTrue();
     }
@@ -627,7 +627,7 @@ final class PdServerTest {
     return answer.getTimestamp().getPhysical() << 18 | answer.getTimestamp().getLogical();
   }
 
-  /// What a stream has brought.
+  /// Collects a stream's responses.
   private static final class Answers<T> implements StreamObserver<T> {
     private final BlockingQueue<Object> events = new LinkedBlockingQueue<>();
     private static final Object END = new Object();

@@ -20,8 +20,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/// A bare HTTP/2 connection without any call that pings at a steady rate. gRPC's own client does
-/// not go below one ping in ten seconds.
+/// A bare HTTP/2 connection that sends pings at a fixed rate and makes no calls. gRPC's client
+/// cannot ping more often than every ten seconds.
 final class PingingClient implements AutoCloseable {
   private final EventLoopGroup loops =
       new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
@@ -55,7 +55,7 @@ final class PingingClient implements AutoCloseable {
     var _ = channel.writeAndFlush(new DefaultHttp2PingFrame(7));
   }
 
-  /// Waits for `count` acknowledgements; how many came before anything else did.
+  /// Waits for `count` acknowledgements; returns how many arrived before any other event.
   int acknowledged(int count) throws InterruptedException {
     for (int i = 0; i < count; i++) {
       if (!(answers.poll(30, TimeUnit.SECONDS) instanceof Http2PingFrame ping) || !ping.ack()) {

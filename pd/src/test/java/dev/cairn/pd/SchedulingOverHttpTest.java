@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Paths and JSON as tools for PD use them, on a cluster that has one store and one Region.
+/// The scheduling routes and JSON that PD's tools use, on a cluster with one store and one Region.
 final class SchedulingOverHttpTest {
   private final HttpClient web = HttpClient.newHttpClient();
 
@@ -142,7 +142,7 @@ final class SchedulingOverHttpTest {
     ask(200, "POST", "/config", "{\"location-labels\":\"zone\",\"strictly-match-label\":true}");
     assertThat(ask(400, "POST", "/store/1/label", "{\"rack\":\"7\"}").asText())
         .contains("store 1 has the labels [rack, zone]")
-        .contains("demands just the location-labels [zone]");
+        .contains("requires exactly the location-labels [zone]");
     ask(200, "POST", "/store/1/label", "{\"engine\":\"tiflash\"}");
     ask(200, "POST", "/config", "{\"strictly-match-label\":false}");
     ask(200, "POST", "/store/1/label", "{\"rack\":\"7\"}");
@@ -155,7 +155,8 @@ final class SchedulingOverHttpTest {
     var unknown = "{\"leader-schedule-limit\":9,\"leader-shedule-limit\":9}";
     assertThat(ask(400, "POST", "/config", unknown).asText()).contains("did you mean");
     assertThat(ask(400, "POST", "/config", "{").asText()).contains("must be JSON");
-    assertThat(ask(400, "POST", "/config", "").asText()).contains("an object with a setting");
+    assertThat(ask(400, "POST", "/config", "").asText())
+        .contains("an object with at least one setting");
     assertThat(get("/config/schedule").path("leader-schedule-limit").intValue()).isEqualTo(4);
   }
 
@@ -200,9 +201,11 @@ final class SchedulingOverHttpTest {
         .isEqualTo("{\"start-key\":\"a%20b%80\",\"end-key\":\"c\",\"range-name\":\"t1\"}");
     var backwards =
         "{\"name\":\"scatter-range\",\"range_name\":\"t2\",\"start_key\":\"b\",\"end_key\":\"a\"}";
-    assertThat(ask(400, "POST", "/schedulers", backwards).asText()).contains("does not lie behind");
+    assertThat(ask(400, "POST", "/schedulers", backwards).asText())
+        .contains("must be greater than start-key");
     var nameless = "{\"name\":\"scatter-range\"}";
-    assertThat(ask(400, "POST", "/schedulers", nameless).asText()).contains("a range needs a name");
+    assertThat(ask(400, "POST", "/schedulers", nameless).asText())
+        .contains("a range name must consist of");
     ask(200, "DELETE", "/schedulers/scatter-range-t1", "");
     ask(404, "GET", "/scheduler-config/scatter-range-t2", "");
     ask(
@@ -261,7 +264,7 @@ final class SchedulingOverHttpTest {
     assertThat(ask(400, "POST", "/operators", transfer).asText())
         .isEqualTo("region 2 has no peer on store 7");
     var add = "{\"name\":\"add-peer\",\"region_id\":2,\"store_id\":7}";
-    assertThat(ask(400, "POST", "/operators", add).asText()).isEqualTo("store 7 is not known");
+    assertThat(ask(400, "POST", "/operators", add).asText()).isEqualTo("store 7 is unknown");
     var unknown = "{\"name\":\"transfer-leader\",\"region_id\":9,\"to_store_id\":1}";
     ask(404, "POST", "/operators", unknown);
     ask(404, "DELETE", "/operators/2", "");
@@ -283,7 +286,7 @@ final class SchedulingOverHttpTest {
     assertThat(ask(400, "DELETE", "/config/rule/pd/default", "").asText())
         .contains("no replica that can lead");
     assertThat(ask(400, "POST", "/config/rule", learner.replace("learner", "king")).asText())
-        .contains("role 'king' is none of");
+        .contains("role 'king' is not one of");
     assertThat(get("/config/rules")).hasSize(2);
     ask(
         200,

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// More questions than PD can answer, from clients that do not wait.
+/// Overloads PD with queries from clients that do not wait for responses.
 @Tag("full")
 final class StormTest {
   private static final int CLIENTS = 256;
@@ -101,7 +101,7 @@ final class StormTest {
         .build();
   }
 
-  /// Asks so many questions at the same moment; how each ended.
+  /// Sends a burst of queries and counts their status codes in `ends`.
   private CountDownLatch ask(Map<Status.Code, Integer> ends) {
     var left = new CountDownLatch(AT_ONCE);
     for (int i = 0; i < AT_ONCE; i++) {
@@ -139,7 +139,7 @@ final class StormTest {
         assertThat(calls.storeHeartbeat(beat.build()).getHeader().hasError()).isFalse();
         assertThat(calls.getMembers(GetMembersRequest.getDefaultInstance()).getMembersCount())
             .isOne();
-        // Another client has few questions, and gets its answers.
+        // Another client sends few queries and is served.
         assertThat(calls.getRegion(question()).getRegion().getId()).isEqualTo(2);
       } while (!left.await(1, TimeUnit.MILLISECONDS));
     }

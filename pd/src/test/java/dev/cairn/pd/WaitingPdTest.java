@@ -12,11 +12,11 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// One of three PDs whose others are not there.
+/// One of three PD members while the other two are down.
 final class WaitingPdTest {
   @TempDir private Path dir;
 
-  /// Whoever restarts what does not answer pings must not restart it.
+  /// A supervisor that restarts processes on failed pings must not restart it.
   @Test
   void itAnswersPingsAndSaysThatNobodyLeads() throws IOException, InterruptedException {
     var founders = "pd=http://127.0.0.1:0,b=http://127.0.0.1:1,c=http://127.0.0.1:2";

@@ -6,8 +6,8 @@ import dev.cairn.base.env.QueueLoad;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/// Where questions are answered that may take long, such as for all Regions: event loops must not
-/// wait for them. Takes none that would wait longer than whoever asks. Thread-safe.
+/// Runs slow queries, such as listing all Regions, off the event loops. Rejects a query that would
+/// be queued longer than a client is likely to wait. Thread-safe.
 public final class LongQuestions implements Loops.Pool {
   private static final long WAIT_MILLIS_MAX = Duration.ofSeconds(1).toMillis();
   private static final int QUEUE_MAX = 10_000;
@@ -20,10 +20,10 @@ public final class LongQuestions implements Loops.Pool {
     this.load = load;
   }
 
-  /// With one thread, so that there is always a core left for the rest.
+  /// Uses one thread, so that slow queries occupy at most one core.
   public static LongQuestions open(Loops loops, Clock clock, Consumer<Throwable> onFatal) {
     return new LongQuestions(
-        loops.pool("pd-questions", 1, QUEUE_MAX, onFatal), new QueueLoad(clock, 1));
+        loops.pool("pd-slow-query", 1, QUEUE_MAX, onFatal), new QueueLoad(clock, 1));
   }
 
   @Override

@@ -6,18 +6,19 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
 
-/// Whom an event loop answers when more has arrived than it gets through in time.
+/// Sheds queries when an event loop receives more than it can handle in time.
 ///
-/// A loop deals with all that has arrived in one turn, and only then looks for more: a turn is how
-/// long everybody waits, those who want timestamps too. Once a turn has taken its time, only those
-/// are answered who have asked little in it, and in the end only their first question.
+/// A loop handles everything it has received in one iteration before it reads again, so the
+/// iteration's length is the latency of every request, including TSO. Past a soft time limit, only
+/// clients with few queries in this iteration are served; past a hard limit, only each client's
+/// first query.
 ///
 /// Thread: the event loop.
 public final class LoopTurn {
   private static final long TIME_NANOS = Duration.ofMillis(50).toNanos();
   private static final long END_NANOS = 3 * TIME_NANOS;
 
-  /// How many questions all askers together may have asked to be answered between the two.
+  /// The per-iteration query quota, divided among the clients, that applies between the two limits.
   private static final int SHARED = 256;
 
   private final Clock clock;
@@ -25,13 +26,13 @@ public final class LoopTurn {
   private final Map<Object, Integer> asked = new HashMap<>();
   private long begunNanos;
 
-  /// Of `loop`, which runs a task when it is through with what has arrived.
+  /// `loop` must run a task only after it has handled everything it has received.
   public LoopTurn(Clock clock, Executor loop) {
     this.clock = clock;
     this.loop = loop;
   }
 
-  /// Whether a question that `asker` asks now is to be answered.
+  /// Whether to serve a query that `asker` sends now.
   public boolean admits(Object asker) {
     long now = clock.monotonicNanos();
     if (asked.isEmpty()) {

@@ -2,7 +2,7 @@ package dev.cairn.pd.admission;
 
 import dev.cairn.base.env.Clock;
 
-/// Lets calls of one method in as its limit says. Thread-safe.
+/// Enforces one gRPC method's rate and concurrency limit. Thread-safe.
 public final class MethodGate {
   private static final double NANOS_PER_SECOND = 1e9;
 
@@ -23,7 +23,7 @@ public final class MethodGate {
     return limit;
   }
 
-  /// Whether one more call may come in; true obliges to call [#leave] when it is answered.
+  /// Tries to admit a call. After true, the caller must call [#leave] when the call completes.
   public synchronized boolean tryEnter() {
     if (limit.underWay() > 0 && inside >= limit.underWay()) {
       return false;
@@ -42,7 +42,6 @@ public final class MethodGate {
     return true;
   }
 
-  /// The call is answered.
   public synchronized void leave() {
     inside--;
   }

@@ -1,11 +1,11 @@
 package dev.cairn.pd.admission;
 
-/// How much one method may be used.
+/// The rate and concurrency limit of one gRPC method.
 ///
-/// @param perSecond calls a second, 0 for any number; as many may come at once
-/// @param underWay calls that are not answered yet, 0 for any number
+/// @param perSecond calls per second, and also the burst size; 0 for unlimited
+/// @param underWay calls in flight; 0 for unlimited
 public record MethodLimit(double perSecond, long underWay) {
-  /// None.
+  /// No limit.
   public static final MethodLimit NONE = new MethodLimit(0, 0);
 
   public MethodLimit {
@@ -15,7 +15,7 @@ public record MethodLimit(double perSecond, long underWay) {
     }
   }
 
-  /// How many calls may come at once.
+  /// The token bucket's capacity.
   public int burst() {
     return perSecond == 0 ? 0 : (int) Math.max(1, Math.min(Integer.MAX_VALUE, perSecond));
   }

@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What people have said about how much single methods may be used: nothing, at first. Thread-safe.
+/// Stores the configured per-method gRPC limits; there are none by default. Thread-safe.
 ///
 /// ```
 /// setting grpc-rate-limit/"enable"    -> "true" | "false"
-/// setting grpc-rate-limit/of-METHOD   -> calls a second (8, as a double) calls under way (8)
+/// setting grpc-rate-limit/of-METHOD   -> qps(8, a double) concurrency(8)
 /// ```
 public final class MethodLimits {
   private static final Logger log = LoggerFactory.getLogger(MethodLimits.class);
@@ -32,7 +32,7 @@ public final class MethodLimits {
   private volatile boolean enabled = true;
   private volatile Map<String, MethodGate> gates = Map.of();
 
-  /// Those kept in `meta`, for methods of these names.
+  /// Loads the limits of the given methods from `meta`.
   public MethodLimits(MetaStore meta, Clock clock, Set<String> methods) {
     this.meta = meta;
     this.clock = clock;
@@ -51,22 +51,21 @@ public final class MethodLimits {
     enabled = switched == null || Boolean.parseBoolean(new String(switched, UTF_8));
   }
 
-  /// Who decides whether a call of that method comes in, or null if nobody does.
+  /// The method's limiter, or null if it is unlimited or limits are disabled.
   public @Nullable MethodGate gate(String method) {
     return enabled ? gates.get(method) : null;
   }
 
-  /// Whether limits hold at all.
   public boolean isEnabled() {
     return enabled;
   }
 
-  /// Lets limits hold, or not. Durable when this returns.
+  /// Enables or disables all limits. Durable on return.
   public synchronized void enable(boolean on) {
     meta.apply(
         new MetaBatch().put(MetaKeys.setting(GROUP, ENABLE), String.valueOf(on).getBytes(UTF_8)));
     enabled = on;
-    log.atInfo().addKeyValue("enabled", on).log("limits of methods are switched");
+    log.atInfo().addKeyValue("enabled", on).log("gRPC rate limiting toggled");
   }
 
   /// All limits, by method.
@@ -76,15 +75,14 @@ public final class MethodLimits {
     return all;
   }
 
-  /// Whether there is a method of that name.
   public boolean knows(String method) {
     return methods.contains(method);
   }
 
-  /// Limits a method from now on. Durable when this returns.
+  /// Sets a method's limit. Durable on return.
   public synchronized void limit(String method, MethodLimit limit) {
     if (!knows(method)) {
-      throw new IllegalArgumentException("there is no method '" + method + "'");
+      throw new IllegalArgumentException("unknown method '" + method + "'");
     }
     var next = new TreeMap<>(gates);
     var batch = new MetaBatch();
@@ -99,6 +97,9 @@ public final class MethodLimits {
     }
     meta.apply(batch);
     gates = Map.copyOf(next);
-    log.atInfo().addKeyValue("method", method).addKeyValue("limit", limit).log("method is limited");
+    log.atInfo()
+        .addKeyValue("method", method)
+        .addKeyValue("limit", limit)
+        .log("gRPC method limit updated");
   }
 }

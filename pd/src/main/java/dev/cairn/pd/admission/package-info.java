@@ -1,9 +1,9 @@
-/// What PD takes on when more comes in than it can answer. Timestamps, heartbeats and all else that
-/// keeps the cluster alive are never turned away; questions are:
+/// Admission control for an overloaded PD. TSO requests, heartbeats and other calls that the
+/// cluster depends on are never shed. Queries are rejected by:
 ///
-/// - [dev.cairn.pd.admission.LoopTurn] by how long an event loop keeps everybody waiting,
-/// - [dev.cairn.pd.admission.LongQuestions] by how long those would wait that take long,
-/// - [dev.cairn.pd.admission.MethodLimits] as people have said.
+/// - [dev.cairn.pd.admission.LoopTurn], based on event loop latency,
+/// - [dev.cairn.pd.admission.LongQuestions], based on the queueing time of slow queries,
+/// - [dev.cairn.pd.admission.MethodLimits], based on configured limits.
 @NullMarked
 package dev.cairn.pd.admission;
 

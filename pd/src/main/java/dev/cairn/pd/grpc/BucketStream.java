@@ -5,10 +5,10 @@ import io.grpc.stub.StreamObserver;
 import kvproto.pdpb.ReportBucketsRequest;
 import kvproto.pdpb.ReportBucketsResponse;
 
-/// One stream of a store's reports of buckets. It is answered once, when the store ends it, or when
-/// the cluster has not begun.
+/// Handles a store's `ReportBuckets` stream. Responds once: when the store ends the stream, or if
+/// the cluster is not bootstrapped.
 ///
-/// Thread: the call's.
+/// Thread: the call's event loop.
 final class BucketStream implements StreamObserver<ReportBucketsRequest> {
   private final Calls calls;
   private final Driver driver;

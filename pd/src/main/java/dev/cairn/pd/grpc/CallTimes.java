@@ -13,14 +13,14 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import kvproto.pdpb.PDGrpc;
 
-/// How long PD takes to answer, under upstream's name. Calls that last, such as those for
-/// timestamps, are not among them. Thread-safe.
+/// Records the latency of PD's unary RPCs under upstream's metric name. Streams such as TSO are
+/// excluded. Thread-safe.
 public final class CallTimes {
   private static final double FIRST_BUCKET_SECONDS = 0.00005;
   private static final int BUCKETS = 20;
   private static final double NANOS_PER_SECOND = 1e9;
 
-  /// The methods' names, by the paths that are called.
+  /// Method names by request path.
   private static final Map<String, String> METHODS =
       PDGrpc.getServiceDescriptor().getMethods().stream()
           .filter(method -> method.getType() == MethodType.UNARY)
@@ -32,13 +32,12 @@ public final class CallTimes {
   private final Clock clock;
   private final Histogram times;
 
-  /// Shown in `registry`.
   public CallTimes(PrometheusRegistry registry, Clock clock) {
     this.clock = clock;
     this.times =
         Histogram.builder()
             .name("grpc_server_handling_seconds")
-            .help("Time from a call's arrival at PD to its answer")
+            .help("Time from the arrival of a unary RPC at PD to its response")
             .labelNames("grpc_method")
             .withoutExemplars()
             .classicOnly()

@@ -13,16 +13,15 @@ import kvproto.pdpb.ErrorType;
 import kvproto.pdpb.RequestHeader;
 import kvproto.pdpb.ResponseHeader;
 
-/// How every call begins and ends: the header is checked, outcomes become answers or statuses.
-/// Thread-safe.
+/// Runs PD's RPC handlers: checks the request header, picks the thread, and converts results and
+/// exceptions to responses and gRPC statuses. Thread-safe.
 final class Calls {
   private final long clusterId;
   private final BooleanSupplier bootstrapped;
   private final PdService.Threads threads;
   private final Consumer<Throwable> onFatal;
 
-  /// `bootstrapped` says whether the cluster has begun; `onFatal` hears what leaves PD unfit to go
-  /// on.
+  /// `onFatal` receives failures that must stop PD.
   Calls(
       long clusterId,
       BooleanSupplier bootstrapped,
@@ -34,24 +33,25 @@ final class Calls {
     this.onFatal = onFatal;
   }
 
-  /// Answers on the calling thread, which must not wait.
+  /// Runs `work` on the calling thread; it must not block.
   <T> void answer(RequestHeader header, StreamObserver<T> out, Supplier<T> work) {
     if (admits(header, out)) {
       run(out, work);
     }
   }
 
-  /// Answers after work that waits for the disk.
+  /// Runs `work`, which may wait for a metadata commit, on the commit pool.
   <T> void answerDurably(RequestHeader header, StreamObserver<T> out, Supplier<T> work) {
     if (admits(header, out) && !threads.durable().tryExecute(() -> run(out, work))) {
       out.onError(
           Status.UNAVAILABLE
-              .withDescription("PD is busy: too many calls wait for its disk; try again")
+              .withDescription(
+                  "PD is busy: too many requests are waiting for metadata commits; retry later")
               .asRuntimeException());
     }
   }
 
-  /// Answers a question that may take long.
+  /// Runs `work` on the slow query pool.
   <T> void answerAside(RequestHeader header, StreamObserver<T> out, Supplier<T> work) {
     if (admits(header, out) && !threads.questions().tryExecute(() -> run(out, work))) {
       out.onError(
@@ -59,12 +59,12 @@ final class Calls {
     }
   }
 
-  /// Runs what waits for the disk; false if too much does.
+  /// Submits `work` to the commit pool; false if its queue is full.
   boolean runDurably(Runnable work) {
     return threads.durable().tryExecute(work);
   }
 
-  /// Whether the request is meant for this cluster; says so on `out` if not.
+  /// Whether the request is for this cluster; fails `out` if not.
   boolean admits(RequestHeader header, StreamObserver<?> out) {
     if (header.getClusterId() == clusterId) {
       return true;
@@ -80,12 +80,11 @@ final class Calls {
     return false;
   }
 
-  /// The header of a good answer.
+  /// A success header.
   ResponseHeader ok() {
     return ResponseHeader.newBuilder().setClusterId(clusterId).build();
   }
 
-  /// The header of a refusal.
   ResponseHeader refusal(ErrorType type, String message) {
     return ResponseHeader.newBuilder()
         .setClusterId(clusterId)
@@ -93,14 +92,14 @@ final class Calls {
         .build();
   }
 
-  /// The header of an answer that is good only once the cluster has begun.
+  /// A success header, or NOT_BOOTSTRAPPED before bootstrap.
   ResponseHeader okOnceBootstrapped() {
     return bootstrapped.getAsBoolean()
         ? ok()
         : refusal(ErrorType.NOT_BOOTSTRAPPED, "cluster is not bootstrapped");
   }
 
-  /// A status for something that went wrong inside; what PD cannot go on with ends it.
+  /// Converts an internal failure to a status, and reports it to `onFatal` if it is fatal.
   StatusRuntimeException failed(CairnException e) {
     switch (e.code()) {
       case DISK_FULL, DISK_FAILED, FILE_CORRUPT, BUG -> onFatal.accept(e);

@@ -16,19 +16,17 @@ import java.util.function.Consumer;
 import kvproto.pdpb.PDGrpc;
 import org.jspecify.annotations.Nullable;
 
-/// The one port that clients are given: gRPC, its health service, and HTTP/1.1. What it serves
-/// changes with what this PD is.
+/// PD's client port, which serves gRPC, the gRPC health service and HTTP/1.1. The services depend
+/// on this member's role; pings are served in every role.
 ///
-/// Whoever is there answers pings.
-///
-/// | this PD | `pdpb.PD` | etcd's API, HTTP |
+/// | role | `pdpb.PD` | etcd API, HTTP |
 /// |---|---|---|
-/// | leads | everything | everything |
-/// | has just begun to | who the members are, timestamps; else "not leader" | "no leader" |
-/// | does not | who the members are; else "not leader" | asked of the leader |
+/// | leader | everything | everything |
+/// | leader, still loading | discovery and TSO; else "not leader" | "no leader" |
+/// | follower | discovery; else "not leader" | forwarded to the leader |
 ///
-/// A client that cannot reach the leader says so in the header `pd-forwarded-host`: then its calls
-/// of `pdpb.PD` are asked of the leader, too.
+/// A follower also forwards `pdpb.PD` calls with the header `pd-forwarded-host`, which clients set
+/// when they cannot reach the leader.
 public final class ClientPort implements AutoCloseable {
   private static final int EVENT_LOOPS = 2;
   private static final String CUT_OFF = "pd-forwarded-host";
@@ -48,7 +46,7 @@ public final class ClientPort implements AutoCloseable {
     this.clock = clock;
   }
 
-  /// What a PD serves that does not lead.
+  /// The services of a follower.
   private record Follower(
       Membership membership, HealthStatusManager health, Pages pages, PdTls tls, String version) {
     void addTo(ServerBuilder server) {
@@ -73,14 +71,13 @@ public final class ClientPort implements AutoCloseable {
     }
   }
 
-  /// Listens, and serves as a PD that does not lead. Throws [dev.cairn.base.error.CairnException]:
-  /// ADDRESS_IN_USE if somebody else does, CONFIG_INVALID if the address is not this machine's.
+  /// Starts listening, as a follower. Throws [dev.cairn.base.error.CairnException]: ADDRESS_IN_USE,
+  /// or CONFIG_INVALID if the address is not local.
   ///
-  /// @param listen an interface's name or address, and its port; 0 for any free one
-  /// @param pages are shown whatever this PD is
-  /// @param tls how it is secured; stays the caller's
-  /// @param version what PD calls itself, `x.y.z`
-  /// @param times hears how long answers take
+  /// @param listen the interface and port; port 0 picks a free one
+  /// @param pages served in every role
+  /// @param tls owned by the caller
+  /// @param version PD's version, `x.y.z`
   public static ClientPort open(
       HostPort listen,
       Membership membership,
@@ -101,19 +98,17 @@ public final class ClientPort implements AutoCloseable {
     return Doorkeeper.methods();
   }
 
-  /// From now on this PD leads, but remembers only enough to give timestamps.
+  /// Starts serving TSO while the new leader loads the rest of its state.
   public void serveTimestamps(
       TimestampOracle oracle, PdService.Threads threads, Consumer<Throwable> onFatal) {
     var calls = new Calls(follower.membership.clusterId(), () -> false, threads, onFatal);
     port.serve(server -> follower.addTo(server, out -> new TsoStream(calls, oracle, out)));
   }
 
-  /// From now on this PD leads.
+  /// Starts serving as leader.
   ///
-  /// @param pd what is served
-  /// @param limits how much of it
-  /// @param others services beside, as etcd's
-  /// @param http adds what is served over HTTP
+  /// @param others additional gRPC services, such as etcd's
+  /// @param http registers the HTTP routes
   public void serve(
       PdService pd,
       MethodLimits limits,
@@ -132,17 +127,15 @@ public final class ClientPort implements AutoCloseable {
     });
   }
 
-  /// From now on it does not.
   public void serveAsFollower() {
     port.serve(follower::addTo);
   }
 
-  /// The port that clients connect to.
   public int number() {
     return port.number();
   }
 
-  /// Tells health checks to go elsewhere.
+  /// Makes gRPC health checks report NOT_SERVING.
   public void refuseHealth() {
     health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, ServingStatus.NOT_SERVING);
   }

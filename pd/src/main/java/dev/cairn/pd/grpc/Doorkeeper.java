@@ -23,20 +23,19 @@ import kvproto.pdpb.PDGrpc;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Turns calls away before anything is made of them: questions while there are too many, and what
-/// people have limited. Clients of TiKV wait for a while when they read RESOURCE_EXHAUSTED, and ask
-/// again.
+/// Rejects calls before they are decoded: queries under overload, and calls over a configured
+/// limit. TiKV clients back off and retry on RESOURCE_EXHAUSTED.
 ///
-/// Who asks is told by the connection: clients have one, whatever they call themselves.
+/// Clients are identified by connection, as each has one whatever name it reports.
 final class Doorkeeper extends SimpleDecoratingHttpService {
   private static final Logger log = LoggerFactory.getLogger(Doorkeeper.class);
   private static final long QUIET_NANOS = Duration.ofMinutes(1).toNanos();
 
-  /// What upstream's PD says; clients look at the status.
+  /// Upstream PD's text; clients check the status code.
   static final String TOO_MANY = "[PD:server:ErrRateLimitExceeded]rate limit exceeded";
 
-  /// What can be asked a little later as well. Everything else goes on: timestamps, heartbeats,
-  /// splits, who the members are.
+  /// Queries that can be retried later. Other calls, such as TSO, heartbeats, splits and member
+  /// discovery, are never shed.
   private static final Set<String> QUESTIONS =
       Stream.<MethodDescriptor<?, ?>>of(
               PDGrpc.getGetRegionMethod(),
@@ -109,7 +108,7 @@ final class Doorkeeper extends SimpleDecoratingHttpService {
             .build());
   }
 
-  /// Once a minute at most, however many are turned away.
+  /// Logs at most once a minute.
   private void tell(ServiceRequestContext context) {
     long told = toldNanos.get();
     long now = clock.monotonicNanos();
@@ -117,7 +116,8 @@ final class Doorkeeper extends SimpleDecoratingHttpService {
       log.atWarn()
           .addKeyValue("method", context.path())
           .addKeyValue("client", context.remoteAddress())
-          .log("more is asked than PD can answer: clients are told to come back later");
+          .log(
+              "PD is overloaded; rejecting queries with RESOURCE_EXHAUSTED so that clients back off and retry");
     }
   }
 }

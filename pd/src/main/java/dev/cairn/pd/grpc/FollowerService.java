@@ -14,25 +14,23 @@ import kvproto.pdpb.TsoRequest;
 import kvproto.pdpb.TsoResponse;
 import org.jspecify.annotations.Nullable;
 
-/// The part of `pdpb.PD` that a PD serves which does not lead: who does; and, if it has just begun
-/// to lead and does not remember the rest yet, timestamps. Everything else is refused by
-/// [NotLeader] before it comes here.
+/// The part of `pdpb.PD` that a follower serves: member discovery, plus TSO on a new leader that is
+/// still loading its state. [NotLeader] rejects all other calls first.
 final class FollowerService extends PDGrpc.PDImplBase {
   private final Introduction introduction;
   private final @Nullable Timestamps timestamps;
 
-  /// Gives timestamps on a stream.
   interface Timestamps {
     StreamObserver<TsoRequest> on(StreamObserver<TsoResponse> out);
   }
 
-  /// Without `timestamps`, asking for them is refused as well.
+  /// TSO is rejected too if `timestamps` is null.
   FollowerService(Introduction introduction, @Nullable Timestamps timestamps) {
     this.introduction = introduction;
     this.timestamps = timestamps;
   }
 
-  /// With all that it does not serve refused.
+  /// This service with the interceptor that rejects leader-only calls.
   ServerServiceDefinition guarded() {
     return ServerInterceptors.intercept(this, new NotLeader(timestamps != null));
   }

@@ -36,8 +36,8 @@ import kvproto.pdpb.SetGlobalGCBarrierRequest;
 import kvproto.pdpb.SetGlobalGCBarrierResponse;
 import org.jspecify.annotations.Nullable;
 
-/// The GC state, safe point and barrier calls. For a keyspace without keyspace-level GC, reads and
-/// barriers apply to the cluster scope and advances are refused, as upstream.
+/// Handles the GC state, safe point and barrier RPCs. For a keyspace without keyspace-level GC,
+/// reads and barriers apply to the cluster scope and advances are rejected, as upstream.
 record GcCalls(Calls calls, GcStates states) {
   GetGCStateResponse state(GetGCStateRequest request) {
     int keyspace = keyspace(request.hasKeyspaceScope(), request.getKeyspaceScope());
@@ -214,7 +214,7 @@ record GcCalls(Calls calls, GcStates states) {
         : scope.getKeyspaceId();
   }
 
-  /// Clients of these calls look for refusals in the header.
+  /// Clients of these RPCs expect errors in the response header.
   private <R, T> T answer(
       Supplier<@Nullable R> work, BiFunction<ResponseHeader, @Nullable R, T> shape) {
     var header = calls.okOnceBootstrapped();

@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The streams on which stores report the Regions they lead and hear what to do with them. Orders
-/// go to the store of the Region's leader on the stream it opened last.
+/// Handles the stores' Region heartbeat streams. Scheduling commands go to the store of the
+/// Region's leader, on its most recent stream.
 ///
-/// To a new leader of PD all stores report all that they lead at once. It takes in only as much as
-/// leaves time for clients; the rest waits where it comes from. Thread-safe.
+/// After a PD leader change, all stores report all their Regions at once. Processing is throttled
+/// to leave time for clients, and flow control holds the rest back at the stores. Thread-safe.
 public final class HeartbeatStreams {
   private static final Logger log = LoggerFactory.getLogger(HeartbeatStreams.class);
 
-  /// Of one core, without what it takes to receive them, which is as much again.
+  /// The fraction of one core for processing heartbeats. Receiving them costs as much again.
   private static final double SHARE = 0.4;
 
   private static final int AT_ONCE = 16;
@@ -41,7 +41,7 @@ public final class HeartbeatStreams {
   private final ConcurrentHashMap<Long, Stream> byStore = new ConcurrentHashMap<>();
   private volatile boolean closed;
 
-  /// `patient` waits for the time to go on.
+  /// `patient` resumes throttled streams.
   HeartbeatStreams(Calls calls, Driver driver, Clock clock, Loop patient) {
     this.calls = calls;
     this.driver = driver;
@@ -50,8 +50,8 @@ public final class HeartbeatStreams {
     this.share = new TimeShare(clock, SHARE);
   }
 
-  /// Sends every order to the store of its leader; one whose store has no stream is dropped, it
-  /// will be made again.
+  /// Sends each command to the store of the Region's leader. If that store has no stream, the
+  /// command is dropped; it is issued again later.
   public void send(List<Order> orders) {
     for (Order order : orders) {
       var stream = byStore.get(order.leader().store());
@@ -61,7 +61,7 @@ public final class HeartbeatStreams {
     }
   }
 
-  /// Ends all streams, so that stores look for another PD.
+  /// Ends all streams, so that stores look for the new leader.
   public void close() {
     closed = true;
     byStore.values().forEach(Stream::turnAway);
@@ -71,7 +71,7 @@ public final class HeartbeatStreams {
     return new Stream((ServerCallStreamObserver<RegionHeartbeatResponse>) out);
   }
 
-  /// One stream. Reports come in on one thread; orders leave from any.
+  /// One store's stream. Heartbeats arrive on one thread; commands are sent from any.
   private final class Stream implements StreamObserver<RegionHeartbeatRequest> {
     private final ServerCallStreamObserver<RegionHeartbeatResponse> out;
     private @Nullable Long store;
@@ -160,7 +160,7 @@ public final class HeartbeatStreams {
                 Status.UNKNOWN.withDescription(
                     "invalid store ID " + unknown.store() + ", not found"));
         case RegionBeat.TombstoneStore _ -> {
-          // Its own heartbeats tell it.
+          // The store learns of this from its store heartbeat.
         }
       }
     }

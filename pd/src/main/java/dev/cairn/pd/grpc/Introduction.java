@@ -7,17 +7,17 @@ import kvproto.pdpb.GetMembersResponse;
 import kvproto.pdpb.ResponseHeader;
 import kvproto.pdpb.ServiceMode;
 
-/// What every PD answers, whether it leads or not, and before anybody knows the cluster's id.
+/// Handles the discovery RPCs, which every member serves and clients call before they know the
+/// cluster id.
 ///
-/// @param membership who the members are
-/// @param version what PD calls itself, `x.y.z`
+/// @param version PD's version, `x.y.z`
 record Introduction(Membership membership, String version) {
-  /// Throws UNAVAILABLE while the cluster has no id, since clients would keep 0 for it.
+  /// Throws UNAVAILABLE until the cluster has an id, as clients would cache the 0.
   private ResponseHeader header() {
     long cluster = membership.clusterId();
     if (cluster == 0) {
       throw Status.UNAVAILABLE
-          .withDescription("server not started: this cluster's PDs have not elected a leader yet")
+          .withDescription("server not started: the PD cluster has not elected a leader yet")
           .asRuntimeException();
     }
     return ResponseHeader.newBuilder().setClusterId(cluster).build();

@@ -5,24 +5,23 @@ import dev.cairn.pd.member.Member;
 import dev.cairn.pd.member.Membership;
 import java.util.function.Consumer;
 
-/// How the leader learns what the others are called and where clients reach them: it asks them.
+/// Polls the other members, on the leader, for their names, client URLs and format levels.
 ///
-/// For one thread.
+/// Not thread-safe.
 public final class Introductions {
-  /// How many times those are passed over that have said it before: they may have moved.
+  /// Members with known client URLs are polled only once in this many rounds, in case they moved.
   private static final int PASSED_OVER = 10;
 
   private final PeerLinks links;
   private final Membership membership;
   private int times;
 
-  /// Asks the members over `links`.
   public Introductions(PeerLinks links, Membership membership) {
     this.links = links;
     this.membership = membership;
   }
 
-  /// Asks the other members for their format levels, and passes the answers to `formats`.
+  /// Fetches the other members' format levels and reports them to `formats`.
   public void askFormats(FormatCoordinator formats) {
     long self = membership.self().id();
     for (var member : membership.everybody()) {
@@ -32,8 +31,8 @@ public final class Introductions {
     }
   }
 
-  /// Asks the others, to be called from time to time. `told` hears what each that answers says of
-  /// itself, on a thread that must not be held up.
+  /// Runs one polling round; call periodically. `told` receives each responding member's own record
+  /// and must not block.
   public void ask(Consumer<Member> told) {
     long self = membership.self().id();
     boolean all = times % PASSED_OVER == 0;

@@ -16,26 +16,26 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Gives keyspaces Regions of their own, as TiKV's PD does: its clients scan on until a Region ends
-/// where their keyspace does. The first time that somebody looks for one, Regions are divided
-/// there, and a label keeps them apart from then on.
+/// Splits Regions at keyspace boundaries, as upstream PD does, because clients scan until a Region
+/// ends where their keyspace does. The split happens when a keyspace is first loaded; a Region
+/// label rule then prevents merges across the boundaries.
 ///
-/// @param orders takes what is to be sent to leaders at once
-/// @param loop looks how far the Regions have come
+/// @param orders sends scheduling commands to Region leaders immediately
+/// @param loop polls the progress of the splits
 record KeyspaceBounds(Driver driver, Consumer<List<Order>> orders, Clock clock, Loop loop) {
-  /// Clients wait for two seconds.
+  /// Below the clients' timeout of two seconds.
   private static final Duration PATIENCE = Duration.ofMillis(1_500);
 
   private static final int RETRIES = 4;
 
-  /// Whether there is nothing left to do, or nothing to divide yet.
+  /// Whether the label rule exists, or the cluster is not bootstrapped and has no Region to split.
   boolean areKept(int keyspace) {
     return !driver.isBootstrapped()
         || driver.scheduling(scheduling -> scheduling.labels().rule(rule(keyspace)) != null);
   }
 
-  /// Divides Regions; `done` hears, once, when that has happened or takes too long. Waits for the
-  /// disk.
+  /// Adds the label rule, blocking on its commit, and starts the splits. Runs `done` once, when
+  /// they finish or time out.
   void keep(int keyspace, Runnable done) {
     var ranges = List.of(range('r', keyspace), range('x', keyspace));
     var label =
@@ -70,7 +70,7 @@ record KeyspaceBounds(Driver driver, Consumer<List<Order>> orders, Clock clock, 
 
           @Override
           public void failed(CairnException cause) {
-            // Whoever leads next goes by the label.
+            // The label rule makes the next leader finish the splits.
             done.run();
           }
         });
@@ -80,7 +80,7 @@ record KeyspaceBounds(Driver driver, Consumer<List<Order>> orders, Clock clock, 
     return "keyspaces/" + keyspace;
   }
 
-  /// All keys of a keyspace: of raw pairs ('r') or of transactions ('x').
+  /// A keyspace's key range for raw ('r') or transactional ('x') data.
   private static KeyRange range(char mode, int keyspace) {
     return new KeyRange(bound(mode, keyspace), bound(mode, keyspace + 1));
   }

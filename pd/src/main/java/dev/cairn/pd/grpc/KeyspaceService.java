@@ -24,15 +24,14 @@ import kvproto.pdpb.ErrorType;
 import kvproto.pdpb.ResponseHeader;
 import org.jspecify.annotations.Nullable;
 
-/// The service `keyspacepb.Keyspace`, by which clients of API V2 learn the id of their keyspace.
-/// Refusals are in the header. Thread-safe.
+/// The `keyspacepb.Keyspace` service, from which API V2 clients get their keyspace id. Errors are
+/// returned in the response header. Thread-safe.
 public final class KeyspaceService extends KeyspaceGrpc.KeyspaceImplBase {
   private final Calls calls;
   private final Keyspaces keyspaces;
   private final KeyspaceBounds bounds;
 
-  /// Serves `keyspaces` beside `pd`, which works with `rooms` and `threads`; `patient` runs what
-  /// waits for Regions, `onFatal` hears what PD cannot go on with.
+  /// `patient` runs the boundary splits; `onFatal` receives failures that must stop PD.
   public KeyspaceService(
       Keyspaces keyspaces,
       PdService pd,
@@ -47,7 +46,7 @@ public final class KeyspaceService extends KeyspaceGrpc.KeyspaceImplBase {
 
   @Override
   public void loadKeyspace(LoadKeyspaceRequest request, StreamObserver<LoadKeyspaceResponse> out) {
-    // With it, answering a client that has gone is no error.
+    // With a cancel handler set, responding to a disconnected client does not throw.
     ((ServerCallStreamObserver<LoadKeyspaceResponse>) out).setOnCancelHandler(() -> {});
     if (!calls.admits(request.getHeader(), out)) {
       return;

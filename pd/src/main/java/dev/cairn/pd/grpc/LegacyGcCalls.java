@@ -21,8 +21,8 @@ import kvproto.pdpb.UpdateServiceGCSafePointResponse;
 import kvproto.pdpb.UpdateServiceSafePointV2Request;
 import kvproto.pdpb.UpdateServiceSafePointV2Response;
 
-/// The GC calls that upstream has deprecated. Those that end in V2 name a keyspace; the others
-/// apply to the cluster scope. A refusal is a gRPC status.
+/// Handles the GC RPCs that upstream has deprecated. Those ending in V2 name a keyspace; the others
+/// apply to the cluster scope. Errors are returned as gRPC statuses.
 record LegacyGcCalls(Calls calls, GcStates states) {
   GetGCSafePointResponse get() {
     var out = GetGCSafePointResponse.newBuilder().setHeader(calls.okOnceBootstrapped());

@@ -7,7 +7,7 @@ import kvproto.pdpb.GetClusterConfigResponse;
 import kvproto.pdpb.PutClusterConfigRequest;
 import kvproto.pdpb.PutClusterConfigResponse;
 
-/// Calls about the cluster's settings.
+/// Handles `GetClusterConfig` and `PutClusterConfig`.
 final class MemberCalls {
   private final Calls calls;
   private final Driver driver;

@@ -8,7 +8,7 @@ import io.grpc.Status;
 import java.util.Set;
 import kvproto.pdpb.PDGrpc;
 
-/// Refuses what only the leader may answer. Clients match the text, and then ask who leads.
+/// Rejects leader-only RPCs on a follower. Clients match the text and then look up the leader.
 final class NotLeader implements ServerInterceptor {
   private static final Set<String> ANSWERED =
       Set.of(

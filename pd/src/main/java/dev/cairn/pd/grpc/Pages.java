@@ -19,23 +19,22 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The pages that a PD shows whether it leads or not.
+/// The HTTP status routes that every member serves locally, whatever its role.
 ///
-/// @param known read what is known already, and are answered at once
-/// @param gathered have to look first
-/// @param answering who looks
+/// @param known routes that read cached state and run on the event loop
+/// @param gathered routes that may block and run on another thread
 public record Pages(List<StatusRoute> known, List<StatusRoute> gathered, Answering answering) {
-  /// How pages are answered that take long.
+  /// What the slow routes need.
   ///
-  /// @param questions for everybody's
-  /// @param loops for those that only some may see, which may take minutes
-  /// @param tls says who they are
+  /// @param questions runs the public routes
+  /// @param loops spawns threads for the guarded routes, which may take minutes
+  /// @param tls decides which clients may use the guarded routes
   public record Answering(Loops.Pool questions, Loops loops, Tls tls) {}
 
   private static final List<HttpMethod> READING = List.of(HttpMethod.GET, HttpMethod.HEAD);
   private static final List<String> PINGS = List.of("/pd/ping", "/pd/api/v1/ping");
 
-  /// These and others that have to look first.
+  /// Returns a copy with additional slow routes.
   public Pages with(List<StatusRoute> more) {
     return new Pages(known, Stream.concat(gathered.stream(), more.stream()).toList(), answering);
   }
@@ -95,7 +94,7 @@ public record Pages(List<StatusRoute> known, List<StatusRoute> gathered, Answeri
     if (!isTrusted(context)) {
       return shown(Visitor.refusal(page.path()));
     }
-    // For as long as somebody wants a profile to take.
+    // A profile runs for as long as the client asks.
     context.clearRequestTimeout();
     return gather(
         page.reading(),
@@ -122,7 +121,7 @@ public record Pages(List<StatusRoute> known, List<StatusRoute> gathered, Answeri
         : HttpResponse.of(
             HttpStatus.SERVICE_UNAVAILABLE,
             MediaType.PLAIN_TEXT_UTF_8,
-            "too much is asked of PD; try again later\n");
+            "PD is overloaded; try again later\n");
   }
 
   private static HttpResponse show(StatusRoute.Handler page, @Nullable String asked) {

@@ -102,8 +102,8 @@ import kvproto.pdpb.UpdateServiceGCSafePointResponse;
 import kvproto.pdpb.UpdateServiceSafePointV2Request;
 import kvproto.pdpb.UpdateServiceSafePointV2Response;
 
-/// The service `pdpb.PD`: which call goes where, and which of them wait for the disk. What is not
-/// here answers UNIMPLEMENTED. Thread-safe.
+/// The `pdpb.PD` service on the leader. Routes each RPC to its handler and thread pool; other RPCs
+/// return UNIMPLEMENTED. Thread-safe.
 public final class PdService extends PDGrpc.PDImplBase {
   private final Calls calls;
   private final Driver driver;
@@ -119,17 +119,9 @@ public final class PdService extends PDGrpc.PDImplBase {
   private final LegacyGcCalls legacyGc;
   private final HeartbeatStreams heartbeats;
 
-  /// What the service speaks for.
+  /// The leader's components that the RPCs use.
   ///
-  /// @param clock of this machine
-  /// @param membership who answers
-  /// @param driver stores and Regions
-  /// @param oracle timestamps
-  /// @param external the one that clients keep here
-  /// @param ids new ids
-  /// @param safePoints of garbage collection
-  /// @param formats the format level
-  /// @param version what PD calls itself, `x.y.z`
+  /// @param version PD's version, `x.y.z`
   public record Rooms(
       Clock clock,
       Membership membership,
@@ -141,14 +133,14 @@ public final class PdService extends PDGrpc.PDImplBase {
       FormatCoordinator formats,
       String version) {}
 
-  /// Where calls run that event loops must not wait for.
+  /// The pools for RPCs that must not block an event loop.
   ///
-  /// @param durable those that wait for the disk
-  /// @param questions those that take long by themselves
+  /// @param durable for RPCs that wait for a metadata commit
+  /// @param questions for slow queries
   public record Threads(Loops.Pool durable, Loops.Pool questions) {}
 
-  /// A service over `rooms`; `patient` runs what waits for Regions, `onFatal` hears what PD cannot
-  /// go on with.
+  /// `patient` runs split and scatter jobs and resumes throttled heartbeat streams; `onFatal`
+  /// receives failures that must stop PD.
   public PdService(Rooms rooms, Threads threads, Loop patient, Consumer<Throwable> onFatal) {
     this.calls =
         new Calls(rooms.membership.clusterId(), rooms.driver::isBootstrapped, threads, onFatal);
@@ -166,25 +158,25 @@ public final class PdService extends PDGrpc.PDImplBase {
     this.wishes = new RegionWishes(calls, rooms.driver, patient, heartbeats::send);
   }
 
-  /// Ends streams, and refuses the calls that still wait for what is done in rounds. To be called
-  /// once the loop given for them has ended.
+  /// Ends the query streams and fails pending split and scatter RPCs. Call after the job loop has
+  /// stopped.
   public void close() {
     wishes.close();
     queries.close();
   }
 
-  /// The streams on which orders leave.
+  /// The streams that carry scheduling commands to stores.
   public HeartbeatStreams heartbeats() {
     return heartbeats;
   }
 
-  /// Asked before the cluster's id is known, so that the header is not checked.
+  /// The header is not checked, as clients call this before they know the cluster id.
   @Override
   public void getMembers(GetMembersRequest request, StreamObserver<GetMembersResponse> out) {
     FollowerService.answer(out, introduction::members);
   }
 
-  /// Asked before the cluster's id is known, so that the header is not checked.
+  /// The header is not checked, as clients call this before they know the cluster id.
   @Override
   public void getClusterInfo(
       GetClusterInfoRequest request, StreamObserver<GetClusterInfoResponse> out) {
@@ -328,7 +320,8 @@ public final class PdService extends PDGrpc.PDImplBase {
     calls.answer(request.getHeader(), out, () -> regions.operator(request));
   }
 
-  /// The one oracle there is speaks for all. Durably, because a timestamp may need a new window.
+  /// There is only one TSO, so its next timestamp is the minimum. That may need to persist a new
+  /// window.
   @Override
   public void getMinTS(GetMinTSRequest request, StreamObserver<GetMinTSResponse> out) {
     calls.answerDurably(

@@ -25,7 +25,7 @@ import kvproto.pdpb.ResponseHeader;
 import kvproto.pdpb.SplitRegion;
 import kvproto.pdpb.TransferLeader;
 
-/// What PD knows, as `pdpb` has it.
+/// Converts between PD's types and `pdpb` messages.
 final class PdpbCodec {
   private static final int PERCENT = 100;
   private static final int MICROS_PER_MILLI = 1_000;
@@ -77,7 +77,7 @@ final class PdpbCodec {
     return out.build();
   }
 
-  /// A report; throws [IllegalArgumentException] if its Region's range runs backwards.
+  /// Throws [IllegalArgumentException] if the Region's end key is before its start key.
   static RegionInfo fromProto(RegionHeartbeatRequest report) {
     var leader = report.hasLeader() && report.getLeader().getId() != 0 ? report.getLeader() : null;
     return new RegionInfo(

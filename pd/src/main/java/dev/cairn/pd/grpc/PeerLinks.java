@@ -31,7 +31,7 @@ import kvproto.pdpb.GetMembersResponse;
 import kvproto.pdpb.PDGrpc;
 import org.jspecify.annotations.Nullable;
 
-/// This PD's connections to the others, and the port on which they reach it. A PD that is alone has
+/// This member's connections to the other PD members, and its peer port. A standalone PD has
 /// neither.
 public final class PeerLinks implements AutoCloseable {
   private static final int SNAPSHOTS_MAX = 4;
@@ -69,11 +69,11 @@ public final class PeerLinks implements AutoCloseable {
     }
   }
 
-  /// Connections to the members.
+  /// Creates the connections; [#serve] opens the port.
   ///
-  /// @param tls how they are secured; stays the caller's
-  /// @param listen where the others reach this PD, null if there shall be none
-  /// @param incoming where snapshots arrive
+  /// @param tls owned by the caller
+  /// @param listen the peer listen URL, or null for a standalone PD
+  /// @param incoming the directory for received snapshots
   public static PeerLinks open(
       Env env, Membership membership, PdTls tls, @Nullable URI listen, Path incoming) {
     return new PeerLinks(env, membership, tls, listen, incoming);
@@ -83,16 +83,16 @@ public final class PeerLinks implements AutoCloseable {
     return URI.create(member.peerUrls().getFirst()).getAuthority();
   }
 
-  /// Asks that member whom it knows: itself first, then the others. `told` hears it once, on a
-  /// thread that must not be held up; nobody if there is no answer.
+  /// Fetches the members known to `member`, itself first. `told` is called once and must not block;
+  /// it gets an empty list if there is no response.
   void ask(Member member, Consumer<List<Member>> told) {
     getMembers(
         member,
         answer -> told.accept(answer.getMembersList().stream().map(PdpbCodec::fromProto).toList()));
   }
 
-  /// Asks that member for its format levels. `callback` is called once and must not block; it gets
-  /// null if that member does not answer.
+  /// Fetches the member's format levels. `callback` is called once and must not block; it gets null
+  /// if there is no response.
   void askFormat(Member member, Consumer<@Nullable MemberFormat> callback) {
     getMembers(
         member,
@@ -137,14 +137,14 @@ public final class PeerLinks implements AutoCloseable {
     }
   }
 
-  /// Carries Raft's messages to the others.
+  /// The transport for Raft messages to the other members.
   public Transport transport() {
     return transport == null ? new ToNobody() : transport;
   }
 
-  /// Lets the others in: what they say goes to `inbound`.
+  /// Opens the peer port and delivers received messages to `inbound`.
   ///
-  /// @param self this PD, with the address at which clients reach it
+  /// @param self this member, with its client URLs
   /// @param format called when another member asks for its format levels; must not block
   public void serve(
       Inbound inbound, Member self, Supplier<MemberFormat> format, Consumer<Throwable> onFatal)
@@ -178,7 +178,7 @@ public final class PeerLinks implements AutoCloseable {
     }
   }
 
-  /// For a PD that is alone.
+  /// The transport of a standalone PD.
   private static final class ToNobody implements Transport {
     @Override
     public void send(GroupMessage message) {}

@@ -8,7 +8,7 @@ import kvproto.raft_serverpb.SnapshotChunk;
 import kvproto.tikvpb.BatchRaftMessage;
 import kvproto.tikvpb.TikvGrpc;
 
-/// Raft's messages and snapshots between PDs, on the same methods as between stores.
+/// Receives Raft messages and snapshots from other PD members, on the same RPCs that stores use.
 final class PeerService extends TikvGrpc.TikvImplBase {
   private final RaftReceiver receiver;
 

@@ -24,23 +24,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A port that speaks gRPC and HTTP/1.1, and whose services can be exchanged while it is open.
+/// A gRPC and HTTP/1.1 server whose services can be replaced while it is running.
 ///
-/// Pings are welcome at any rate and without calls; connections and streams may be quiet for as
-/// long as they like; a message may have up to [#MESSAGE_BYTES_MAX] bytes.
+/// It allows keepalive pings at any rate and without calls, has no idle timeout, and accepts
+/// messages of up to [#MESSAGE_BYTES_MAX] bytes.
 final class Port implements AutoCloseable {
-  /// The longest message that is taken.
   static final int MESSAGE_BYTES_MAX = 256 << 20;
 
-  /// How many calls a client may give up within the window, on one connection, before it is cut
-  /// off. Armeria's own limit, 400 a minute, is reached by an honest client within seconds.
+  /// How many calls a client may cancel per window before its connection is closed. A normal client
+  /// can reach Armeria's default, 400 a minute, within seconds.
   private static final int RESETS_MAX = 100_000;
 
   private static final int RESETS_WINDOW_SECONDS = 10;
 
   private static final int READ_BYTES = 4 << 10;
 
-  /// How long a call under way may still take when PD stops.
+  /// The grace period for calls in flight at shutdown.
   private static final long DRAIN_MICROS = 100_000;
 
   private final Server server;
@@ -53,24 +52,22 @@ final class Port implements AutoCloseable {
     this.tls = tls;
   }
 
-  /// Where a port listens, and what it is made of.
+  /// The address and threads of a server.
   ///
-  /// @param flag names the address in errors
-  /// @param host a name or an address, IPv6 without brackets
-  /// @param number 0 for any free one
-  /// @param threads begins the names of its threads
-  /// @param threadCount how many answer
-  /// @param tls how it is secured; stays the caller's
+  /// @param flag the flag to name in error messages
+  /// @param host a host name or IP address, IPv6 without brackets
+  /// @param number 0 for any free port
+  /// @param threads the thread name prefix
+  /// @param tls owned by the caller
   record Place(String flag, String host, int number, String threads, int threadCount, PdTls tls) {}
 
-  /// Listens. Throws [CairnException]: ADDRESS_IN_USE if somebody else does, CONFIG_INVALID if the
-  /// address is not this machine's.
+  /// Starts listening. Throws [CairnException]: ADDRESS_IN_USE, or CONFIG_INVALID if the address is
+  /// not local.
   static Port open(Place place, Consumer<ServerBuilder> services) {
     var address = new InetSocketAddress(place.host(), place.number());
     if (address.isUnresolved()) {
       throw new CairnException(
-          ErrorCode.CONFIG_INVALID,
-          place.flag() + ": the host '" + place.host() + "' is not known here");
+          ErrorCode.CONFIG_INVALID, place.flag() + ": cannot resolve host '" + place.host() + "'");
     }
     var eventLoops = new PortLoops(place.threads() + "-io", place.threadCount());
     var acceptor = new PortLoops(place.threads() + "-accept", 1);
@@ -95,21 +92,21 @@ final class Port implements AutoCloseable {
       ServerBuilder builder, PdTls tls, Consumer<ServerBuilder> services) {
     tls.secure(builder);
     builder
-        // Empty: nobody collects from it, and several servers in one process do not meet there.
+        // An empty registry: nothing scrapes it, and servers in one process do not share it.
         .meterRegistry(new CompositeMeterRegistry())
         .requestTimeoutMillis(0)
         .idleTimeoutMillis(0)
         .connectionDrainDurationMicros(DRAIN_MICROS)
         .maxRequestLength(MESSAGE_BYTES_MAX)
-        // A little of each connection in turn: who sends much must not keep the others waiting.
+        // Read a little from each connection in turn, so that a busy one cannot starve others.
         .childChannelOption(
             ChannelOption.RECVBUF_ALLOCATOR,
             new FixedRecvByteBufAllocator(READ_BYTES).maxMessagesPerRead(1))
-        // While stores are down, clients give up many short calls; that is no attack.
+        // Clients legitimately cancel many short calls while stores are down.
         .http2MaxResetFramesPerWindow(RESETS_MAX, RESETS_WINDOW_SECONDS)
-        // A stream may be open for months: single messages are what is bounded there.
+        // A stream may stay open for months, so limit its messages and not its total length.
         .decorator(Port::withoutEnd)
-        // Each of those would be reported with its stack trace.
+        // Armeria would log each of these with its stack trace.
         .unloggedExceptionsReportIntervalMillis(0);
     services.accept(builder);
   }
@@ -123,25 +120,24 @@ final class Port implements AutoCloseable {
     return service.serve(context, request);
   }
 
-  /// gRPC services, to be added to and built.
+  /// A gRPC service builder with PD's limits.
   static GrpcServiceBuilder grpc() {
     return GrpcService.builder()
         .maxRequestMessageLength(MESSAGE_BYTES_MAX)
-        // Preparing for JSON as well would take more than a second of every start.
+        // Setting up JSON as well would add more than a second to every start.
         .supportedSerializationFormats(GrpcSerializationFormats.PROTO);
   }
 
-  /// Serves these from now on, instead of what was served. Calls under way go on with the old ones.
+  /// Replaces the services. Calls in flight continue on the old ones.
   void serve(Consumer<ServerBuilder> services) {
     server.reconfigure(builder -> configure(builder, tls, services));
   }
 
-  /// The number that clients connect to.
   int number() {
     return server.activeLocalPort();
   }
 
-  /// Threads to call others from.
+  /// The event loops, which outgoing calls may share.
   EventLoopGroup eventLoops() {
     return eventLoops;
   }

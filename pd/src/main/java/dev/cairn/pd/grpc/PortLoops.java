@@ -8,8 +8,8 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/// Netty's event loops of the client port. They end as soon as they have nothing left to do, while
-/// Netty's own wait for two more quiet seconds, and Armeria leaves no choice about its acceptor.
+/// Netty event loops that shut down without the default two-second quiet period, which Armeria does
+/// not let callers configure for its acceptor.
 final class PortLoops extends MultiThreadIoEventLoopGroup {
   PortLoops(String name, int threads) {
     super(

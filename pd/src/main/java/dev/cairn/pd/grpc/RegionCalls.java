@@ -29,7 +29,7 @@ import kvproto.pdpb.ScanRegionsResponse;
 import kvproto.pdpb.SplitID;
 import org.jspecify.annotations.Nullable;
 
-/// Calls about where keys live.
+/// Handles the Region lookup, scan, split id and operator RPCs.
 final class RegionCalls {
   private final Calls calls;
   private final Driver driver;
@@ -71,7 +71,7 @@ final class RegionCalls {
     return out.build();
   }
 
-  /// As clients are told of it.
+  /// The Region as reported to clients.
   Region toProto(RegionInfo info, boolean needBuckets) {
     var region = PdpbCodec.toProto(driver.asToBeAsked(info));
     var buckets = needBuckets ? driver.buckets(info) : null;
@@ -87,7 +87,7 @@ final class RegionCalls {
       var range = range(request.getStartKey(), request.getEndKey());
       for (RegionInfo info : driver.scan(range, request.getLimit())) {
         var region = PdpbCodec.toProto(driver.asToBeAsked(info));
-        // The first two are what clients of old read; every list has one element per Region.
+        // Older clients read the first two lists; every list has one element per Region.
         out.addRegionMetas(region.getRegion());
         out.addLeaders(region.hasLeader() ? region.getLeader() : Peer.getDefaultInstance());
         out.addRegions(region);

@@ -13,11 +13,11 @@ import kvproto.pdpb.QueryRegionResponse;
 import kvproto.pdpb.RegionResponse;
 import org.jspecify.annotations.Nullable;
 
-/// Where many keys live, on a stream that newer clients keep open instead of asking for one Region
-/// after the other: answers in the order of requests, one each.
+/// Handles `QueryRegion` streams, on which newer clients look up Regions in batches. Each request
+/// gets one response, in order.
 ///
-/// A client looks up the Region of its n-th key by the n-th id, so that there is one for each; 0
-/// for none. Thread-safe.
+/// Clients match the n-th key to the n-th Region id, so every key has one; 0 means no Region.
+/// Thread-safe.
 final class RegionQueries {
   private final Calls calls;
   private final Driver driver;
@@ -36,7 +36,7 @@ final class RegionQueries {
     return stream;
   }
 
-  /// Sends all clients to whoever leads now.
+  /// Ends all streams, so that clients look for the new leader.
   void close() {
     open.forEach(stream ->
         stream.end(Status.UNAVAILABLE.withDescription("not leader").asRuntimeException()));
@@ -91,7 +91,7 @@ final class RegionQueries {
 
     Stream(ServerCallStreamObserver<QueryRegionResponse> out) {
       this.out = out;
-      // With a handler set, an answer to a client that has gone is dropped instead of thrown.
+      // With a cancel handler set, responding to a disconnected client does not throw.
       out.setOnCancelHandler(this::leave);
     }
 

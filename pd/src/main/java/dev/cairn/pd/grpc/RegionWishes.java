@@ -30,11 +30,10 @@ import kvproto.pdpb.SplitAndScatterRegionsResponse;
 import kvproto.pdpb.SplitRegionsRequest;
 import kvproto.pdpb.SplitRegionsResponse;
 
-/// What clients want done to Regions and wait for: that they begin at certain keys, and that they
-/// are spread. Splits are awaited; of scattering only that it is under way, the rest is asked for
-/// with GetOperator.
+/// Handles the split and scatter RPCs. A split responds when it has finished; a scatter responds
+/// once its operators exist, and clients follow them with `GetOperator`.
 ///
-/// Thread-safe; the calls proceed on a loop of their own.
+/// Thread-safe; the jobs run on their own loop.
 final class RegionWishes {
   private static final int SCATTER_RETRIES_MAX = 30;
   private static final int AT_ONCE_MAX = 65_536;
@@ -45,7 +44,7 @@ final class RegionWishes {
   private final Consumer<List<Order>> orders;
   private final Set<StreamObserver<?>> waiting = ConcurrentHashMap.newKeySet();
 
-  /// `orders` takes what is to be sent at once.
+  /// `orders` sends scheduling commands immediately.
   RegionWishes(Calls calls, Driver driver, Loop loop, Consumer<List<Order>> orders) {
     this.calls = calls;
     this.driver = driver;
@@ -76,7 +75,7 @@ final class RegionWishes {
                     .build()));
   }
 
-  /// Of the Regions only those are scattered that begin at the keys at last.
+  /// Scatters only the Regions that start at the split keys once the split has finished.
   void splitAndScatter(
       SplitAndScatterRegionsRequest request, StreamObserver<SplitAndScatterRegionsResponse> out) {
     if (!admits(
@@ -139,14 +138,14 @@ final class RegionWishes {
                     .build()));
   }
 
-  /// Who asks for a single Region looks at nothing but this, and tries again.
+  /// A client that scatters a single Region checks only the header, and retries on an error.
   private ResponseHeader scattered(List<Long> ids) {
     return ids.size() == 1 && driver.region(ids.getFirst()) == null
         ? calls.refusal(ErrorType.REGION_NOT_FOUND, "region " + ids.getFirst() + " not found")
         : calls.ok();
   }
 
-  /// As clients of old ask: for one Region, not to be tried again.
+  /// The request form of older clients: one Region, no retries.
   private void scatterOne(ScatterRegionRequest request, StreamObserver<ScatterRegionResponse> out) {
     var answer = ScatterRegionResponse.newBuilder();
     try {
@@ -172,7 +171,7 @@ final class RegionWishes {
     answer(out, answer.build());
   }
 
-  /// Refuses who still waits. To be called once the loop has ended.
+  /// Fails the pending RPCs. Call after the loop has stopped.
   void close() {
     waiting.forEach(
         out -> out.onError(Status.UNAVAILABLE.withDescription("not leader").asRuntimeException()));
@@ -229,7 +228,8 @@ final class RegionWishes {
     }
     out.onError(
         Status.INVALID_ARGUMENT
-            .withDescription("at most " + AT_ONCE_MAX + " at once, not " + count)
+            .withDescription(
+                "at most " + AT_ONCE_MAX + " keys or Regions are allowed per request, not " + count)
             .asRuntimeException());
     return true;
   }

@@ -8,8 +8,8 @@ import kvproto.pdpb.ForceLeader;
 import kvproto.pdpb.RecoveryPlan;
 import kvproto.pdpb.StoreReport;
 
-/// What PD and stores tell each other when stores are lost for good, as `pdpb` has it. The term in
-/// a peer's hard state is that of its log's last entry.
+/// Converts unsafe recovery reports and plans to and from `pdpb`. The term in a peer's hard state
+/// is that of its last log entry.
 final class RescueCodec {
   private RescueCodec() {}
 

@@ -10,7 +10,8 @@ import kvproto.pdpb.GetMembersRequest;
 import kvproto.pdpb.GetMembersResponse;
 import kvproto.pdpb.PDGrpc;
 
-/// Tells other PDs of this one, and then of those that it knows, see [PeerLinks#ask].
+/// Serves `GetMembers` on the peer port: this member first, then the others it knows. See
+/// [PeerLinks#ask].
 final class SelfService extends PDGrpc.PDImplBase {
   private final Member self;
   private final Membership membership;

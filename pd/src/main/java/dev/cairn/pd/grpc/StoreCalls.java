@@ -31,7 +31,7 @@ import kvproto.pdpb.ResponseHeader;
 import kvproto.pdpb.StoreHeartbeatRequest;
 import kvproto.pdpb.StoreHeartbeatResponse;
 
-/// Calls about how the cluster begins, ids, and stores.
+/// Handles the bootstrap, id allocation and store RPCs.
 final class StoreCalls {
   private static final int IDS_MAX = 100_000;
 
@@ -73,13 +73,12 @@ final class StoreCalls {
   }
 
   AllocIDResponse allocId(AllocIDRequest request) {
-    // Old clients do not say how many: they want one.
+    // Older clients send no count and expect one id.
     int count = Math.max(1, request.getCount());
     if (count > IDS_MAX) {
-      throw new IllegalArgumentException(
-          "count of ids must not exceed " + IDS_MAX + ", it is " + count);
+      throw new IllegalArgumentException("id count must not exceed " + IDS_MAX + ", got " + count);
     }
-    // The answer carries the last id of the batch.
+    // The response carries the last id of the batch.
     long last = ids.next(count) + count - 1;
     return AllocIDResponse.newBuilder().setHeader(calls.ok()).setId(last).setCount(count).build();
   }
@@ -92,7 +91,7 @@ final class StoreCalls {
     long id = request.getStoreId();
     var store = driver.store(id);
     if (store == null) {
-      // Clients match the text up to here; what follows lets other stores give it up for good.
+      // Clients match the text up to "not found"; the suffix lets other stores stop retrying.
       boolean purged = driver.isPurged(id);
       throw Status.UNKNOWN
           .withDescription(

@@ -20,20 +20,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/// Asks all stores at once whether they serve, as load balancers do (`grpc.health.v1.Health`). For
-/// one thread.
+/// Probes all stores in parallel with the gRPC health check (`grpc.health.v1.Health`). Not
+/// thread-safe.
 public final class StoreProbes implements AutoCloseable {
   private final EventLoops eventLoops = EventLoops.open("pd-probes", 1);
   private final ChannelPool channels;
   private Set<String> asked = Set.of();
 
-  /// Over connections of its own, opened when they are needed and secured by `tls`.
+  /// Uses its own connections, opened on demand.
   public StoreProbes(Env env, Tls tls) {
     this.channels = new ChannelPool(eventLoops, env.loops(), ChannelPool.Config.DEFAULT.with(tls));
   }
 
-  /// A way to ask them about transactions over the same connections; `driver` knows where they are.
-  /// Other threads may use it.
+  /// A thread-safe client for GC lock resolution that shares these connections and locates Regions
+  /// through `driver`.
   public Leaders leaders(Driver driver) {
     return new TransactionCalls(channels, driver);
   }
@@ -44,10 +44,10 @@ public final class StoreProbes implements AutoCloseable {
     eventLoops.close();
   }
 
-  /// Asks the stores at these addresses, by id. `done` hears once which have said within `timeout`
-  /// that they serve, on a thread that must not be held up.
+  /// Probes the stores, given as addresses by id. `done` is called once with the ids that reported
+  /// SERVING within `timeout`, and must not block.
   public void ask(Map<Long, String> addresses, Duration timeout, Consumer<Set<Long>> done) {
-    // gRPC would go on for half an hour trying to reach a store that is no more.
+    // gRPC would keep reconnecting to a removed store for half an hour.
     asked.stream().filter(one -> !addresses.containsValue(one)).forEach(channels::drop);
     asked = Set.copyOf(addresses.values());
     Set<Long> serving = ConcurrentHashMap.newKeySet();
@@ -76,7 +76,7 @@ public final class StoreProbes implements AutoCloseable {
           .withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS)
           .check(HealthCheckRequest.getDefaultInstance(), answer);
     } catch (CairnException | IllegalArgumentException e) {
-      // A store may say of itself what it likes.
+      // Stores report their own addresses, which may be malformed.
       answer.onError(e);
     }
   }
@@ -92,7 +92,7 @@ public final class StoreProbes implements AutoCloseable {
 
     @Override
     public void onError(Throwable thrown) {
-      // That it did not answer is what this is about.
+      // A failed probe just leaves the store out of the serving set.
       ended.run();
     }
 

@@ -10,10 +10,10 @@ import dev.cairn.pd.member.Membership;
 import dev.cairn.pd.tls.PdTls;
 import java.net.URI;
 
-/// Asks the PD that leads, and hands its answer on as it comes.
+/// Forwards a request to the PD leader and streams the response back.
 final class ToLeader implements HttpService {
-  /// Set on what was handed on once: two PDs that each take the other for the leader must not play
-  /// ball with it.
+  /// Marks a forwarded request, so that two members that each consider the other the leader do not
+  /// forward it in a loop.
   private static final String FORWARDED = "pd-forwarded-by";
 
   private final Membership membership;
@@ -31,10 +31,10 @@ final class ToLeader implements HttpService {
       return HttpResponse.of(
           HttpStatus.SERVICE_UNAVAILABLE,
           MediaType.PLAIN_TEXT_UTF_8,
-          "no leader: this PD knows of none that clients can reach; try again");
+          "no leader: this PD member knows no leader with a client URL; retry later");
     }
     var headers = request.headers().toBuilder().set(FORWARDED, membership.self().name()).build();
-    // The caller says how long it waits: for watches and leases for ever.
+    // The client sets the deadline; watch and lease streams have none.
     return tls.client(URI.create(leader.clientUrls().getFirst()))
         .responseTimeoutMillis(0)
         .maxResponseLength(0)

@@ -24,17 +24,17 @@ import kvproto.kvrpcpb.ScanLockResponse;
 import kvproto.tikvpb.TikvGrpc;
 import kvproto.tikvpb.TikvGrpc.TikvBlockingStub;
 
-/// Asks leaders over gRPC, as any client does. Thread-safe.
+/// Sends the lock resolution RPCs of GC to Region leaders. Thread-safe.
 final class TransactionCalls implements Leaders {
   private static final long TIMEOUT_SECONDS = 5;
 
   private final ChannelPool channels;
   private final Driver driver;
 
-  /// Of the cluster's API: that which its stores have answered to.
+  /// The cluster's API version: the one that its stores last accepted.
   private volatile APIVersion version = APIVersion.V1;
 
-  /// `driver` knows where they are.
+  /// `driver` locates the Region leaders.
   TransactionCalls(ChannelPool channels, Driver driver) {
     this.channels = channels;
     this.driver = driver;
@@ -46,7 +46,7 @@ final class TransactionCalls implements Leaders {
     var leader = info == null ? null : driver.asIsNow(info).leader();
     var store = leader == null ? null : driver.store(leader.store());
     if (info == null || store == null) {
-      throw new IOException("nobody is known to lead the Region of key " + stored);
+      throw new IOException("no known leader for the Region of key " + stored);
     }
     return new Place(info, store.meta().address());
   }
@@ -60,7 +60,7 @@ final class TransactionCalls implements Leaders {
     var other = version == APIVersion.V1 ? APIVersion.V2 : APIVersion.V1;
     var second = scan(place, request, other);
     if (isOfOtherVersion(second)) {
-      // A store that keeps raw pairs with a time to live, and nothing else.
+      // The store is raw-only with TTL, so it has no locks.
       return ScanLockResponse.getDefaultInstance();
     }
     version = other;
@@ -75,7 +75,8 @@ final class TransactionCalls implements Leaders {
     return answer;
   }
 
-  /// A store says which versions it takes only by what it refuses.
+  /// A store reveals its API version only by rejecting requests. These texts must match the
+  /// store's.
   private static boolean isOfOtherVersion(ScanLockResponse answer) {
     var refusal = answer.getError().getAbort();
     return refusal.startsWith("Api version in request does not match")
@@ -110,7 +111,7 @@ final class TransactionCalls implements Leaders {
     return answer;
   }
 
-  /// Stores of V2 take TiDB's keys from clients of V1 only, and all others from those of V2.
+  /// API V2 stores accept TiDB's keys only in V1 requests, and all other keys only in V2 requests.
   private APIVersion versionOf(ByteString key) {
     boolean isTidbs = !key.isEmpty() && (key.byteAt(0) == 'm' || key.byteAt(0) == 't');
     return isTidbs ? APIVersion.V1 : version;
@@ -136,10 +137,11 @@ final class TransactionCalls implements Leaders {
           TikvGrpc.newBlockingStub(channels.channel(place.address()))
               .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS));
     } catch (StatusRuntimeException e) {
-      throw new IOException(place.address() + " does not answer: " + e.getMessage(), e);
+      throw new IOException(place.address() + ": RPC failed: " + e.getMessage(), e);
     } catch (IllegalArgumentException | IllegalStateException e) {
-      // A store may say of itself what it likes, and PD may be closing.
-      throw new IOException("no way to " + place.address() + ": " + e.getMessage(), e);
+      // The store's address may be malformed, or PD may be shutting down.
+      throw new IOException(
+          "cannot connect to store " + place.address() + ": " + e.getMessage(), e);
     }
   }
 

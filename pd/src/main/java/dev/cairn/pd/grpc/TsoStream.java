@@ -12,11 +12,11 @@ import kvproto.pdpb.TsoRequest;
 import kvproto.pdpb.TsoResponse;
 import org.jspecify.annotations.Nullable;
 
-/// Timestamps on request: answers in the order of requests, one each, until the client has no more.
-/// An error ends the stream with a status, because clients do not look at the header's error here.
+/// Handles a TSO stream: one response per request, in order. An error ends the stream with a gRPC
+/// status, because clients ignore header errors here.
 ///
-/// A request is answered where it arrives. Only when the oracle has to wait, the request and those
-/// behind it are answered by the pool for that.
+/// Requests are served on the receiving thread. If the oracle must wait, that request and those
+/// behind it move to the commit pool.
 final class TsoStream implements StreamObserver<TsoRequest> {
   private static final int WAITING_MAX = 10_000;
 
@@ -31,7 +31,7 @@ final class TsoStream implements StreamObserver<TsoRequest> {
     this.calls = calls;
     this.oracle = oracle;
     this.out = (ServerCallStreamObserver<TsoResponse>) out;
-    // With a handler set, an answer to a client that has gone is dropped instead of thrown.
+    // With a cancel handler set, responding to a disconnected client does not throw.
     this.out.setOnCancelHandler(this::leave);
   }
 
@@ -46,7 +46,9 @@ final class TsoStream implements StreamObserver<TsoRequest> {
     }
     if (!waiting.isEmpty()) {
       if (waiting.size() >= WAITING_MAX) {
-        fail(Status.UNAVAILABLE.withDescription("PD is busy: timestamps wait for its disk"));
+        fail(
+            Status.UNAVAILABLE.withDescription(
+                "PD is busy: too many TSO requests are waiting for a metadata commit"));
       } else {
         waiting.addLast(request);
       }
@@ -59,7 +61,9 @@ final class TsoStream implements StreamObserver<TsoRequest> {
       } else {
         waiting.addLast(request);
         if (!calls.runDurably(this::answerWaiting)) {
-          fail(Status.UNAVAILABLE.withDescription("PD is busy: too many calls wait for its disk"));
+          fail(
+              Status.UNAVAILABLE.withDescription(
+                  "PD is busy: too many requests are waiting for metadata commits"));
         }
       }
     } catch (IllegalArgumentException e) {

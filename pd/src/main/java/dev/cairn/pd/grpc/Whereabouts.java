@@ -7,11 +7,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/// Where the members are. One that came while this PD was away may lead now, and must be answered
-/// before this PD can learn of it from the log: the others are asked.
-///
-/// @param links to the others
-/// @param membership those that this PD knows
+/// Resolves member ids to peer addresses, asking the other members about unknown ids. A member that
+/// joined while this one was down may now be the leader, and needs a response before this one can
+/// learn of it from the log.
 record Whereabouts(PeerLinks links, Membership membership) implements AddressBook {
   @Override
   public void find(long store, Consumer<StoreAddress> found) {
@@ -28,7 +26,7 @@ record Whereabouts(PeerLinks links, Membership membership) implements AddressBoo
     var others = membership.everybody().stream().filter(one -> one.id() != self).toList();
     var open = new AtomicInteger(others.size());
     var over = new AtomicBoolean(others.isEmpty());
-    var unknown = new StoreAddress.Unknown("no PD that is known here knows this one");
+    var unknown = new StoreAddress.Unknown("no known PD member has an address for this member");
     if (over.get()) {
       found.accept(unknown);
     }

@@ -1,5 +1,6 @@
-/// The service `pdpb.PD`: decode, check the header, call, encode; and the port on which it and its
-/// neighbours are served, [dev.cairn.pd.grpc.ClientPort]. etcd's services are in `etcd`.
+/// The `pdpb.PD` gRPC service and PD's ports, starting with [dev.cairn.pd.grpc.ClientPort].
+/// Handlers decode a request, check its header, call the leader's components and encode the
+/// response. etcd's services are in the `etcd` subpackage.
 @NullMarked
 package dev.cairn.pd.grpc;
 

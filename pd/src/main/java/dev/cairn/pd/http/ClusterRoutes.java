@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The routes to the cluster as a whole: who it is and whether it has begun. Thread-safe.
+/// Routes for the cluster's id, bootstrap status and min resolved ts. Thread-safe.
 final class ClusterRoutes {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
-  /// What upstream says of a time that there is none.
+  /// Go's zero time, which upstream reports for an unset time.
   private static final String NEVER = "0001-01-01T00:00:00Z";
 
   private static final String BY_STORE = "stores_min_resolved_ts";
@@ -50,7 +50,7 @@ final class ClusterRoutes {
             .put("replication_status", ""));
   }
 
-  /// Whether the first Region has all its replicas, or has been divided since.
+  /// Whether the first Region has all its replicas or has been split.
   private boolean isReplicated() {
     var first = driver.regionOf(Key.EMPTY);
     return driver.regionCount() > 1
@@ -59,8 +59,8 @@ final class ClusterRoutes {
             && first.pendingPeers().isEmpty());
   }
 
-  /// Up to which timestamp nothing will be committed any more: on the stores that `scope` names
-  /// with commas, else on all. Each of them is listed if there is a scope, `cluster` for all.
+  /// The min resolved ts of the comma-separated stores in `scope`, or of all stores if it is absent
+  /// or `cluster`. With a scope, the response also lists each store's value.
   private Answer minResolved(@Nullable String scope) {
     boolean isListed = scope != null && !scope.isEmpty();
     var wanted = scope == null ? List.<String>of() : List.of(scope.split(","));

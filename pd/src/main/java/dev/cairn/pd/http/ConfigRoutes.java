@@ -11,7 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The routes to what can be set while PD runs: `/config/schedule`, `/config/replicate`,
+/// Routes for the settings that can be changed at runtime: `/config/schedule`, `/config/replicate`,
 /// `/config/label-property`, and `/config` for all of them. Thread-safe.
 final class ConfigRoutes {
   private static final String REJECT_LEADER = "reject-leader";
@@ -53,7 +53,7 @@ final class ConfigRoutes {
     return SettingShapes.toJson(driver.scheduling(one -> one.settings().ofSchedule()));
   }
 
-  /// What of the schedule's settings is another one for a while.
+  /// The schedule settings that are overridden with a TTL.
   private ObjectNode passing() {
     var out = JsonNodeFactory.instance.objectNode();
     driver.scheduling(scheduling -> {
@@ -85,7 +85,7 @@ final class ConfigRoutes {
     return out;
   }
 
-  /// Gives a label a meaning, or takes it away:
+  /// Sets or deletes a label property:
   ///
   /// ```
   /// {"action": "set", "type": "reject-leader", "label-key": "zone", "label-value": "b"}
@@ -93,7 +93,7 @@ final class ConfigRoutes {
   private Answer label(JsonNode sent) {
     var type = sent.path("type").asText();
     if (!type.equals(REJECT_LEADER)) {
-      throw new IllegalArgumentException("type '" + type + "' is none of " + REJECT_LEADER);
+      throw new IllegalArgumentException("unknown type '" + type + "'; must be " + REJECT_LEADER);
     }
     var label = sent.path("label-key").asText() + "=" + sent.path("label-value").asText();
     var action = sent.path("action").asText();
@@ -104,7 +104,8 @@ final class ConfigRoutes {
         case "set" -> labels.add(label);
         case "delete" -> labels.remove(label);
         default ->
-            throw new IllegalArgumentException("action '" + action + "' is none of set, delete");
+            throw new IllegalArgumentException(
+                "unknown action '" + action + "'; must be one of set, delete");
       }
       settings.change(Map.of(REJECT_LEADER, String.join(",", labels)));
       return label;
@@ -112,9 +113,9 @@ final class ConfigRoutes {
     return HttpApi.ok(UPDATED);
   }
 
-  /// Keys may be given with their table or without: there is none of the same name in both.
+  /// A key's section prefix is optional, as the two sections share no key name.
   ///
-  /// @param time for how long, null: for good
+  /// @param time the TTL, or null for a permanent change
   private Answer change(JsonNode sent, @Nullable Duration time) {
     return driver.scheduling(scheduling -> {
       var settings = scheduling.settings();

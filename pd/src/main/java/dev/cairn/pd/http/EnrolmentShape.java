@@ -10,7 +10,7 @@ import dev.cairn.pd.replica.Enrolment;
 import java.util.List;
 import java.util.stream.StreamSupport;
 
-/// What a PD that joins asks with, and what it is told, as JSON. Both ends are Cairn's.
+/// The JSON request and response of a member join. Both ends are Cairn.
 final class EnrolmentShape {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
   private static final String FORMAT_LEVEL = "format_level";

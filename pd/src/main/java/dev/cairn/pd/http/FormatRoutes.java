@@ -19,7 +19,7 @@ record FormatRoutes(FormatCoordinator formats) {
   static FormatLevel level(JsonNode body, String field) {
     if (!body.path(field).isInt()) {
       throw new IllegalArgumentException(
-          "%s must be a whole number, as in {\"%s\": 1}".formatted(field, field));
+          "%s must be an integer, as in {\"%s\": 1}".formatted(field, field));
     }
     return new FormatLevel(body.path(field).asInt());
   }

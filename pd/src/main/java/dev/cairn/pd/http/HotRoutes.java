@@ -12,8 +12,8 @@ import dev.cairn.pd.hot.Rates;
 import dev.cairn.pd.http.HttpApi.Answer;
 import java.util.List;
 
-/// The routes to what is written and read much, by store. Every peer takes part in a write; a read
-/// counts for the leader, who reports it. Rates are each second. Thread-safe.
+/// Routes for hot Regions and hot stores. A write counts for every peer; a read counts only for the
+/// leader, which reports it. Rates are per second. Thread-safe.
 final class HotRoutes {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
@@ -102,7 +102,7 @@ final class HotRoutes {
         list.add(region(hot, peer, use));
       }
     }
-    // Stores do not say what they do besides, so that their sums are those of what is hot.
+    // Stores do not report their total flow, so the store totals cover only hot Regions.
     var out =
         NODES
             .objectNode()

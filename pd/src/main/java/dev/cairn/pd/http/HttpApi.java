@@ -32,8 +32,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The JSON interface: routes, and what goes wrong with a request. Shapes are in [Shapes].
-/// Thread-safe.
+/// PD's HTTP API: registers the routes, runs handlers on thread pools and maps exceptions to
+/// statuses. [Shapes] builds the JSON. Thread-safe.
 public final class HttpApi {
   static final String API = "/pd/api/v1";
 
@@ -57,8 +57,8 @@ public final class HttpApi {
   private final Loops.Pool questions;
   private final Consumer<List<Order>> orders;
 
-  /// An interface to `roster` and `driver`; `durable` runs what changes something, `questions` what
-  /// does not, `orders` takes what leaders shall do at once.
+  /// `durable` runs requests that make changes and `questions` runs reads. `orders` sends
+  /// scheduling commands to Region leaders immediately.
   public HttpApi(
       Roster roster,
       FormatCoordinator formats,
@@ -76,7 +76,7 @@ public final class HttpApi {
     this.orders = orders;
   }
 
-  /// Adds the routes, those to `limits` too; what is below `/pd` and unknown answers 404 in JSON.
+  /// Registers all routes. An unknown path gets a 404 with a JSON body.
   public void routes(
       ServerBuilder server,
       MethodLimits limits,
@@ -108,8 +108,8 @@ public final class HttpApi {
     server.service(Route.builder().pathPrefix("/").build(), unknown);
   }
 
-  /// Takes what asks for something. Not on the event loop, where timestamps would wait for a long
-  /// answer, and for the disk if another call has just changed something.
+  /// Registers a read route. It runs off the event loop, where it could delay TSO by building a
+  /// large response or by waiting for another request's commit.
   void get(ServerBuilder server, String path, Function<ServiceRequestContext, Answer> work) {
     server
         .route()
@@ -118,12 +118,12 @@ public final class HttpApi {
         .build((ctx, _) -> later(questions, ctx, work));
   }
 
-  /// A path that ends in `*` is for all that begin so.
+  /// A path that ends in `*` matches by prefix.
   private static String route(String path) {
     return path.endsWith("*") ? "prefix:" + path.substring(0, path.length() - 1) : path;
   }
 
-  /// Takes what changes something: `work` gets the body, and may wait for the disk.
+  /// Registers a mutating route. `work` receives the body and may wait for a metadata commit.
   void change(
       ServerBuilder server,
       HttpMethod method,
@@ -135,7 +135,10 @@ public final class HttpApi {
         .methods(method)
         .build((ctx, request) ->
             request.headers().contains(HttpHeaderNames.ORIGIN)
-                ? respond(problem(HttpStatus.FORBIDDEN, "web pages may not change PD"))
+                ? respond(
+                    problem(
+                        HttpStatus.FORBIDDEN,
+                        "requests from web pages (with an Origin header) may not change PD"))
                 : HttpResponse.of(
                     request
                         .aggregate()
@@ -173,7 +176,7 @@ public final class HttpApi {
     }
   }
 
-  /// Whether nothing can be said there before the first store has come.
+  /// Whether the path requires a bootstrapped cluster.
   private static boolean isOfCluster(String path) {
     return OF_CLUSTER.stream().anyMatch(room -> path.startsWith(API + room));
   }
@@ -187,12 +190,12 @@ public final class HttpApi {
     }
   }
 
-  /// For how long something shall hold, or null: for good.
+  /// The `ttlSecond` parameter, or null for a permanent change.
   static @Nullable Duration ttl(ServiceRequestContext context) {
     var text = context.queryParams().get("ttlSecond");
     if (text != null && !text.matches("[0-9]{1,9}")) {
       throw new IllegalArgumentException(
-          "ttlSecond must be a number of seconds, 0 to end what was set so, not '" + text + "'");
+          "ttlSecond must be a number of seconds (0 removes the override), not '" + text + "'");
     }
     return text == null ? null : Duration.ofSeconds(Long.parseLong(text));
   }
@@ -216,10 +219,10 @@ public final class HttpApi {
           MediaType.JSON_UTF_8,
           json.writerWithDefaultPrettyPrinter().writeValueAsBytes(body));
     } catch (JsonProcessingException e) {
-      throw new CairnException(ErrorCode.BUG, "an answer cannot be written as JSON", e);
+      throw new CairnException(ErrorCode.BUG, "cannot serialize the response as JSON", e);
     }
   }
 
-  /// What is answered; without a body: nothing but the status.
+  /// A response status and its optional JSON body.
   record Answer(HttpStatus status, @Nullable JsonNode body) {}
 }

@@ -26,11 +26,11 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/// How a new PD asks a cluster to take it in: any of its members, which pass the question on to the
-/// leader. To ask again does no harm. Blocks.
+/// The blocking client with which a new member joins a cluster. It may contact any member, which
+/// forwards the request to the leader. Retrying is safe.
 ///
-/// @param pds client addresses of PDs that run already
-/// @param tls how they are asked; stays the caller's
+/// @param pds client URLs of running members
+/// @param tls owned by the caller
 public record JoinCall(List<URI> pds, PdTls tls) {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -40,12 +40,12 @@ public record JoinCall(List<URI> pds, PdTls tls) {
 
   /// The leader's response.
   ///
-  /// @param enrolment the new member's id, and the other members
+  /// @param enrolment the new member's id and the current membership
   /// @param required the format level to mark the data directory with before anything is replicated
   public record Accepted(Enrolment enrolment, FormatLevel required) {}
 
-  /// Takes a PD into the cluster. Throws [CairnException]: CONFIG_INVALID if that is refused,
-  /// PD_UNREACHABLE if no leader answers within half a minute.
+  /// Joins the cluster. Throws [CairnException]: CONFIG_INVALID if the leader rejects the request,
+  /// PD_UNREACHABLE if no leader responds within 30 seconds.
   public Accepted join(String name, String peerUrl) {
     var pause = Backoff.fixed(PAUSE.toMillis());
     var again = RetryRule.of(RetryRule.onException(pause), RetryRule.onServerErrorStatus(pause));
@@ -96,7 +96,7 @@ public record JoinCall(List<URI> pds, PdTls tls) {
 
   private CairnException unreachable(String why, @Nullable Throwable e) {
     return new CairnException(
-        ErrorCode.PD_UNREACHABLE, "no PD takes this one in at --join " + pds + ": " + why, e);
+        ErrorCode.PD_UNREACHABLE, "cannot reach a PD leader through --join " + pds + ": " + why, e);
   }
 
   private static JsonNode read(AggregatedHttpResponse answer) {
@@ -105,13 +105,12 @@ public record JoinCall(List<URI> pds, PdTls tls) {
     } catch (JsonProcessingException e) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID,
-          "--join leads to something that is no PD: its answer, %s, is not JSON"
-              .formatted(answer.status()),
+          "--join does not point to a PD: the response (%s) is not JSON".formatted(answer.status()),
           e);
     }
   }
 
-  /// The cluster of those PDs, 0 if none of them says so at once.
+  /// The cluster id of those members, or 0 if none responds promptly.
   public long clusterId() {
     for (var pd : pds) {
       try {
@@ -126,7 +125,7 @@ public record JoinCall(List<URI> pds, PdTls tls) {
           return read(answer).path("header").path("cluster_id").asLong();
         }
       } catch (CompletionException _) {
-        // It is not there; a member that starts again need not wait for it.
+        // A restarting member need not wait for an unreachable one.
       }
     }
     return 0;

@@ -11,7 +11,7 @@ import dev.cairn.pd.http.HttpApi.Answer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/// Adds routes below `root`, as `/pd/api/v1`, whose bodies are JSON.
+/// Registers JSON routes under a root path such as `/pd/api/v1`.
 record JsonDoor(HttpApi api, ServerBuilder server, String root) {
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -19,7 +19,7 @@ record JsonDoor(HttpApi api, ServerBuilder server, String root) {
     api.get(server, root + path, work);
   }
 
-  /// Without a body, `work` gets null as JSON has it.
+  /// An empty body is passed to `work` as JSON null.
   void post(String path, BiFunction<ServiceRequestContext, JsonNode, Answer> work) {
     api.change(server, HttpMethod.POST, root + path, (ctx, body) -> work.apply(ctx, parse(body)));
   }

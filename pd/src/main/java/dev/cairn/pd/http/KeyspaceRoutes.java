@@ -16,7 +16,7 @@ import kvproto.keyspacepb.KeyspaceMeta;
 import kvproto.keyspacepb.KeyspaceState;
 import org.jspecify.annotations.Nullable;
 
-/// The routes to keyspaces, with upstream's paths, fields and statuses:
+/// Keyspace routes, with upstream's paths, fields and statuses:
 ///
 /// ```
 /// GET   /keyspaces?limit=10&page_token=11
@@ -26,8 +26,6 @@ import org.jspecify.annotations.Nullable;
 /// PUT   /keyspaces/{name}/state    {"state": "disabled"}
 /// PATCH /keyspaces/{name}/config   {"config": {"key": null}}
 /// ```
-///
-/// @param keyspaces are shown and changed
 record KeyspaceRoutes(Keyspaces keyspaces) {
   void add(JsonDoor door) {
     door.get("/keyspaces", this::list);
@@ -82,7 +80,7 @@ record KeyspaceRoutes(Keyspaces keyspaces) {
     var state = KeyspaceState.getDescriptor().findValueByName(wanted);
     if (state == null) {
       throw new IllegalArgumentException(
-          "state is one of enabled, disabled, archived and tombstone, not '" + wanted + "'");
+          "state must be one of enabled, disabled, archived, tombstone, not '" + wanted + "'");
     }
     return shown(() ->
         keyspaces.change(

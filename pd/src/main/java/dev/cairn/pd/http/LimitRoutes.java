@@ -8,8 +8,8 @@ import dev.cairn.pd.admission.MethodLimit;
 import dev.cairn.pd.admission.MethodLimits;
 import dev.cairn.pd.http.HttpApi.Answer;
 
-/// The routes to how much single gRPC methods may be used. Of what upstream keeps there besides, an
-/// audit log and limits for HTTP, PD has nothing, and says so. Thread-safe.
+/// Routes for per-method gRPC rate limits. Upstream's audit log and HTTP rate limits are not
+/// supported and are reported as disabled. Thread-safe.
 final class LimitRoutes {
   private static final String CONFIG = "/service-middleware/config";
   private static final String ENABLE = "enable-grpc-rate-limit";
@@ -28,7 +28,7 @@ final class LimitRoutes {
         CONFIG + "/rate-limit",
         (_, _) -> {
           throw new IllegalArgumentException(
-              "only gRPC methods can be limited, by " + CONFIG + "/grpc-rate-limit");
+              "only gRPC methods can be rate limited; use " + CONFIG + "/grpc-rate-limit");
         });
   }
 
@@ -55,13 +55,13 @@ final class LimitRoutes {
     var wanted = sent.has(ENABLE) ? sent.get(ENABLE) : sent.get("grpc-rate-limit." + ENABLE);
     if (wanted == null || sent.size() != 1 || !wanted.asText().matches("true|false")) {
       throw new IllegalArgumentException(
-          "what can be set here is {\"" + ENABLE + "\": \"true\"} or \"false\"");
+          "the only supported setting is {\"" + ENABLE + "\": \"true\"} or \"false\"");
     }
     limits.enable(Boolean.parseBoolean(wanted.asText()));
     return HttpApi.ok(TextNode.valueOf("The service-middleware config is updated."));
   }
 
-  /// Takes over what is sent of a limit, and leaves the rest as it is.
+  /// Updates the fields of a limit that the body contains and keeps the others.
   private Answer limit(JsonNode sent) {
     var method = sent.path("label").asText();
     if (method.isEmpty()) {
@@ -76,7 +76,7 @@ final class LimitRoutes {
       return HttpApi.ok(TextNode.valueOf("gRPC limiter is not changed."));
     }
     var before = limits.all().getOrDefault(method, MethodLimit.NONE);
-    // Tools take a limit away by one below zero, too.
+    // Tools also remove a limit by sending a negative value.
     var limit =
         new MethodLimit(
             qps.isNumber() ? Math.max(0, qps.asDouble()) : before.perSecond(),

@@ -11,11 +11,9 @@ import dev.cairn.pd.roster.Roster;
 import dev.cairn.pd.roster.RosterException;
 import java.util.function.BiFunction;
 
-/// PD's members and their leader: paths, and texts that tools print.
+/// Routes for PD's members and leader. Tools print the response texts.
 ///
-/// @param roster changes them
-/// @param shapes shows them
-/// @param formats refuses a new member whose binary is too old
+/// @param formats rejects a joining member whose binary is too old
 record MemberRoutes(Roster roster, Shapes shapes, FormatCoordinator formats) {
   void add(JsonDoor door) {
     door.get("/members", _ -> HttpApi.ok(shapes.members()));
@@ -52,7 +50,7 @@ record MemberRoutes(Roster roster, Shapes shapes, FormatCoordinator formats) {
     return String.valueOf(context.pathParam("name"));
   }
 
-  /// Asked by `cairn pd --join`.
+  /// Called by `cairn pd --join`.
   private Answer join(JsonNode form) {
     var peerUrls = EnrolmentShape.texts(form.path("peer-urls"));
     var name = form.path("name").asText();
@@ -65,7 +63,7 @@ record MemberRoutes(Roster roster, Shapes shapes, FormatCoordinator formats) {
   private Answer set(ServiceRequestContext context, JsonNode form) {
     var priority = form.path("leader-priority");
     if (!priority.isInt()) {
-      throw new IllegalArgumentException("leader-priority must be a whole number");
+      throw new IllegalArgumentException("leader-priority must be an integer");
     }
     roster.prefer(name(context), priority.asInt());
     return said("success");

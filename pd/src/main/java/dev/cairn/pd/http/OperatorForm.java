@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
-/// What people post to have something done to a Region, as upstream's tools write it:
+/// Parses and executes the body of `POST /operators`, in the format of upstream's tools:
 ///
 /// ```
 /// {"name": "split-region", "region_id": 2, "policy": "approximate"}
@@ -35,7 +35,7 @@ final class OperatorForm {
 
   private OperatorForm() {}
 
-  /// Does it. Throws [IllegalArgumentException] with what is wrong with the form.
+  /// Creates the operator. Throws [IllegalArgumentException] if the body is invalid.
   static WishOutcome carryOut(JsonNode form, Driver driver) {
     var name = form.path("name").asText();
     return switch (name) {
@@ -58,7 +58,7 @@ final class OperatorForm {
       }
       default ->
           throw new IllegalArgumentException(
-              "operator '%s' is none of %s".formatted(name, String.join(", ", NAMES)));
+              "unknown operator '%s'; must be one of %s".formatted(name, String.join(", ", NAMES)));
     };
   }
 
@@ -83,7 +83,7 @@ final class OperatorForm {
       case "usekey" -> SplitPolicy.USE_KEYS;
       default ->
           throw new IllegalArgumentException(
-              "policy '" + text + "' is none of scan, approximate, usekey");
+              "unknown policy '" + text + "'; must be one of scan, approximate, usekey");
     };
   }
 

@@ -3,8 +3,8 @@ package dev.cairn.pd.http;
 import dev.cairn.pd.operator.Operator;
 import dev.cairn.pd.operator.OperatorStatus;
 
-/// The numbers by which tools know kinds and states of operators: of kinds a bit each, so that one
-/// can be several.
+/// Upstream's numeric codes for operator kinds and states. Kinds are bit flags, as an operator can
+/// have several.
 final class OperatorNumbers {
   private static final int ADMIN = 1;
   private static final int MERGE = 1 << 1;

@@ -8,9 +8,8 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 
-/// Keys in what follows the `?` of a request. They are any bytes, which a text does not hold: so
-/// they are read from the request as it came, `%HH` for any byte and `+` for a space. With
-/// `format=hex` they are hexadecimal instead.
+/// Decodes binary keys from a query string. Keys need not be valid text, so they are read from the
+/// raw query: `%HH` is any byte and `+` is a space. With `format=hex` they are hexadecimal.
 final class QueryKeys {
   private final Map<String, String> escaped = new HashMap<>();
   private final boolean hex;
@@ -31,12 +30,12 @@ final class QueryKeys {
         query == null ? "" : query, "hex".equals(context.queryParams().get("format")));
   }
 
-  /// The key of that name, the empty one if it is not there.
+  /// The key in parameter `name`, or the empty key if it is absent.
   Key named(String name) {
     return key(escaped.getOrDefault(name, ""));
   }
 
-  /// What that text, as it came, stands for.
+  /// Decodes a raw, still escaped value.
   Key key(String text) {
     byte[] sent = Percent.decode(text.replace("+", "%20"));
     if (!hex) {

@@ -14,12 +14,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// What can be the matter with a Region, by the name under which tools ask for such Regions.
+/// Classifies unhealthy Regions by the names of `/regions/check/...`.
 ///
-/// @param rules how many peers it should have
-/// @param leaving the stores that are being emptied
+/// @param rules determine the expected peer count
+/// @param leaving the ids of Offline stores
 public record RegionChecks(RuleSet rules, Set<Long> leaving) {
-  /// What can be asked for.
   static final List<String> NAMES =
       List.of(
           "miss-peer",
@@ -30,7 +29,7 @@ public record RegionChecks(RuleSet rules, Set<Long> leaving) {
           "learner-peer",
           "empty-region");
 
-  /// As things are now.
+  /// Uses the current rules and store states.
   public static RegionChecks of(Driver driver) {
     return new RegionChecks(
         driver.scheduling(scheduling -> scheduling.rulesInForce()),
@@ -40,7 +39,7 @@ public record RegionChecks(RuleSet rules, Set<Long> leaving) {
             .collect(Collectors.toSet()));
   }
 
-  /// How many Regions each is the matter with, by the names that dashboards know.
+  /// The number of Regions in each class, by the metric label that dashboards use.
   public Map<String, Long> counts(Driver driver) {
     var regions = driver.scan(KeyRange.ALL, 0);
     var counts = new LinkedHashMap<String, Long>();
@@ -51,7 +50,7 @@ public record RegionChecks(RuleSet rules, Set<Long> leaving) {
     return counts;
   }
 
-  /// Whether that is the matter with a Region.
+  /// The predicate for the class `name`.
   Predicate<RegionInfo> named(String name) {
     return switch (name) {
       case "miss-peer" -> info -> info.region().peers().size() < wanted(info);
@@ -64,11 +63,11 @@ public record RegionChecks(RuleSet rules, Set<Long> leaving) {
       case "empty-region" -> info -> Sizes.mebibytes(info.traffic().approximateSize()) <= 1;
       default ->
           throw new IllegalArgumentException(
-              "'" + name + "' is none of " + String.join(", ", NAMES));
+              "unknown Region check '" + name + "'; must be one of " + String.join(", ", NAMES));
     };
   }
 
-  /// Where several rules meet inside a Region, it is about to be divided there.
+  /// Uses the rules at the start key; a Region that spans a rule boundary is about to be split.
   private int wanted(RegionInfo info) {
     return rules.at(info.region().range().start()).stream().mapToInt(Rule::count).sum();
   }

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// The routes to labels of Regions, see [LabelJson]:
+/// Routes for Region label rules; see [LabelJson]:
 ///
 /// ```
 /// GET    /config/region-label/rules

@@ -17,8 +17,8 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The routes to Regions: one, those of some keys or of a store, those with which something is the
-/// matter ([RegionChecks]), those that have most of something, and sums of them. Thread-safe.
+/// Routes that look up Regions by id, key, range or store, list unhealthy ones ([RegionChecks]) or
+/// the top ones by a statistic, and report totals. Thread-safe.
 final class RegionRoutes {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
   private static final HexFormat HEX = HexFormat.of().withUpperCase();
@@ -101,7 +101,7 @@ final class RegionRoutes {
   private Answer byKey(ServiceRequestContext context) {
     var escaped = context.path().substring((HttpApi.API + BY_KEY).length());
     var key = QueryKeys.of(context).key(escaped);
-    return one(driver.regionOf(key), "region not found: none is known for key " + key);
+    return one(driver.regionOf(key), "region not found for key " + key);
   }
 
   private Answer one(@Nullable RegionInfo info, String otherwise) {
@@ -148,7 +148,7 @@ final class RegionRoutes {
     return answer(Stream.of(before, behind).filter(Objects::nonNull).toList());
   }
 
-  /// Where no Region is known, as pairs of keys.
+  /// The key ranges that no known Region covers, as pairs of keys.
   private Answer holes() {
     var out = NODES.arrayNode();
     var end = Key.EMPTY;
@@ -171,7 +171,7 @@ final class RegionRoutes {
     return HEX.formatHex(key.bytes());
   }
 
-  /// How many Regions are how large, in steps of `bound` or what is asked for if that is more.
+  /// A histogram of Regions whose bucket width is the `bound` parameter, but at least `least`.
   private Answer histogram(
       ServiceRequestContext context, long least, ToLongFunction<RegionInfo> amount) {
     long bound = Math.max(least, number(context, "bound", least));

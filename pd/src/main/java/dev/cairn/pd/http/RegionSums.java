@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Regions added up, altogether and by store, sizes in MiB.
+/// Aggregates Region statistics, in total and by store. Sizes are in MiB.
 final class RegionSums {
   private final Map<Long, Long> leaders = new TreeMap<>();
   private final Map<Long, Long> leaderSizes = new TreeMap<>();

@@ -17,13 +17,13 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// The routes to Regions whose quorum is lost, for now or for good:
+/// Routes for unsafe recovery and for listing Regions without a quorum:
 ///
 /// ```
 /// GET  /regions/check/no-quorum
-/// GET  /admin/unsafe/remove-failed-stores/plan ?stores=4,5    what would be done; ask until it is there
-/// POST /admin/unsafe/remove-failed-stores                     {"stores": [4, 5]}: does it
-/// GET  /admin/unsafe/remove-failed-stores/show                how far that is
+/// GET  /admin/unsafe/remove-failed-stores/plan ?stores=4,5    dry run; poll until it is ready
+/// POST /admin/unsafe/remove-failed-stores                     {"stores": [4, 5]}: starts recovery
+/// GET  /admin/unsafe/remove-failed-stores/show                progress
 /// ```
 ///
 /// Thread-safe.
@@ -119,7 +119,7 @@ final class RescueRoutes {
         .put("end_key", hex.formatHex(range.end().bytes()));
   }
 
-  /// As upstream shows it: stages with a title, a time, and lines.
+  /// Upstream's format: stages with a title, a time and detail lines.
   private ArrayNode stages(Progress progress) {
     var out = NODES.arrayNode();
     var plan = progress.plan();
@@ -129,7 +129,7 @@ final class RescueRoutes {
           case RUNNING ->
               plan == null
                   ? "Unsafe recovery enters collect report stage"
-                  : "Unsafe recovery goes on: %d Regions to go".formatted(plan.size());
+                  : "Unsafe recovery in progress: %d Regions remaining".formatted(plan.size());
           case FINISHED -> "Unsafe recovery finished";
         };
     var stage = out.addObject().put("info", title).put("time", shapes.now());

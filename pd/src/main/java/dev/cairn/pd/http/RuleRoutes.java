@@ -25,8 +25,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// The routes to placement rules: one by one, in batches, and in bundles, which are a group with
-/// all its rules. What is refused leaves the old rules as they were. Thread-safe.
+/// Routes for placement rules: single rules, batches, and bundles (a group with all its rules). A
+/// rejected request changes nothing. Thread-safe.
 final class RuleRoutes {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
@@ -146,12 +146,13 @@ final class RuleRoutes {
               .forEach(draft::remove);
         }
         default ->
-            throw new IllegalArgumentException("action '" + action + "' is none of add, del");
+            throw new IllegalArgumentException(
+                "unknown action '" + action + "'; must be one of add, del");
       }
     }
   }
 
-  /// Takes the place of all that the group had.
+  /// Replaces the group and all its rules.
   private static void putBundle(Draft draft, String group, JsonNode json) {
     removeBundle(draft, group);
     draft.put(
@@ -188,7 +189,7 @@ final class RuleRoutes {
         .orElseGet(() -> HttpApi.problem(HttpStatus.NOT_FOUND, "rule " + id + " not found"));
   }
 
-  /// All rules that hold for some of its keys.
+  /// All rules that apply to any key of the Region.
   private Answer ofRegion(ServiceRequestContext context) {
     long id = HttpApi.number(context, "id");
     var region = driver.region(id);

@@ -11,7 +11,7 @@ import dev.cairn.pd.scheduler.SchedulerType;
 import java.util.List;
 import java.util.Map;
 
-/// What people post to switch a scheduler on, as upstream's tools write it:
+/// Parses and executes the body of `POST /schedulers`, in the format of upstream's tools:
 ///
 /// ```
 /// {"name": "balance-leader-scheduler"}
@@ -21,11 +21,11 @@ import java.util.Map;
 /// {"name": "grant-hot-region-scheduler", "store-leader-id": "1", "store-id": "1,2,3"}
 /// ```
 ///
-/// Other fields are settings of the scheduler; the same may be posted to change them.
+/// Other fields are the scheduler's settings; posting them again updates them.
 final class SchedulerForm {
   private SchedulerForm() {}
 
-  /// Does it. Throws what is wrong with the form.
+  /// Adds the scheduler, or throws if the body is invalid.
   static void switchOn(ObjectNode form, Driver driver) {
     var name = form.path("name").asText();
     switch (SchedulerType.of(name)) {
@@ -53,7 +53,7 @@ final class SchedulerForm {
     }
   }
 
-  /// Blanks are written as in forms.
+  /// Treats `+` as a space, as in form encoding.
   private static String escaped(JsonNode form, String name) {
     return form.path(name).asText().replace("+", "%20");
   }
@@ -64,12 +64,14 @@ final class SchedulerForm {
     driver.scheduling(scheduling -> scheduling.schedulers().add(name, changes));
   }
 
-  /// Has it care for another store.
+  /// Adds a store to the scheduler's store list.
   static void choose(String name, JsonNode form, Driver driver) {
     long store = form.path("store_id").asLong();
     if (driver.store(store) == null) {
       throw new IllegalArgumentException(
-          name + " needs store_id, the id of a store, not " + form.path("store_id"));
+          name
+              + " requires store_id to be the id of an existing store, not "
+              + form.path("store_id"));
     }
     driver.scheduling(scheduling -> {
       scheduling.schedulers().choose(name, store);
@@ -77,13 +79,13 @@ final class SchedulerForm {
     });
   }
 
-  /// Settings as upstream's tools read them.
+  /// The scheduler's settings in the format of upstream's tools.
   static ObjectNode shape(String name, Record settings) {
     if (settings instanceof ChosenStores chosen) {
       var out = JsonNodeFactory.instance.objectNode();
       var stores = out.putObject("store-id-ranges");
       for (String store : chosen.stores()) {
-        // All keys: there is no choice of ranges.
+        // The whole key space: key ranges are not supported.
         stores.putArray(store).addObject().put("start-key", "").put("end-key", "");
       }
       return out.put("batch", chosen.batch());

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The routes to what is done to Regions, and by whom: operators and schedulers. Thread-safe.
+/// Routes for operators and schedulers. Thread-safe.
 final class SchedulingRoutes {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
@@ -49,7 +49,7 @@ final class SchedulingRoutes {
     door.delete(settings + "/delete/{id}", ctx -> unchoose(name(ctx), HttpApi.number(ctx, "id")));
   }
 
-  /// Those that run; `kind` leaves only those whose kinds have that one among them.
+  /// The running operators, filtered by the `kind` parameters if there are any.
   private Answer operators(ServiceRequestContext context) {
     var query = context.queryParams();
     var kinds = query.getAll("kind");
@@ -67,7 +67,7 @@ final class SchedulingRoutes {
     long region = HttpApi.number(context, "id");
     var status = driver.operator(region);
     return status == null
-        ? HttpApi.problem(HttpStatus.NOT_FOUND, "region " + region + " has had no operator lately")
+        ? HttpApi.problem(HttpStatus.NOT_FOUND, "region " + region + " has no recent operator")
         : HttpApi.ok(
             context.queryParams().contains("object")
                 ? object(status)
@@ -159,7 +159,7 @@ final class SchedulingRoutes {
     return said("The scheduler is created.");
   }
 
-  /// The name of one that is for chosen stores may end in a store: only that one is let off.
+  /// For a per-store scheduler, a name that ends in a store id removes only that store.
   private Answer removeScheduler(ServiceRequestContext context) {
     var name = name(context);
     int dash = name.lastIndexOf('-');
@@ -184,7 +184,8 @@ final class SchedulingRoutes {
   private Answer pause(ServiceRequestContext context, JsonNode form) {
     var delay = form.path("delay");
     if (!delay.canConvertToInt() || delay.asLong() < 0) {
-      throw new IllegalArgumentException("delay must be a number of seconds, 0 to go on at once");
+      throw new IllegalArgumentException(
+          "delay must be a number of seconds; 0 resumes the scheduler");
     }
     var name = name(context);
     var time = Duration.ofSeconds(delay.asLong());
@@ -231,6 +232,6 @@ final class SchedulingRoutes {
   }
 
   private static Answer notFound(String scheduler) {
-    return HttpApi.problem(HttpStatus.NOT_FOUND, "scheduler " + scheduler + " is not on");
+    return HttpApi.problem(HttpStatus.NOT_FOUND, "scheduler " + scheduler + " is not enabled");
   }
 }

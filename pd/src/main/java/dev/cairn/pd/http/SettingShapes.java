@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// Settings as tools for PD write them: flags as texts, durations as `1h0m0s`, sizes as whole MiB,
-/// lists in one text with commas.
+/// Converts settings to and from the JSON of upstream's tools: booleans as strings, durations as
+/// `1h0m0s`, sizes as whole MiB, lists as comma-separated strings.
 final class SettingShapes {
   private SettingShapes() {}
 
@@ -30,12 +30,12 @@ final class SettingShapes {
     return out;
   }
 
-  /// The settings in an object, as texts. A table before a key is left out.
+  /// Reads an object's settings as strings, dropping any section prefix from the keys.
   ///
-  /// @param present what is there now: a number for a size counts MiB
+  /// @param present the current values; a number given for a size means MiB
   static Map<String, String> fromJson(JsonNode sent, Map<String, Object> present) {
     if (!sent.isObject() || sent.isEmpty()) {
-      throw new IllegalArgumentException("the body must be an object with a setting at least");
+      throw new IllegalArgumentException("the body must be an object with at least one setting");
     }
     var out = new LinkedHashMap<String, String>();
     sent.properties()
@@ -43,7 +43,7 @@ final class SettingShapes {
           var value = entry.getValue();
           if (value.isContainerNode() || value.isNull()) {
             throw new IllegalArgumentException(
-                entry.getKey() + " must be a text, a number or a flag");
+                entry.getKey() + " must be a string, a number or a boolean");
           }
           var key = entry.getKey().substring(entry.getKey().indexOf('.') + 1);
           boolean inMebibytes = present.get(key) instanceof ByteSize && value.isNumber();

@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
-/// What PD knows, in the JSON shapes that tools made for its upstream namesake read: field names,
-/// hexadecimal keys, sizes in words, and fields left out where they are empty. Thread-safe.
+/// Renders members, stores and Regions in upstream PD's JSON format: its field names, hex keys,
+/// human-readable sizes and omitted empty fields. Thread-safe.
 public final class Shapes {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
   private static final HexFormat HEX = HexFormat.of().withUpperCase();
@@ -34,7 +34,6 @@ public final class Shapes {
   private final String version;
   private final long startedMillis;
 
-  /// Of this PD, which calls itself `version`.
   public Shapes(Membership membership, Driver driver, Clock clock, String version) {
     this.membership = membership;
     this.driver = driver;
@@ -58,7 +57,7 @@ public final class Shapes {
     return out;
   }
 
-  /// This PD: only the one that leads makes these answers.
+  /// This member, as only the leader serves these routes.
   ObjectNode leader() {
     return member(membership.self());
   }
@@ -78,7 +77,6 @@ public final class Shapes {
     return membership.clusterId();
   }
 
-  /// The version that all of the cluster goes by.
   String clusterVersion() {
     return version;
   }
@@ -250,7 +248,7 @@ public final class Shapes {
     }
   }
 
-  /// Whole numbers without a point, as upstream writes them.
+  /// Writes whole numbers without a decimal point, as upstream does.
   static JsonNode number(double value) {
     return value == Math.rint(value) && Math.abs(value) < 1e15
         ? NODES.numberNode((long) value)

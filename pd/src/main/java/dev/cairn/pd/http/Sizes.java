@@ -5,7 +5,7 @@ import java.math.MathContext;
 import java.time.Duration;
 import java.util.List;
 
-/// Sizes and times as people read them.
+/// Formats sizes and durations as upstream PD does.
 final class Sizes {
   private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB");
 
@@ -13,7 +13,7 @@ final class Sizes {
 
   private Sizes() {}
 
-  /// Four digits and the largest fitting unit: `1.5GiB`.
+  /// Four significant digits in the largest unit that fits: `1.5GiB`.
   static String bytes(long bytes) {
     double size = bytes;
     int unit = 0;
@@ -25,7 +25,7 @@ final class Sizes {
     return rounded.toPlainString() + UNITS.get(unit);
   }
 
-  /// Whole MiB, but at least 1 for anything.
+  /// Whole MiB, but at least 1 for a non-zero size.
   static long mebibytes(long bytes) {
     return bytes == 0 ? 0 : Math.max(1, bytes >> 20);
   }

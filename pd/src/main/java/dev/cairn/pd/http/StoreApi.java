@@ -32,15 +32,15 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// The part of the JSON interface that is about stores:
+/// Routes for stores:
 ///
 /// ```
-/// GET    /stores [?state=0|1|2]          those that belong to the cluster, or are in that state
-/// GET    /stores/check ?state=Up         the same, by name
+/// GET    /stores [?state=0|1|2]          all but tombstones, or those in that state
+/// GET    /stores/check ?state=Up         by state name
 /// GET    /store/{id}
-/// DELETE /store/{id} [?force]            it leaves; with force, its data counts as lost
-/// POST   /store/{id}/state ?state=Up     it stays after all (Offline: as DELETE)
-/// POST   /store/{id}/label [?force]      {"zone": "a"}; with force, others are forgotten
+/// DELETE /store/{id} [?force]            sets it Offline; with force, its data counts as lost
+/// POST   /store/{id}/state ?state=Up     cancels the removal (Offline: as DELETE)
+/// POST   /store/{id}/label [?force]      {"zone": "a"}; with force, replaces all labels
 /// DELETE /store/{id}/label               "zone"
 /// POST   /store/{id}/weight              {"leader": 1, "region": 2}
 /// POST   /store/{id}/limit               {"rate": 15, "type": "add-peer"}; no type: both
@@ -49,9 +49,9 @@ import java.util.stream.Collectors;
 /// DELETE /stores/remove-tombstone
 /// ```
 ///
-/// Limits hold for a while only with `?ttlSecond=`. Thread-safe.
+/// With `?ttlSecond=`, a limit is temporary. Thread-safe.
 final class StoreApi {
-  /// What upstream lets through, so that labels can be taken elsewhere.
+  /// Upstream's label syntax, so that labels are portable.
   private static final Pattern LABEL_KEY =
       Pattern.compile("[$]?[A-Za-z0-9]([-A-Za-z0-9_./]*[A-Za-z0-9])?");
 
@@ -85,7 +85,7 @@ final class StoreApi {
     http.change(server, HttpMethod.DELETE, API + "/stores/remove-tombstone", (_, _) -> purge());
   }
 
-  // Reading
+  // Queries
 
   private Answer stores(ServiceRequestContext context) {
     var wanted = context.queryParams().getAll("state");
@@ -121,7 +121,7 @@ final class StoreApi {
         Arrays.stream(Store.Condition.values())
             .map(Store.Condition::label)
             .collect(Collectors.joining(", "));
-    throw new IllegalArgumentException("unknown state '" + name + "': it is none of " + names);
+    throw new IllegalArgumentException("unknown state '" + name + "'; must be one of " + names);
   }
 
   private Answer list(Predicate<Store> which) {
@@ -153,9 +153,8 @@ final class StoreApi {
     return HttpApi.ok(out);
   }
 
-  // Changing
+  // Updates
 
-  /// It is done, in a sentence.
   private static Answer said(String message) {
     return HttpApi.ok(TextNode.valueOf(message));
   }
@@ -204,7 +203,9 @@ final class StoreApi {
           checkLabelKey(one.getKey());
           if (!LABEL_VALUE.matcher(value).matches()) {
             throw new IllegalArgumentException(
-                "invalid label value '" + value + "': use letters, digits and -_./ between them");
+                "invalid label value '"
+                    + value
+                    + "': use letters, digits and -_./, starting and ending with a letter or digit");
           }
           labels.add(new StoreMeta.Label(one.getKey(), value));
         });
@@ -234,7 +235,9 @@ final class StoreApi {
   private static void checkLabelKey(String key) {
     if (!LABEL_KEY.matcher(key).matches()) {
       throw new IllegalArgumentException(
-          "invalid label key '" + key + "': use letters, digits and -_./ between them");
+          "invalid label key '"
+              + key
+              + "': use letters, digits and -_./, starting and ending with a letter or digit");
     }
   }
 
@@ -290,7 +293,7 @@ final class StoreApi {
     var time = HttpApi.ttl(context);
     if (time != null) {
       if (!labels.isEmpty()) {
-        throw new IllegalArgumentException("labels and ttlSecond do not go together");
+        throw new IllegalArgumentException("labels cannot be combined with ttlSecond");
       }
       limitForNow(StoreLimits.ALL, moves, rate, time);
     } else if (labels.isEmpty()) {
@@ -304,7 +307,7 @@ final class StoreApi {
     return said("Set store limit successfully.");
   }
 
-  /// Of stores that have one of the labels at least.
+  /// Updates the stores that have at least one of the labels.
   private void limitLabelled(JsonNode labels, UnaryOperator<StoreTuning> change) {
     driver.withCluster(cluster -> {
       var stores = cluster.stores();
@@ -329,7 +332,7 @@ final class StoreApi {
                 + " (Regions still have replicas there; try again once PD has replaced them)");
   }
 
-  // Forms
+  // Request bodies
 
   private JsonNode parse(String form) {
     try {
@@ -369,6 +372,6 @@ final class StoreApi {
       }
     }
     throw new IllegalArgumentException(
-        "unknown type '" + type + "': it is none of add-peer, remove-peer");
+        "unknown type '" + type + "'; must be one of add-peer, remove-peer");
   }
 }

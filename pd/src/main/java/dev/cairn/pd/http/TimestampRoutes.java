@@ -6,9 +6,9 @@ import com.linecorp.armeria.common.HttpStatus;
 import dev.cairn.pd.http.HttpApi.Answer;
 import dev.cairn.pd.tso.TimestampOracle;
 
-/// `POST /admin/reset-ts` with `{"tso": "…"}`, which tools send that have restored a backup: later
-/// timestamps must be greater than those in it. With `"force-use-larger": true` it may be more than
-/// a day ahead. Thread-safe.
+/// `POST /admin/reset-ts` with `{"tso": "…"}`, which restore tools send so that later timestamps
+/// exceed those in the backup. With `"force-use-larger": true` it may be more than a day ahead.
+/// Thread-safe.
 final class TimestampRoutes {
   private final TimestampOracle oracle;
 
@@ -29,7 +29,7 @@ final class TimestampRoutes {
     if (!force.isMissingNode() && !force.isBoolean()) {
       throw new IllegalArgumentException("force-use-larger must be true or false, not " + force);
     }
-    // Tools take 403 for word that there is nothing left to do.
+    // Tools take 403 to mean that no reset is needed.
     return oracle
         .goOnAfter(Long.parseUnsignedLong(tso), force.asBoolean())
         .map(reason -> HttpApi.problem(HttpStatus.FORBIDDEN, reason))

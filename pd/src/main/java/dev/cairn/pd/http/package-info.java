@@ -1,4 +1,4 @@
-/// The JSON interface `/pd/api/v1/...`, in the shapes and field names of its upstream namesake.
+/// PD's HTTP API under `/pd/api`, with upstream PD's paths and JSON formats.
 @NullMarked
 package dev.cairn.pd.http;
 

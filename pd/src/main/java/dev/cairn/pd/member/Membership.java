@@ -9,35 +9,35 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The cluster's id and PD's members, as one of them knows them. Thread-safe.
+/// A read-only view of the cluster id and the PD members, as known to this member. Thread-safe.
 public final class Membership {
   private final MetaView view;
   private final long self;
   private final LongSupplier leader;
 
-  /// What `view` says; `self` is this member, and `leader` gives the one that leads, 0 for none.
+  /// `self` is this member's id; `leader` supplies the leader's id, or 0 if unknown.
   public Membership(MetaView view, long self, LongSupplier leader) {
     this.view = view;
     this.self = self;
     this.leader = leader;
   }
 
-  /// The cluster, 0 until its first leader has named it.
+  /// The cluster id; 0 until the first leader generates it.
   public long clusterId() {
     return MetaNumbers.read(view, MetaKeys.CLUSTER_ID, 0);
   }
 
-  /// All members that decide together.
+  /// The voters.
   public List<Member> members() {
     return in(MetaKeys.MEMBERS).toList();
   }
 
-  /// Those that are joining: they take the memory over, and do not decide yet.
+  /// The joining members, which replicate the metadata but do not vote yet.
   public List<Member> learners() {
     return in(MetaKeys.LEARNERS).toList();
   }
 
-  /// Both.
+  /// Voters and learners.
   public List<Member> everybody() {
     return Stream.concat(in(MetaKeys.MEMBERS), in(MetaKeys.LEARNERS)).toList();
   }
@@ -46,8 +46,7 @@ public final class Membership {
     return view.range(room, Integer.MAX_VALUE).stream().map(entry -> Member.decode(entry.value()));
   }
 
-  /// The member with that id, also one that was removed; null if there was none as far as this PD
-  /// knows.
+  /// The member with this id, even if removed; null if the id is unknown here.
   public @Nullable Member find(long id) {
     for (var key : List.of(MetaKeys.member(id), MetaKeys.learner(id), MetaKeys.formerMember(id))) {
       byte[] kept = view.get(key);
@@ -58,16 +57,15 @@ public final class Membership {
     return null;
   }
 
-  /// This PD.
   public Member self() {
     var member = find(self);
     if (member == null) {
-      throw new IllegalStateException("this PD, member " + self + ", was never one");
+      throw new IllegalStateException("no record of this member (id " + self + ") in PD metadata");
     }
     return member;
   }
 
-  /// The member whose word counts, or null if this one knows of nobody that clients can reach.
+  /// The leader, or null if it is unknown or has no client URLs yet.
   public @Nullable Member leader() {
     long id = leader.getAsLong();
     return members().stream()

@@ -1,4 +1,4 @@
-/// Who this cluster and this PD are: ids made once and kept, and how clients reach the members.
+/// PD's members: their ids, names and URLs, and the cluster id.
 @NullMarked
 package dev.cairn.pd.member;
 

@@ -8,9 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The map as an engine holds it in the `default` family.
-///
-/// @param reads the engine
+/// Reads the metadata from an engine's `default` column family.
 public record EngineView(Reads reads) implements MetaView {
   private static final ColumnFamily FAMILY = ColumnFamily.DEFAULT;
 

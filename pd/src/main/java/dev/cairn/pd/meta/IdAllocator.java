@@ -4,8 +4,9 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import java.util.concurrent.CompletableFuture;
 
-/// Ids that are given out once, over all restarts: a bound is made durable before an id below it is
-/// given out, far ahead, so that nobody waits for the log. A restart skips what is left.
+/// Allocates ids that are unique across restarts. An upper bound is persisted before any id below
+/// it is returned, and is extended early so that callers rarely wait for a commit. A restart skips
+/// the unused ids.
 ///
 /// Thread-safe.
 public final class IdAllocator {
@@ -16,7 +17,7 @@ public final class IdAllocator {
   private long bound;
   private CompletableFuture<Void> moving = CompletableFuture.completedFuture(null);
 
-  /// Goes on after everything given out before. Blocks until there are ids to be given out.
+  /// Resumes after the persisted bound. Blocks until a new bound is durable.
   public IdAllocator(MetaStore meta) {
     this.meta = meta;
     this.bound = MetaNumbers.read(meta, MetaKeys.ID_BOUND, 1);
@@ -25,23 +26,22 @@ public final class IdAllocator {
     this.bound = next + STEP;
   }
 
-  /// A new id.
   public long next() {
     return next(1);
   }
 
-  /// The first of `count` (at least 1) new consecutive ids. Blocks only if very many are asked for
-  /// at once.
+  /// Allocates `count` (at least 1) consecutive ids and returns the first. Blocks only if they
+  /// exceed the durable bound.
   public long next(int count) {
     if (count < 1) {
-      throw new IllegalArgumentException("count of ids must be positive, not " + count);
+      throw new IllegalArgumentException("id count must be positive, not " + count);
     }
     while (true) {
       CompletableFuture<Void> ahead;
       synchronized (this) {
         long after = next + count;
         if (after < 0) {
-          throw new CairnException(ErrorCode.BUG, "ids are used up at " + next);
+          throw new CairnException(ErrorCode.BUG, "id space exhausted at " + next);
         }
         if (after + STEP / 2 > bound) {
           moveBound(after);
@@ -71,7 +71,7 @@ public final class IdAllocator {
     bound = newBound;
   }
 
-  /// Makes sure that `id`, which came from elsewhere, will not be given out.
+  /// Ensures that the externally assigned `id` is never allocated.
   public synchronized void reserve(long id) {
     if (id >= next && id < Long.MAX_VALUE - 2 * STEP) {
       next = id + 1;

@@ -6,33 +6,30 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Changes of a [MetaStore] that happen together. The last change of a key wins. For one thread.
+/// An atomic batch of [MetaStore] changes. The last change to a key wins. Not thread-safe.
 public final class MetaBatch {
   private final TreeMap<Key, Change> changes = new TreeMap<>();
 
-  /// Sets a value.
   public MetaBatch put(Key key, byte[] value) {
     changes.put(key, new Change(value));
     return this;
   }
 
-  /// Sets a number, see [MetaNumbers].
+  /// Puts a number encoded by [MetaNumbers].
   public MetaBatch put(Key key, long number) {
     return put(key, MetaNumbers.encode(number));
   }
 
-  /// Removes a key, if it is there.
   public MetaBatch delete(Key key) {
     changes.put(key, new Change(null));
     return this;
   }
 
-  /// Whether it changes nothing.
   public boolean isEmpty() {
     return changes.isEmpty();
   }
 
-  /// Calls `put` or `delete` for every change, ascending by key.
+  /// Calls `put` or `delete` for every change, in key order.
   public void forEach(BiConsumer<Key, byte[]> put, Consumer<Key> delete) {
     changes.forEach((key, change) -> {
       byte[] value = change.value;

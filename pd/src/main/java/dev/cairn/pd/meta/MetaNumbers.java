@@ -5,11 +5,10 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import java.nio.ByteBuffer;
 
-/// Numbers as values of a [MetaView]: 8 bytes, big-endian.
+/// Encodes numbers as metadata values: 8 bytes, big-endian.
 public final class MetaNumbers {
   private MetaNumbers() {}
 
-  /// The value for `number`.
   public static byte[] encode(long number) {
     return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
   }
@@ -20,12 +19,16 @@ public final class MetaNumbers {
     return value == null ? absent : decode(key, value);
   }
 
-  /// The number in `value`, which was found at `key`.
+  /// Decodes `value`; `key` is used only in the error message.
   public static long decode(Key key, byte[] value) {
     if (value.length != Long.BYTES) {
       throw new CairnException(
           ErrorCode.FILE_CORRUPT,
-          "PD's memory holds " + value.length + " bytes at '" + key + "' where a number belongs");
+          "corrupt PD metadata: expected an 8-byte number but found "
+              + value.length
+              + " bytes at key '"
+              + key
+              + "'");
     }
     return ByteBuffer.wrap(value).getLong();
   }

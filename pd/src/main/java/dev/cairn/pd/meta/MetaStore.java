@@ -5,17 +5,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 
-/// A small ordered map that survives crashes. Thread-safe.
+/// Read and write access to PD's metadata, a small durable ordered map. Thread-safe.
 ///
-/// What goes wrong is thrown as [CairnException]; after a failed [#apply] the changes may or may
-/// not be there, and every later one fails too.
+/// Failures are thrown as [CairnException]. After a failed [#apply] the changes may or may not be
+/// applied, and every later call to it fails too.
 public interface MetaStore extends MetaView {
-  /// Applies all changes or none; they are durable and can be read when this returns. Blocks.
+  /// Applies the batch atomically. Blocks until it is durable and readable.
   void apply(MetaBatch batch);
 
-  /// The same without waiting, where the implementation can: changes take effect in the order in
-  /// which they are handed over. The stage completes once they are durable, or with what [#apply]
-  /// would throw; what depends on it must not block its thread.
+  /// Like [#apply], but does not block if the implementation supports that. Batches take effect in
+  /// submission order. The stage completes once the batch is durable, or fails with what [#apply]
+  /// would throw; its callbacks must not block.
   default CompletionStage<Void> submit(MetaBatch batch) {
     try {
       apply(batch);
@@ -25,7 +25,7 @@ public interface MetaStore extends MetaView {
     }
   }
 
-  /// Waits until changes that were handed over are durable, or throws what went wrong with them.
+  /// Waits until a submitted batch is durable, or throws its failure.
   static void await(CompletionStage<Void> handedOver) {
     try {
       handedOver.toCompletableFuture().get();
@@ -33,10 +33,10 @@ public interface MetaStore extends MetaView {
       if (e.getCause() instanceof CairnException known) {
         throw new CairnException(known.code(), String.valueOf(known.getMessage()), known);
       }
-      throw new IllegalStateException("PD's memory took no changes", e);
+      throw new IllegalStateException("PD metadata write failed", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while PD's memory took changes", e);
+      throw new IllegalStateException("interrupted while waiting for a PD metadata commit", e);
     }
   }
 }

@@ -1,6 +1,6 @@
-/// What PD remembers: a small ordered map, behind the doors [dev.cairn.pd.meta.MetaView] and
-/// [dev.cairn.pd.meta.MetaStore]. Nobody else in PD touches storage; `replica` keeps the map the
-/// same on all members. The keys are listed in [dev.cairn.pd.meta.MetaKeys].
+/// PD's metadata: a small ordered map behind the interfaces [dev.cairn.pd.meta.MetaView] and
+/// [dev.cairn.pd.meta.MetaStore]. The rest of PD accesses storage only through them, and Raft
+/// replicates the map to all members. [dev.cairn.pd.meta.MetaKeys] lists the keys.
 @NullMarked
 package dev.cairn.pd.meta;
 

@@ -19,28 +19,28 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What must be well for a PD to be ready.
+/// The readiness checks of a PD member.
 ///
 /// | check | grade | not ready when |
 /// |---|---|---|
-/// | `service` | basic | it has stopped, because of its disk or a bug |
-/// | `leader` | basic | it knows no PD that leads |
-/// | `caught-up` | full | it misses much of what the others know |
-/// | `regions` | full | it leads, and has yet to hear of most Regions |
-/// | `threads` | full | a thread does nothing of what it is asked for |
-/// | `file-descriptors`, `heap` | full | there is (nearly) none left |
+/// | `service` | basic | it has stopped after a disk failure or a bug |
+/// | `leader` | basic | it knows no leader |
+/// | `caught-up` | full | it lags far behind the leader |
+/// | `regions` | full | it is the leader and lacks heartbeats from most Regions |
+/// | `threads` | full | a thread is stalled |
+/// | `file-descriptors`, `heap` | full | the resource is nearly exhausted |
 public final class PdChecks {
-  /// What may be on its way while all is well.
+  /// A smaller lag is normal.
   private static final int BEHIND_ENTRIES = 128;
 
   private PdChecks() {}
 
-  /// What is looked at.
+  /// The state that the checks read.
   ///
-  /// @param stopped why this PD has stopped, or null
-  /// @param leader the id of the PD that leads, 0 if none is known
-  /// @param lag how many entries it has yet to apply
-  /// @param knowsRegions whether this PD, if it leads, has heard of most Regions
+  /// @param stopped the fatal failure, or null
+  /// @param leader the leader's id, 0 if unknown
+  /// @param lag how many entries this member has yet to apply
+  /// @param knowsRegions false if this member is the leader and lacks heartbeats from most Regions
   public record Parts(
       Supplier<@Nullable Throwable> stopped,
       LongSupplier leader,
@@ -48,7 +48,6 @@ public final class PdChecks {
       BooleanSupplier knowsRegions,
       WatchedLoops threads) {}
 
-  /// All of them.
   public static List<ReadyCheck> of(Parts parts) {
     var checks = new ArrayList<>(MachineChecks.all());
     checks.add(new NamedCheck("service", STORAGE, BASIC, () -> service(parts.stopped.get())));
@@ -57,7 +56,7 @@ public final class PdChecks {
             "leader",
             RAFT,
             BASIC,
-            () -> readyIf(parts.leader.getAsLong() != 0, "no PD leads, as far as this one knows")));
+            () -> readyIf(parts.leader.getAsLong() != 0, "no known PD leader")));
     checks.add(
         new NamedCheck(
             "caught-up",
@@ -66,7 +65,7 @@ public final class PdChecks {
             () ->
                 readyIf(
                     parts.lag.getAsLong() < BEHIND_ENTRIES,
-                    "this PD has yet to take over much of what the others know")));
+                    "this member is still catching up with the PD leader")));
     checks.add(
         new NamedCheck(
             "regions",
@@ -75,7 +74,7 @@ public final class PdChecks {
             () ->
                 readyIf(
                     parts.knowsRegions.getAsBoolean(),
-                    "this PD has begun to lead, and has yet to hear of most Regions")));
+                    "the new PD leader is still waiting for heartbeats from most Regions")));
     checks.add(ThreadsCheck.of(parts.threads));
     return checks;
   }

@@ -1,4 +1,4 @@
-/// What must be well for a PD to be ready. How it is looked at and told: [dev.cairn.net.ready].
+/// PD's readiness checks. [dev.cairn.net.ready] runs and reports them.
 @NullMarked
 package dev.cairn.pd.ready;
 

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Which of the others the leader hears, and for how long.
+/// Tracks, on the leader, which members are responding and for how long they have been.
 ///
 /// Thread: the group's poller; [#health] from any.
 final class Attendance {
@@ -18,12 +18,12 @@ final class Attendance {
     this.pace = pace;
   }
 
-  /// A tick in which the leader's log ends at `lastIndex`.
+  /// Updates each peer's health; `lastIndex` is the leader's last log index.
   void tick(List<PeerStatus> peers, long lastIndex) {
     var now = new HashMap<Long, MemberHealth>();
     for (var peer : peers) {
-      // Raft forgets from time to time whom it has heard, and knows again with the next answer. It
-      // begins by believing in everybody; but who has said something knows of something committed.
+      // Raft periodically clears the active flag until the next response. It also starts with every
+      // peer active, so require a known commit index as proof of a response.
       int silence = peer.active() ? 0 : silent.getOrDefault(peer.peer(), 0) + 1;
       boolean alive = peer.committed() > 0 && silence < pace.electionTicks() / 2;
       int steady = alive ? heard.getOrDefault(peer.peer(), 0) + 1 : 0;
@@ -41,14 +41,14 @@ final class Attendance {
     return health.getOrDefault(member, MemberHealth.SILENT).alive();
   }
 
-  /// This member leads no more.
+  /// Called on losing leadership.
   void end() {
     silent.clear();
     heard.clear();
     health = Map.of();
   }
 
-  /// All others that take part; nobody while this member does not lead.
+  /// The health of the other members; empty unless this member is the leader.
   Map<Long, MemberHealth> health() {
     return health;
   }

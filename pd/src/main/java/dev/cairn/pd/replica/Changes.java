@@ -7,7 +7,8 @@ import dev.cairn.pd.meta.MetaBatch;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 
-/// Changes of the map as bytes, in log entries and in snapshots; several after each other are one.
+/// Encodes metadata changes for log entries and snapshots. Concatenated encodings are a valid
+/// encoding.
 ///
 /// ```
 /// changes = change*
@@ -42,7 +43,7 @@ final class Changes {
     out.writeBytes(bytes);
   }
 
-  /// Stages the changes, in order.
+  /// Adds the changes to `batch`, in order.
   static void apply(ByteBuffer changes, WriteBatch batch) {
     while (changes.hasRemaining()) {
       byte kind = changes.get();

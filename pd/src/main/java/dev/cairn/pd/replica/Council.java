@@ -4,24 +4,24 @@ import dev.cairn.pd.meta.MetaBatch;
 import dev.cairn.pd.meta.MetaStore;
 import dev.cairn.raft.membership.MembershipChange;
 
-/// PD's members as the one that leads can change them. All methods may be called from any thread.
+/// The leader's interface for changing PD membership and transferring leadership. Thread-safe.
 public interface Council extends MetaStore {
-  /// The Raft group's id: what new members need to know.
+  /// The Raft group id, which a joining member needs.
   long group();
 
-  /// Whether surely nobody else leads at this moment. To be asked after an answer was made that
-  /// must not be older than what others give.
+  /// Whether the leader lease is valid, so that no other member can be leader. Check it after
+  /// building a response that must not be stale.
   boolean holds();
 
-  /// Changes the members, and with them `batch`, which must say the same of them under the keys for
-  /// members and learners. Only one at a time may be under way. Blocks, and fails, as
-  /// [MetaStore#apply] does.
+  /// Applies a conf change atomically with `batch`, which must make the same change to the member
+  /// and learner keys. Only one may be in progress at a time. Blocks and fails like
+  /// [MetaStore#apply].
   void apply(MembershipChange.Kind kind, long member, MetaBatch batch);
 
-  /// How that member does, as this one hears it.
+  /// The member's health as seen by the leader.
   MemberHealth health(long member);
 
-  /// Begins to hand over to that member, or, should it fail now, to whoever is there. This term has
-  /// no more timestamps from then on.
+  /// Starts a leader transfer to `member`, or to any live voter if it is down. This term issues no
+  /// more timestamps.
   void handOver(long member);
 }

@@ -8,21 +8,20 @@ import dev.cairn.pd.meta.MetaBatch;
 import dev.cairn.pd.meta.MetaKeys;
 import java.util.List;
 
-/// How a later member begins: with what the leader tells it when it takes it in. All that it knows
-/// then is who the others are; the map comes to it as a snapshot.
+/// The initial state that the leader sends to a joining member. It holds only the membership; the
+/// rest of the metadata follows as a snapshot.
 ///
-/// @param group the Raft group's id
+/// @param group the Raft group id
 /// @param self the new member's id
-/// @param members those that decide
-/// @param learners those that are joining, the new one among them
+/// @param members the voters
+/// @param learners the learners, including the new member
 public record Enrolment(long group, long self, List<Member> members, List<Member> learners) {
   public Enrolment {
     members = List.copyOf(members);
     learners = List.copyOf(learners);
   }
 
-  /// Begins on a disk where nobody has. Durable when this returns: after a crash the member goes on
-  /// as what it is.
+  /// Initializes empty storage, durably: after a crash the member restarts with this identity.
   public Identity begin(Engine engine, RaftLog log, Disk disk) {
     var identity = new Identity(group, self);
     identity.write(engine);

@@ -14,19 +14,20 @@ import dev.cairn.pd.meta.MetaKeys;
 import java.util.List;
 import java.util.SortedMap;
 
-/// How PD's first members begin: each by itself, and all alike, from the same list. What is on the
-/// disk counts from then on, not the list. Later ones begin by [Enrolment].
+/// Bootstraps an initial member from `--initial-cluster`. Every initial member derives the same
+/// state from the same list, independently. After that the stored state takes precedence over the
+/// list. Later members start from an [Enrolment].
 ///
-/// Ids come from names and addresses, so that the founders need not talk to agree on them, and
-/// members of two clusters do not take each other's messages for their own.
+/// Ids are hashes of names and URLs, so the initial members agree on them without communicating,
+/// and members of different clusters reject each other's messages.
 ///
-/// @param name this member's
-/// @param peerUrls all founders' addresses for each other, by name; empty for one who is alone
+/// @param name this member's name
+/// @param peerUrls the peer URL of each initial member by name; an empty URL for a standalone PD
 public record Founding(String name, SortedMap<String, String> peerUrls) {
   private static final long ID_MASK = Long.MAX_VALUE;
 
-  /// Who this member is, founded now if it is new. Throws [CairnException] if the disk holds
-  /// another member's memory, or that of one who was removed.
+  /// Returns this member's identity, bootstrapping the storage if it is empty. Throws
+  /// [CairnException] if the storage belongs to another member or to a removed one.
   public Identity open(Engine engine, RaftLog log, Disk disk) {
     var known = Identity.read(engine, name);
     if (known != null) {
@@ -35,7 +36,7 @@ public record Founding(String name, SortedMap<String, String> peerUrls) {
     if (!peerUrls.containsKey(name)) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID,
-          "--initial-cluster does not name this PD, '%s', but only %s"
+          "--initial-cluster does not include this member's name '%s'; it lists %s"
               .formatted(name, peerUrls.keySet()));
     }
     var identity = new Identity(group(), id(name));

@@ -11,22 +11,22 @@ import dev.cairn.pd.meta.EngineView;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// Who a member is, and of whom it is one. Kept beside the map, which is the same for all:
+/// A member's id and Raft group id. Stored locally, outside the replicated metadata:
 ///
 /// ```
 /// family raft      "identity" -> group(8) self(8), big-endian
-///                  "removed"  -> nothing; there once it is a member no more
+///                  "removed"  -> empty; present once the member is removed
 /// ```
 ///
-/// @param group the Raft group's id, the same for all members and for no others
+/// @param group the Raft group id, shared by all members and unique to the cluster
 /// @param self this member's id
 public record Identity(long group, long self) {
   private static final ColumnFamily LOCAL = ColumnFamily.RAFT;
   private static final byte[] IDENTITY = Key.of("identity").bytes();
   private static final byte[] REMOVED = Key.of("removed").bytes();
 
-  /// Who `name` is according to its disk; null if nobody has begun there. Throws [CairnException]:
-  /// DATA_DIR_FOREIGN if the disk is another member's, MEMBER_REMOVED if it is that of one who was
+  /// Reads the stored identity; null if the storage is uninitialized. Throws [CairnException]:
+  /// DATA_DIR_FOREIGN if it belongs to a member other than `name`, MEMBER_REMOVED if the member was
   /// removed.
   public static @Nullable Identity read(Engine engine, String name) {
     if (Memory.isNew(engine)) {
@@ -35,7 +35,8 @@ public record Identity(long group, long self) {
     byte[] kept = engine.get(LOCAL, IDENTITY);
     if (kept == null) {
       throw new CairnException(
-          ErrorCode.FILE_CORRUPT, "PD's memory does not say whose it is; wipe it and join anew");
+          ErrorCode.FILE_CORRUPT,
+          "member identity is missing from the PD data directory; remove this member, clear the directory and restart with --join");
     }
     var numbers = ByteBuffer.wrap(kept);
     var identity = new Identity(numbers.getLong(), numbers.getLong());
@@ -46,7 +47,7 @@ public record Identity(long group, long self) {
     if (!member.name().isEmpty() && !member.name().equals(name)) {
       throw new CairnException(
           ErrorCode.DATA_DIR_FOREIGN,
-          "the data directory is that of PD '%s', and this one is named '%s'"
+          "the data directory belongs to PD member '%s', but this member is named '%s'"
               .formatted(member.name(), name));
     }
     return identity;
@@ -56,7 +57,7 @@ public record Identity(long group, long self) {
     return new Membership(new EngineView(engine), self, () -> 0).self();
   }
 
-  /// To be written before the map is: a crash in between leaves a disk on which nobody has begun.
+  /// Must be written before the metadata: a crash in between then leaves the storage uninitialized.
   void write(Engine engine) {
     try (var batch = engine.batch()) {
       var numbers = ByteBuffer.allocate(2 * Long.BYTES).putLong(group).putLong(self);
@@ -65,7 +66,7 @@ public record Identity(long group, long self) {
     }
   }
 
-  /// Notes, durably, that it is a member no more. Returns what it ends with.
+  /// Durably records that this member was removed. Returns the exception to stop with.
   CairnException retire(Engine engine) {
     try (var batch = engine.batch()) {
       batch.put(LOCAL, REMOVED, new byte[0]);

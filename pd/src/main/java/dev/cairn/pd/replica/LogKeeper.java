@@ -3,8 +3,8 @@ package dev.cairn.pd.replica;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.multiraft.group.Group;
 
-/// Keeps the log short: drops entries that are flushed, but for the newest, which a member that was
-/// away for a while gets instead of a snapshot.
+/// Compacts the Raft log. Drops entries whose changes are flushed, but retains the newest so that a
+/// lagging member can catch up without a snapshot.
 ///
 /// Thread: the group's poller.
 final class LogKeeper {

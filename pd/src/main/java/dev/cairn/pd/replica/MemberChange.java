@@ -4,17 +4,13 @@ import dev.cairn.base.format.UnknownFormatException;
 import dev.cairn.raft.membership.MembershipChange;
 import java.nio.ByteBuffer;
 
-/// A change of members in the log: what becomes of whom, and what that changes in the map, which
-/// says who the members are. Both take effect together.
+/// A conf change entry: the Raft membership change and the matching change to the member records in
+/// the metadata. Both are applied atomically.
 ///
 /// ```
-/// entry = kind(1) member(8) changes      see Changes
-/// kind  = 1 votes | 2 learns | 3 goes
+/// entry = kind(1) member(8) changes      see MetaBatchCodec
+/// kind  = 1 add voter | 2 add learner | 3 remove
 /// ```
-///
-/// @param kind what becomes of it
-/// @param member its id
-/// @param changes of the map
 record MemberChange(MembershipChange.Kind kind, long member, ByteBuffer changes) {
   static byte[] encode(MembershipChange.Kind kind, long member, byte[] changes) {
     byte code =

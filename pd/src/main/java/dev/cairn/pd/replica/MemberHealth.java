@@ -1,17 +1,17 @@
 package dev.cairn.pd.replica;
 
-/// How another member does, as the leader hears it.
+/// Another member's health as seen by the leader.
 ///
-/// @param alive whether it was heard lately
-/// @param steady whether it has been alive without a pause for as long as [ReplicaPace] asks for
-/// @param behind how many entries its log lacks
+/// @param alive whether it responded recently
+/// @param steady whether it has been continuously alive for as long as [ReplicaPace] requires
+/// @param behind how many entries its log lags the leader's by
 public record MemberHealth(boolean alive, boolean steady, long behind) {
   private static final long BEHIND_MAX = 100;
 
-  /// Of one that the leader has never heard.
+  /// The health of a member that has never responded.
   public static final MemberHealth SILENT = new MemberHealth(false, false, Long.MAX_VALUE);
 
-  /// Whether it could vote, or lead, without holding anybody up.
+  /// Whether it could become a voter or the leader without delaying commits.
   public boolean isCaughtUp() {
     return alive && behind <= BEHIND_MAX;
   }

@@ -12,13 +12,11 @@ import dev.cairn.raft.membership.MembershipChange;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Who takes part in PD's group, as far as this member has applied, and who has to be told that it
-/// does no more.
+/// Tracks the applied configuration of PD's Raft group and notifies removed members.
 ///
-/// An id that was removed never comes back, so whoever knows that it was may act on it, however old
-/// its knowledge. Yet only a leader tells, and only once a quorum knows
-/// (docs/design/membership-changes.md): before that the others may need the vote of who was
-/// removed.
+/// A removed id is never reused, so even stale knowledge of a removal is safe to act on. Still,
+/// only the leader notifies, and only once a quorum knows of the removal
+/// (docs/design/membership-changes.md): until then the others may need the removed member's vote.
 ///
 /// Thread: the group's poller.
 final class Members {
@@ -33,17 +31,15 @@ final class Members {
     this.configuration = configuration;
   }
 
-  /// Whether nobody else could be elected.
   boolean isAlone() {
     return configuration.isSoleVoter(group.self().id());
   }
 
-  /// Whether this member counts.
   boolean isVoter() {
     return configuration.isVoter(group.self().id());
   }
 
-  /// A change was applied.
+  /// Called after a conf change entry is applied.
   void changed(MemberChange change) {
     configuration = group.applyChange(change.toRaft());
     if (change.kind() == MembershipChange.Kind.REMOVE
@@ -53,12 +49,12 @@ final class Members {
     }
   }
 
-  /// A snapshot says who they are.
+  /// Called after a snapshot is applied.
   void installed(Configuration next) {
     configuration = next;
   }
 
-  /// Lets those go that were removed, once a quorum knows.
+  /// Notifies the removed members once a quorum knows of their removal.
   void settle() {
     if (!dismissed.isEmpty() && group.isChangeKnown()) {
       dismissed.forEach(this::dismiss);
@@ -66,24 +62,24 @@ final class Members {
     }
   }
 
-  /// This member leads no more: who has not heard that it was removed will ask.
+  /// Called on losing leadership. A removed member that was not notified will ask.
   void forget() {
     dismissed.clear();
   }
 
-  /// Whether messages of that member count. One that is not known here may have come later than
-  /// what is applied here, and may lead.
+  /// Whether to accept messages from `member`. An unknown member may have joined after the local
+  /// applied index, and may be the leader.
   boolean admits(long member) {
     if (configuration.contains(member) || !wasRemoved(member)) {
       return true;
     }
     heardFrom(member);
-    // Who has removed itself leads on until a quorum knows.
+    // A leader that removed itself keeps leading until a quorum knows.
     return member == group.leader();
   }
 
-  /// Somebody is there who perhaps should not be. It may not know where the leader is, which hears
-  /// of it then.
+  /// Handles contact from a member that may have been removed. It may not know the leader, so a
+  /// follower forwards the contact there.
   void heardFrom(long member) {
     if (!wasRemoved(member)) {
       return;

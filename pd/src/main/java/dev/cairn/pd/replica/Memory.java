@@ -20,16 +20,16 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// A member's copy of the map in its engine, and how far it has applied the log.
+/// Stores a member's copy of the metadata and its applied position in the engine.
 ///
 /// ```
-/// family default   the map
-/// family raft      "applied"  -> Position   written with what the entries did
-///                  "restored" -> Position   where the log began anew, last
+/// family default   the metadata
+/// family raft      "applied"  -> LogPosition   written atomically with the entries' changes
+///                  "restored" -> LogPosition   of the last snapshot or bootstrap
 /// ```
 ///
-/// The engine logs nothing itself: what a crash takes from it is applied again from the Raft log,
-/// which keeps entries until they are flushed.
+/// The engine has no WAL. Changes lost in a crash are reapplied from the Raft log, which retains
+/// entries until they are flushed.
 final class Memory {
   private static final ColumnFamily FAMILY = ColumnFamily.DEFAULT;
   private static final ColumnFamily LOCAL = ColumnFamily.RAFT;
@@ -47,12 +47,12 @@ final class Memory {
     this.disk = disk;
   }
 
-  /// Whether nobody has begun there yet.
+  /// Whether the storage is uninitialized.
   static boolean isNew(Reads reads) {
     return reads.get(LOCAL, APPLIED) == null;
   }
 
-  /// Who takes part, as the map says: each change of members changes both.
+  /// Derives the Raft configuration from the member records; every conf change updates both.
   static Configuration configuration(Reads reads) {
     return Configuration.of(ids(reads, MetaKeys.MEMBERS), ids(reads, MetaKeys.LEARNERS));
   }
@@ -62,19 +62,19 @@ final class Memory {
     return PeerSet.of(entries.stream().mapToLong(entry -> MetaKeys.id(entry.key())).toArray());
   }
 
-  /// Begins with `changes`, as all founders do: with the same ones.
+  /// Initializes an initial member with `changes`, which must be identical on all of them.
   void found(long group, byte[] changes) {
     restore(Position.INITIAL, ByteBuffer.wrap(changes), false);
     beginLog(group, Position.INITIAL);
   }
 
-  /// Begins with `changes`, which say who the others are, and nothing of the log.
+  /// Initializes a joining member with `changes`, which hold the membership. The log stays empty.
   void enrol(byte[] changes) {
     restore(new Position(0, 0), ByteBuffer.wrap(changes), false);
   }
 
-  /// How far the log is applied here, after seeing to it that the log reaches that far: a snapshot
-  /// may be in while the log is still the one before it.
+  /// Returns the applied position. Resets the log to it if a crash came between applying a snapshot
+  /// and resetting the log.
   Position open(long group) {
     var applied = applied(engine);
     boolean holds =
@@ -85,7 +85,7 @@ final class Memory {
       if (!applied.equals(decode(engine.get(LOCAL, RESTORED)))) {
         throw new CairnException(
             ErrorCode.FILE_CORRUPT,
-            "PD's Raft log has lost entries: %s was applied, but the log begins behind %d and ends at %d"
+            "PD's Raft log has lost entries: %s was applied, but the log is truncated at index %d and ends at %d"
                 .formatted(applied, log.truncatedIndex(group), log.lastIndex(group)));
       }
       beginLog(group, applied);
@@ -110,7 +110,7 @@ final class Memory {
     return decode(reads.get(LOCAL, APPLIED));
   }
 
-  /// How far what a crash would leave has applied.
+  /// The applied index that would survive a crash.
   long appliedDurably() {
     return decode(engine.getDurable(LOCAL, APPLIED)).index();
   }
@@ -123,7 +123,7 @@ final class Memory {
     batch.put(LOCAL, APPLIED, position.encode());
   }
 
-  /// Writes all that `view` shows of the map into a file, see [Changes].
+  /// Writes all metadata in `view` to a file, in the format of [Changes].
   void dump(Reads view, Path path) throws IOException {
     try (var file = disk.openForWrite(path);
         var cursor = view.cursor(FAMILY, KeyRange.ALL)) {
@@ -142,7 +142,7 @@ final class Memory {
     }
   }
 
-  /// Puts what such a file holds in the place of all that is here. Durable when this returns.
+  /// Replaces all metadata with the contents of a file written by [#dump]. Durable on return.
   void restore(Position position, Path path) throws IOException {
     try (var file = disk.openForRead(path)) {
       var content = ByteBuffer.allocate(Math.toIntExact(file.size()));

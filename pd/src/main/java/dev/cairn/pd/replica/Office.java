@@ -1,11 +1,11 @@
 package dev.cairn.pd.replica;
 
-/// What a member does while it leads. Both methods are called on one thread that may be held up,
-/// each term's first, then second.
+/// Receives this member's leadership changes. Both methods run on one thread, which they may block;
+/// for each term, [#begin] comes before [#end].
 public interface Office {
-  /// This member leads, and has applied all that was decided before.
+  /// This member is the leader and has applied all entries of earlier terms.
   void begin(Tenure tenure);
 
-  /// It does no more.
+  /// This member is no longer the leader.
   void end();
 }

@@ -2,14 +2,11 @@ package dev.cairn.pd.replica;
 
 import java.nio.ByteBuffer;
 
-/// A place in the log.
+/// The index and term of a log entry.
 ///
 /// On disk: `index(8) term(8)`, big-endian.
-///
-/// @param index of an entry
-/// @param term of that entry
 record Position(long index, long term) {
-  /// Behind this the log of every founder begins.
+  /// The log of every initial member starts after this position.
   static final Position INITIAL = new Position(5, 5);
 
   byte[] encode() {

@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// A leader's changes under way: gathered during a turn, proposed together as one entry, answered
-/// once that is applied. What Raft does not take just now (leadership is being handed over, too
-/// much is under way) is proposed again with the next turn.
+/// Batches the leader's metadata changes: those queued in one poller round are proposed as one
+/// entry and completed once it is applied. A proposal that Raft drops for now (during a leader
+/// transfer, or with too much uncommitted) is retried in the next round.
 ///
 /// Thread: the group's poller.
 final class Proposals {
-  /// Above this, a turn's changes go into several entries.
+  /// A larger batch is split into several entries.
   private static final int ENTRY_BYTES_GOAL = 1 << 20;
 
   private record Entry(long index, long term, List<CompletableFuture<Void>> waiting) {}
@@ -34,7 +34,7 @@ final class Proposals {
     }
   }
 
-  /// Proposes what is gathered. Whether this member's own removal was.
+  /// Proposes the queued changes. Returns whether this member's own removal was proposed.
   boolean propose(Group group) {
     boolean leaves = false;
     while (!gathered.isEmpty()) {
@@ -46,7 +46,7 @@ final class Proposals {
               : group.proposeChange(some.getFirst().data(), members);
       if (result instanceof ProposeResult.Dropped(var reason, var detail)
           && reason == ProposeResult.Reason.CHANGE_REFUSED) {
-        throw new IllegalStateException("PD's members cannot be changed like that: " + detail);
+        throw new IllegalStateException("Raft rejected a PD membership change: " + detail);
       }
       if (!(result instanceof ProposeResult.Accepted(var index, var term))) {
         return leaves;
@@ -63,7 +63,7 @@ final class Proposals {
         && change.changes().contains(new Change(MembershipChange.Kind.REMOVE, member));
   }
 
-  /// What the next entry holds: a change of members has one of its own.
+  /// The proposals for the next entry. A conf change gets an entry of its own.
   private List<Tenure.Proposal> next() {
     var some = new ArrayList<Tenure.Proposal>();
     int bytes = 0;
@@ -94,7 +94,7 @@ final class Proposals {
     return entry;
   }
 
-  /// Who waits for the entry that was committed there.
+  /// Removes and returns the futures that wait for this committed entry.
   List<CompletableFuture<Void>> committed(long index, long term) {
     var first = proposed.peekFirst();
     if (first == null || first.index() != index || first.term() != term) {
@@ -104,7 +104,7 @@ final class Proposals {
     return first.waiting();
   }
 
-  /// This member leads no more: nobody will be answered by applying.
+  /// Fails all pending proposals; called on losing leadership.
   void abandon() {
     fail(gathered.stream().map(Tenure.Proposal::done).toList());
     gathered.clear();
@@ -117,6 +117,6 @@ final class Proposals {
         one.completeExceptionally(
             new CairnException(
                 ErrorCode.PD_NOT_LEADING,
-                "not leader: this PD has ceased to lead; the change may have happened")));
+                "not leader: leadership was lost; the change may or may not have been applied")));
   }
 }

@@ -24,8 +24,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One member's copy of PD's memory, at work: keeps it like the others', and lets its [Office]
-/// begin and end as leadership comes and goes.
+/// Runs one member's replica of the PD metadata in the Raft group, and reports leadership changes
+/// to an [Office].
 ///
 /// Thread-safe, except [#start] and [#close].
 public final class Replica implements AutoCloseable {
@@ -48,14 +48,12 @@ public final class Replica implements AutoCloseable {
   private volatile long leader;
   private volatile @Nullable Tenure tenure;
 
-  /// What a replica is made of.
+  /// The resources that a replica uses.
   ///
-  /// @param env the outside
-  /// @param engine not shared; it need not log its writes
-  /// @param log not shared
-  /// @param transport to the other members
-  /// @param directory for snapshots on their way
-  /// @param onFatal hears of the failure after which nothing here may go on
+  /// @param engine used exclusively; needs no WAL
+  /// @param log used exclusively
+  /// @param directory holds snapshots that are being sent
+  /// @param onFatal receives the failure that stops the replica
   public record Parts(
       Env env,
       Engine engine,
@@ -64,7 +62,7 @@ public final class Replica implements AutoCloseable {
       Path directory,
       Consumer<Throwable> onFatal) {}
 
-  /// A replica that does nothing yet. `identity` must have been made durable here by [Founding].
+  /// Creates a stopped replica. `identity` must already be durable; see [Founding].
   public Replica(Parts parts, Identity identity, ReplicaPace pace) throws IOException {
     this.env = parts.env();
     this.onFatal = parts.onFatal();
@@ -77,7 +75,7 @@ public final class Replica implements AutoCloseable {
     this.multiRaft =
         new MultiRaft("pd", env, pace.machineRoom(), engine, log, parts.transport(), this::failed);
     this.pool = env.loops().pool("pd-snap", 1, POOL_QUEUE_MAX, this::failed);
-    this.offices = env.loops().open("pd-office", this::failed);
+    this.offices = env.loops().open("pd-leader", this::failed);
     var ways =
         new Snapshots.Ways(
             engine, parts.transport(), env.disk(), parts.directory().resolve("send"), pool);
@@ -96,7 +94,7 @@ public final class Replica implements AutoCloseable {
     }
   }
 
-  /// Takes part from now on; `office` begins and ends with this member's leadership.
+  /// Starts Raft. `forLeading` is notified of this member's leadership changes.
   public void start(Office forLeading) {
     office = forLeading;
     long group = identity.group();
@@ -119,23 +117,23 @@ public final class Replica implements AutoCloseable {
     offices.schedule(GARBAGE_EVERY, this::collectGarbage);
   }
 
-  /// The memory as this member has it: perhaps a little behind.
+  /// The locally applied metadata, which may be stale.
   public MetaView view() {
     return view;
   }
 
-  /// Who leads, as far as this member knows; 0 if it knows nobody.
+  /// The id of the leader known to this member, or 0.
   public long leader() {
     return leader;
   }
 
-  /// How many entries of PD's log this member has yet to apply, as far as it has heard.
+  /// How many entries this member knows it has yet to apply.
   public long lag() {
     return multiRaft.lag(identity.group());
   }
 
-  /// Ends this member's work as leader, and hands leadership over if there is somebody to take it.
-  /// Returns when the office has ended.
+  /// Stops the leader services, waiting for them, and starts a leader transfer if another member
+  /// can take over.
   public void retire() {
     offices.execute(() -> {
       if (office != null) {
@@ -146,7 +144,7 @@ public final class Replica implements AutoCloseable {
     multiRaft.tell(identity.group(), new ReplicaLogic.Command.StepAside(0));
   }
 
-  /// Where messages of the other members go.
+  /// The receiver for messages from other members.
   public Inbound inbound() {
     return new Messages();
   }
@@ -166,7 +164,7 @@ public final class Replica implements AutoCloseable {
         case GroupMessage.OfRaft raft -> {
           boolean taken = multiRaft.deliver(raft);
           if (!taken) {
-            // It is for a member that was here before.
+            // Addressed to an earlier member at this URL.
             multiRaft.tell(identity.group(), heard);
           }
           yield taken;
@@ -190,7 +188,7 @@ public final class Replica implements AutoCloseable {
   }
 
   private Office present() {
-    return Invariant.present(office, "what this member does while it leads");
+    return Invariant.present(office, "the leadership listener");
   }
 
   private final class Host implements ReplicaLogic.Host {
@@ -257,7 +255,7 @@ public final class Replica implements AutoCloseable {
     }
   }
 
-  /// Applies what is under way and ends; the engine and the log stay the caller's.
+  /// Finishes pending applies and stops. The caller still owns the engine and the log.
   @Override
   public void close() {
     multiRaft.close();

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What a member makes of PD's group: proposes what the rest of PD decides, applies what is
-/// committed, begins and ends the terms in which this member leads, and gives the leadership away
-/// when it is told to or its own disk hangs.
+/// The state machine of PD's Raft group. Proposes metadata changes, applies committed entries,
+/// starts and ends this member's leader terms, and transfers leadership on request or when the disk
+/// hangs.
 ///
 /// Thread: the group's poller.
 final class ReplicaLogic implements GroupLogic {
@@ -52,29 +52,21 @@ final class ReplicaLogic implements GroupLogic {
   private int ticksWithoutLeader;
   private boolean removed;
 
-  /// What the logic works with.
-  ///
-  /// @param pace of ticks, and what counts as long
-  /// @param clock time, for leases
-  /// @param memory what is applied
-  /// @param log the Raft log
-  /// @param snapshots builds, sends and puts them in
-  /// @param host hears of what changes
   record Services(
       ReplicaPace pace, Clock clock, Memory memory, RaftLog log, Snapshots snapshots, Host host) {}
 
-  /// Who runs the member.
+  /// Callbacks to the owner of the replica.
   interface Host {
-    /// Who leads now, 0 if unknown.
+    /// The leader changed; 0 means unknown.
     void leads(long member);
 
-    /// This member has begun to lead, and has applied what was decided before.
+    /// This member is the leader and has applied all entries of earlier terms.
     Tenure begin(long term, Lease lease, Attendance attendance);
 
-    /// It leads no more.
+    /// This member is no longer the leader.
     void end(Tenure tenure);
 
-    /// It is a member no more: notes that, and answers with what it ends with.
+    /// Records that this member was removed. Returns the exception to stop with.
     CairnException removed();
   }
 
@@ -92,7 +84,7 @@ final class ReplicaLogic implements GroupLogic {
     return new Lease(services.pace().lease().toNanos());
   }
 
-  /// What is posted to the group.
+  /// Commands posted to the group.
   sealed interface Command {
     record Propose(Tenure.Proposal proposal) implements Command {}
 
@@ -102,10 +94,10 @@ final class ReplicaLogic implements GroupLogic {
 
     record DiskAnswered() implements Command {}
 
-    /// Another member looks for a leader.
+    /// Another member is looking for the leader.
     record HeardFrom(long member) implements Command {}
 
-    /// The leader says that this member is one no more.
+    /// The leader reports that this member was removed.
     record Dismissed() implements Command {}
   }
 
@@ -127,7 +119,7 @@ final class ReplicaLogic implements GroupLogic {
   @Override
   public void endTurn() {
     if (proposals.propose(group)) {
-      // Of two, the other one will be the only voter, and ask nobody whether it may lead.
+      // With two members, the other becomes the sole voter and can elect itself at once.
       lease.giveUp();
     }
     members.settle();
@@ -136,7 +128,7 @@ final class ReplicaLogic implements GroupLogic {
   @Override
   public void tick() {
     if (removed) {
-      // Not before this: a leader that has removed itself has told the others until now.
+      // Deferred to the tick so that a leader that removed itself can notify the others first.
       throw services.host().removed();
     }
     watchDisk();
@@ -152,7 +144,7 @@ final class ReplicaLogic implements GroupLogic {
     askForLeader();
   }
 
-  /// Who cannot stand for election makes itself heard otherwise: it may have been removed.
+  /// A non-voter cannot campaign, so it contacts the others to find out whether it was removed.
   private void askForLeader() {
     ticksWithoutLeader = group.leader() == 0 && !members.isVoter() ? ticksWithoutLeader + 1 : 0;
     if (ticksWithoutLeader > 0 && ticksWithoutLeader % TICKS_BETWEEN_QUESTIONS == 0) {
@@ -160,8 +152,8 @@ final class ReplicaLogic implements GroupLogic {
     }
   }
 
-  /// A leader whose disk hangs can still be heard, so that nobody takes over from it. Counted in
-  /// ticks, for a process that gets no turn is not one whose disk hangs.
+  /// A leader with a hung disk still sends heartbeats, so no follower would replace it. The timeout
+  /// counts ticks, so that a paused process is not mistaken for a hung disk.
   private void watchDisk() {
     if (!probing) {
       probing = true;
@@ -172,7 +164,7 @@ final class ReplicaLogic implements GroupLogic {
     ticksUnanswered++;
     if (ticksUnanswered > services.pace().diskPatienceTicks()) {
       if (!hung) {
-        log.warn("PD's disk does not answer; this member leads no more until it does");
+        log.warn("PD disk is not responding; this member gives up leadership until it recovers");
       }
       hung = true;
       if (!succession.isUnderWay()) {
@@ -187,7 +179,7 @@ final class ReplicaLogic implements GroupLogic {
     }
   }
 
-  // Leading
+  // Leadership
 
   @Override
   public void transition(Transition transition) {
@@ -197,7 +189,7 @@ final class ReplicaLogic implements GroupLogic {
         .addKeyValue("role", transition.role())
         .addKeyValue("leader", Long.toUnsignedString(transition.leader(), 16))
         .addKeyValue("cause", transition.cause())
-        .log("PD member");
+        .log("PD member raft state changed");
     if (!group.leads() || (tenure != null && tenure.term() != group.term())) {
       leave();
     }
@@ -211,7 +203,7 @@ final class ReplicaLogic implements GroupLogic {
     services.host().leads(group.leader());
   }
 
-  /// Each term has a lease of its own: whoever still works for this one must not go by the next.
+  /// Each term has its own lease, so that work left over from this term cannot use the next one's.
   private void leave() {
     lease.giveUp();
     lease = newLease();
@@ -247,7 +239,7 @@ final class ReplicaLogic implements GroupLogic {
     }
   }
 
-  /// Who is alone needs nobody's word that nobody else leads.
+  /// A sole voter needs no quorum to confirm its leadership, so its lease never expires.
   private void renewLease(long sinceNanos) {
     if (group.leaseAllowed()) {
       if (members.isAlone()) {
@@ -323,7 +315,7 @@ final class ReplicaLogic implements GroupLogic {
   @Override
   public void installed(SnapshotMeta meta) {
     members.installed(meta.configuration());
-    log.atInfo().addKeyValue("index", meta.index()).log("PD's memory was taken over as a whole");
+    log.atInfo().addKeyValue("index", meta.index()).log("applied metadata snapshot");
   }
 
   @Override
@@ -331,7 +323,7 @@ final class ReplicaLogic implements GroupLogic {
     services.snapshots().discard(snapshot.directory());
   }
 
-  // Members
+  // Membership
 
   @Override
   public boolean admits(GroupMessage message) {
@@ -343,13 +335,13 @@ final class ReplicaLogic implements GroupLogic {
     return members.admits(message.from().id());
   }
 
-  /// A leader tells with its heartbeats only of entries that this member has said it had.
+  /// A heartbeat's commit index never exceeds what this member has acknowledged.
   private void checkDisk(Message.Heartbeat heartbeat) {
     long last = group.status().lastIndex();
     if (heartbeat.commit() > last) {
       throw new CairnException(
           ErrorCode.MEMBER_OUTDATED,
-          "this PD's disk was emptied or brought back from an old copy: it ends at entry %d, and this PD has acknowledged entries up to %d"
+          "this member's data directory was wiped or restored from an old copy: its log ends at index %d, but it has acknowledged entries up to %d"
               .formatted(last, heartbeat.commit()));
     }
   }
@@ -374,7 +366,7 @@ final class ReplicaLogic implements GroupLogic {
     return KeyRange.ALL;
   }
 
-  // PD's group never rests, nor does it read by asking the leader.
+  // PD's group never hibernates and does not use read index.
 
   @Override
   public boolean isIdle() {
@@ -391,11 +383,11 @@ final class ReplicaLogic implements GroupLogic {
 
   @Override
   public void readReady(long id, long index) {
-    throw new IllegalStateException("a read that nobody asked for");
+    throw new IllegalStateException("unexpected read index response: PD never requests one");
   }
 
   @Override
   public void readDropped(long id) {
-    throw new IllegalStateException("a read that nobody asked for");
+    throw new IllegalStateException("unexpected dropped read index: PD never requests one");
   }
 }

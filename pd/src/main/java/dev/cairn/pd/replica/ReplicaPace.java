@@ -4,21 +4,21 @@ import dev.cairn.multiraft.MultiRaftConfig;
 import dev.cairn.raft.RaftConfig;
 import java.time.Duration;
 
-/// How fast PD's members are.
+/// The timing of PD's Raft group.
 ///
-/// A member that hears of no leader stands for election after one to two seconds; a leader's lease
-/// is shorter than that by a fifth, for clocks that run apart.
+/// By default a follower campaigns after one to two seconds without a leader. The leader lease is
+/// shorter by a fifth, to allow for clock drift.
 ///
-/// @param tick between two looks at everything
-/// @param electionTicks without a leader, at least, before an election
-/// @param lease how long a leader's word holds after a quorum was asked
-/// @param diskPatienceTicks for how many ticks a leader's disk may leave it without an answer
-///   before another one leads
-/// @param steadyTicks for how many ticks another member must have been heard without a pause before
-///   it leads because of its priority
+/// @param tick the Raft tick interval
+/// @param electionTicks the minimum election timeout
+/// @param lease how long the leader lease lasts, from sending a heartbeat that a quorum
+///   acknowledges
+/// @param diskPatienceTicks how long the leader's disk may hang before it transfers leadership
+/// @param steadyTicks how long a member must be continuously alive before it gets leadership
+///   because of its priority
 public record ReplicaPace(
     Duration tick, int electionTicks, Duration lease, int diskPatienceTicks, int steadyTicks) {
-  /// What PDs run with.
+  /// The production timing.
   public static final ReplicaPace DEFAULT =
       new ReplicaPace(Duration.ofMillis(100), 10, Duration.ofMillis(700), 10, 300);
 

@@ -21,8 +21,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 
-/// PD's whole memory on its way to a member that lacks too much of the log, and slow work beside:
-/// all of it on one pool.
+/// Builds, sends and applies metadata snapshots. Snapshot builds and engine flushes run on one
+/// background pool.
 ///
 /// Thread-safe.
 final class Snapshots {
@@ -36,12 +36,10 @@ final class Snapshots {
   private final AtomicLong built = new AtomicLong();
   private final AtomicBoolean flushing = new AtomicBoolean();
 
-  /// What they go through.
-  ///
-  /// @param root where files are kept while they are sent
+  /// @param root holds snapshot files while they are sent
   record Ways(Engine engine, Transport transport, Disk disk, Path root, Loops.Pool pool) {}
 
-  /// @param post reaches the group with that id
+  /// @param post posts a message to the group with the given id
   Snapshots(Memory memory, Ways ways, BiConsumer<Long, GroupMail> post) throws IOException {
     this.memory = memory;
     this.engine = ways.engine();
@@ -83,16 +81,17 @@ final class Snapshots {
             done(group.id(), to, result == Transport.SnapshotResult.DELIVERED);
           });
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot write a snapshot of PD's memory to " + directory, e);
+      throw new UncheckedIOException("cannot write a PD metadata snapshot to " + directory, e);
     }
   }
 
-  /// Blocks until it is durable.
+  /// Applies a snapshot, blocking until it is durable.
   void putIn(SnapshotMeta meta, ReceivedSnapshot snapshot) {
     try {
       memory.restore(new Position(meta.index(), meta.term()), snapshot.file(0));
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot put in " + snapshot.directory(), e);
+      throw new UncheckedIOException(
+          "cannot apply the PD metadata snapshot in " + snapshot.directory(), e);
     }
     discard(snapshot.directory());
   }
@@ -105,7 +104,7 @@ final class Snapshots {
     }
   }
 
-  /// Flushes the engine some time soon.
+  /// Schedules an engine flush.
   void flush() {
     if (flushing.compareAndSet(false, true)) {
       boolean taken =

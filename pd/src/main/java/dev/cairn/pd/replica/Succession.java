@@ -4,8 +4,9 @@ import dev.cairn.multiraft.group.Group;
 import dev.cairn.raft.PeerStatus;
 import java.util.Comparator;
 
-/// Who leads after this member. Once it has begun to hand over it does not stop before somebody has
-/// taken over: who was told once may do so at any time, so that its term has no lease again.
+/// Transfers leadership to another member, retrying until one takes over. A transfer is never
+/// abandoned: a transferee may campaign at any later time, so this term can never hold a lease
+/// again.
 ///
 /// Thread: the group's poller.
 final class Succession {
@@ -22,8 +23,8 @@ final class Succession {
     return heir != 0;
   }
 
-  /// Hands over to the member that is wanted, or else to the one whose log is the most complete.
-  /// Whether there is anybody.
+  /// Starts a transfer to `wanted` if it is a live voter. Otherwise picks the live voter with the
+  /// most complete log, avoiding the previous transferee. Returns false if there is none.
   boolean begin(long wanted) {
     if (!group.leads()) {
       return false;
@@ -44,14 +45,14 @@ final class Succession {
     return next.isPresent();
   }
 
-  /// Who has not taken over in time perhaps cannot: another one may.
+  /// Retries, preferably with another member, if the transfer timed out.
   void tick() {
     if (isUnderWay() && group.status().transferTarget() == 0) {
       begin(0);
     }
   }
 
-  /// Somebody has taken over.
+  /// Called on losing leadership.
   void end() {
     heir = 0;
   }

@@ -16,9 +16,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// PD's memory during one term in which this member leads. It shows what is applied here. Once the
-/// term is over every change fails (PD_NOT_LEADING): it may have happened, and whatever was made
-/// from this memory knows too much or too little, and is of no use any more.
+/// The leader's access to the metadata during one term. Reads see the locally applied state. Once
+/// the term ends, every pending or new change fails with PD_NOT_LEADING. A pending change may still
+/// be applied, so all state built from this object must be discarded.
 ///
 /// Thread-safe.
 public final class Tenure implements Council {
@@ -30,30 +30,26 @@ public final class Tenure implements Council {
   private final AtomicLong count = new AtomicLong();
   private volatile boolean broken;
 
-  /// Changes that are to be made in a term.
+  /// A change to propose in a given term.
   ///
-  /// @param data see [Changes], or [MemberChange]
-  /// @param members what becomes of the members, null for nothing
-  /// @param done completed once they are applied here, or with PD_NOT_LEADING
-  @SuppressWarnings("ArrayRecordComponent") // handed on once, never compared
+  /// @param data encoded by [Changes] or [MemberChange]
+  /// @param members the conf change, or null
+  /// @param done completes once the change is applied locally, or fails with PD_NOT_LEADING
+  @SuppressWarnings("ArrayRecordComponent") // passed on once, never compared
   record Proposal(
       long term, byte[] data, @Nullable MembershipChange members, CompletableFuture<Void> done) {}
 
-  /// What the member does for who leads.
+  /// The replica's operations that a leader term needs.
   interface Seat {
-    /// The Raft group's id.
     long group();
 
-    /// Whether surely nobody else leads.
+    /// Whether the leader lease is valid.
     boolean holds();
 
-    /// Proposes a change.
     void propose(Proposal proposal);
 
-    /// How the others do.
     Map<Long, MemberHealth> others();
 
-    /// Gives the leadership to that member.
     void handOver(long member);
   }
 
@@ -128,10 +124,10 @@ public final class Tenure implements Council {
     return done;
   }
 
-  /// Nothing is proposed any more. Whoever waits hears it now, or would wait for ever.
+  /// Fails all pending and future proposals, which a stopped replica would never complete.
   void breakOff() {
     broken = true;
-    var reason = "not leader: this PD stops";
+    var reason = "not leader: this PD member is shutting down";
     underWay
         .values()
         .forEach(done ->

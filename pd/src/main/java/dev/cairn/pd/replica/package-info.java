@@ -1,10 +1,9 @@
-/// PD's memory, the same on every member: an ordered map whose changes are entries of one Raft
-/// group's log.
+/// Replicates PD's metadata, an ordered map, to all members through one Raft group.
 ///
-/// Only the member that leads decides, on what it has applied; the log carries what came of it, not
-/// what was asked. So the rest of PD knows nothing of this room: whoever leads is given a
-/// [dev.cairn.pd.meta.MetaStore] for its term, makes everything else from it, and throws all of
-/// that away when the term is over.
+/// Only the leader makes decisions, based on its applied state; the log carries the resulting
+/// writes, not the requests. The rest of PD is therefore independent of Raft: the leader gets a
+/// [dev.cairn.pd.meta.MetaStore] for its term, builds all other state from it, and discards that
+/// state when the term ends.
 ///
 /// Start with [dev.cairn.pd.replica.Replica], then [dev.cairn.pd.replica.ReplicaLogic].
 @NullMarked

@@ -16,13 +16,12 @@ import java.util.List;
 import java.util.function.Consumer;
 import kvproto.mvccpb.Event;
 
-/// The map and its leases as they stand in PD's memory: how they are read at the beginning, and how
-/// history is taken out.
+/// Loads the etcd history and leases from PD's metadata, and deletes compacted history from it.
 final class Archive {
   private static final int PAGE = 1000;
   private static final int ID_DIGITS = 16;
 
-  /// How many changes are taken out in one batch.
+  /// The maximum number of events deleted in one batch.
   private static final int DELETIONS_MAX = 4000;
 
   private Archive() {}
@@ -35,7 +34,7 @@ final class Archive {
     return map;
   }
 
-  /// The leases with the keys that the map says are theirs; each has its whole time.
+  /// Loads the leases, each with its full TTL, and attaches their keys.
   static void readLeases(MetaStore meta, RevisionedMap map, Leases leases) {
     each(
         meta,
@@ -48,8 +47,8 @@ final class Archive {
         .forEach(pair -> leases.attach(pair.getLease(), pair.getKey()));
   }
 
-  /// The batches that take out what was forgotten. Oldest first, because a pair whose deletion goes
-  /// before it would be back after a crash in between.
+  /// The batches that delete compacted versions. Oldest first: if a tombstone were deleted before
+  /// the put it covers, a crash in between would restore the key.
   static List<MetaBatch> deletions(List<Version> dropped) {
     var batches = new ArrayList<MetaBatch>();
     for (int from = 0; from < dropped.size(); from += DELETIONS_MAX) {
@@ -79,7 +78,7 @@ final class Archive {
         id(key, MetaKeys.ETCD_EVENTS), HexFormat.fromHexDigits(key.toString(), n, key.length()));
   }
 
-  /// The `<id>` that follows the room's name in a key.
+  /// The `<id>` that follows the range's prefix in a key.
   private static long id(Key key, KeyRange room) {
     int from = room.start().length();
     return HexFormat.fromHexDigitsToLong(key.toString(), from, from + ID_DIGITS);
@@ -90,7 +89,9 @@ final class Archive {
       return Event.parseFrom(entry.value());
     } catch (InvalidProtocolBufferException e) {
       throw new CairnException(
-          ErrorCode.FILE_CORRUPT, "PD's memory is unreadable at '" + entry.key() + "'", e);
+          ErrorCode.FILE_CORRUPT,
+          "corrupt etcd event in PD metadata at key '" + entry.key() + "'",
+          e);
     }
   }
 }

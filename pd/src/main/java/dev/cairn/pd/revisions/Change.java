@@ -20,11 +20,11 @@ import kvproto.mvccpb.Event;
 import kvproto.mvccpb.Event.EventType;
 import kvproto.mvccpb.KeyValue;
 
-/// What one request does: the map changes at once, and the same goes into a batch for PD's memory.
-/// All of it is one revision; each step sees those before it. The request has passed [Shapes] and
-/// [Conditions], so that nothing here can be refused halfway.
+/// Executes one request as one revision: updates the map at once and collects the same changes in a
+/// metadata batch. Each operation sees the earlier ones. The request has passed [Shapes] and
+/// [Conditions], so it cannot fail partway.
 ///
-/// For one thread.
+/// Not thread-safe.
 final class Change {
   private final RevisionedMap map;
   private final Leases leases;
@@ -38,7 +38,7 @@ final class Change {
     this.revision = map.revision() + 1;
   }
 
-  /// What is to be made durable.
+  /// The changes to persist.
   MetaBatch batch() {
     return batch;
   }
@@ -47,7 +47,7 @@ final class Change {
     return Reading.of(request, map).setHeader(header()).build();
   }
 
-  /// A key that shall keep its value or lease, but that an earlier step deleted, has none to keep.
+  /// `ignore_value` and `ignore_lease` have no effect if an earlier operation deleted the key.
   PutResponse put(PutRequest request) {
     var old = map.get(request.getKey(), map.revision());
     var answer = PutResponse.newBuilder();
@@ -92,16 +92,16 @@ final class Change {
     return steps(way).setHeader(header()).build();
   }
 
-  /// A new lease; the id must be free.
+  /// Creates a lease; the id must be unused.
   Leases.Lease grant(long id, long ttl) {
     var lease = leases.add(id, ttl);
     batch.put(MetaKeys.etcdLease(id), lease.ttl());
     return lease;
   }
 
-  /// Ends a lease that is there, and deletes its keys.
+  /// Revokes an existing lease and deletes its keys.
   void revoke(long id) {
-    var lease = Invariant.present(leases.get(id), "a lease to be revoked");
+    var lease = Invariant.present(leases.get(id), "the lease to revoke");
     for (Key key : lease.keys()) {
       var pair = map.get(ByteString.copyFrom(key.bytes()), map.revision());
       if (pair != null) {
@@ -112,8 +112,8 @@ final class Change {
     batch.delete(MetaKeys.etcdLease(id));
   }
 
-  /// Headers within a transaction tell nothing but the revision, that of a transaction within one
-  /// not even that.
+  /// An operation's response header holds only the revision; a nested transaction's header is
+  /// empty.
   private TxnResponse.Builder steps(Way way) {
     var answer = TxnResponse.newBuilder().setSucceeded(way.succeeded());
     Iterator<Way> inner = way.inner().iterator();

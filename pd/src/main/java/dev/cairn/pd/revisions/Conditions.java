@@ -9,9 +9,10 @@ import kvproto.etcdserverpb.RangeRequest;
 import kvproto.etcdserverpb.RequestOp;
 import org.jspecify.annotations.Nullable;
 
-/// What the map and the leases, as they are, do not allow of a request whose shape is right.
+/// Checks a well-formed request against the current keys, leases and space quota. Each check
+/// returns the error, or null.
 ///
-/// For one thread.
+/// Not thread-safe.
 final class Conditions {
   private final RevisionedMap map;
   private final Leases leases;
@@ -35,7 +36,7 @@ final class Conditions {
     return keeps(request);
   }
 
-  /// First everything that is to be put, then everything that is to be read, as etcd does.
+  /// Checks all puts, then all ranges, in the same order as etcd.
   @Nullable Refusal of(Way way) {
     var refusal = first(way, this::putWithin);
     return refusal == null ? first(way, this::rangeWithin) : refusal;
@@ -75,7 +76,7 @@ final class Conditions {
     return revision == 0 ? null : revision(revision);
   }
 
-  /// Who keeps a key's value or lease needs one.
+  /// `ignore_value` and `ignore_lease` require an existing key.
   private @Nullable Refusal keeps(PutRequest request) {
     boolean keeps = request.getIgnoreValue() || request.getIgnoreLease();
     return keeps && map.get(request.getKey(), map.revision()) == null

@@ -10,10 +10,10 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Changes on their way into PD's memory, and what must not be told before they are there: whatever
-/// is answered may rest on any change that was made before.
+/// Submits changes to PD's metadata and defers responses until they are durable, as any response
+/// may depend on any earlier change.
 ///
-/// Thread: the loop.
+/// Thread: the store's loop.
 final class HandOver {
   private final MetaStore meta;
   private final Loop loop;
@@ -26,7 +26,7 @@ final class HandOver {
   /// @param after how many batches must be durable
   private record Waiting(long after, Runnable then, Runnable otherwise) {}
 
-  /// `onFailure` hears on the loop that a change was not made durable; none will be any more.
+  /// `onFailure` is called on the loop if a commit fails; no later commit will succeed.
   HandOver(MetaStore meta, Loop loop, Consumer<CairnException> onFailure) {
     this.meta = meta;
     this.loop = loop;
@@ -44,8 +44,8 @@ final class HandOver {
     }
   }
 
-  /// Runs `then` once everything handed over so far is durable, in the order of calls; `otherwise`
-  /// if that will not be.
+  /// Runs `then`, in call order, once all batches submitted so far are durable. Runs `otherwise` if
+  /// the pipeline is aborted.
   void whenDurable(Runnable then, Runnable otherwise) {
     if (givenUp) {
       otherwise.run();
@@ -56,7 +56,7 @@ final class HandOver {
     }
   }
 
-  /// Nothing that waits will happen, nor what is still to come.
+  /// Fails all waiting and future callbacks.
   void giveUp() {
     givenUp = true;
     while (!waiting.isEmpty()) {
@@ -83,6 +83,7 @@ final class HandOver {
     if (cause instanceof CairnException expected) {
       return expected;
     }
-    throw new IllegalStateException("PD's memory failed in an unknown way", thrown);
+    throw new IllegalStateException(
+        "PD metadata write failed with an unexpected exception", thrown);
   }
 }

@@ -5,7 +5,7 @@ import java.util.List;
 import kvproto.mvccpb.KeyValue;
 import org.jspecify.annotations.Nullable;
 
-/// What became of one key since the last compaction, oldest first.
+/// The versions of one key since the last compaction, oldest first.
 final class KeyHistory {
   private List<Version> versions = new ArrayList<>(1);
 
@@ -17,13 +17,13 @@ final class KeyHistory {
     return versions.isEmpty();
   }
 
-  /// The pair as it was once `revision` was done; null if there was none.
+  /// The key-value as of `revision`, or null if the key did not exist.
   @Nullable KeyValue at(long revision) {
     int last = lastUpTo(revision);
     return last < 0 || versions.get(last).isDeletion() ? null : versions.get(last).event().getKv();
   }
 
-  /// Forgets what nobody can ask for who asks for `revision` or later; adds it to `dropped`.
+  /// Moves to `dropped` the versions that no read or watch at `revision` or later can see.
   void compact(long revision, List<Version> dropped) {
     int last = lastUpTo(revision);
     var kept = new ArrayList<Version>(versions.size() - Math.max(0, last));

@@ -10,15 +10,15 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Who asked for how long which keys shall live. When a lease ends is known here alone, in this
-/// leadership; a new leader gives every lease its whole time again.
+/// Tracks etcd leases and their attached keys. Expiry times are not persisted: a new leader gives
+/// every lease its full TTL again.
 ///
-/// For one thread.
+/// Not thread-safe.
 final class Leases {
-  /// The longest time that may be asked for, in seconds.
+  /// The maximum TTL in seconds.
   static final long TTL_MAX = 9_000_000_000L;
 
-  /// What less is raised to, in seconds.
+  /// Shorter TTLs are raised to this many seconds.
   static final long TTL_MIN = 2;
 
   private final Clock clock;
@@ -36,24 +36,24 @@ final class Leases {
     return leases.containsKey(id);
   }
 
-  /// All leases, the next to end first.
+  /// All leases in order of expiry.
   List<Lease> all() {
     return leases.values().stream().sorted(Comparator.comparingLong(Lease::nanosLeft)).toList();
   }
 
-  /// Up to `limit` leases whose time is over.
+  /// Up to `limit` expired leases.
   List<Lease> ended(int limit) {
     return leases.values().stream().filter(Lease::isOver).limit(limit).toList();
   }
 
-  /// A new lease of at least that many seconds.
+  /// Adds a lease with a TTL of at least `ttl` seconds.
   Lease add(long id, long ttl) {
     var lease = new Lease(id, Math.max(ttl, TTL_MIN));
     leases.put(id, lease);
     return lease;
   }
 
-  /// Gives a lease its whole time again and answers that, or 0 if it is not there or over.
+  /// Restarts a lease's TTL and returns it, or returns 0 if the lease is missing or expired.
   long renew(long id) {
     var lease = leases.get(id);
     if (lease == null || lease.isOver()) {
@@ -67,7 +67,7 @@ final class Leases {
     leases.remove(id);
   }
 
-  /// The key belongs to the lease; 0 is none.
+  /// Attaches the key to a lease; id 0 means no lease.
   void attach(long id, ByteString key) {
     var lease = leases.get(id);
     if (lease != null) {
@@ -82,7 +82,7 @@ final class Leases {
     }
   }
 
-  /// One lease with its keys.
+  /// A lease and its keys.
   final class Lease {
     private final long id;
     private final long ttl;
@@ -99,7 +99,7 @@ final class Leases {
       return id;
     }
 
-    /// The seconds it was granted for.
+    /// The granted TTL in seconds.
     long ttl() {
       return ttl;
     }

@@ -10,7 +10,7 @@ import kvproto.etcdserverpb.RangeRequest.SortTarget;
 import kvproto.etcdserverpb.RangeResponse;
 import kvproto.mvccpb.KeyValue;
 
-/// What a range request shows of the pairs in its range: filtered, then sorted, then cut.
+/// Evaluates a range request: filters, then sorts, then applies the limit.
 final class Reading {
   private Reading() {}
 
@@ -36,7 +36,7 @@ final class Reading {
     return answer;
   }
 
-  /// Who names what to sort by but no direction gets only the first pairs sorted, as from etcd.
+  /// As in etcd, with a sort target but no sort order, only the first keys are sorted.
   private static boolean isCutFirst(RangeRequest request) {
     return request.getLimit() > 0
         && request.getSortOrder() == SortOrder.NONE
@@ -58,7 +58,7 @@ final class Reading {
     return (min == 0 || revision >= min) && (max == 0 || revision <= max);
   }
 
-  /// Pairs that are equal in what is sorted by stay in the order of their keys, both ways.
+  /// Ties stay in ascending key order in both sort directions.
   private static void sort(List<KeyValue> pairs, RangeRequest request) {
     var order = request.getSortOrder();
     if (order == SortOrder.NONE && request.getSortTarget() == SortTarget.KEY) {

@@ -1,6 +1,6 @@
 package dev.cairn.pd.revisions;
 
-/// Why a request is not served, in etcd's words, which clients compare.
+/// The errors of the etcd API. Clients compare the texts, which are etcd's.
 public enum Refusal {
   NO_KEY("etcdserver: key is not provided"),
   KEY_NOT_FOUND("etcdserver: key not found"),
@@ -16,9 +16,9 @@ public enum Refusal {
   TTL_TOO_LARGE("etcdserver: too large lease TTL"),
   REQUEST_TOO_LARGE("etcdserver: request is too large"),
   TOO_MANY_REQUESTS("etcdserver: too many requests"),
-  /// This PD does not lead: nothing was done.
+  /// This member is not the leader; the request had no effect.
   NO_LEADER("etcdserver: no leader"),
-  /// Leadership or the disk was lost under the request: what it asked for may have been done.
+  /// Leadership was lost or the disk failed during the request, which may have taken effect.
   LEADER_LOST("etcdserver: request timed out, possibly due to previous leader failure");
 
   private final String text;
@@ -27,7 +27,6 @@ public enum Refusal {
     this.text = text;
   }
 
-  /// The words.
   public String text() {
     return text;
   }

@@ -1,11 +1,10 @@
 package dev.cairn.pd.revisions;
 
-/// Where the outcome of a request goes: one call of one method. On the loop of [Revisions], which
-/// must not be held up; a request that is wrong in itself is refused on the thread that brings it.
+/// Receives the outcome of a request through exactly one call. It runs on the loop of [Revisions]
+/// and must not block, except that a request rejected up front fails on the calling thread.
 public interface Reply<T> {
-  /// Done, durably.
+  /// The request succeeded and is durable.
   void answer(T message);
 
-  /// Not served.
   void refuse(Refusal why);
 }

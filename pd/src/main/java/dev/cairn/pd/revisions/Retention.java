@@ -5,12 +5,12 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/// How long history is kept that nobody compacts: an hour, as PD always did; not at all while it
-/// takes more than half of the room. A new leader counts anew.
+/// The auto-compaction policy. Retains one hour of history, as upstream PD does, and none while the
+/// store uses more than half of its quota. A new leader restarts the hour.
 ///
-/// For one thread.
+/// Not thread-safe.
 final class Retention {
-  /// Beyond this much memory nothing more is put.
+  /// The space quota: above this memory use, puts and lease grants are rejected.
   static final long BYTES_MAX = 128L << 20;
 
   private static final long KEPT_NANOS = Duration.ofHours(1).toNanos();
@@ -21,7 +21,7 @@ final class Retention {
   private final Deque<Mark> marks = new ArrayDeque<>();
   private long hurriedAt;
 
-  /// @param nanos when the map stood at `revision`
+  /// @param nanos when the store was at `revision`
   private record Mark(long nanos, long revision) {}
 
   Retention(Clock clock) {
@@ -29,7 +29,7 @@ final class Retention {
     this.hurriedAt = clock.monotonicNanos();
   }
 
-  /// The revision before which history can go now, given what is durable; asked all the time.
+  /// The revision to compact to now, or 0, given the latest durable revision. Called on every tick.
   long due(RevisionedMap map, long durable) {
     long now = clock.monotonicNanos();
     if (map.bytes() > BYTES_MAX / 2 && now - hurriedAt > HURRY_NANOS) {

@@ -13,19 +13,19 @@ import kvproto.mvccpb.Event;
 import kvproto.mvccpb.KeyValue;
 import org.jspecify.annotations.Nullable;
 
-/// All pairs, as they are and as they were at every revision since the last compaction.
+/// The in-memory MVCC map: every key's value at every revision since the last compaction.
 ///
-/// For one thread.
+/// Not thread-safe.
 final class RevisionedMap {
-  /// The revision of a map that was never changed.
+  /// The revision before the first change.
   static final long UNTOUCHED = 1;
 
-  /// Where a map stands that was never compacted.
+  /// The compaction revision before the first compaction.
   static final long NEVER = -1;
 
   private final TreeMap<Key, KeyHistory> keys = new TreeMap<>();
 
-  /// What each revision did, from `logged` on without a gap.
+  /// The events of each revision, contiguous from [#logged].
   private final List<List<Event>> log = new ArrayList<>();
 
   private long logged;
@@ -33,7 +33,7 @@ final class RevisionedMap {
   private long compacted;
   private long bytes;
 
-  /// An empty map of which revisions before `compacted` are gone.
+  /// An empty map in which revisions before `compacted` are compacted.
   RevisionedMap(long compacted) {
     this.compacted = compacted;
     this.logged = Math.max(compacted, UNTOUCHED + 1);
@@ -45,24 +45,24 @@ final class RevisionedMap {
     return revision;
   }
 
-  /// The oldest revision that can still be read, or [#NEVER] before the first compaction.
+  /// The oldest readable revision, or [#NEVER] before the first compaction.
   long compacted() {
     return compacted;
   }
 
-  /// What history costs in memory, roughly.
+  /// The approximate memory use.
   long bytes() {
     return bytes;
   }
 
-  /// Takes a change: of the newest revision, or the first of the next one.
+  /// Adds a version that belongs to the newest revision or starts the next one.
   void add(Version version) {
     long to = version.revision();
     if (to >= logged) {
       long index = to - logged;
       Invariant.check(
           index == log.size() || index == log.size() - 1,
-          () -> "revision " + to + " follows " + (logged + log.size() - 1));
+          () -> "revision " + to + " is out of order after " + (logged + log.size() - 1));
       if (index == log.size()) {
         log.add(new ArrayList<>(1));
       }
@@ -73,13 +73,13 @@ final class RevisionedMap {
     keys.computeIfAbsent(key(version.event().getKv().getKey()), _ -> new KeyHistory()).add(version);
   }
 
-  /// The pair as it was at a revision that is neither compacted nor to come.
+  /// The key-value at a revision, which must be neither compacted nor in the future.
   @Nullable KeyValue get(ByteString key, long at) {
     var history = keys.get(key(key));
     return history == null ? null : history.at(at);
   }
 
-  /// The pairs of a range as they were then, by key.
+  /// The key-values of a range at a revision, in key order.
   List<KeyValue> range(KeyRange range, long at) {
     NavigableMap<Key, KeyHistory> part =
         range.end().isEmpty()
@@ -95,12 +95,12 @@ final class RevisionedMap {
     return found;
   }
 
-  /// What a revision did, which must not be compacted away.
+  /// The events of a revision, which must not be compacted.
   List<Event> events(long of) {
     return of < logged ? List.of() : log.get((int) (of - logged));
   }
 
-  /// Makes `at` the oldest revision that can be read. What is forgotten comes back, oldest first.
+  /// Makes `at` the oldest readable revision. Returns the dropped versions, oldest first.
   List<Version> compact(long at) {
     var dropped = new ArrayList<Version>();
     keys.values()
@@ -118,7 +118,7 @@ final class RevisionedMap {
     return dropped;
   }
 
-  /// What a request means by `key` and `range_end`. A range that ends before it starts is empty.
+  /// Converts a request's `key` and `range_end`. A range that ends before it starts is empty.
   static KeyRange rangeOf(ByteString key, ByteString rangeEnd) {
     Key start = key(key);
     if (rangeEnd.isEmpty()) {

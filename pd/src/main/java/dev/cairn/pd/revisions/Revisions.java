@@ -41,21 +41,21 @@ import kvproto.etcdserverpb.TxnRequest;
 import kvproto.etcdserverpb.TxnResponse;
 import org.jspecify.annotations.Nullable;
 
-/// The revisioned map as a leading PD serves it: from [#Revisions] on, until [#close] or until PD's
-/// memory fails. Made anew for each leadership.
+/// The etcd KV, lease and watch store on the PD leader. Created for each leader term; serves until
+/// [#close] or until a metadata commit fails.
 ///
-/// Requests come from any thread and are done one by one on the loop, at once and in memory. An
-/// answer leaves when all changes made before it are durable, so that nobody ever saw what is then
-/// lost.
+/// Requests may come from any thread and are executed one at a time on the loop, in memory. A
+/// response is sent only when all earlier changes are durable, so no client observes a change that
+/// is later lost.
 ///
 /// Thread-safe.
 public final class Revisions {
-  /// How many requests may be under way; beyond it they are refused.
+  /// Requests beyond this many in flight are rejected.
   private static final int REQUESTS_MAX = 5000;
 
   private static final Duration TICK = Duration.ofMillis(500);
 
-  /// How many ended leases a tick takes care of; each is a revision.
+  /// The maximum number of expired leases revoked per tick, each in its own revision.
   private static final int ENDINGS_MAX = 500;
 
   private final Clock clock;
@@ -75,18 +75,17 @@ public final class Revisions {
   private boolean closed;
   private volatile boolean closing;
 
-  /// What the map needs of its surroundings.
+  /// What the store needs besides the metadata.
   ///
-  /// @param clock for leases
-  /// @param dice for leases' ids
-  /// @param loop runs everything; whoever opened it closes it, after this
-  /// @param self the header of every answer, but for the revision
-  /// @param leads whether surely nobody else serves the map at this moment
+  /// @param dice generates lease ids
+  /// @param loop runs all work; its owner closes it after the store
+  /// @param self the response header, without the revision
+  /// @param leads whether the leader lease is valid
   public record Surroundings(
       Clock clock, Dice dice, Loop loop, ResponseHeader self, BooleanSupplier leads) {}
 
-  /// Reads everything from PD's memory, which may throw [CairnException]. `onFailure` hears, on the
-  /// loop, that PD's memory took a change no more; then this is closed.
+  /// Loads the store from the metadata; may throw [CairnException]. If a commit fails later, the
+  /// store closes and calls `onFailure` on the loop.
   public Revisions(MetaStore meta, Surroundings around, Consumer<CairnException> onFailure) {
     this.clock = around.clock;
     this.dice = around.dice;
@@ -103,7 +102,7 @@ public final class Revisions {
     this.published = map.revision();
     loop.execute(() -> {
       if (map.compacted() > 0) {
-        // Whoever led before may have died while it took out what was forgotten.
+        // The previous leader may have crashed while deleting compacted versions.
         Archive.deletions(map.compact(map.compacted())).forEach(memory::submit);
       }
       tick();
@@ -151,8 +150,7 @@ public final class Revisions {
     }
   }
 
-  /// Waits for the changes under way, so that every watch can hear of them before they are
-  /// forgotten.
+  /// Waits for pending commits first, so that watches can receive their events before compaction.
   public void compact(CompactionRequest request, Reply<CompactionResponse> reply) {
     admit(
         reply,
@@ -194,7 +192,7 @@ public final class Revisions {
         });
   }
 
-  /// A lease that is not there, or whose time is over, is answered with no time left.
+  /// Responds with TTL 0 if the lease is missing or expired.
   public void keepAlive(LeaseKeepAliveRequest request, Reply<LeaseKeepAliveResponse> reply) {
     serve(
         reply,
@@ -240,7 +238,7 @@ public final class Revisions {
         });
   }
 
-  /// What the map knows of itself; the rest of the answer is for the caller to fill in.
+  /// Responds with the store's fields of the status; the caller fills in the rest.
   public void status(Reply<StatusResponse> reply) {
     serve(
         reply,
@@ -256,7 +254,7 @@ public final class Revisions {
                 .build());
   }
 
-  /// A new stream of watches for `client`.
+  /// Opens a watch stream for `client`.
   public WatchStream watch(Watching client) {
     var view = new WatchStream.View(loop, clock, map, () -> published, self);
     var stream = new WatchStream(view, client, streams::remove);
@@ -270,7 +268,7 @@ public final class Revisions {
     return stream;
   }
 
-  /// Serves no more, because PD does not lead any longer or stops.
+  /// Stops serving, on loss of leadership or shutdown.
   public void close() {
     closing = true;
     loop.execute(this::end);
@@ -283,7 +281,7 @@ public final class Revisions {
 
   private <T> void admit(Reply<T> reply, Consumer<Reply<T>> work) {
     if (closing) {
-      // The loop may be gone, and would not answer.
+      // The loop may be closed and would never respond.
       reply.refuse(Refusal.NO_LEADER);
       return;
     }
@@ -316,7 +314,7 @@ public final class Revisions {
     }
     memory.whenDurable(
         () -> {
-          // Asked last: what was read may have been changed elsewhere since.
+          // Check the lease last: a new leader may have changed what was read.
           if (leads.getAsBoolean()) {
             outcome.run();
           } else {
@@ -396,7 +394,7 @@ public final class Revisions {
     return shape == null;
   }
 
-  /// Counts the request as under way until it is answered.
+  /// Counts the request as in flight until it completes.
   private record Counted<T>(Reply<T> reply, AtomicInteger underWay) implements Reply<T> {
     @Override
     public void answer(T message) {

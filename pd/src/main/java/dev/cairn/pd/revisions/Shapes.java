@@ -10,13 +10,14 @@ import kvproto.etcdserverpb.RequestOp;
 import kvproto.etcdserverpb.TxnRequest;
 import org.jspecify.annotations.Nullable;
 
-/// What is wrong with a request whatever the map holds. Thread-safe.
+/// Validates requests without reading the store. Each check returns the error, or null.
+/// Thread-safe.
 final class Shapes {
-  /// How many comparisons, steps if they hold, and steps if not, a transaction may have, and how
-  /// many a transaction inside it has left.
+  /// The maximum length of a transaction's compare, success and failure lists. A nested transaction
+  /// gets what its parent's longest list leaves.
   static final int OPERATIONS_MAX = 128;
 
-  /// The largest request that writes.
+  /// The maximum size of a write request.
   static final int REQUEST_BYTES_MAX = 3 << 19;
 
   private Shapes() {}

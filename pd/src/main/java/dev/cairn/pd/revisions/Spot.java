@@ -2,10 +2,10 @@ package dev.cairn.pd.revisions;
 
 import java.util.Comparator;
 
-/// Where a change stands in history.
+/// The position of a change in the history.
 ///
-/// @param revision which revision it belongs to
-/// @param place its place among that revision's changes, from 0
+/// @param revision the main revision
+/// @param place the sub revision: the change's index within the main revision, from 0
 record Spot(long revision, int place) implements Comparable<Spot> {
   private static final Comparator<Spot> ORDER =
       Comparator.comparingLong(Spot::revision).thenComparingInt(Spot::place);

@@ -10,20 +10,20 @@ import kvproto.etcdserverpb.DeleteRangeRequest;
 import kvproto.etcdserverpb.RequestOp;
 import org.jspecify.annotations.Nullable;
 
-/// What the steps of a transaction may put and delete, whichever way the transactions inside it go.
-/// No key may be put twice, nor both put and deleted.
+/// Detects duplicate keys in a transaction. Collects what its operations may put and delete on any
+/// branch of nested transactions; no key may be put twice, or both put and deleted.
 ///
-/// Like etcd, this lets some pass: a key that is put in one inner transaction and deleted in a
-/// later one, and what is deleted by a range without end. Then the later change counts.
+/// Like etcd, it misses a key that is put in one nested transaction and deleted in a later one, and
+/// a delete of an unbounded range. The later change then wins.
 final class Touched {
   private final Set<Key> puts = new HashSet<>();
 
-  /// Deleted ranges, start to end, which do not overlap.
+  /// Non-overlapping deleted ranges, from start to end.
   private final TreeMap<Key, Key> deletes = new TreeMap<>();
 
   private Touched() {}
 
-  /// Null if a key is touched twice.
+  /// Returns null if the operations have a duplicate key.
   static @Nullable Touched by(List<RequestOp> steps) {
     var all = new Touched();
     for (RequestOp step : steps) {

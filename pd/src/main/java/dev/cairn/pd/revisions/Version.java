@@ -3,12 +3,9 @@ package dev.cairn.pd.revisions;
 import kvproto.mvccpb.Event;
 import kvproto.mvccpb.Event.EventType;
 
-/// What one change made of one key.
-///
-/// @param spot when
-/// @param event the pair that was put, or that the key was deleted
+/// One version of a key: a put or delete event and its revision.
 record Version(Spot spot, Event event) {
-  /// What an event costs in memory besides its bytes, roughly.
+  /// The approximate memory use of an event beyond its serialized size.
   private static final int OVERHEAD_BYTES = 250;
 
   boolean isDeletion() {

@@ -17,18 +17,18 @@ import kvproto.etcdserverpb.WatchRequest;
 import kvproto.etcdserverpb.WatchResponse;
 import kvproto.mvccpb.Event;
 
-/// One client's watches, which share a stream. They take turns, a page of history each, whenever
-/// the client has taken the page before.
+/// Serves the watches that share one client stream. They are served round-robin, one page of events
+/// each, whenever the client is ready for more.
 ///
-/// What is public is thread-safe; the rest is for the loop.
+/// Public methods are thread-safe; the others must run on the loop.
 public final class WatchStream {
-  /// How long a watch that wants to hear of progress is left without news.
+  /// The idle time after which a watch with `progress_notify` gets a progress notification.
   private static final long QUIET_NANOS = Duration.ofMinutes(10).toNanos();
 
-  /// The most that is sent at once to who takes large revisions in parts.
+  /// The maximum response size for a watch that accepts fragments.
   private static final int FRAGMENT_BYTES = 2 << 20;
 
-  /// In answers that belong to no watch.
+  /// The watch id of responses that belong to no watch.
   private static final long NOBODY = -1;
 
   private final View view;
@@ -41,13 +41,10 @@ public final class WatchStream {
   private boolean progressAsked;
   private boolean closed;
 
-  /// What a stream sees of its surroundings.
+  /// The parts of the store that a stream uses.
   ///
-  /// @param loop where everything happens
-  /// @param clock for news of progress
-  /// @param map what is watched
-  /// @param published the revision up to which all is durable
-  /// @param self the header of every answer, but for the revision
+  /// @param published the latest durable revision
+  /// @param self the response header, without the revision
   record View(
       Loop loop, Clock clock, RevisionedMap map, LongSupplier published, ResponseHeader self) {}
 
@@ -57,7 +54,7 @@ public final class WatchStream {
     this.onClosed = onClosed;
   }
 
-  /// Takes a request of the client. `then` runs on the loop once it is answered.
+  /// Handles a client request, then runs `then` on the loop.
   public void request(WatchRequest request, Runnable then) {
     view.loop.execute(() -> {
       if (closed) {
@@ -74,12 +71,12 @@ public final class WatchStream {
     });
   }
 
-  /// The client has taken what was sent.
+  /// Called when the client is ready for more responses.
   public void resume() {
     view.loop.execute(this::send);
   }
 
-  /// The client is gone.
+  /// Called when the client has disconnected.
   public void close() {
     view.loop.execute(() -> {
       closed = true;
@@ -87,7 +84,7 @@ public final class WatchStream {
     });
   }
 
-  /// Ends the stream, because nothing can be watched here any more.
+  /// Ends the stream with an error.
   void end(Refusal why) {
     if (!closed) {
       closed = true;
@@ -95,7 +92,7 @@ public final class WatchStream {
     }
   }
 
-  /// Sends what there is, as far as the client takes it.
+  /// Sends pending events while the client is ready.
   void send() {
     int quiet = 0;
     while (!closed && quiet < turns.size() && client.isReady()) {
@@ -119,7 +116,7 @@ public final class WatchStream {
     }
   }
 
-  /// Tells those who want to know and have heard nothing for long how far history is.
+  /// Sends a progress notification to each idle watch that asked for them.
   void remind() {
     long now = view.clock.monotonicNanos();
     for (Watcher watcher : turns) {

@@ -9,12 +9,12 @@ import kvproto.etcdserverpb.WatchCreateRequest.FilterType;
 import kvproto.mvccpb.Event;
 import kvproto.mvccpb.Event.EventType;
 
-/// One watch: which changes it wants and how far it has read. It always reads history, so that one
-/// that falls behind needs no room of its own.
+/// One watch: its filters and its position. It always reads from the history, so a slow watcher
+/// needs no buffer.
 ///
-/// For one thread.
+/// Not thread-safe.
 final class Watcher {
-  /// A page of history ends after the revision that fills it.
+  /// A page ends with the revision that reaches this size.
   private static final int PAGE_BYTES = 1 << 20;
 
   private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
@@ -28,7 +28,7 @@ final class Watcher {
   private final boolean deletes;
   private long next;
 
-  /// Reads from `next` on.
+  /// `next` is the first revision to read.
   Watcher(long id, WatchCreateRequest request, long next) {
     this.id = id;
     this.range = rangeOf(request);
@@ -40,19 +40,19 @@ final class Watcher {
     this.next = next;
   }
 
-  /// An empty key begins at the first there is.
+  /// An empty key means the smallest key.
   static KeyRange rangeOf(WatchCreateRequest request) {
     var key = request.getKey().isEmpty() ? FIRST_KEY : request.getKey();
     return RevisionedMap.rangeOf(key, request.getRangeEnd());
   }
 
-  /// The first revision that it has not read.
+  /// The first unread revision.
   long next() {
     return next;
   }
 
-  /// The next changes that it wants, up to revision `last`, whole revisions only; empty once it has
-  /// read them all. What it reads must not be compacted.
+  /// Reads the next page of matching events up to revision `last`, in whole revisions; empty once
+  /// caught up. The revisions must not be compacted.
   List<Event> read(RevisionedMap map, long last) {
     var page = new ArrayList<Event>();
     long bytes = 0;
@@ -74,7 +74,7 @@ final class Watcher {
         && range.contains(RevisionedMap.key(event.getKv().getKey()));
   }
 
-  /// A pair that is made has none before it, even if one was deleted by the same transaction.
+  /// A create event has no previous value, even if the same transaction deleted the key.
   private static Event withPrevious(Event event, RevisionedMap map) {
     if (event.getKv().getCreateRevision() == event.getKv().getModRevision()) {
       return event;

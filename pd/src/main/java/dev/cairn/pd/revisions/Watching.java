@@ -2,15 +2,14 @@ package dev.cairn.pd.revisions;
 
 import kvproto.etcdserverpb.WatchResponse;
 
-/// A client's end of a stream of watches. Called on the loop of [Revisions].
+/// Receives the responses of a watch stream. Called on the loop of [Revisions].
 public interface Watching {
-  /// Whether the client has taken what was sent, so that more should be. When it becomes so,
-  /// [WatchStream#resume] must be called.
+  /// Whether the client can accept more responses. When this becomes true, [WatchStream#resume]
+  /// must be called.
   boolean isReady();
 
-  /// Sends an answer.
   void send(WatchResponse response);
 
-  /// Ends the stream; nothing follows.
+  /// Ends the stream; no further calls follow.
   void end(Refusal why);
 }

@@ -8,12 +8,12 @@ import kvproto.etcdserverpb.RequestOp;
 import kvproto.etcdserverpb.TxnRequest;
 import kvproto.mvccpb.KeyValue;
 
-/// Which way a transaction goes. All comparisons, those of transactions inside it too, are made on
-/// the map as it was before.
+/// The branches that a transaction takes. All comparisons, including nested ones, are evaluated
+/// against the state before the transaction.
 ///
-/// @param succeeded whether all of its comparisons hold
-/// @param steps what it does therefore
-/// @param inner the ways of the transactions among the steps, in their order
+/// @param succeeded whether all comparisons are true
+/// @param steps the operations of the chosen branch
+/// @param inner the paths of the nested transactions among them, in order
 record Way(boolean succeeded, List<RequestOp> steps, List<Way> inner) {
 
   static Way of(TxnRequest txn, RevisionedMap map) {
@@ -28,8 +28,8 @@ record Way(boolean succeeded, List<RequestOp> steps, List<Way> inner) {
     return new Way(succeeded, steps, inner);
   }
 
-  /// For a range it must hold for each pair. A key that is not there has zeros for numbers, but no
-  /// value: no comparison with one holds.
+  /// A range comparison must be true for every key. A missing key has zero for all numeric targets
+  /// and fails every value comparison.
   private static boolean holds(Compare compare, RevisionedMap map) {
     var range = RevisionedMap.rangeOf(compare.getKey(), compare.getRangeEnd());
     var pairs = map.range(range, map.revision());

@@ -1,14 +1,13 @@
-/// A map in which every change has a revision, with leases and watches, as etcd's API defines it:
-/// clients with transactions and TiDB use PD's port as an etcd server. What they keep here is
-/// theirs; PD's own memory is not in it.
+/// An implementation of etcd's revisioned key-value store, with leases and watches. Transactional
+/// clients and TiDB use PD's client port as an etcd server. The store holds only their data, not
+/// PD's own metadata.
 ///
-/// Begin with [dev.cairn.pd.revisions.Revisions], which takes requests and owns the one thread that
-/// everything else here runs on. The rules of the map itself are pure: [Shapes] refuses what is
-/// wrong with a request alone, [Conditions] what the map's state forbids, [Change] cannot fail any
-/// more. A new kind of request gets a method in each of them.
+/// Start with [dev.cairn.pd.revisions.Revisions], which accepts requests and runs everything here
+/// on one thread. A request passes three deterministic stages: [Shapes] validates it, [Conditions]
+/// checks it against the current state, and [Change] executes it and cannot fail. A new request
+/// type needs a method in each.
 ///
-/// Requests and answers are etcd's own messages all the way in: types of our own would only repeat
-/// their fields.
+/// etcd's protobuf messages are used throughout, as separate types would only repeat their fields.
 @NullMarked
 package dev.cairn.pd.revisions;
 

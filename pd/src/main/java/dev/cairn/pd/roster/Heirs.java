@@ -8,17 +8,17 @@ import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
 
-/// Who could lead instead of this PD.
+/// Selects the target of a PD leader transfer.
 final class Heirs {
   private Heirs() {}
 
-  /// The one with the highest priority of those that could go on at once.
+  /// The caught-up voter with the highest priority.
   static Optional<Member> best(Membership membership, LongFunction<MemberHealth> health) {
     return able(membership, health).max(Comparator.comparingInt(Member::leaderPriority));
   }
 
-  /// One with a higher priority than this PD's that has been there for a while: one that dies again
-  /// and again does not lead again and again.
+  /// A caught-up voter with a higher priority than this member's. It must have been alive for a
+  /// while, so that a flapping member does not repeatedly become leader.
   static Optional<Member> preferred(Membership membership, LongFunction<MemberHealth> health) {
     int own = membership.self().leaderPriority();
     return able(membership, health)

@@ -19,19 +19,19 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Changes who PD's members are. Everything that is kept of them goes through here, one change
-/// after the other, so that none undoes another.
+/// Adds, promotes, updates and removes PD members, and transfers leadership. All changes to member
+/// records are serialized here so that none overwrites another.
 ///
 /// ```
-/// nobody -> joining -> votes -> removed       a removed id never comes back
-///              `-----------------^
+/// (new) -> learner -> voter -> removed       a removed id is never reused
+///             `------------------^
 /// ```
 ///
-/// Who joins takes the memory over first and counts only once it has caught up: a slow one holds
-/// nobody up.
+/// A member joins as a learner and is promoted once it has caught up, so a slow joiner cannot stall
+/// the quorum.
 ///
-/// Thread-safe. Blocks until a change is applied here. Throws [RosterException] if it is refused,
-/// [CairnException] (PD_NOT_LEADING) when the term is over.
+/// Thread-safe. Methods block until the change is applied locally. They throw [RosterException] if
+/// it is rejected and [CairnException] (PD_NOT_LEADING) once the term has ended.
 public final class Roster {
   private static final Logger log = LoggerFactory.getLogger(Roster.class);
   private static final long ID_MASK = Long.MAX_VALUE;
@@ -40,7 +40,7 @@ public final class Roster {
   private final Membership membership;
   private final Dice dice;
 
-  /// The members of `council`; `dice` gives new ids.
+  /// `dice` generates member ids.
   public Roster(Council council, Membership membership, Dice dice) {
     this.council = council;
     this.membership = membership;
@@ -49,11 +49,11 @@ public final class Roster {
 
   // Joining
 
-  /// Takes in a PD that is at `peerUrls`. One that was taken in before and comes again has lost
-  /// what it had, or the answer: it begins anew.
+  /// Adds a joining member as a learner. A learner that joins again has lost its data or the
+  /// response, and is replaced.
   public synchronized Enrolment join(String name, List<String> peerUrls) {
     if (name.isBlank()) {
-      throw refusal(Reason.TAKEN, "a PD needs a name: --name");
+      throw refusal(Reason.TAKEN, "a joining member needs a name: set --name");
     }
     checkFree(name, peerUrls);
     long id = 0;
@@ -66,7 +66,7 @@ public final class Roster {
       } else if (sameName && (sameAddress || !isAlive(learner))) {
         dismiss(learner);
       } else if (sameName || sameAddress) {
-        throw taken(learner, "is joining");
+        throw taken(learner, "is already joining");
       }
     }
     if (id == 0) {
@@ -75,12 +75,12 @@ public final class Roster {
     return new Enrolment(council.group(), id, membership.members(), membership.learners());
   }
 
-  /// Takes in a PD that is yet to be started with `--join` and this address.
+  /// Adds a learner that will be started later with `--join` and these peer URLs.
   public synchronized Member announce(List<String> peerUrls) {
     checkFree("", peerUrls);
     for (var learner : membership.learners()) {
       if (meet(learner.peerUrls(), peerUrls)) {
-        throw taken(learner, "is joining");
+        throw taken(learner, "is already joining");
       }
     }
     return add("", peerUrls);
@@ -92,11 +92,11 @@ public final class Roster {
       if (member.peerUrls().isEmpty()) {
         throw refusal(
             Reason.ADDRESS,
-            "PD '%s' is alone and has no address for others: start it again with --peer-urls"
+            "PD '%s' is standalone and has no peer URL: restart it with --peer-urls"
                 .formatted(member.name()));
       }
       if (member.name().equals(name) || meet(member.peerUrls(), peerUrls)) {
-        throw taken(member, "is a member");
+        throw taken(member, "is already a member");
       }
     }
   }
@@ -105,12 +105,11 @@ public final class Roster {
     if (peerUrls.isEmpty() || !peerUrls.stream().allMatch(Roster::isReachable)) {
       throw refusal(
           Reason.ADDRESS,
-          "a PD must say where the others reach it, as http://host:port (--peer-urls), not "
-              + peerUrls);
+          "a member needs a peer URL of the form http://host:port (--peer-urls), not " + peerUrls);
     }
   }
 
-  /// An address that nobody can even try to reach would stop whoever leads.
+  /// A malformed URL would crash the leader when it tries to connect.
   private static boolean isReachable(String url) {
     try {
       var uri = new URI(url);
@@ -123,7 +122,7 @@ public final class Roster {
   private RuntimeException taken(Member by, String as) {
     return refusal(
         Reason.TAKEN,
-        "PD '%s' at %s %s already; if its disk is lost, remove it first: cairn ctl member delete id %d"
+        "PD '%s' at %s %s; if its data is lost, remove it first: cairn ctl member delete id %d"
             .formatted(by.name(), String.join(",", by.peerUrls()), as, by.id()));
   }
 
@@ -135,21 +134,21 @@ public final class Roster {
     long id = Math.max(1, dice.nextLong() & ID_MASK);
     var member = new Member(id, name, peerUrls);
     council.apply(Kind.ADD_LEARNER, id, new MetaBatch().put(MetaKeys.learner(id), member.encode()));
-    tell(member, "A PD joins");
+    tell(member, "PD member added as learner");
     return member;
   }
 
-  /// Lets that one vote which has joined. Nobody need call it, see [#tick].
+  /// Promotes a learner to voter. [#tick] also does this automatically.
   public synchronized void promote(long id) {
     var learner =
         membership.learners().stream().filter(one -> one.id() == id).findFirst().orElse(null);
     if (learner == null) {
-      throw refusal(Reason.VOTES, "PD '%s' votes already".formatted(find(id).name()));
+      throw refusal(Reason.VOTES, "PD '%s' is already a voter".formatted(find(id).name()));
     }
     if (!council.health(id).isCaughtUp()) {
       throw refusal(
           Reason.BEHIND,
-          "PD '%s' has not caught up yet, and votes by itself once it has"
+          "PD '%s' has not caught up yet; it is promoted automatically once it has"
               .formatted(learner.name()));
     }
     letVote(learner);
@@ -160,12 +159,12 @@ public final class Roster {
     var batch =
         new MetaBatch().delete(MetaKeys.learner(id)).put(MetaKeys.member(id), learner.encode());
     council.apply(Kind.ADD_VOTER, id, batch);
-    tell(learner, "A PD has caught up and votes");
+    tell(learner, "PD learner caught up and was promoted to voter");
   }
 
-  // Leaving
+  // Removal
 
-  /// Removes a member, unless too few of the others are there to decide anything without it.
+  /// Removes a member, unless the remaining voters would lack a live quorum.
   public synchronized Member remove(long id) {
     var member = find(id);
     var rest = membership.members().stream().filter(one -> one.id() != id).toList();
@@ -173,12 +172,12 @@ public final class Roster {
     int needed = rest.size() / 2 + 1;
     if (rest.isEmpty()) {
       throw refusal(
-          Reason.SILENT, "PD '%s' is the only member that votes".formatted(member.name()));
+          Reason.SILENT, "cannot remove PD '%s': it is the only voter".formatted(member.name()));
     }
     if (alive.size() < needed && rest.size() < membership.members().size()) {
       throw refusal(
           Reason.SILENT,
-          "without PD '%s' too few would be left to decide anything: of the other %d, %d must be there, and only %s"
+          "removing PD '%s' would lose the quorum: of the %d remaining voters, %d must be alive, but %s"
               .formatted(member.name(), rest.size(), needed, names(alive)));
     }
     dismiss(member);
@@ -187,9 +186,9 @@ public final class Roster {
 
   private static String names(List<Member> some) {
     return some.isEmpty()
-        ? "nobody is"
+        ? "none is"
         : String.join(", ", some.stream().map(one -> "'" + one.name() + "'").toList())
-            + (some.size() == 1 ? " is" : " are");
+            + (some.size() == 1 ? " is the only one" : " are the only ones");
   }
 
   private void dismiss(Member member) {
@@ -200,7 +199,7 @@ public final class Roster {
             .delete(MetaKeys.learner(id))
             .put(MetaKeys.formerMember(id), member.encode());
     council.apply(Kind.REMOVE, id, batch);
-    tell(member, "A PD was removed");
+    tell(member, "PD member removed");
   }
 
   private static void tell(Member member, String what) {
@@ -211,17 +210,17 @@ public final class Roster {
         .log(what);
   }
 
-  /// What is refused because of who the members are must not rest on what they were.
+  /// A rejection must not be based on stale membership, so it requires a valid lease.
   private RuntimeException refusal(Reason reason, String why) {
     return council.holds()
         ? new RosterException(reason, why)
         : new CairnException(
-            ErrorCode.PD_NOT_LEADING, "not leader: this PD cannot be sure that it leads");
+            ErrorCode.PD_NOT_LEADING, "not leader: this member does not hold the leader lease");
   }
 
-  // What is known of them
+  // Member records
 
-  /// The member, joining or not, of that name.
+  /// The voter or learner with this name.
   public Member find(String name) {
     return membership.everybody().stream()
         .filter(one -> !name.isEmpty() && one.name().equals(name))
@@ -229,7 +228,7 @@ public final class Roster {
         .orElseThrow(() -> refusal(Reason.UNKNOWN, "not found, pd: " + name));
   }
 
-  /// The member, joining or not, with that id.
+  /// The voter or learner with this id.
   public Member find(long id) {
     return membership.everybody().stream()
         .filter(one -> one.id() == id)
@@ -237,12 +236,11 @@ public final class Roster {
         .orElseThrow(() -> refusal(Reason.UNKNOWN, "not found, pd: " + Long.toUnsignedString(id)));
   }
 
-  /// Whether that member is there.
   public boolean isAlive(Member member) {
     return member.id() == membership.self().id() || council.health(member.id()).alive();
   }
 
-  /// Notes what a member says of itself: its name if it had none, and where clients reach it.
+  /// Records a member's reported client URLs, and its name if it had none.
   public void introduce(Member told) {
     update(
         told.id(),
@@ -251,24 +249,22 @@ public final class Roster {
                 .withClientUrls(told.clientUrls()));
   }
 
-  /// Whether another member is reached at one of these addresses.
+  /// Whether a member other than `id` uses one of these peer URLs.
   public boolean isTaken(long id, List<String> peerUrls) {
     return membership.everybody().stream()
         .anyMatch(other -> other.id() != id && meet(other.peerUrls(), peerUrls));
   }
 
-  /// The other PDs reach the member at another address from now on.
   public void move(long id, List<String> peerUrls) {
     checkAddresses(peerUrls);
     for (var other : membership.everybody()) {
       if (other.id() != id && meet(other.peerUrls(), peerUrls)) {
-        throw taken(other, "is there");
+        throw taken(other, "already uses this peer URL");
       }
     }
     update(find(id).id(), known -> known.withPeerUrls(peerUrls));
   }
 
-  /// How much that member shall rather lead than others.
   public void prefer(String name, int priority) {
     update(find(name).id(), known -> known.withLeaderPriority(priority));
   }
@@ -286,9 +282,9 @@ public final class Roster {
     }
   }
 
-  // Leading
+  // Leadership
 
-  /// Hands over to that member, which must be able to go on at once.
+  /// Transfers leadership to `heir`, which must be a caught-up voter.
   public void transferTo(Member heir) {
     if (heir.id() == membership.self().id()) {
       return;
@@ -296,26 +292,28 @@ public final class Roster {
     if (!council.health(heir.id()).isCaughtUp() || membership.learners().contains(heir)) {
       throw refusal(
           Reason.SILENT,
-          "PD '%s' cannot lead: it is not there, or has not caught up".formatted(heir.name()));
+          "PD '%s' cannot become leader: it is down, lagging or still a learner"
+              .formatted(heir.name()));
     }
     handOver(heir);
   }
 
   private void handOver(Member heir) {
-    log.atInfo().addKeyValue("to", heir.name()).log("This PD hands its leadership over");
+    log.atInfo().addKeyValue("to", heir.name()).log("transferring PD leadership");
     council.handOver(heir.id());
   }
 
-  /// Hands over to whoever is preferred among the others.
+  /// Transfers leadership to the caught-up voter with the highest priority.
   public void resign() {
     transferTo(
         Heirs.best(membership, council::health)
             .orElseThrow(() ->
-                refusal(Reason.SILENT, "no other PD is there that has caught up and could lead")));
+                refusal(
+                    Reason.SILENT, "no other PD member is alive and caught up to become leader")));
   }
 
-  /// Lets those vote that have caught up, and hands over to a member that is preferred to this one.
-  /// To be called about every second.
+  /// Promotes caught-up learners and transfers leadership to a member with a higher priority. Call
+  /// about once a second.
   public synchronized void tick() {
     for (var learner : membership.learners()) {
       if (council.health(learner.id()).isCaughtUp()) {

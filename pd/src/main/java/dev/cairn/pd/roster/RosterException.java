@@ -1,24 +1,24 @@
 package dev.cairn.pd.roster;
 
-/// The members stay as they are; the message says why, and what to do.
+/// A membership change or leader transfer was rejected. The message gives the reason and the
+/// remedy.
 public final class RosterException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   private final Reason reason;
 
-  /// Why a change is refused.
   public enum Reason {
     /// There is no such member.
     UNKNOWN,
-    /// Somebody else has that name or address.
+    /// Another member has that name or peer URL.
     TAKEN,
-    /// Not an address, or none where one is needed.
+    /// A peer URL is malformed or missing.
     ADDRESS,
-    /// Those who would be left, or the one who is meant, are not there.
+    /// The remaining voters lack a quorum, or the transferee is unavailable.
     SILENT,
-    /// It is a member that votes already.
+    /// The member to promote is already a voter.
     VOTES,
-    /// It has not caught up yet.
+    /// The learner has not caught up yet.
     BEHIND
   }
 
@@ -27,7 +27,6 @@ public final class RosterException extends RuntimeException {
     this.reason = reason;
   }
 
-  /// Why.
   public Reason reason() {
     return reason;
   }

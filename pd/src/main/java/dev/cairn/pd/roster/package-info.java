@@ -1,5 +1,5 @@
-/// Who PD's members are to be, and who of them leads: what the leader decides about them. That it
-/// takes effect everywhere is Raft's part, see [dev.cairn.pd.replica].
+/// PD's members and the leader's management of them: join, promotion, removal and leader transfer.
+/// [dev.cairn.pd.replica] replicates the changes.
 @NullMarked
 package dev.cairn.pd.roster;
 

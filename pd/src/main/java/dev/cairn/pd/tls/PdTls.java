@@ -17,31 +17,30 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// [Tls] for what PD's ports and its questions to other PDs are made of, which ask for the
-/// certificates of the moment with every connection. Thread-safe.
+/// Adapts [Tls] to PD's Armeria servers and clients, which fetch the current certificates for every
+/// connection. Thread-safe.
 public final class PdTls implements AutoCloseable {
   private final Tls tls;
   private final Certificates certificates;
   private final @Nullable ClientFactory clients;
 
-  /// Over `tls`, which stays the caller's.
+  /// The caller keeps ownership of `tls`.
   public PdTls(Tls tls) {
     this.tls = tls;
     this.certificates = new Certificates(tls);
     this.clients = tls.isOn() ? ClientFactory.builder().tlsProvider(certificates).build() : null;
   }
 
-  /// The certificates themselves.
   public Tls tls() {
     return tls;
   }
 
-  /// What ports speak, and the way other PDs are asked.
+  /// The protocol for PD's ports and for requests to other members.
   public SessionProtocol protocol() {
     return tls.isOn() ? SessionProtocol.HTTPS : SessionProtocol.HTTP;
   }
 
-  /// Secures a port that speaks [#protocol].
+  /// Configures TLS, if enabled, on a server that uses [#protocol].
   public void secure(ServerBuilder server) {
     if (tls.isOn()) {
       var clientAuth = tls.isMutual() ? ClientAuth.REQUIRE : ClientAuth.NONE;
@@ -54,13 +53,13 @@ public final class PdTls implements AutoCloseable {
     }
   }
 
-  /// Asks the PD at that address, whatever its scheme: what is known of others may be older than
-  /// their certificates.
+  /// A client for the member at `pd`. The URL's scheme is ignored, as a stored URL may predate a
+  /// change to TLS.
   public WebClientBuilder client(URI pd) {
     return with(WebClient.builder(tls.scheme() + "://" + pd.getAuthority()));
   }
 
-  /// Asks any of those PDs.
+  /// A client for any of the given members.
   public WebClientBuilder client(EndpointGroup pds) {
     return with(WebClient.builder(protocol(), pds));
   }
@@ -85,7 +84,7 @@ public final class PdTls implements AutoCloseable {
       this.tls = tls;
     }
 
-    /// The same object while nothing has changed: what is made of it is kept by it.
+    /// Returns the same instance until the credentials change, as Armeria caches contexts by it.
     @Override
     public synchronized @Nullable TlsKeyPair keyPair(String hostname) {
       var now = tls.credentials();

@@ -1,4 +1,4 @@
-/// TLS between PD and everybody else.
+/// TLS for PD's servers and clients.
 @NullMarked
 package dev.cairn.pd.tls;
 

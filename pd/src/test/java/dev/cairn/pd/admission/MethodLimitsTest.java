@@ -78,7 +78,7 @@ final class MethodLimitsTest {
   @Test
   void whatMakesNoSenseIsRefused() {
     assertThatThrownBy(() -> limits().limit("GetRegions", new MethodLimit(1, 1)))
-        .hasMessage("there is no method 'GetRegions'");
+        .hasMessage("unknown method 'GetRegions'");
     assertThatThrownBy(() -> new MethodLimit(-1, 0)).hasMessageContaining("must not be negative");
     assertThatThrownBy(() -> new MethodLimit(Double.NaN, 0))
         .isInstanceOf(IllegalArgumentException.class);

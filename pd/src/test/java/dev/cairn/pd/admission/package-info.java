@@ -1,4 +1,4 @@
-/// Tests of what PD takes on.
+/// Tests of PD's admission control.
 @NullMarked
 package dev.cairn.pd.admission;
 

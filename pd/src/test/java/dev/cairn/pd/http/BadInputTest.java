@@ -16,8 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What stores say that cannot be, and clocks that go wrong: PD keeps to what it knows, and says
-/// why.
+/// Invalid reports from stores, and clock jumps: PD keeps its state and reports the reason.
 final class BadInputTest {
   @TempDir private Path dir;
   private SmallCluster cluster;
@@ -42,7 +41,7 @@ final class BadInputTest {
     cluster.report(cluster.heartbeat(region(2, "m", "", 3, voters(1))).setTerm(5));
     assertThat(cluster.regions("/regions")).containsExactly(10L, 2L);
     assertThat(cluster.get("/region/id/2").path("start_key").asText()).isEqualTo("6D");
-    // One that is newer takes the place of all that it overlaps.
+    // A newer Region replaces all that it overlaps.
     cluster.report(cluster.heartbeat(region(77, "a", "z", 4, voters(1))));
     assertThat(cluster.regions("/regions")).containsExactly(77L);
   }
@@ -90,12 +89,12 @@ final class BadInputTest {
     assertThat(refusal.getType()).isEqualTo(ErrorType.DUPLICATED_ENTRY);
     assertThat(refusal.getMessage())
         .startsWith(
-            "store 1 runs at h1:20160 already: at copy:20160 there is a copy of its data"
+            "store 1 is already running at h1:20160: the process at copy:20160 has a copy of its data"
                 + " directory");
     assertThat(cluster.get("/store/1").path("store").path("address").asText())
         .isEqualTo("h1:20160");
     assertThat(cluster.put(1, "h1:20160").hasError()).isFalse();
-    // It has moved, if it is silent where it was.
+    // The store has moved if it no longer sends heartbeats from its old address.
     cluster.clock.pass(Duration.ofSeconds(21));
     assertThat(cluster.put(1, "moved:20160").hasError()).isFalse();
   }

@@ -14,8 +14,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// What upstream's PD answers where, from the tables in `upstream/paths.txt` and
-/// `upstream/fields.txt`, which say how they are to be read.
+/// The response schemas of upstream PD, read from `upstream/paths.txt` and `upstream/fields.txt`,
+/// which describe their own format.
 final class DocumentedAnswers {
   private final Map<String, String> paths = new LinkedHashMap<>();
   private final Map<String, Map<String, Field>> answers = new LinkedHashMap<>();
@@ -47,19 +47,19 @@ final class DocumentedAnswers {
     }
   }
 
-  /// Each path, with the type of its answer.
+  /// The response type of each path.
   Map<String, String> paths() {
     return paths;
   }
 
-  /// The answers in the tables of which nothing has been compared yet.
+  /// The documented types that have not been compared yet.
   Set<String> unseen() {
     var unseen = new TreeSet<>(answers.keySet());
     unseen.removeAll(seen);
     return unseen;
   }
 
-  /// Where `answer` is not of that type.
+  /// The ways in which `answer` differs from the type.
   List<String> differences(String type, JsonNode answer) {
     var found = new ArrayList<String>();
     compare("", type, answer, found);
@@ -76,7 +76,7 @@ final class DocumentedAnswers {
     } else if (type.startsWith("{") && value.isObject()) {
       for (var one : value.properties()) {
         if (!one.getKey().matches("[0-9]+")) {
-          found.add(where + ": '" + one.getKey() + "' is no id");
+          found.add(where + ": '" + one.getKey() + "' is not an id");
         }
         compare(where + "{}", inner(type), one.getValue(), found);
       }
@@ -84,7 +84,7 @@ final class DocumentedAnswers {
       seen.add(type);
       compareFields(where, answers.get(type), value, found);
     } else if (!isPlain(type, value)) {
-      found.add(where + ": " + value + " is no " + type);
+      found.add(where + ": " + value + " is not of type " + type);
     }
   }
 
@@ -98,12 +98,12 @@ final class DocumentedAnswers {
       if (value.has(name)) {
         compare(where + "." + name, field.type(), value.get(name), found);
       } else if (field.when().equals("always")) {
-        found.add(where + "." + name + " is not there");
+        found.add(where + "." + name + " is missing");
       }
     });
     for (var one : value.properties()) {
       if (!fields.containsKey(one.getKey())) {
-        found.add(where + "." + one.getKey() + " is not known");
+        found.add(where + "." + one.getKey() + " is unexpected");
       }
     }
   }

@@ -4,7 +4,7 @@ import dev.cairn.base.env.Clock;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// This machine's clock, moved by hand.
+/// The system clock with an offset that the test controls.
 final class MovableClock implements Clock {
   private final Clock real;
   private final AtomicLong passedNanos = new AtomicLong();
@@ -24,13 +24,13 @@ final class MovableClock implements Clock {
     return real.wallMillis() + setMillis.get();
   }
 
-  /// Time passes, as everybody sees it.
+  /// Advances both the monotonic and the wall clock.
   void pass(Duration time) {
     passedNanos.addAndGet(time.toNanos());
     set(time);
   }
 
-  /// Somebody sets the wall clock, forwards or back.
+  /// Moves only the wall clock, forwards or back.
   void set(Duration by) {
     setMillis.addAndGet(by.toMillis());
   }

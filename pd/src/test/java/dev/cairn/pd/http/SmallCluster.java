@@ -39,8 +39,8 @@ import kvproto.pdpb.StoreHeartbeatRequest;
 import kvproto.pdpb.StoreHeartbeatResponse;
 import kvproto.pdpb.StoreStats;
 
-/// A PD in this process, and stores that are nothing but what a test says in their name. Store 1 is
-/// there, with Region 2 that has all keys; the wall clock and the time can be moved.
+/// An in-process PD with a movable clock; the test sends the stores' requests itself. Starts with
+/// store 1 and Region 2, which covers all keys.
 final class SmallCluster implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -118,7 +118,7 @@ final class SmallCluster implements AutoCloseable {
     return java.util.Arrays.stream(stores).mapToObj(store -> peer(store, PeerRole.Voter)).toList();
   }
 
-  /// The peer on that store; its id follows from the store's.
+  /// The peer on that store; its id is derived from the store id.
   static Peer peer(long store, PeerRole role) {
     return Peer.newBuilder().setId(100 + store).setStoreId(store).setRole(role).build();
   }
@@ -133,7 +133,7 @@ final class SmallCluster implements AutoCloseable {
         .build();
   }
 
-  /// As its first peer reports it.
+  /// A heartbeat with the first peer as leader.
   RegionHeartbeatRequest.Builder heartbeat(Region region) {
     return RegionHeartbeatRequest.newBuilder()
         .setHeader(header)
@@ -142,17 +142,17 @@ final class SmallCluster implements AutoCloseable {
         .setTerm(6);
   }
 
-  /// Sends it; once this returns, PD has taken it, or thrown it away.
+  /// Sends the heartbeat and waits until PD has applied or dropped it.
   void report(RegionHeartbeatRequest.Builder heartbeat) throws InterruptedException {
     reports.onNext(heartbeat.build());
-    // What makes no sense is answered, in its turn.
+    // An invalid heartbeat gets a response, in order.
     reports.onNext(RegionHeartbeatRequest.newBuilder().setHeader(header).build());
     while (!(next() instanceof RegionHeartbeatResponse order) || !order.getHeader().hasError()) {
       assertThat(orders).noneMatch(Throwable.class::isInstance);
     }
   }
 
-  /// Sends it, and answers how the stream ends over that.
+  /// Sends the heartbeat and returns the error that ends the stream.
   Throwable reportToTheEnd(RegionHeartbeatRequest.Builder heartbeat) throws InterruptedException {
     reports.onNext(heartbeat.build());
     while (true) {
@@ -185,7 +185,7 @@ final class SmallCluster implements AutoCloseable {
     return JSON.readTree(answer.body());
   }
 
-  /// The ids of the Regions in an answer.
+  /// The ids of the Regions in the response.
   List<Long> regions(String path) throws IOException, InterruptedException {
     return Stream.of(get(path).path("regions"))
         .flatMap(JsonNode::valueStream)

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A store's life as operators steer it, over HTTP, and as it and others hear of it, over gRPC.
+/// The store lifecycle as controlled over HTTP and observed over gRPC.
 final class StoreApiTest {
   private final HttpClient web = HttpClient.newHttpClient();
 
@@ -45,7 +45,7 @@ final class StoreApiTest {
   private PDGrpc.PDBlockingStub calls;
   private RequestHeader header;
 
-  /// Store 1 has the one Region, store 4 has nothing; one replica is wanted.
+  /// Store 1 has the only Region, store 4 is empty, and max-replicas is 1.
   @BeforeEach
   void start() {
     var config = PdConfig.of(dir.resolve("pd"), "http://127.0.0.1:0").withMaxReplicas(1);
@@ -125,7 +125,7 @@ final class StoreApiTest {
     long restored = (System.currentTimeMillis() + 3_600_000) << 18;
     assertAnswers(
         200, "Reset ts successfully.", send("POST", path, "{\"tso\": \"" + restored + "\"}"));
-    assertAnswers(403, "over already", send("POST", path, "{\"tso\": \"" + restored + "\"}"));
+    assertAnswers(403, "has already passed", send("POST", path, "{\"tso\": \"" + restored + "\"}"));
     assertAnswers(400, "tso must be a timestamp", send("POST", path, "{\"tso\": \"-1\"}"));
     assertAnswers(
         400,
@@ -139,7 +139,7 @@ final class StoreApiTest {
     assertAnswers(400, "store 1 may be alive", send("POST", unsafe, "{\"stores\": [1]}"));
     assertAnswers(400, "store 1 may be alive", send("GET", unsafe + "/plan?stores=1", ""));
     assertAnswers(400, "store 9 not found", send("POST", unsafe, "{\"stores\": [9]}"));
-    assertAnswers(400, "no stores are named", send("POST", unsafe, "{}"));
+    assertAnswers(400, "no stores specified", send("POST", unsafe, "{}"));
     assertAnswers(400, "ids like 4,5, not '4,x'", send("GET", unsafe + "/plan?stores=4,x", ""));
     assertAnswers(200, "No on-going recovery.", send("GET", unsafe + "/show", ""));
     assertAnswers(200, "\"count\" : 0", send("GET", "/regions/check/no-quorum", ""));
@@ -224,7 +224,7 @@ final class StoreApiTest {
     var own = "{\"rate\":7,\"type\":\"remove-peer\"}";
     assertAnswers(200, "updated", send("POST", "/store/4/limit?ttlSecond=600", own));
     assertThat(limits()).isEqualTo("{1:{add:99,remove:99},4:{add:99,remove:7}}");
-    // What is set for good meanwhile shows afterwards.
+    // A permanent limit set meanwhile takes effect afterwards.
     assertAnswers(200, "updated", send("POST", "/store/4/weight", "{\"leader\":2,\"region\":2}"));
     assertAnswers(200, "updated", send("POST", "/store/4/label", "{\"disk\":\"hdd\"}"));
     var slow = "{\"rate\":5,\"type\":\"add-peer\",\"labels\":{\"disk\":\"hdd\"}}";
@@ -232,7 +232,7 @@ final class StoreApiTest {
     assertAnswers(200, "Set", send("POST", "/stores/limit?ttlSecond=0", "{\"rate\":1}"));
     assertAnswers(200, "updated", send("POST", "/store/4/limit?ttlSecond=0", own));
     assertThat(limits()).isEqualTo("{1:{add:15,remove:15},4:{add:5,remove:15}}");
-    assertAnswers(400, "do not go together", send("POST", "/stores/limit?ttlSecond=9", slow));
+    assertAnswers(400, "cannot be combined", send("POST", "/stores/limit?ttlSecond=9", slow));
     assertAnswers(404, "not found", send("POST", "/store/9/limit?ttlSecond=9", own));
   }
 

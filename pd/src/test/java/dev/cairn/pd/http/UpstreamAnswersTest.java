@@ -17,8 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What tools for PD read, on a cluster where something is the matter with nearly everything: four
-/// stores of which the last is being emptied, four Regions, and keys from `x` on that none has.
+/// The responses that PD's tools read, on a cluster with nearly every kind of problem: four stores,
+/// the last one Offline, four Regions, and no Region for keys from `x` on.
 final class UpstreamAnswersTest {
   private static final int MEBIBYTE = 1 << 20;
 
@@ -36,7 +36,7 @@ final class UpstreamAnswersTest {
     assertThat(cluster.send("DELETE", "/store/4", "").statusCode()).isEqualTo(200);
     assertThat(cluster.send("POST", "/store/2/label", "{\"zone\":\"a\"}").statusCode())
         .isEqualTo(200);
-    // Three periods, after which what is used much counts as hot.
+    // A Region counts as hot after three periods.
     for (int period = 0; period < 3; period++) {
       cluster.clock.pass(Duration.ofSeconds(10));
       beat();
@@ -166,7 +166,7 @@ final class UpstreamAnswersTest {
     refuses(404, "/region/key/z", "region not found");
     refuses(400, "/region/key/zz?format=hex", "key should be in hex format");
     refuses(400, "/regions/key?key=6&format=hex", "key should be in hex format");
-    refuses(400, "/regions/key?key=m&end_key=d", "range starts at m, after its end d");
+    refuses(400, "/regions/key?key=m&end_key=d", "range start m is after its end d");
     refuses(400, "/regions/size?limit=x", "limit must be a number, not 'x'");
     refuses(404, "/regions/sibling/99", "region 99 not found");
     refuses(404, "/store/99", "store 99 not found");

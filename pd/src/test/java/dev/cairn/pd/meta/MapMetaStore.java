@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A map in memory that outlives the PDs of a test, and counts and refuses writes as told.
+/// An in-memory metadata store that survives simulated restarts, counts writes and can fail them.
 public final class MapMetaStore implements MetaStore {
   private final TreeMap<Key, byte[]> map = new TreeMap<>();
   private int writes;
@@ -19,7 +19,7 @@ public final class MapMetaStore implements MetaStore {
     return writes;
   }
 
-  /// From now on every write fails, or none does.
+  /// Makes all later writes fail, or succeed again.
   public synchronized void breakDisk(boolean nowBroken) {
     broken = nowBroken;
   }
@@ -44,7 +44,7 @@ public final class MapMetaStore implements MetaStore {
       return;
     }
     if (broken) {
-      throw new CairnException(ErrorCode.DISK_FULL, "no room in the test");
+      throw new CairnException(ErrorCode.DISK_FULL, "injected failure: no room on the disk");
     }
     writes++;
     batch.forEach(map::put, map::remove);

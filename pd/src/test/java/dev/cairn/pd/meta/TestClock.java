@@ -3,7 +3,7 @@ package dev.cairn.pd.meta;
 import dev.cairn.base.env.Clock;
 import java.time.Duration;
 
-/// Time that a test moves.
+/// A clock that the test advances.
 public final class TestClock implements Clock {
   private long nanos = 1;
   private long wall = 1_700_000_000_000L;
@@ -18,13 +18,13 @@ public final class TestClock implements Clock {
     return wall;
   }
 
-  /// Time passes, as everybody sees it.
+  /// Advances both the monotonic and the wall clock.
   public synchronized void pass(Duration time) {
     nanos += time.toNanos();
     wall += time.toMillis();
   }
 
-  /// Somebody sets the wall clock.
+  /// Moves only the wall clock.
   public synchronized void jump(long millis) {
     wall += millis;
   }

@@ -78,13 +78,14 @@ final class FoundingTest {
   void aDirectoryOfAnotherMemberIsRefused() {
     open("a", "a", THREE);
     assertThatThrownBy(() -> open("a", "b", THREE))
-        .hasMessageContaining("that of PD 'a'")
+        .hasMessageContaining("belongs to PD member 'a'")
         .hasMessageContaining("named 'b'");
   }
 
   @Test
   void whoIsNotOnTheListFoundsNothing() {
-    assertThatThrownBy(() -> open("d", "d", THREE)).hasMessageContaining("does not name this PD");
+    assertThatThrownBy(() -> open("d", "d", THREE))
+        .hasMessageContaining("does not include this member's name");
     assertThat(members("d", open("d", "a", THREE))).hasSize(3);
   }
 }

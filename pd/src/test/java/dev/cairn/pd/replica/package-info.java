@@ -1,4 +1,4 @@
-/// Tests.
+/// Tests of PD's metadata replication.
 @NullMarked
 package dev.cairn.pd.replica;
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What leaves, and what stays over a change of leaders.
+/// When responses are sent, and what survives a leader change.
 final class DurabilityTest {
   private final Story story = new Story();
 
@@ -111,7 +111,7 @@ final class DurabilityTest {
         : step(putting(key, "" + random.nextInt()));
   }
 
-  /// Every revision that can be read, and every change that can be watched.
+  /// Every readable revision and every watchable event.
   private List<Object> past(long until) {
     var all = new ArrayList<Object>();
     long first = until;

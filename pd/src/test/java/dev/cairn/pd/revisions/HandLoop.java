@@ -5,7 +5,7 @@ import dev.cairn.pd.meta.TestClock;
 import java.time.Duration;
 import java.util.ArrayDeque;
 
-/// A loop that the test turns, on a clock of its own. One task at most waits for time to pass.
+/// A loop that the test runs manually, with its own clock. Holds at most one scheduled task.
 public final class HandLoop implements Loop {
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
   private final TestClock clock = new TestClock();
@@ -22,7 +22,7 @@ public final class HandLoop implements Loop {
     }
   }
 
-  /// Lets time pass in one piece, and then runs what was due meanwhile.
+  /// Advances the clock in one step, then runs the tasks that are due.
   public void pass(Duration time) {
     run();
     clock.pass(time);

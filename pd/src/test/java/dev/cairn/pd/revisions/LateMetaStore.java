@@ -13,19 +13,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/// PD's memory on a disk that is as slow as the test wants.
+/// A metadata store whose commits the test can delay or fail.
 final class LateMetaStore implements MetaStore {
   private final MapMetaStore durable = new MapMetaStore();
   private final ArrayDeque<Runnable> writes = new ArrayDeque<>();
   private final ArrayDeque<CompletableFuture<Void>> waiting = new ArrayDeque<>();
   private boolean held;
 
-  /// From now on nothing becomes durable.
+  /// Delays all later commits.
   void hold() {
     held = true;
   }
 
-  /// Everything becomes durable, now and later.
+  /// Completes the pending commits and stops delaying.
   void release() {
     held = false;
     while (!writes.isEmpty()) {
@@ -34,7 +34,7 @@ final class LateMetaStore implements MetaStore {
     }
   }
 
-  /// What is not durable never will be, nor anything that comes.
+  /// Fails all pending and later commits.
   void lose() {
     held = true;
     writes.clear();
@@ -56,7 +56,7 @@ final class LateMetaStore implements MetaStore {
 
   @Override
   public void apply(MetaBatch batch) {
-    throw new IllegalStateException("nobody on the loop may wait");
+    throw new IllegalStateException("the loop must not block");
   }
 
   @Override

@@ -23,7 +23,7 @@ import kvproto.mvccpb.KeyValue;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// The rules of the map.
+/// The semantics of etcd's KV API.
 final class RevisionsTest {
   private final Story story = new Story();
 

@@ -8,7 +8,7 @@ import kvproto.mvccpb.Event;
 import kvproto.mvccpb.Event.EventType;
 import org.jspecify.annotations.Nullable;
 
-/// A client that watches, and can stop reading.
+/// A watch client that records responses and can stop reading.
 final class Spectator implements Watching {
   final List<WatchResponse> heard = new ArrayList<>();
   private final Story story;
@@ -26,7 +26,6 @@ final class Spectator implements Watching {
     story.loop().run();
   }
 
-  /// Reads no more until told to.
   void stopReading() {
     busy = true;
   }
@@ -37,12 +36,12 @@ final class Spectator implements Watching {
     story.loop().run();
   }
 
-  /// Why the stream was ended, or null.
+  /// The error that ended the stream, or null.
   @Nullable Refusal ended() {
     return ended;
   }
 
-  /// What it heard of changes, a line a response: `7: +a=1 -b`.
+  /// The received events, one line per response: `7: +a=1 -b`.
   List<String> news() {
     return heard.stream()
         .filter(response -> response.getEventsCount() > 0)
@@ -51,7 +50,7 @@ final class Spectator implements Watching {
         .toList();
   }
 
-  /// The same of all responses together.
+  /// The events of all responses in one list.
   List<String> events() {
     return heard.stream()
         .flatMap(response -> response.getEventsList().stream())

@@ -31,7 +31,7 @@ import kvproto.etcdserverpb.WatchRequest;
 import kvproto.mvccpb.KeyValue;
 import org.jspecify.annotations.Nullable;
 
-/// A map as its clients see it, over leaders that come and go.
+/// An etcd store as its clients see it, across leader changes.
 final class Story {
   /// All keys.
   static final ByteString ALL = ByteString.copyFrom(new byte[1]);
@@ -41,20 +41,20 @@ final class Story {
   private HandLoop loop = new HandLoop();
   private Revisions revisions = lead();
 
-  /// The outcome of one request, once there is one.
+  /// Captures the outcome of one request.
   static final class Outcome<T> implements Reply<T> {
     private @Nullable T answer;
     private @Nullable Refusal refusal;
 
     @Override
     public void answer(T message) {
-      assertThat(isThere()).as("answered before").isFalse();
+      assertThat(isThere()).as("already completed").isFalse();
       answer = message;
     }
 
     @Override
     public void refuse(Refusal why) {
-      assertThat(isThere()).as("answered before").isFalse();
+      assertThat(isThere()).as("already completed").isFalse();
       refusal = why;
     }
 
@@ -69,7 +69,7 @@ final class Story {
     T message() {
       var there = answer;
       if (there == null) {
-        throw new AssertionError("no answer, but " + refusal);
+        throw new AssertionError("expected a response, but got " + refusal);
       }
       return there;
     }
@@ -83,7 +83,7 @@ final class Story {
     return loop;
   }
 
-  /// Another PD leads: it knows what is durable, and nothing else.
+  /// Replaces the store with a new leader's, loaded from the durable state only.
   void changeLeader() {
     revisions.close();
     loop.run();
@@ -121,7 +121,7 @@ final class Story {
     return ask(reply -> revisions.put(request.build(), reply));
   }
 
-  /// Puts a pair and answers the revision.
+  /// Puts a key and returns the revision.
   long put(String key, String value) {
     return put(putting(key, value)).message().getHeader().getRevision();
   }
@@ -130,13 +130,13 @@ final class Story {
     return ask(reply -> revisions.range(request.build(), reply));
   }
 
-  /// The pair, or null.
+  /// The key-value, or null.
   @Nullable KeyValue get(String key) {
     var found = range(RangeRequest.newBuilder().setKey(bytes(key))).message();
     return found.getKvsCount() == 0 ? null : found.getKvs(0);
   }
 
-  /// All pairs as they were, `key=value`.
+  /// All keys at a revision, as `key=value`.
   List<String> allAt(long revision) {
     return range(everything().setRevision(revision)).message().getKvsList().stream()
         .map(Story::text)
@@ -158,7 +158,7 @@ final class Story {
         .refusal();
   }
 
-  /// The id of a new lease.
+  /// Grants a lease and returns its id.
   long grant(long seconds) {
     var request = LeaseGrantRequest.newBuilder().setTTL(seconds).build();
     return this.<kvproto.etcdserverpb.LeaseGrantResponse>ask(
@@ -174,7 +174,7 @@ final class Story {
         .refusal();
   }
 
-  /// The seconds that the lease has from now on.
+  /// Renews the lease and returns its TTL in seconds.
   long keepAlive(long lease) {
     var request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
     return this.<kvproto.etcdserverpb.LeaseKeepAliveResponse>ask(
@@ -189,7 +189,7 @@ final class Story {
         .message();
   }
 
-  /// A stream with one watch on it.
+  /// Opens a stream with one watch.
   Spectator watch(WatchCreateRequest.Builder request) {
     var spectator = new Spectator(this);
     spectator.ask(WatchRequest.newBuilder().setCreateRequest(request));

@@ -20,7 +20,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Members whose health a test decides; the first one leads. Refuses what Raft would.
+/// A fake membership admin whose members' health the test sets; the first member is the leader.
+/// Rejects the conf changes that Raft would.
 public final class HandCouncil implements Council {
   /// Runs everything on the caller's thread.
   public static final Loops.Pool AT_ONCE =
@@ -57,7 +58,7 @@ public final class HandCouncil implements Council {
     roster = new Roster(this, membership, new Counter());
   }
 
-  /// Ids in order, from 101 on.
+  /// Generates sequential ids from 101.
   private static final class Counter implements Dice {
     private long last = 100;
 
@@ -73,17 +74,15 @@ public final class HandCouncil implements Council {
     }
   }
 
-  /// Members that are all there.
+  /// A cluster in which all members are healthy.
   public static HandCouncil of(Member... members) {
     return new HandCouncil(List.of(members));
   }
 
-  /// Who they are.
   public Membership membership() {
     return membership;
   }
 
-  /// What changes them.
   public Roster roster() {
     return roster;
   }
@@ -92,12 +91,12 @@ public final class HandCouncil implements Council {
     health.put(member, how);
   }
 
-  /// From now on somebody else may lead.
+  /// Expires the leader lease.
   void doubts() {
     leads = false;
   }
 
-  /// To whom the leader was told to hand over, 0 for nobody.
+  /// The target of the last leader transfer, or 0.
   long heir() {
     return heir;
   }

@@ -61,14 +61,14 @@ final class RosterTest {
   @Test
   void aNameOrAddressThatIsTakenIsRefused() {
     assertThatThrownBy(() -> roster.join("b", NEW))
-        .hasMessageContaining("PD 'b' at http://b:2380 is a member already")
+        .hasMessageContaining("PD 'b' at http://b:2380 is already a member")
         .hasMessageContaining("cairn ctl member delete id 2");
     assertThatThrownBy(() -> roster.join("d", List.of("http://b:2380")))
-        .hasMessageContaining("PD 'b' at http://b:2380 is a member already");
+        .hasMessageContaining("PD 'b' at http://b:2380 is already a member");
     assertThatThrownBy(() -> roster.join("d", List.of())).hasMessageContaining("--peer-urls");
     roster.join("d", NEW);
     assertThatThrownBy(() -> roster.join("e", NEW))
-        .hasMessageContaining("PD 'd' at http://d:2380 is joining already");
+        .hasMessageContaining("PD 'd' at http://d:2380 is already joining");
   }
 
   @Test
@@ -83,7 +83,7 @@ final class RosterTest {
   void aPdWithoutAnAddressForOthersTakesNobodyIn() {
     var alone = HandCouncil.of(new Member(1, "pd", List.of()));
     assertThatThrownBy(() -> alone.roster().join("d", NEW))
-        .hasMessageContaining("PD 'pd' is alone")
+        .hasMessageContaining("PD 'pd' is standalone")
         .hasMessageContaining("--peer-urls");
   }
 
@@ -99,14 +99,14 @@ final class RosterTest {
     three.says(3, MemberHealth.SILENT);
     assertThatThrownBy(() -> roster.remove(2))
         .hasMessage(
-            "without PD 'b' too few would be left to decide anything:"
-                + " of the other 2, 2 must be there, and only 'a' is");
+            "removing PD 'b' would lose the quorum:"
+                + " of the 2 remaining voters, 2 must be alive, but 'a' is the only one");
     assertThat(three.configuration()).isEqualTo(Configuration.ofVoters(1, 2, 3));
 
     roster.remove(3);
     assertThat(three.configuration()).isEqualTo(Configuration.ofVoters(1, 2));
     roster.remove(2);
-    assertThatThrownBy(() -> roster.remove(1)).hasMessageContaining("the only member that votes");
+    assertThatThrownBy(() -> roster.remove(1)).hasMessageContaining("the only voter");
     assertThatThrownBy(() -> roster.remove(2)).hasMessage("not found, pd: 2");
   }
 
@@ -141,7 +141,7 @@ final class RosterTest {
     three.says(2, LAGS);
     three.says(3, MemberHealth.SILENT);
     assertThatThrownBy(() -> roster.transferTo(roster.find("b")))
-        .hasMessageContaining("'b' cannot lead");
+        .hasMessageContaining("'b' cannot become leader");
     assertThatThrownBy(roster::resign).hasMessageContaining("no other PD");
   }
 

@@ -1,4 +1,4 @@
-/// Changes of members, as their leader decides them.
+/// Tests of membership changes on the PD leader.
 @NullMarked
 package dev.cairn.pd.roster;
 

@@ -6,8 +6,8 @@ import kvproto.etcdserverpb.AuthGrpc;
 import kvproto.etcdserverpb.AuthenticateRequest;
 import kvproto.etcdserverpb.AuthenticateResponse;
 
-/// The service `etcdserverpb.Auth`: there are no users, which is all that a client with a name and
-/// a password needs to hear to go on without. Everything else answers UNIMPLEMENTED. Thread-safe.
+/// The `etcdserverpb.Auth` service. Reports that authentication is disabled, so that a client with
+/// credentials continues without them. Other RPCs return UNIMPLEMENTED. Thread-safe.
 final class AuthCalls extends AuthGrpc.AuthImplBase {
   @Override
   public void authenticate(AuthenticateRequest request, StreamObserver<AuthenticateResponse> out) {

@@ -26,14 +26,14 @@ import kvproto.etcdserverpb.MemberUpdateRequest;
 import kvproto.etcdserverpb.MemberUpdateResponse;
 import kvproto.etcdserverpb.ResponseHeader;
 
-/// The service `etcdserverpb.Cluster`: who PD's members are. Unlike etcd's, a member that is added
-/// always learns first and votes by itself once it has caught up. Thread-safe.
+/// The `etcdserverpb.Cluster` service: lists and changes PD's members. Unlike in etcd, a new member
+/// always starts as a learner and is promoted automatically once it has caught up. Thread-safe.
 final class ClusterCalls extends ClusterGrpc.ClusterImplBase {
   private final Membership membership;
   private final Roster roster;
   private final Loops.Pool durable;
 
-  /// `durable` runs what waits for the log.
+  /// `durable` runs the RPCs that wait for a metadata commit.
   ClusterCalls(Membership membership, Roster roster, Loops.Pool durable) {
     this.membership = membership;
     this.roster = roster;
@@ -47,7 +47,7 @@ final class ClusterCalls extends ClusterGrpc.ClusterImplBase {
         .build();
   }
 
-  /// Clients use the first of a voter's addresses unseen, so that one is left out that has none.
+  /// Omits voters without a client URL, as clients use the first URL without checking.
   private List<Member> everybody() {
     return Stream.concat(
             membership.members().stream()
@@ -150,7 +150,7 @@ final class ClusterCalls extends ClusterGrpc.ClusterImplBase {
     }
   }
 
-  /// In etcd's words, which clients compare.
+  /// Uses etcd's error texts, which clients compare.
   static StatusRuntimeException status(RosterException e) {
     var status =
         switch (e.reason()) {

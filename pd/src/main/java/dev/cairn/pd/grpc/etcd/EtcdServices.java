@@ -10,12 +10,10 @@ import java.util.function.Supplier;
 import kvproto.etcdserverpb.ResponseHeader;
 import org.jspecify.annotations.Nullable;
 
-/// etcd's API, as far as PD serves it.
-///
-/// @param all the services
+/// The etcd gRPC services that PD implements.
 public record EtcdServices(List<BindableService> all) {
-  /// `leading` is asked at every call: the map while this PD leads, else null; then calls that need
-  /// the map are told that there is no leader. `roster` changes members, on `durable`.
+  /// `leading` is read on every call and returns null unless this member is the leader; calls that
+  /// need the store then fail with "no leader". Membership changes run on `durable`.
   public static EtcdServices of(
       Supplier<@Nullable Revisions> leading,
       Membership membership,
@@ -33,7 +31,7 @@ public record EtcdServices(List<BindableService> all) {
             new AuthCalls()));
   }
 
-  /// What every answer begins with: who answers, in which term of its leadership.
+  /// The response header for the given leader term, without the revision.
   public static ResponseHeader header(Membership membership, long term) {
     return ResponseHeader.newBuilder()
         .setClusterId(membership.clusterId())

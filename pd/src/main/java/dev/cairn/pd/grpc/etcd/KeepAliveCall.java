@@ -7,7 +7,7 @@ import io.grpc.stub.StreamObserver;
 import kvproto.etcdserverpb.LeaseKeepAliveRequest;
 import kvproto.etcdserverpb.LeaseKeepAliveResponse;
 
-/// One stream on which a client keeps its leases alive.
+/// Handles one `LeaseKeepAlive` stream.
 final class KeepAliveCall
     implements StreamObserver<LeaseKeepAliveRequest>, Reply<LeaseKeepAliveResponse> {
   private final Lead lead;

@@ -13,7 +13,7 @@ import kvproto.etcdserverpb.RangeResponse;
 import kvproto.etcdserverpb.TxnRequest;
 import kvproto.etcdserverpb.TxnResponse;
 
-/// The service `etcdserverpb.KV`. Thread-safe.
+/// The `etcdserverpb.KV` service. Thread-safe.
 final class KvCalls extends KVGrpc.KVImplBase {
   private final Lead lead;
 

@@ -10,12 +10,12 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The one door between calls and the map: every call looks up anew whether this PD leads.
+/// Gives RPCs access to the etcd store, checking on every call that this member is the leader.
 /// Thread-safe.
 final class Lead {
   private final Supplier<@Nullable Revisions> leading;
 
-  /// `leading` is the map while this PD leads, null while it does not.
+  /// `leading` returns null unless this member is the leader.
   Lead(Supplier<@Nullable Revisions> leading) {
     this.leading = leading;
   }
@@ -24,7 +24,7 @@ final class Lead {
     return leading.get();
   }
 
-  /// Answers a call that has one answer.
+  /// Runs a unary RPC against the store.
   <T> void ask(StreamObserver<T> out, BiConsumer<Revisions, Reply<T>> question) {
     var revisions = leading.get();
     if (revisions == null) {

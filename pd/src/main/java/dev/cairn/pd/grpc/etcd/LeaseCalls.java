@@ -13,7 +13,7 @@ import kvproto.etcdserverpb.LeaseRevokeResponse;
 import kvproto.etcdserverpb.LeaseTimeToLiveRequest;
 import kvproto.etcdserverpb.LeaseTimeToLiveResponse;
 
-/// The service `etcdserverpb.Lease`. Thread-safe.
+/// The `etcdserverpb.Lease` service. Thread-safe.
 final class LeaseCalls extends LeaseGrpc.LeaseImplBase {
   private final Lead lead;
 

@@ -25,10 +25,10 @@ import kvproto.etcdserverpb.SnapshotResponse;
 import kvproto.etcdserverpb.StatusRequest;
 import kvproto.etcdserverpb.StatusResponse;
 
-/// The service `etcdserverpb.Maintenance`: how PD is, as `etcdctl endpoint` asks it. There are no
-/// alarms, and what would act on etcd's own files is refused. Thread-safe.
+/// The `etcdserverpb.Maintenance` service: status for `etcdctl endpoint`, and leader transfer.
+/// There are no alarms, and RPCs that act on etcd's files return UNIMPLEMENTED. Thread-safe.
 final class MaintenanceCalls extends MaintenanceGrpc.MaintenanceImplBase {
-  /// The version of etcd's API that is served; clients refuse to work with less than 3.
+  /// The reported etcd version; clients reject versions below 3.
   private static final String API_VERSION = "3.4.23";
 
   private final Lead lead;
@@ -64,22 +64,22 @@ final class MaintenanceCalls extends MaintenanceGrpc.MaintenanceImplBase {
 
   @Override
   public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> out) {
-    refuse(out, "PD's memory needs no defragmentation");
+    refuse(out, "PD metadata needs no defragmentation");
   }
 
   @Override
   public void hash(HashRequest request, StreamObserver<HashResponse> out) {
-    refuse(out, "PD has no hash of its memory");
+    refuse(out, "PD does not support hashing its metadata");
   }
 
   @Override
   public void hashKV(HashKVRequest request, StreamObserver<HashKVResponse> out) {
-    refuse(out, "PD has no hash of its memory");
+    refuse(out, "PD does not support hashing its metadata");
   }
 
   @Override
   public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> out) {
-    refuse(out, "PD's memory cannot be saved as an etcd snapshot");
+    refuse(out, "PD metadata cannot be saved as an etcd snapshot");
   }
 
   @Override
@@ -109,7 +109,8 @@ final class MaintenanceCalls extends MaintenanceGrpc.MaintenanceImplBase {
     out.onError(Status.UNIMPLEMENTED.withDescription(why).asRuntimeException());
   }
 
-  /// Adds to what the map knows who leads. Without a leader that is an answer too.
+  /// Adds the version and the leader to the store's status. An error is reported inside the
+  /// response.
   private final class Complete implements Reply<StatusResponse> {
     private final StreamObserver<StatusResponse> out;
 

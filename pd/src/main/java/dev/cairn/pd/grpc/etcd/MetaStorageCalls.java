@@ -11,8 +11,8 @@ import kvproto.meta_storagepb.KeyValue;
 import kvproto.meta_storagepb.MetaStorageGrpc;
 import kvproto.meta_storagepb.ResponseHeader;
 
-/// The service `meta_storagepb.MetaStorage`, as far as clients need it to start: they look there
-/// for settings that others have left in etcd. Everything else answers UNIMPLEMENTED. Thread-safe.
+/// The `Get` RPC of `meta_storagepb.MetaStorage`, with which clients read settings from etcd at
+/// startup. Other RPCs return UNIMPLEMENTED. Thread-safe.
 final class MetaStorageCalls extends MetaStorageGrpc.MetaStorageImplBase {
   private final Lead lead;
 

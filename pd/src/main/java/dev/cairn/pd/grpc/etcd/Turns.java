@@ -4,28 +4,28 @@ import dev.cairn.pd.revisions.Refusal;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 
-/// The server's end of a stream of questions and answers: the next question is taken only when the
-/// one before is answered, and the stream ends once. Thread-safe.
+/// The server side of a bidirectional stream that reads the next request only after the previous
+/// one is handled, and ends at most once. Thread-safe.
 final class Turns<T> {
   private final ServerCallStreamObserver<T> out;
   private boolean answering;
   private boolean noMore;
   private boolean over;
 
-  /// To be made before the method of the service returns.
+  /// Must be created before the service method returns.
   Turns(StreamObserver<T> out) {
     this.out = (ServerCallStreamObserver<T>) out;
     this.out.disableAutoRequest();
     this.out.request(1);
   }
 
-  /// A question has come; false if nobody waits for the answer any more.
+  /// Marks a request as in progress. Returns false if the stream has ended.
   synchronized boolean asked() {
     answering = true;
     return !over;
   }
 
-  /// The question is answered.
+  /// Marks the request as handled and reads the next.
   synchronized void answered() {
     answering = false;
     if (noMore) {
@@ -45,7 +45,7 @@ final class Turns<T> {
     return !over && out.isReady();
   }
 
-  /// The client has no more questions, and may still wait for an answer.
+  /// The client has sent its last request and may still be waiting for the response.
   synchronized void noMore() {
     noMore = true;
     if (!answering) {
@@ -60,7 +60,7 @@ final class Turns<T> {
     }
   }
 
-  /// The client is gone.
+  /// The client has disconnected.
   synchronized void abandon() {
     over = true;
   }

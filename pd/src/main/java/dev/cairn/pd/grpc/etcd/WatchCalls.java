@@ -9,7 +9,7 @@ import kvproto.etcdserverpb.WatchGrpc;
 import kvproto.etcdserverpb.WatchRequest;
 import kvproto.etcdserverpb.WatchResponse;
 
-/// The service `etcdserverpb.Watch`. Thread-safe.
+/// The `etcdserverpb.Watch` service. Thread-safe.
 final class WatchCalls extends WatchGrpc.WatchImplBase {
   private final Lead lead;
 
@@ -67,12 +67,12 @@ final class WatchCalls extends WatchGrpc.WatchImplBase {
       stream.close();
     }
 
-    /// Who has nothing more to ask may still want to hear.
+    /// A half-closed client still receives events.
     @Override
     public void onCompleted() {}
   }
 
-  /// What is still under way on a stream that was refused.
+  /// Discards requests that arrive on a rejected stream.
   private static final class Deaf<T> implements StreamObserver<T> {
     @Override
     public void onNext(T message) {}

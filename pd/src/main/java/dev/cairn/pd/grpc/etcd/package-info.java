@@ -1,6 +1,7 @@
-/// etcd's services on PD's port: they take a call, ask the [dev.cairn.pd.revisions.Revisions] that
-/// leads, and put the outcome into etcd's status codes. [dev.cairn.pd.grpc.etcd.EtcdServices] lists
-/// them; [dev.cairn.pd.grpc.etcd.Lead] is where a PD that does not lead says so.
+/// etcd's gRPC services on PD's client port. They pass calls to the leader's
+/// [dev.cairn.pd.revisions.Revisions] and map errors to etcd's status codes.
+/// [dev.cairn.pd.grpc.etcd.EtcdServices] lists them; [dev.cairn.pd.grpc.etcd.Lead] rejects calls
+/// when this member is not the leader.
 @NullMarked
 package dev.cairn.pd.grpc.etcd;
 

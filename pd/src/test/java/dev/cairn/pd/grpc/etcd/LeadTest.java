@@ -16,7 +16,7 @@ import kvproto.etcdserverpb.StatusRequest;
 import kvproto.etcdserverpb.StatusResponse;
 import org.junit.jupiter.api.Test;
 
-/// A PD that does not lead.
+/// The etcd services on a member that is not the leader.
 final class LeadTest {
   private final Lead nobody = new Lead(() -> null);
   private final HandCouncil council =
