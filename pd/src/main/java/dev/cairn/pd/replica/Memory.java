@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```
 /// family default   the metadata
-/// family raft      "applied"  -> LogPosition   written atomically with the entries' changes
-///                  "restored" -> LogPosition   of the last snapshot or bootstrap
+/// family raft      "applied"  -> AppliedPosition   written with the entries' changes
+///                  "restored" -> AppliedPosition   of the last snapshot or bootstrap
 /// ```
 ///
 /// The engine has no WAL. Changes lost in a crash are reapplied from the Raft log, which retains
