@@ -2,20 +2,21 @@ package dev.cairn.base.error;
 
 import org.jspecify.annotations.Nullable;
 
-/// Something that a person has to mend: says what is wrong, with which thing, and what to do.
+/// An error for an operator or user to act on. The message ends with [ErrorCode#advice] only for
+/// codes whose remedy is always the same.
 public class CairnException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   private final ErrorCode code;
 
-  /// An error of the given kind; `message` names the thing that is wrong.
+  /// Creates an error whose `message` says what is wrong and, if the code does not, what to do.
   public CairnException(ErrorCode code, String message) {
     this(code, message, null);
   }
 
-  /// The same, with what led to it.
+  /// The same, with a cause.
   public CairnException(ErrorCode code, String message, @Nullable Throwable cause) {
-    super(message + " (" + code.advice() + ")", cause);
+    super(code.withHint(message), cause);
     this.code = code;
   }
 

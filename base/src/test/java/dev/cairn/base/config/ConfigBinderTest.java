@@ -116,14 +116,13 @@ final class ConfigBinderTest {
   @Test
   void anUnknownKeyIsRefusedWithItsPlaceAndTheNearestOne() {
     refused("limit = 1\n\n[server]\nadr = \"x\"\n")
-        .hasMessageContaining("f.toml:4: unknown key 'server.adr'; did you mean 'server.addr'?")
-        .hasMessageContaining("start again");
+        .hasMessage("f.toml:4: unknown key 'server.adr'; did you mean 'server.addr'?");
     refused("tick-interval = \"1s\"")
         .hasMessageContaining("did you mean 'server.raft.tick-interval'?");
     refused("[sever]\naddr = \"x\"")
         .hasMessageContaining("f.toml:1: unknown key 'sever'; did you mean 'server'?");
     refused("completely-different-thing = 1")
-        .hasMessageContaining("unknown key 'completely-different-thing' (");
+        .hasMessageEndingWith("unknown key 'completely-different-thing'");
   }
 
   @Test
