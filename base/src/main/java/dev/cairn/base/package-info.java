@@ -1,8 +1,8 @@
-/// What every room needs and what comes from outside the process; start with [dev.cairn.base.env],
-/// the five things that the outside gives (time, chance, disk, loops, metrics).
+/// Foundations shared by all modules. Start with [dev.cairn.base.env], the interfaces to time,
+/// randomness, files and threads.
 ///
-/// The packages do not import each other, except `bytes` and `error`. A class enters here when a
-/// second module needs it, not before.
+/// The packages do not import each other, except `bytes` and `error`. Move a class here only when a
+/// second module needs it.
 @NullMarked
 package dev.cairn.base;
 

@@ -1,10 +1,8 @@
 package dev.cairn.base.bytes;
 
-/// CRC-64/XZ: polynomial 0x42F0E1EBA9EA3693 (ECMA-182), reflected, start and final xor all ones; of
-/// "123456789" it is 0x995DC9BBDF1939FA. Eight bytes a step ("slicing by 8", Kounavis and Berry
-/// 2005).
-///
-/// For one thread.
+/// Computes CRC-64/XZ: polynomial 0x42F0E1EBA9EA3693 (ECMA-182), reflected, initial value and final
+/// xor all ones. The check value of "123456789" is 0x995DC9BBDF1939FA. Uses slicing-by-8 (Kounavis
+/// and Berry 2005). Not thread-safe.
 public final class Crc64 {
   private static final long POLYNOMIAL = 0xC96C5795D7870F42L;
   private static final int SLICES = 8;
@@ -12,7 +10,7 @@ public final class Crc64 {
 
   private long state = ~0L;
 
-  /// Of nothing yet.
+  /// Creates a checksum of no bytes.
   public Crc64() {}
 
   private static long[][] tables() {
@@ -33,7 +31,7 @@ public final class Crc64 {
     return tables;
   }
 
-  /// Takes more bytes in.
+  /// Adds `bytes` to the checksum.
   public void update(byte[] bytes) {
     long crc = state;
     int at = 0;
@@ -53,7 +51,7 @@ public final class Crc64 {
     state = crc;
   }
 
-  /// The checksum of all that was taken in.
+  /// The checksum of all bytes added so far.
   public long value() {
     return ~state;
   }

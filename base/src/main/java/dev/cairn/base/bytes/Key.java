@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Arrays;
 
-/// An immutable string of bytes, ordered as unsigned bytes, the order of every key space here.
+/// An immutable byte string in unsigned lexicographic order, the order of all Cairn key spaces.
 ///
 /// As the end of a range the empty key means infinity; see [KeyRange].
 public final class Key implements Comparable<Key> {
@@ -13,14 +13,14 @@ public final class Key implements Comparable<Key> {
 
   private final byte[] bytes;
 
-  /// 0 until somebody asks, as in [String]: a key is looked up in one table after the other.
+  /// Computed lazily and cached, as in [String], because a key is looked up in several maps.
   private int hash;
 
   private Key(byte[] bytes) {
     this.bytes = bytes;
   }
 
-  /// Takes over `bytes`, which the caller must not change afterwards.
+  /// Wraps `bytes` without copying; the caller must not modify them afterwards.
   public static Key of(byte[] bytes) {
     return bytes.length == 0 ? EMPTY : new Key(bytes);
   }
@@ -30,7 +30,7 @@ public final class Key implements Comparable<Key> {
     return of(text.getBytes(UTF_8));
   }
 
-  /// The bytes themselves, not a copy: not to be changed.
+  /// The backing array, not a copy. Must not be modified.
   public byte[] bytes() {
     return bytes;
   }
@@ -70,7 +70,7 @@ public final class Key implements Comparable<Key> {
     return known;
   }
 
-  /// Printable ASCII as it is, everything else as `\xHH`, so that a key can be read in a log line.
+  /// Escapes non-printable bytes as `\xHH`, for logs.
   @Override
   public String toString() {
     return Printable.of(bytes);

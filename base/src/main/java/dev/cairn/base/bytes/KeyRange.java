@@ -1,16 +1,13 @@
 package dev.cairn.base.bytes;
 
-/// The keys from `start` (included) to `end` (excluded); an empty `end` is infinity.
-///
-/// @param start the first key
-/// @param end the first key that is no longer in the range, or the empty key for no end
+/// The keys from `start` (inclusive) to `end` (exclusive). An empty `end` means unbounded.
 public record KeyRange(Key start, Key end) {
   /// The whole key space.
   public static final KeyRange ALL = new KeyRange(Key.EMPTY, Key.EMPTY);
 
   public KeyRange {
     if (!end.isEmpty() && start.compareTo(end) > 0) {
-      throw new IllegalArgumentException("range starts at " + start + ", after its end " + end);
+      throw new IllegalArgumentException("range start " + start + " is after its end " + end);
     }
   }
 

@@ -3,12 +3,12 @@ package dev.cairn.base.bytes;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 
-/// Bytes encoded so that they sort as before even when other bytes follow them: the form in which
-/// keys of transactions are kept (as in MyRocks and TiKV).
+/// The memcomparable encoding of MyRocks and TiKV, used for transactional keys. It preserves key
+/// order even when a suffix follows the key.
 ///
 /// ```
 /// encoded = group{n} where n = length / 8 + 1
-/// group   = 8 bytes of the key, the last filled up with zeros; then 0xFF minus the number of zeros
+/// group   = 8 bytes of the key, the last group zero-padded; then 0xFF minus the padding length
 /// ```
 public final class MemComparable {
   private static final int GROUP = 8;
@@ -30,12 +30,12 @@ public final class MemComparable {
     return encoded;
   }
 
-  /// Whether these are the encoded form of any bytes.
+  /// Whether `bytes` is a valid encoded key.
   public static boolean isEncoded(byte[] bytes) {
     return isEncoded(bytes, bytes.length);
   }
 
-  /// Whether the first `length` bytes are an encoded form.
+  /// Whether the first `length` bytes are a valid encoded key.
   public static boolean isEncoded(byte[] bytes, int length) {
     if (length <= 0 || length % (GROUP + 1) != 0) {
       return false;
@@ -44,8 +44,8 @@ public final class MemComparable {
     return zeros > 0 && zeros <= GROUP && isFilledUp(bytes, length - 1, zeros);
   }
 
-  /// The encoded form that `bytes` begin with and go on behind, as a version does behind its key;
-  /// `bytes` themselves if there is none.
+  /// Strips the suffix, such as a timestamp, that follows an encoded key. Returns `bytes` unchanged
+  /// if they do not start with an encoded key.
   public static byte[] withoutWhatFollows(byte[] bytes) {
     int end = GROUP + 1;
     while (end < bytes.length && Byte.toUnsignedInt(bytes[end - 1]) == MARKER) {
@@ -83,8 +83,7 @@ public final class MemComparable {
     return length;
   }
 
-  /// The bytes of which `encoded` is the encoded form. Throws [IllegalArgumentException] if it is
-  /// none.
+  /// Decodes `encoded`. Throws [IllegalArgumentException] if it is not a valid encoded key.
   public static byte[] decode(byte[] encoded) {
     if (!isEncoded(encoded)) {
       throw new IllegalArgumentException("not an encoded key: " + Printable.marked(encoded));
@@ -99,7 +98,7 @@ public final class MemComparable {
     return bytes;
   }
 
-  /// Whether all groups but the last are full, and so many zeros end that one.
+  /// Whether all groups but the last are full, and the last ends in `zeros` zero bytes.
   private static boolean isFilledUp(byte[] encoded, int last, int zeros) {
     for (int marker = GROUP; marker < last; marker += GROUP + 1) {
       if (Byte.toUnsignedInt(encoded[marker]) != MARKER) {

@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
 
-/// Bytes in a text: `%HH` stands for any byte, every other character for its UTF-8 bytes.
+/// Decodes percent-encoded text: `%HH` is one byte, any other character is its UTF-8 bytes.
 public final class Percent {
   private Percent() {}
 
-  /// The bytes; throws [IllegalArgumentException] at a `%` without two hexadecimal digits.
+  /// Decodes `text`. Throws [IllegalArgumentException] if two hex digits do not follow a `%`.
   public static byte[] decode(String text) {
     var out = new ByteArrayOutputStream(text.length());
     for (int i = 0; i < text.length(); i++) {

@@ -1,13 +1,12 @@
 package dev.cairn.base.bytes;
 
-/// Bytes as people can read and type them: printable ASCII as it is, `\\` for a backslash, `\xHH`
-/// for the rest.
+/// Formats bytes for display: printable ASCII unchanged, `\\` for a backslash, `\xHH` otherwise.
 public final class Printable {
   private static final char[] HEX = "0123456789ABCDEF".toCharArray();
 
   private Printable() {}
 
-  /// The printable form of bytes that are a user's, in marks: logs may have to leave them out.
+  /// The printable form of user data, enclosed in `‹›` so that logs can redact it.
   public static String marked(byte[] bytes) {
     return "‹" + of(bytes) + "›";
   }

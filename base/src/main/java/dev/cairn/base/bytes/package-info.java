@@ -1,4 +1,4 @@
-/// Keys, ranges of keys, checksums, and how bytes are shown to people.
+/// Keys, key ranges, key encodings and checksums.
 @NullMarked
 package dev.cairn.base.bytes;
 

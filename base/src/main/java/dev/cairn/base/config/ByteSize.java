@@ -4,21 +4,18 @@ import java.math.BigDecimal;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/// A number of bytes as configuration files write it: `4096`, `"256MiB"`, `"1GB"`, `"0.5 KiB"`.
+/// A size setting, such as `4096`, `"256MiB"`, `"1GB"` or `"0.5 KiB"`.
 ///
-/// Units are powers of 1024 whichever way they are spelt (`KB` is `KiB`), upper or lower case, and
-/// a bare number counts bytes.
-///
-/// @param bytes how many, never negative
+/// Units are case-insensitive powers of 1024 (`KB` equals `KiB`). A bare number means bytes.
 public record ByteSize(long bytes) implements Comparable<ByteSize> {
   private static final Pattern FORM =
       Pattern.compile("([0-9]+(?:\\.[0-9]+)?)\\s*(?:([KMGTPE]?)(?:I?B)?)");
   private static final String PREFIXES = "KMGTPE";
 
-  /// Refuses a negative size.
+  /// Rejects a negative size.
   public ByteSize {
     if (bytes < 0) {
-      throw new IllegalArgumentException("a size is not negative: " + bytes);
+      throw new IllegalArgumentException("a size must not be negative: " + bytes);
     }
   }
 
@@ -42,7 +39,7 @@ public record ByteSize(long bytes) implements Comparable<ByteSize> {
     return new ByteSize(Math.multiplyExact(count, 1L << 30));
   }
 
-  /// Reads the text form; [IllegalArgumentException] says what is expected instead.
+  /// Parses `text`. The message of the [IllegalArgumentException] describes the expected form.
   public static ByteSize parse(String text) {
     var matcher = FORM.matcher(text.strip().toUpperCase(Locale.ROOT));
     if (!matcher.matches()) {
@@ -57,7 +54,7 @@ public record ByteSize(long bytes) implements Comparable<ByteSize> {
     return new ByteSize(bytes.longValue());
   }
 
-  /// The size as an `int`, for interfaces that take one; [ArithmeticException] at 2 GiB and above.
+  /// The size as an `int`. Throws [ArithmeticException] at 2 GiB and above.
   public int toInt() {
     return Math.toIntExact(bytes);
   }
@@ -67,7 +64,7 @@ public record ByteSize(long bytes) implements Comparable<ByteSize> {
     return Long.compare(bytes, other.bytes);
   }
 
-  /// The largest unit that divides the size: `256MiB`, `1500B`. [#parse(String)] reads it back.
+  /// Formats with the largest exact unit: `256MiB`, `1500B`. [#parse(String)] accepts the result.
   @Override
   public String toString() {
     if (bytes == 0) {

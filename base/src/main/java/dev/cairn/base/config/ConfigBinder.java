@@ -16,16 +16,16 @@ import org.tomlj.TomlTable;
 ///
 /// A component's type is one of: a nested record (a table), `String`, `boolean`, `int`, `long`,
 /// `double`, [java.time.Duration], [ByteSize], [java.nio.file.Path], an enum (in kebab-case),
-/// `List<String>`, `Map<String, String>`. What a record's constructor refuses with
-/// [IllegalArgumentException] is reported like any other wrong setting.
+/// `List<String>`, `Map<String, String>`. An [IllegalArgumentException] from a record's constructor
+/// is reported as an invalid setting.
 ///
-/// Every problem of a source is named at once, in one [CairnException] of kind
-/// [ErrorCode#CONFIG_INVALID]: an unknown key with file, line and the nearest known one; a wrong
-/// type with file, line, key and what was expected.
+/// All problems of a source are reported in one [CairnException] with code
+/// [ErrorCode#CONFIG_INVALID]: an unknown key with file, line and the closest known key; a wrong
+/// type with file, line, key and the expected type.
 public final class ConfigBinder {
   private ConfigBinder() {}
 
-  /// `defaults` with what `sources` say put over it, later ones over earlier ones.
+  /// Returns `defaults` overridden by `sources`. Later sources win.
   public static <T extends Record> T bind(T defaults, ConfigSource... sources) {
     var config = defaults;
     for (var source : sources) {
@@ -85,13 +85,13 @@ public final class ConfigBinder {
         problems.add(where + ": " + refusal.getMessage());
         return base;
       }
-      throw new CairnException(ErrorCode.BUG, base.getClass() + " refuses its values", e);
+      throw new CairnException(ErrorCode.BUG, base.getClass() + " threw in its constructor", e);
     } catch (ReflectiveOperationException e) {
-      throw new CairnException(ErrorCode.BUG, base.getClass() + " cannot be made", e);
+      throw new CairnException(ErrorCode.BUG, base.getClass() + " cannot be instantiated", e);
     }
   }
 
-  /// One document being bound; collects problems and goes on.
+  /// Binds one TOML document, collecting all problems.
   private record DocumentBinding(
       ConfigSource.Document document, List<String> known, List<String> problems) {
 
@@ -151,7 +151,7 @@ public final class ConfigBinder {
     }
   }
 
-  /// Flags being bound; collects problems and goes on.
+  /// Binds command-line flags, collecting all problems.
   private record FlagBinding(ConfigSource.Flags flags, List<String> problems) {
 
     Record bind(Record base, String prefix) {

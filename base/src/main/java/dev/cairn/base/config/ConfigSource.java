@@ -9,11 +9,11 @@ import java.util.stream.Collectors;
 import org.tomlj.Toml;
 import org.tomlj.TomlTable;
 
-/// Where settings come from: the text of a TOML file, or flags.
+/// A source of settings: a TOML document or command-line flags.
 public sealed interface ConfigSource {
 
-  /// The TOML document `text`; `name` (a file name) begins every message about it. A document that
-  /// is not TOML is refused with [ErrorCode#CONFIG_INVALID], line and column.
+  /// Parses the TOML document `text`. `name`, a file name, prefixes error messages. A syntax error
+  /// throws [ErrorCode#CONFIG_INVALID] with line and column.
   static ConfigSource toml(String name, String text) {
     var parsed = Toml.parse(text);
     if (parsed.hasErrors()) {
@@ -33,7 +33,7 @@ public sealed interface ConfigSource {
     return new Document(name, parsed);
   }
 
-  /// Settings given one by one.
+  /// Settings from command-line flags.
   static ConfigSource flags(List<Flag> flags) {
     var byKey = new LinkedHashMap<String, Flag>();
     for (var flag : flags) {
@@ -44,9 +44,9 @@ public sealed interface ConfigSource {
 
   /// One setting from a command line.
   ///
-  /// @param name the flag as it was typed, such as `--addr`: begins every message about it
-  /// @param key the key with its tables, such as `server.addr`
-  /// @param value the value's text; a list is separated by commas, a map is `k=v,k=v`
+  /// @param name the flag as typed, such as `--addr`; prefixes error messages
+  /// @param key the dotted key, such as `server.addr`
+  /// @param value the value as text; a list is comma-separated, a map is `k=v,k=v`
   record Flag(String name, String key, String value) {}
 
   /// A parsed document.

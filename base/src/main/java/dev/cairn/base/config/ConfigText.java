@@ -9,26 +9,24 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The effective configuration as people and programs read it. A component without a value is left
-/// out of TOML and `null` in JSON.
+/// Renders a configuration record as TOML, JSON or flags. A null component is omitted from TOML and
+/// is `null` in JSON.
 public final class ConfigText {
   private ConfigText() {}
 
-  /// As TOML that [ConfigBinder] reads back to an equal record.
+  /// Renders TOML that [ConfigBinder] reads back to an equal record.
   public static String toToml(Record config) {
     var out = new StringBuilder();
     table(config, List.of(), out);
     return out.toString();
   }
 
-  /// As one JSON object, with a nested object for each table; durations and sizes in their text
-  /// form.
+  /// Renders a JSON object with a nested object per table. Durations and sizes are strings.
   public static String toJson(Record config) {
     return jsonRecord(config);
   }
 
-  /// Every setting by its key with its tables, such as `server.addr`, in the order of the record;
-  /// one without a value is left out.
+  /// The non-null settings by dotted key, such as `server.addr`, in declaration order.
   public static Map<String, Object> toMap(Record config) {
     var out = new LinkedHashMap<String, Object>();
     collect(config, "", out);
@@ -47,7 +45,7 @@ public final class ConfigText {
     }
   }
 
-  /// A value of a setting as [ConfigSource.Flag] takes it.
+  /// Formats a setting's value for [ConfigSource.Flag].
   public static String toFlag(Object value) {
     return switch (value) {
       case Duration duration -> DurationText.of(duration);
@@ -87,7 +85,7 @@ public final class ConfigText {
                     .append(quoted(String.valueOf(value)))
                     .append('\n'));
         case Record nested -> table(nested, innerPath, out);
-        default -> throw new IllegalStateException("no table: " + inner.getValue());
+        default -> throw new IllegalStateException("not a table: " + inner.getValue());
       }
     }
   }

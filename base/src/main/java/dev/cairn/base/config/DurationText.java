@@ -5,10 +5,10 @@ import java.math.RoundingMode;
 import java.time.Duration;
 import java.util.regex.Pattern;
 
-/// Durations as configuration files write them: `"10s"`, `"250ms"`, `"1h30m"`, `"0.5s"`.
+/// Parses and formats duration settings: `"10s"`, `"250ms"`, `"1h30m"`, `"0.5s"`.
 ///
-/// Units are `d`, `h`, `m`, `s`, `ms`, `us` and `ns`, each at most once and in falling order;
-/// `"0s"` is no time at all. There are no negative durations.
+/// Units are `d`, `h`, `m`, `s`, `ms`, `us` and `ns`, each at most once and in descending order.
+/// Zero is `"0s"`. Durations cannot be negative.
 public final class DurationText {
   private static final String NUMBER = "([0-9]+(?:\\.[0-9]+)?)";
   private static final String[] UNITS = {"d", "h", "m", "s", "ms", "us", "ns"};
@@ -19,7 +19,7 @@ public final class DurationText {
 
   private DurationText() {}
 
-  /// Reads the text form; [IllegalArgumentException] says what is expected instead.
+  /// Parses `text`. The message of the [IllegalArgumentException] describes the expected form.
   public static Duration parse(String text) {
     var matcher = FORM.matcher(text.strip());
     if (!matcher.matches() || text.isBlank()) {
@@ -39,7 +39,7 @@ public final class DurationText {
     return Duration.ofNanos(nanos.setScale(0, RoundingMode.DOWN).longValue());
   }
 
-  /// The shortest text form; [#parse(String)] reads it back.
+  /// Formats `duration`. [#parse(String)] accepts the result.
   public static String of(Duration duration) {
     var rest = duration.toNanos();
     var out = new StringBuilder();

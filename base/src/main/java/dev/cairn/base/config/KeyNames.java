@@ -5,8 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Keys: how a record's component is spelt in a file, which keys exist, and which is nearest to a
-/// mistyped one.
+/// Maps record components to configuration keys and suggests corrections for unknown keys.
 final class KeyNames {
   private KeyNames() {}
 
@@ -23,7 +22,7 @@ final class KeyNames {
     return out.toString();
   }
 
-  /// All keys of a configuration with their tables, as `server.addr`; tables themselves included.
+  /// All dotted keys of a configuration, such as `server.addr`, including the table names.
   static List<String> all(Class<?> type) {
     var keys = new ArrayList<String>();
     collect(type, "", keys);
@@ -45,8 +44,7 @@ final class KeyNames {
     return type.isRecord() && type != ByteSize.class;
   }
 
-  /// The known key that whoever wrote `unknown` most likely meant: a spelling mistake in it, or the
-  /// right name in the wrong table.
+  /// The known key closest to `unknown`: a misspelling, or the right name in the wrong table.
   static Optional<String> nearest(String unknown, List<String> known) {
     var wanted = unknown.toLowerCase(Locale.ROOT).replace('_', '-');
     String best = null;

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 import org.tomlj.TomlArray;
 import org.tomlj.TomlTable;
 
-/// The types that a setting can have, and how each is read. [IllegalArgumentException] says what
-/// was expected, as the end of a sentence that begins "expects".
+/// Converts TOML values and flag text to the type of a setting. The message of an
+/// [IllegalArgumentException] describes the expected value and is printed after "expects".
 final class ValueTypes {
   private ValueTypes() {}
 
@@ -34,7 +34,7 @@ final class ValueTypes {
     }
   }
 
-  /// A value as tomlj gives it, as the component's type.
+  /// Converts a tomlj value to the component's type.
   static Object fromToml(RecordComponent component, @Nullable Object found) {
     return switch (found) {
       case null -> throw new IllegalArgumentException("a value");
@@ -49,7 +49,7 @@ final class ValueTypes {
     };
   }
 
-  /// A value typed on a command line, as the component's type.
+  /// Converts flag text to the component's type.
   static Object fromText(RecordComponent component, String text) {
     var type = component.getType();
     try {
@@ -79,10 +79,10 @@ final class ValueTypes {
     } catch (NumberFormatException | InvalidPathException e) {
       throw new IllegalArgumentException(expected(component) + ", not \"" + text + "\"", e);
     }
-    throw new CairnException(ErrorCode.BUG, component + " has a type that no setting can have");
+    throw new CairnException(ErrorCode.BUG, component + " has an unsupported setting type");
   }
 
-  /// Whether a file writes values of this type in quotes.
+  /// Whether TOML values of this type are strings.
   private static boolean isQuoted(Class<?> type) {
     return type == String.class
         || type == Duration.class

@@ -1,9 +1,8 @@
-/// Configuration: TOML files and flags into records, and back.
+/// Binds TOML files and flags to configuration records, and renders those records.
 ///
-/// A configuration is a record whose nested records are TOML tables and whose component names, in
-/// kebab-case, are the keys; its defaults are an instance of it. Start with
-/// [dev.cairn.base.config.ConfigBinder]. Whatever a source names must exist: an unknown key stops
-/// the start. Nothing here reads files; the caller brings the text.
+/// Nested records are TOML tables, and component names in kebab-case are the keys. The defaults are
+/// an instance of the record. Start with [dev.cairn.base.config.ConfigBinder]. An unknown key fails
+/// startup. This package reads no files; the caller passes the text.
 @NullMarked
 package dev.cairn.base.config;
 

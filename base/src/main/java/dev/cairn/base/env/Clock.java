@@ -1,11 +1,11 @@
 package dev.cairn.base.env;
 
-/// Time. Thread-safe.
+/// The source of monotonic and wall-clock time. Thread-safe.
 public interface Clock {
-  /// Nanoseconds since an arbitrary moment; never goes back, stands still for nobody. For timers
-  /// and leases.
+  /// Nanoseconds since an arbitrary origin. Never decreases, and keeps advancing while the process
+  /// is paused. For timers and leases.
   long monotonicNanos();
 
-  /// Milliseconds since 1970 as people count them; may jump in either direction.
+  /// Milliseconds since the Unix epoch. May jump in either direction.
   long wallMillis();
 }

@@ -1,10 +1,10 @@
 package dev.cairn.base.env;
 
-/// Chance. Thread-safe.
+/// The source of random numbers. Thread-safe.
 public interface Dice {
-  /// Any long, each equally likely.
+  /// A uniformly distributed long.
   long nextLong();
 
-  /// A number from 0 (included) to `bound` (excluded, at least 1).
+  /// A number from 0 (inclusive) to `bound` (exclusive, at least 1).
   int nextInt(int bound);
 }

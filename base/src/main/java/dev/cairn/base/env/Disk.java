@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Files. Thread-safe; an [IOException] means that the operation may or may not have happened,
-/// whole or in part.
+/// The file system interface. Thread-safe. After an [IOException], the operation may have happened
+/// in full, in part or not at all.
 ///
 /// What survives a crash: the content of a file up to its last [File#sync], and names (created,
 /// renamed, deleted) up to the last [#syncDirectory] of their directory. Anything newer may be
@@ -34,7 +34,7 @@ public interface Disk {
   /// Deletes a file or an empty directory if it exists.
   void delete(Path path) throws IOException;
 
-  /// Deletes a directory with all that is in it, if it exists.
+  /// Deletes a directory and its contents, if it exists.
   void deleteRecursively(Path path) throws IOException;
 
   /// Renames within one file system, replacing `to` if it exists, atomically.
@@ -49,23 +49,19 @@ public interface Disk {
   /// The size of the file system of `path`.
   long totalBytes(Path path) throws IOException;
 
-  /// Takes the directory for this process until the lock is closed; throws
-  /// [dev.cairn.base.error.CairnException] with code DATA_DIR_IN_USE if another process (or this
-  /// one) holds it.
+  /// Locks the directory until the result is closed. Throws [dev.cairn.base.error.CairnException]
+  /// with code DATA_DIR_IN_USE if any process, including this one, holds the lock.
   Lock lock(Path directory) throws IOException;
 
-  /// What all [File#sync] have taken so far; zeros for a disk that does not count.
+  /// Totals of all [File#sync] calls so far; zeros if the implementation does not count them.
   default Syncs syncs() {
     return new Syncs(0, 0);
   }
 
-  /// Syncs of files.
-  ///
-  /// @param count how many
-  /// @param nanos how long, all together
+  /// The number of file syncs and their total duration.
   record Syncs(long count, long nanos) {}
 
-  /// An open file. Not for use by several threads at once, except reads.
+  /// An open file. Only reads may be concurrent.
   interface File extends AutoCloseable {
     /// Reads at `position` until `buffer` is full or the file ends; returns the number of bytes
     /// read.
@@ -80,14 +76,14 @@ public interface Disk {
     /// Size in bytes.
     long size() throws IOException;
 
-    /// Cuts the file to `size` bytes.
+    /// Truncates the file to `size` bytes.
     void truncate(long size) throws IOException;
 
     @Override
     void close() throws IOException;
   }
 
-  /// A directory held for this process.
+  /// An exclusive lock on a directory.
   interface Lock extends AutoCloseable {
     @Override
     void close() throws IOException;

@@ -1,9 +1,4 @@
 package dev.cairn.base.env;
 
-/// What the outside gives a process, as one bundle.
-///
-/// @param clock time
-/// @param dice chance
-/// @param disk files
-/// @param loops threads
+/// The environment of a process: time, randomness, files and threads.
 public record Env(Clock clock, Dice dice, Disk disk, Loops loops) {}

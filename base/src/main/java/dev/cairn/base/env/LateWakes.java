@@ -4,14 +4,14 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/// How a thread that takes requests off the network wakes loops. Requests that belong together, as
-/// those of a commit in two Regions, arrive together; a loop that was woken by the first would
-/// begin to write it to the disk, and the second would have to wait for that. So the first waits
-/// for the second, or for the end of what has arrived.
+/// Defers loop wake-ups on a network thread, so that related requests share a disk write. Such
+/// requests, like those of a commit in two Regions, arrive together. If the first woke the loop,
+/// the second would have to wait for the first one's write. So the wake-up is deferred until a
+/// second request arrives or the thread has handled its pending input.
 ///
-/// Such a thread must never wait for what it has handed to a loop, which may not be awake yet.
+/// Such a thread must never block on a task that it submitted, as the loop may still be parked.
 ///
-/// Each instance belongs to one thread.
+/// Each instance is confined to one thread.
 public final class LateWakes {
   private static final ThreadLocal<@Nullable LateWakes> MINE = new ThreadLocal<>();
 
@@ -22,14 +22,14 @@ public final class LateWakes {
     this.endOfTurn = endOfTurn;
   }
 
-  /// The calling thread wakes loops late from now on.
+  /// Enables deferred wake-ups for the calling thread.
   ///
-  /// @param endOfTurn runs a task on this thread, after all that it is about to do now
+  /// @param endOfTurn runs a task on this thread after its pending work
   public static void begin(Executor endOfTurn) {
     MINE.set(new LateWakes(endOfTurn));
   }
 
-  /// Wakes a loop that has got a task: now, or soon.
+  /// Wakes a loop that has received a task, immediately or deferred.
   static void wake(SystemLoop loop) {
     var mine = MINE.get();
     if (mine == null) {
@@ -49,7 +49,7 @@ public final class LateWakes {
     try {
       endOfTurn.execute(this::end);
     } catch (RejectedExecutionException _) {
-      // The thread ends.
+      // The thread is shutting down.
       end();
     }
   }

@@ -9,26 +9,22 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// A small file of lines `key=value`, for people and programs. It is written aside and renamed, so
-/// that it is never torn. For one writer at a time.
-///
-/// @param disk where it is
-/// @param directory where it lies
-/// @param name its name there
+/// A small file of `key=value` lines, replaced atomically through a temporary file. Supports one
+/// writer at a time.
 public record LineFile(Disk disk, Path directory, String name) {
   private static final int BYTES_MAX = 1 << 20;
 
-  /// All of its name.
+  /// The full path of the file.
   public Path path() {
     return directory.resolve(name);
   }
 
-  /// Whether it is there.
+  /// Whether the file exists.
   public boolean exists() {
     return disk.exists(path());
   }
 
-  /// What it says, in the order of the keys; nothing if it is missing.
+  /// Reads the entries, sorted by key. Empty if the file is missing.
   public SortedMap<String, String> read() throws IOException {
     var lines = new TreeMap<String, String>();
     if (!exists()) {
@@ -49,7 +45,7 @@ public record LineFile(Disk disk, Path directory, String name) {
     return lines;
   }
 
-  /// Replaces all that it says, durably.
+  /// Replaces all entries durably.
   public void write(Map<String, String> lines) throws IOException {
     var text = new StringBuilder();
     new TreeMap<>(lines).forEach((key, value) -> text.append(key + "=" + value + "\n"));
@@ -63,7 +59,7 @@ public record LineFile(Disk disk, Path directory, String name) {
     disk.syncDirectory(directory);
   }
 
-  /// Puts lines over those that are there.
+  /// Adds or overwrites the given entries and keeps the others.
   public void amend(Map<String, String> lines) throws IOException {
     var all = read();
     all.putAll(lines);

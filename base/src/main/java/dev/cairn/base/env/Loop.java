@@ -2,13 +2,13 @@ package dev.cairn.base.env;
 
 import java.time.Duration;
 
-/// One thread that runs tasks in the order they came in: the owner of whatever only it touches.
+/// An event loop: one thread that runs tasks in submission order and owns the state they use.
 ///
-/// A task that throws ends the loop: the exception goes to the fatal handler that the loop was
-/// opened with, and nothing runs after it, because the state that the loop owns may be wrong.
+/// A task that throws stops the loop, because that state may be inconsistent. The exception goes to
+/// the loop's fatal handler and no further task runs.
 public interface Loop extends AutoCloseable {
-  /// Runs `task` on the loop, after everything handed in before. Never blocks; any thread may call
-  /// it. After [#close] or a failure the task is dropped.
+  /// Queues `task` behind all earlier tasks. Thread-safe and never blocks. After [#close] or a
+  /// failure the task is dropped.
   void execute(Runnable task);
 
   /// Runs `task` on the loop once `delay` has passed, never earlier.
@@ -17,14 +17,14 @@ public interface Loop extends AutoCloseable {
   /// Whether the caller is this loop's thread.
   boolean inLoop();
 
-  /// Runs what was handed in so far, drops timers, then ends the thread and waits for it (unless
-  /// called from the loop itself, which then ends after the current task).
+  /// Runs the queued tasks, drops timers, then stops and joins the thread. Does not wait if called
+  /// from the loop itself.
   @Override
   void close();
 
-  /// Something that is going to run.
+  /// A handle to a scheduled task.
   interface Timer {
-    /// It will not run any more, unless it has begun.
+    /// Cancels the task, unless it has started.
     void cancel();
   }
 }

@@ -2,25 +2,25 @@ package dev.cairn.base.env;
 
 import java.util.function.Consumer;
 
-/// Where threads come from.
+/// Creates event loops, thread pools and virtual threads.
 public interface Loops {
-  /// A new loop with a thread of its own, named `name`. `onFatal` hears of the first exception that
-  /// a task lets out, on the loop's thread.
+  /// Starts a loop on a new thread named `name`. `onFatal` receives the first exception that a task
+  /// throws, on the loop's thread.
   Loop open(String name, Consumer<Throwable> onFatal);
 
   /// A new bounded pool of `threads` threads for work that blocks in native code or on a disk.
   Pool pool(String name, int threads, int queueCapacity, Consumer<Throwable> onFatal);
 
-  /// Runs `task` on a virtual thread of its own: for what waits.
+  /// Runs `task` on a new virtual thread. For tasks that mostly wait.
   void spawn(String name, Runnable task);
 
   /// Threads that share one queue.
   interface Pool extends AutoCloseable {
-    /// Queues `task`; false when the queue is full or the pool closed: the caller answers that it
-    /// is busy.
+    /// Queues `task`. Returns false if the queue is full or the pool is closed; the caller then
+    /// responds that it is busy.
     boolean tryExecute(Runnable task);
 
-    /// Runs what is queued, then ends the threads.
+    /// Runs the queued tasks, then stops the threads.
     @Override
     void close();
   }

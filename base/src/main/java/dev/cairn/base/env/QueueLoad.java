@@ -3,12 +3,12 @@ package dev.cairn.base.env;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// How long what is put into a pool's queue now will wait: what waits already, times what a task
-/// takes, over the threads. Thread-safe.
+/// Estimates a pool's queueing delay as queued tasks times mean task duration, divided by the
+/// thread count. Thread-safe.
 public final class QueueLoad {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
-  /// The mean goes an eighth of the way to each new duration.
+  /// Each sample has a weight of 1/8 in the exponential moving average.
   private static final int SMOOTHING = 8;
 
   private final Clock clock;
@@ -16,13 +16,13 @@ public final class QueueLoad {
   private final AtomicInteger waiting = new AtomicInteger();
   private final AtomicLong meanNanos = new AtomicLong();
 
-  /// Of a pool of so many threads.
+  /// Creates an estimator for a pool of `threads` threads.
   public QueueLoad(Clock clock, int threads) {
     this.clock = clock;
     this.threads = threads;
   }
 
-  /// `task` with its waiting and running measured; must be run, or [#notQueued] be called.
+  /// Counts `task` as queued and wraps it for timing. Either run the result or call [#notQueued].
   public Runnable queued(Runnable task) {
     waiting.incrementAndGet();
     return () -> {
@@ -34,12 +34,12 @@ public final class QueueLoad {
     };
   }
 
-  /// The queue did not take it.
+  /// Undoes [#queued] for a task that the queue rejected.
   public void notQueued() {
     waiting.decrementAndGet();
   }
 
-  /// In milliseconds.
+  /// How long a task queued now is expected to wait.
   public long estimatedWaitMillis() {
     return waiting.get() * meanNanos.get() / threads / NANOS_PER_MILLI;
   }

@@ -18,13 +18,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Files of the operating system.
+/// A [Disk] backed by the operating system's file system.
 final class SystemDisk implements Disk {
   private final LongAdder syncs = new LongAdder();
   private final LongAdder syncNanos = new LongAdder();
 
-  /// POSIX takes a process's lock away when the process closes any descriptor of the file: a second
-  /// attempt from here must not even open it.
+  /// Directories locked by this process. POSIX releases a lock when the process closes any
+  /// descriptor of the file, so a second attempt must not even open it.
   private static final Set<Path> HELD_HERE = ConcurrentHashMap.newKeySet();
 
   @Override
@@ -90,8 +90,7 @@ final class SystemDisk implements Disk {
 
   @Override
   public long usableBytes(Path path) throws IOException {
-    // Unlike Files.getFileStore, these two open no file: to look is still possible when no more can
-    // be opened.
+    // Unlike Files.getFileStore, this opens no file, so it works when descriptors are exhausted.
     return known(path).getUsableSpace();
   }
 
@@ -103,7 +102,7 @@ final class SystemDisk implements Disk {
   private static java.io.File known(Path path) throws IOException {
     var file = path.toFile();
     if (file.getTotalSpace() == 0) {
-      throw new IOException("the size of the disk below " + path + " cannot be told");
+      throw new IOException("cannot determine the size of the file system at " + path);
     }
     return file;
   }
@@ -112,7 +111,7 @@ final class SystemDisk implements Disk {
   public Lock lock(Path directory) throws IOException {
     Path real = directory.toRealPath();
     if (!HELD_HERE.add(real)) {
-      throw inUse(directory, "this process already works on it");
+      throw inUse(directory, "locked by this process");
     }
     boolean held = false;
     try {
@@ -125,7 +124,7 @@ final class SystemDisk implements Disk {
         }
       }
       if (!held) {
-        throw inUse(directory, "another process works on it");
+        throw inUse(directory, "locked by another process");
       }
       return new HeldDirectory(real, channel);
     } finally {

@@ -2,7 +2,7 @@ package dev.cairn.base.env;
 
 import java.util.concurrent.ThreadLocalRandom;
 
-/// The real outside.
+/// Creates the production [Env], backed by the operating system.
 public final class SystemEnv {
   private SystemEnv() {}
 

@@ -7,21 +7,21 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// How busy this machine is, or the container that the process runs in.
+/// CPU and memory usage of the machine, or of the container that the process runs in.
 ///
-/// @param cpuPercent of all its cores, since it was last asked
-/// @param totalMemory bytes
-/// @param usedMemory bytes that no program could have
+/// @param cpuPercent over all cores, since the previous reading
+/// @param totalMemory in bytes
+/// @param usedMemory in bytes, excluding reclaimable caches
 public record SystemLoad(int cpuPercent, long totalMemory, long usedMemory) {
   private static final int PERCENT = 100;
   private static final int KIB = 1024;
 
-  /// As it is now.
+  /// Reads the current usage.
   public static SystemLoad read() {
     var system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
     int cpu = (int) Math.round(Math.max(0, system.getCpuLoad()) * PERCENT);
     long total = system.getTotalMemorySize();
-    // What Linux calls free leaves out what files are cached in.
+    // Linux's free memory excludes the reclaimable page cache.
     long used =
         Files.exists(Path.of("/proc/meminfo"))
             ? usedOnLinux(Path.of("/"), total)
@@ -29,11 +29,10 @@ public record SystemLoad(int cpuPercent, long totalMemory, long usedMemory) {
     return new SystemLoad(cpu, total, Math.clamp(used, 0, total));
   }
 
-  /// The machine's own numbers, unless only a part of it may be taken: then those of the control
-  /// group (version 2), or 0 if it tells none.
+  /// Used memory of the machine or, under a memory limit, of the cgroup (v2; 0 if unavailable).
   ///
-  /// @param root where Linux keeps its files
-  /// @param total what may be taken
+  /// @param root the file system root
+  /// @param total the memory limit of this process
   static long usedOnLinux(Path root, long total) {
     try {
       var machine = root.resolve("proc/meminfo");
@@ -47,11 +46,11 @@ public record SystemLoad(int cpuPercent, long totalMemory, long usedMemory) {
               - number(group.resolve("memory.stat"), "inactive_file ")
           : 0;
     } catch (IOException failed) {
-      throw new UncheckedIOException("cannot read how much memory is used", failed);
+      throw new UncheckedIOException("cannot read memory usage", failed);
     }
   }
 
-  /// In a container, its own group is often shown as the outermost.
+  /// In a container, the process's cgroup is often mounted as the root cgroup.
   private static Path group(Path root) throws IOException {
     var all = root.resolve("sys/fs/cgroup");
     for (var line : Files.readAllLines(root.resolve("proc/self/cgroup"))) {

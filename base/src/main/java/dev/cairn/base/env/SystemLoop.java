@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A loop on a platform thread.
 ///
-/// The thread parks only after it has announced that it will ([#parked]) and has looked at its
-/// queue once more, so that whoever hands in a task either is seen or sees the announcement and
-/// wakes it. Waking costs a system call, which is why it is done only then.
+/// Before parking, the thread sets [#parked] and rechecks its queue. So either it sees a new task,
+/// or the submitter sees the flag and unparks it. Unparking is a system call and is skipped
+/// otherwise.
 final class SystemLoop implements Loop {
   private static final int CHUNK = 1024;
 
@@ -47,7 +47,7 @@ final class SystemLoop implements Loop {
     }
   }
 
-  /// Does nothing if it is awake.
+  /// Unparks the thread if it is parked.
   void wake() {
     if (parked.get() && parked.compareAndSet(true, false)) {
       LockSupport.unpark(thread);

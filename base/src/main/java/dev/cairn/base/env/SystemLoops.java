@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/// Platform threads for loops and pools, virtual threads for what waits. All are daemons: a process
-/// ends when its main thread has closed what it opened.
+/// Runs loops and pools on platform threads, and spawned tasks on virtual threads. All are daemons,
+/// so the process exits when its main thread finishes.
 final class SystemLoops implements Loops {
   @Override
   public Loop open(String name, Consumer<Throwable> onFatal) {

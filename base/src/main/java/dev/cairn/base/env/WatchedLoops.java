@@ -8,8 +8,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/// Loops that are asked for a sign of life: each gets a task that does nothing but answer. So
-/// whoever hangs is found, whatever it hangs in, and no worker needs to know of it.
+/// Detects stalled loops by sending each a no-op probe task. This finds a stall of any cause and
+/// needs no cooperation from the loop's tasks.
 ///
 /// Pools are not watched: their work may take long. Thread-safe.
 public final class WatchedLoops implements Loops {
@@ -19,14 +19,13 @@ public final class WatchedLoops implements Loops {
   private final Clock clock;
   private final Set<Watched> open = ConcurrentHashMap.newKeySet();
 
-  /// Opens its loops by `loops`.
+  /// Watches the loops that it opens through `loops`.
   public WatchedLoops(Loops loops, Clock clock) {
     this.loops = loops;
     this.clock = clock;
   }
 
-  /// The loops that have not answered the last question yet, and for how long. Those that have are
-  /// asked anew.
+  /// The loops that have not run their last probe, with the probe's age. Probes the others again.
   public Map<String, Duration> silent() {
     long now = clock.monotonicNanos();
     var silent = new TreeMap<String, Duration>();
@@ -41,7 +40,7 @@ public final class WatchedLoops implements Loops {
     return silent;
   }
 
-  /// How many are open.
+  /// The number of open loops.
   public int count() {
     return open.size();
   }

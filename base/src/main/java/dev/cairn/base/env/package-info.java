@@ -1,9 +1,9 @@
-/// The five things that the outside gives: time ([dev.cairn.base.env.Clock]), chance
-/// ([dev.cairn.base.env.Dice]), disk ([dev.cairn.base.env.Disk]), and threads
+/// Interfaces to a process's environment: time ([dev.cairn.base.env.Clock]), randomness
+/// ([dev.cairn.base.env.Dice]), files ([dev.cairn.base.env.Disk]) and threads
 /// ([dev.cairn.base.env.Loops]), bundled as [dev.cairn.base.env.Env].
-/// [dev.cairn.base.env.SystemEnv] is the real one; the simulator brings its own. Nothing else in
-/// the product touches the system's clock, random source, files or threads, which is what makes a
-/// simulation of it true.
+/// [dev.cairn.base.env.SystemEnv] is the production implementation; the simulator has its own.
+/// Other production code must not use the system's clock, random source, files or threads directly,
+/// so that simulation is deterministic.
 @NullMarked
 package dev.cairn.base.env;
 

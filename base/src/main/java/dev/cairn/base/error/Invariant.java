@@ -3,19 +3,19 @@ package dev.cairn.base.error;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Checks that are always on: a violated one is a bug, and whoever meets it stops before it does
-/// harm.
+/// Assertions that are always enabled. A violation is a bug and stops the caller before it can
+/// damage data.
 public final class Invariant {
   private Invariant() {}
 
-  /// Throws [CairnException] of kind [ErrorCode#BUG] unless `holds`.
+  /// Throws [CairnException] with code [ErrorCode#BUG] unless `holds`.
   public static void check(boolean holds, String broken) {
     if (!holds) {
       throw new CairnException(ErrorCode.BUG, broken);
     }
   }
 
-  /// `value`, which is never null unless there is a bug.
+  /// Returns `value`, or throws with code [ErrorCode#BUG] if it is null.
   public static <T> T present(@Nullable T value, String what) {
     if (value == null) {
       throw new CairnException(ErrorCode.BUG, "missing: " + what);
@@ -23,7 +23,7 @@ public final class Invariant {
     return value;
   }
 
-  /// The same as [#check(boolean, String)]; the message is made only when needed.
+  /// Like [#check(boolean, String)], with a lazily built message.
   public static void check(boolean holds, Supplier<String> broken) {
     if (!holds) {
       throw new CairnException(ErrorCode.BUG, broken.get());

@@ -1,7 +1,7 @@
-/// How things go wrong: bugs ([dev.cairn.base.error.Invariant]), a broken world
-/// ([dev.cairn.base.error.CorruptionException]), and bad input or circumstances that a person can
-/// mend ([dev.cairn.base.error.CairnException] with an [dev.cairn.base.error.ErrorCode]). Outcomes
-/// of the protocol are values, not exceptions.
+/// Exceptions for bugs ([dev.cairn.base.error.Invariant]), corrupt files
+/// ([dev.cairn.base.error.CorruptionException]) and errors that an operator can fix
+/// ([dev.cairn.base.error.CairnException] with an [dev.cairn.base.error.ErrorCode]). Protocol
+/// outcomes, such as Region errors, are values and not exceptions. See docs/errors.md.
 @NullMarked
 package dev.cairn.base.error;
 

@@ -1,9 +1,9 @@
 package dev.cairn.base.format;
 
-/// Tells which format level may be written and sent now. Thread-safe; the level never falls.
+/// Reports which format level may be written and sent now. Thread-safe; the level never decreases.
 ///
-/// Ask before producing something new, never before decoding or applying it: another member may
-/// learn of a new level first.
+/// Check it before producing a new format, never before decoding or applying one: another member
+/// may learn of a new level first.
 @FunctionalInterface
 public interface FormatGate {
   /// The cluster's active level, as far as this process knows. Every member supports it and has

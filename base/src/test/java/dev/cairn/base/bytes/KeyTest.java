@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class KeyTest {
-  /// All keys of up to two bytes out of a few that differ in sign.
+  /// All keys of up to two bytes, from a few byte values of both signs.
   private static final List<Key> KEYS = keys();
 
   private static List<Key> keys() {
@@ -95,7 +95,7 @@ final class KeyTest {
   void aRangeThatEndsBeforeItStartsIsRefused() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> new KeyRange(Key.of("b"), Key.of("a")))
-        .withMessage("range starts at b, after its end a");
+        .withMessage("range start b is after its end a");
   }
 
   @Test

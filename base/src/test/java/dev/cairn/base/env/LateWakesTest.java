@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Whatever a thread does after it has handed tasks to a loop, they are run.
+/// Submitted tasks run even when the submitting thread defers wake-ups.
 final class LateWakesTest {
   private static final int ROUNDS = 200;
 
@@ -28,7 +28,7 @@ final class LateWakesTest {
     loop.close();
   }
 
-  /// Hands over `tasks` tasks, one after the other, from a thread that wakes late.
+  /// Submits `tasks` tasks in sequence from a thread that defers wake-ups.
   private void runs(int tasks, Executor endOfTurn, Runnable turn) throws InterruptedException {
     for (int round = 0; round < ROUNDS; round++) {
       var done = new CountDownLatch(tasks);

@@ -5,7 +5,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/// Another process that tries to lock a file: exit code 0 if it could, 1 if somebody holds it.
+/// A child process that tries to lock a file. Exits with 0 on success, 1 if the file is locked.
 final class LockProbe {
   private LockProbe() {}
 

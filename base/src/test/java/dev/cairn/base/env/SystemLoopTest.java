@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// The timeout ends a test whose loop hangs; no result depends on how long anything takes.
+/// The timeout only catches a hung loop; no result depends on timing.
 @Timeout(60)
 final class SystemLoopTest {
   private static final Duration NEVER = Duration.ofDays(1);
@@ -27,7 +27,7 @@ final class SystemLoopTest {
     loop.close();
   }
 
-  /// Waits until the loop has run what was handed in before.
+  /// Waits until the loop has run all queued tasks.
   private void settle() throws InterruptedException {
     var passed = new CountDownLatch(1);
     loop.execute(passed::countDown);
@@ -167,7 +167,7 @@ final class SystemLoopTest {
   void aFailureReachesTheHandlerOnceAndNothingRunsAfterIt() throws InterruptedException {
     var after = new AtomicInteger();
     loop.execute(() -> {
-      // From inside, so that the next tasks surely wait behind this one.
+      // Submitted from the loop, so that the following tasks are queued behind this one.
       loop.execute(after::incrementAndGet);
       loop.schedule(Duration.ZERO, after::incrementAndGet);
       throw new IllegalStateException("broken");

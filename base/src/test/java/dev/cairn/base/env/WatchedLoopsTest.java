@@ -11,7 +11,7 @@ final class WatchedLoopsTest {
   private final WatchedLoops loops = new WatchedLoops(env.loops(), env.clock());
   private final AtomicReference<Throwable> fatal = new AtomicReference<>();
 
-  /// Asks, and lets everybody answer who can.
+  /// Probes all loops and waits until the given ones have responded.
   private void ask(Loop... living) throws InterruptedException {
     loops.silent();
     for (var loop : living) {
