@@ -1,6 +1,6 @@
 package dev.cairn.engine;
 
-/// A read through [Engine#cached] needs the disk. Repeat it on a thread that may block.
+/// A read through [Engine#cached] needs disk I/O. Retry it on a thread that may block.
 public final class CacheMissException extends RuntimeException {
   /// Has no stack trace, since a miss is routine.
   public CacheMissException() {

@@ -3,15 +3,15 @@ package dev.cairn.engine;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// The key spaces of an engine. Their batches are atomic across families, and so are flushes.
+/// The column families of an engine. Write batches and flushes are atomic across them.
 public enum ColumnFamily {
-  /// Raw pairs, and the values of transactions.
+  /// Raw key-value pairs and transactional values.
   DEFAULT,
-  /// Locks of transactions.
+  /// Transaction locks.
   LOCK,
-  /// Commit records of transactions.
+  /// Transaction write records.
   WRITE,
-  /// Regions: their description and how far they have applied.
+  /// Region metadata and apply state.
   RAFT;
 
   private final String familyName = name().toLowerCase(Locale.ROOT);
@@ -21,8 +21,8 @@ public enum ColumnFamily {
     return familyName;
   }
 
-  /// The data family with that name on the wire, where the empty name means `default`; null if
-  /// there is none (`raft` is nobody's business outside).
+  /// The data column family with this wire name; the empty name means `default`. Null for any other
+  /// name, including `raft`, which clients cannot access.
   public static @Nullable ColumnFamily ofData(String name) {
     return switch (name) {
       case "", "default" -> DEFAULT;

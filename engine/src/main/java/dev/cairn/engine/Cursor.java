@@ -1,35 +1,35 @@
 package dev.cairn.engine;
 
-/// Walks the pairs of a range in either direction. For one thread.
+/// A bidirectional iterator over the key-value pairs of a range. Not thread-safe.
 ///
-/// Not positioned at first; every move says whether it stands on a pair afterwards, and `key` and
-/// `value` may be asked only then. Moves never leave the range.
+/// Initially unpositioned. Each move returns whether the cursor is now valid; call `key` and
+/// `value` only then. Moves never leave the range.
 public interface Cursor extends AutoCloseable {
-  /// To the first pair of the range.
+  /// Moves to the first pair of the range.
   boolean seekToFirst();
 
-  /// To the last pair of the range.
+  /// Moves to the last pair of the range.
   boolean seekToLast();
 
-  /// To the first pair whose key is `key` or greater.
+  /// Moves to the first pair whose key is `key` or greater.
   boolean seek(byte[] key);
 
-  /// To the last pair whose key is `key` or smaller.
+  /// Moves to the last pair whose key is `key` or smaller.
   boolean seekForPrevious(byte[] key);
 
-  /// One pair on.
+  /// Moves to the next pair.
   boolean next();
 
-  /// One pair back.
+  /// Moves to the previous pair.
   boolean previous();
 
-  /// Whether the cursor stands on a pair.
+  /// Whether the cursor is positioned on a pair.
   boolean valid();
 
-  /// The key, not to be changed.
+  /// The current key. Must not be modified.
   byte[] key();
 
-  /// The value, a copy.
+  /// A copy of the current value.
   byte[] value();
 
   /// The length of the value in bytes, without copying it.

@@ -7,84 +7,82 @@ import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// An ordered key-value store with a few key spaces ([ColumnFamily]).
+/// An ordered key-value store with column families ([ColumnFamily]).
 ///
 /// Thread-safe. Keys are ordered as unsigned bytes. Calls may block on the disk and pin a virtual
-/// thread's carrier: hot calls belong on platform threads. A failing disk or corrupt file is thrown
-/// as [dev.cairn.base.error.CairnException] (DISK_FULL, DISK_FAILED, FILE_CORRUPT); the first such
-/// failure of a write is kept, and every write after it fails with it. Closing while calls are
-/// under way is the caller's mistake.
+/// thread's carrier, so make frequent calls on platform threads. A disk failure or corrupt file
+/// throws [dev.cairn.base.error.CairnException] (DISK_FULL, DISK_FAILED, FILE_CORRUPT). After one
+/// write has failed, all later writes fail. The caller must not close it while calls are in
+/// progress.
 public interface Engine extends AutoCloseable, Reads {
-  /// The longest key, in bytes. Whoever takes keys from outside refuses longer ones at the door.
+  /// The maximum key length in bytes. Entry points must reject longer keys.
   int KEY_BYTES_MAX = 64 << 10;
 
-  /// A consistent view of all families as of now. Costs nothing until read; must be closed.
+  /// A consistent view of all column families. Cheap to create; must be closed.
   Snapshot snapshot();
 
-  /// Reads that never wait for the disk. They throw [CacheMissException] instead, as do the moves
-  /// of their cursors. The default suits an engine that keeps everything in memory.
+  /// Reads that throw [CacheMissException] instead of waiting for the disk, as do their cursors.
+  /// The default suits an in-memory engine.
   default Reads cached() {
     return this;
   }
 
-  /// An empty batch, to be filled by one thread and given to [#write].
+  /// Creates an empty batch, to be filled by one thread and passed to [#write].
   WriteBatch batch();
 
-  /// Applies the batch atomically. Visible when this returns; durable when a later flush has ended,
-  /// or at once if the engine was opened with its own write-ahead log.
+  /// Applies the batch atomically. It is visible on return, and durable after the next flush, or
+  /// immediately if the engine has a write-ahead log.
   void write(WriteBatch batch);
 
-  /// The value as a crash right now would leave it: ignores what is not yet flushed. After a flush
-  /// of all families, values of different families agree with each other.
+  /// The value that would survive a crash now, ignoring unflushed writes. After a flush, values are
+  /// consistent across column families.
   byte @Nullable [] getDurable(ColumnFamily family, byte[] key);
 
-  /// Makes everything written so far durable; returns when it is.
+  /// Blocks until all earlier writes are durable.
   void flush();
 
-  /// Calls `listener` after every flush that made something durable, asked for or not, once or
-  /// several times, on a thread of the engine's or on the one that wrote or flushed; it must
-  /// neither block, nor throw, nor call the engine except for [#getDurable].
+  /// Calls `listener` at least once after every manual or automatic flush that persisted data. It
+  /// runs on an engine thread or on the thread that wrote or flushed, and must not block, throw, or
+  /// call the engine except for [#getDurable].
   void onFlushed(Runnable listener);
 
-  /// From now on tells of the key of each pair of `family` that is about to be put, by a batch or
-  /// from a file. Call it before any writer starts: keys already in an open batch are not reported.
+  /// Reports each key of `family` before a batch or an ingested file puts it. Call this before any
+  /// writer starts: keys already in an open batch are not reported.
   ///
-  /// @param listeners gives one for each batch and each call of [#ingest] that puts any
+  /// @param listeners supplies one listener for each batch or [#ingest] call that puts a key
   void onPut(ColumnFamily family, Supplier<PutListener> listeners);
 
-  /// Deletes the files that lie wholly inside the range: a fast first step before a batch's
-  /// `deleteRange`, which says what must be gone. Not atomic. The pairs also disappear from
-  /// existing snapshots; only cursors that are already open keep them.
+  /// Deletes the files that lie entirely inside the range. A fast, non-atomic first step before a
+  /// batch's `deleteRange`, which removes the rest. The pairs also disappear from existing
+  /// snapshots; only cursors that are already open keep them.
   void deleteFilesIn(ColumnFamily family, KeyRange range);
 
-  /// Gives back disk that deleted data still takes, as far as that can be done by rewriting only
-  /// what holds deletions. Flushes; may take minutes.
+  /// Frees the disk space of deleted data by compacting only the files that hold tombstones.
+  /// Flushes first; may take minutes.
   default void reclaim() {}
 
   /// Roughly how many bytes the range takes on disk and in memory.
   long approximateSize(ColumnFamily family, KeyRange range);
 
-  /// Up to `parts - 1` keys that cut the range into parts of roughly the same size, ascending, all
-  /// inside it.
+  /// Up to `parts - 1` ascending keys inside the range that split it into parts of similar size.
   List<byte[]> splitKeys(ColumnFamily family, KeyRange range, int parts);
 
-  /// A sorted file to be filled with ascending keys and ingested, here or elsewhere.
+  /// Creates a writer for an SST file that this or another engine can ingest.
   SstWriter sstWriter(Path file);
 
-  /// Takes over files that [#sstWriter] made, of one family and with no key in two of them,
-  /// atomically; they win over what is there. Durable when this returns, and the files are gone
-  /// from where they were. A damaged file is refused (FILE_CORRUPT) and changes nothing.
+  /// Atomically ingests non-overlapping files from [#sstWriter] into one column family, overwriting
+  /// existing keys. On return the data is durable and the source files are gone. A corrupt file is
+  /// rejected (FILE_CORRUPT) and changes nothing.
   void ingest(ColumnFamily family, List<Path> files);
 
-  /// A copy of the engine as of now in a directory that does not exist yet, sharing files where the
-  /// disk can. Flushes.
+  /// Flushes, then copies the engine to a new directory, sharing files where the disk allows.
   void checkpoint(Path directory);
 
-  /// Numbers for people and metrics, by name: sizes in bytes, counts; the names are stable.
+  /// Sizes in bytes and counts, by name, for diagnostics and metrics. The names are stable.
   SortedMap<String, Long> statistics();
 
-  /// Flushes, unless a write has failed, and frees everything. Snapshots and cursors must be closed
-  /// before; closing twice is harmless.
+  /// Flushes, unless a write has failed, and releases all resources. Close snapshots and cursors
+  /// first. Idempotent.
   @Override
   void close();
 }

@@ -1,12 +1,11 @@
 package dev.cairn.engine;
 
-/// Hears of the keys that one batch, or one call of [Engine#ingest], brings into a family. On the
-/// thread that puts them; must be quick, and neither throw nor write.
+/// Receives the keys that one batch or [Engine#ingest] call puts into a column family. Runs on the
+/// writing thread; must be fast and must not throw or write.
 public interface PutListener {
-  /// A pair with this key is about to be put, and nobody can read it yet; perhaps it never comes to
-  /// that. The key must not be changed.
+  /// Called before `key` becomes readable; the put may still be abandoned. Do not modify the key.
   void comes(byte[] key);
 
-  /// Nothing more comes, and all that came can be read or never will be.
+  /// Called after the last key, when the puts are readable or have been abandoned.
   default void over() {}
 }

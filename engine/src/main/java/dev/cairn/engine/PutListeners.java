@@ -6,14 +6,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Who hears of the keys that are put into an engine (see [Engine#onPut]). Thread-safe.
+/// The put listeners of an engine (see [Engine#onPut]). Thread-safe.
 public final class PutListeners {
   private final Map<ColumnFamily, Supplier<PutListener>> all = new ConcurrentHashMap<>();
 
-  /// Nobody yet.
+  /// Creates an empty registry.
   public PutListeners() {}
 
-  /// One more.
+  /// Registers a listener factory for `family`.
   public void add(ColumnFamily family, Supplier<PutListener> listeners) {
     all.merge(family, listeners, (some, more) -> () -> new Both(some.get(), more.get()));
   }
@@ -32,18 +32,18 @@ public final class PutListeners {
     }
   }
 
-  /// For the puts of one batch, or of one call.
+  /// Starts the notifications for one batch or ingest.
   public Told begin() {
     return new Told();
   }
 
-  /// Those who have been told of some puts. For one thread at a time.
+  /// The listeners of one batch or ingest. Not thread-safe.
   public final class Told {
     private final Map<ColumnFamily, PutListener> listeners = new EnumMap<>(ColumnFamily.class);
 
     private Told() {}
 
-    /// Whoever hears of that family's keys, or null.
+    /// The listener for `family`, created on first use, or null if none is registered.
     public @Nullable PutListener of(ColumnFamily family) {
       var known = listeners.get(family);
       if (known != null) {
@@ -58,7 +58,7 @@ public final class PutListeners {
       return listener;
     }
 
-    /// A key is about to be put.
+    /// Reports a key that is about to be put.
     public void tell(ColumnFamily family, byte[] key) {
       var listener = of(family);
       if (listener != null) {
@@ -66,7 +66,7 @@ public final class PutListeners {
       }
     }
 
-    /// All can be read, or never will be. What is told from now on belongs to other puts.
+    /// Reports that the puts are readable or abandoned. Later keys go to new listeners.
     public void over() {
       if (!listeners.isEmpty()) {
         listeners.values().forEach(PutListener::over);

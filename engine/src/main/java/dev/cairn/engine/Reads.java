@@ -4,9 +4,9 @@ import dev.cairn.base.bytes.KeyRange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reading, from an engine as it is or from a [Snapshot].
+/// Read operations on the current state of an engine or on a [Snapshot].
 public interface Reads {
-  /// The value of `key`, or null. The empty value is a value.
+  /// The value of `key`, or null if absent. A value may be empty.
   byte @Nullable [] get(ColumnFamily family, byte[] key);
 
   /// The values of `keys`, in their order; an element is null where there is no value.

@@ -1,6 +1,6 @@
 package dev.cairn.engine;
 
-/// Fills a sorted file. For one thread. Keys must ascend.
+/// Writes an SST file. Keys must ascend. Not thread-safe.
 public interface SstWriter extends AutoCloseable {
   /// Adds a pair; its key must be greater than the one before.
   void put(byte[] key, byte[] value);
@@ -8,11 +8,10 @@ public interface SstWriter extends AutoCloseable {
   /// Bytes written so far.
   long sizeBytes();
 
-  /// Ends the file and makes it durable; only then may it be ingested. A file without pairs is not
-  /// legal: check before.
+  /// Completes the file and makes it durable, so that it can be ingested. It must not be empty.
   void finish();
 
-  /// Frees it; a file that was not finished is worthless.
+  /// Releases resources. An unfinished file is unusable.
   @Override
   void close();
 }

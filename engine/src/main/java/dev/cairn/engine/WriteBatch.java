@@ -2,25 +2,24 @@ package dev.cairn.engine;
 
 import dev.cairn.base.bytes.KeyRange;
 
-/// Changes that happen together or not at all, later ones over earlier ones. For one thread; closed
-/// after use.
+/// A list of changes that is applied atomically and in order. Not thread-safe; must be closed.
 public interface WriteBatch extends AutoCloseable {
   /// Sets a value. The arrays are copied.
   void put(ColumnFamily family, byte[] key, byte[] value);
 
-  /// Removes a key, if it is there.
+  /// Deletes a key if it exists.
   void delete(ColumnFamily family, byte[] key);
 
   /// Removes every key of the range.
   void deleteRange(ColumnFamily family, KeyRange range);
 
-  /// How many changes it holds.
+  /// The number of changes.
   int count();
 
-  /// Roughly its size in bytes.
+  /// The approximate size in bytes.
   long sizeBytes();
 
-  /// Empties it for use again.
+  /// Empties the batch for reuse.
   void clear();
 
   @Override

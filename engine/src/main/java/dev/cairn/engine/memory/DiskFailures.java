@@ -4,7 +4,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import java.io.IOException;
 
-/// What a disk's failures mean to a person.
+/// Maps an [IOException] to a [CairnException].
 final class DiskFailures {
   private DiskFailures() {}
 

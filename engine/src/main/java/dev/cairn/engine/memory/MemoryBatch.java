@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A list of changes. Thread: one.
+/// The [WriteBatch] of a [MemoryEngine]. Not thread-safe.
 final class MemoryBatch implements WriteBatch {
   private static final int CHANGE_BYTES = 12;
 
@@ -93,7 +93,7 @@ final class MemoryBatch implements WriteBatch {
   static void checkKey(byte[] key) {
     Invariant.check(
         key.length <= Engine.KEY_BYTES_MAX,
-        () -> "a key of " + key.length + " bytes, more than " + Engine.KEY_BYTES_MAX);
+        () -> "key of " + key.length + " bytes exceeds the limit of " + Engine.KEY_BYTES_MAX);
   }
 
   private sealed interface Change {

@@ -9,7 +9,7 @@ import dev.cairn.engine.memory.Tree.Pair;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Walks a tree that nobody changes. Thread: one.
+/// A cursor over an immutable [Tree]. Not thread-safe.
 final class MemoryCursor implements Cursor {
   private final Tree tree;
   private final byte[] start;
@@ -100,7 +100,7 @@ final class MemoryCursor implements Cursor {
   private Pair pair() {
     Pair pair = at;
     if (pair == null) {
-      throw new CairnException(ErrorCode.BUG, "the cursor does not stand on a pair");
+      throw new CairnException(ErrorCode.BUG, "the cursor is not positioned on a key");
     }
     return pair;
   }

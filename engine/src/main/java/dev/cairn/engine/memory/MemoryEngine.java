@@ -26,12 +26,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// An engine in memory. What a process would lose in a crash, [#crash] loses, and nothing else: it
-/// gives back an engine with what was flushed or taken over from files, as a restarted process
-/// would find it. Deterministic: it has no threads, and flush listeners are called by whoever
-/// writes or flushes.
+/// An in-memory engine for tests and simulation. [#crash] keeps exactly the flushed and ingested
+/// data, as a restart would. Deterministic: it has no threads, and flush listeners run on the
+/// thread that writes or flushes.
 ///
-/// Files (those of [#sstWriter], and checkpoints) are on the disk that it was given.
+/// SST files and checkpoints are written to the given disk.
 public final class MemoryEngine implements Engine {
   private final Disk disk;
   private final MemoryOptions options;
@@ -46,7 +45,7 @@ public final class MemoryEngine implements Engine {
   private volatile boolean closed;
   private long unflushedBytes;
 
-  /// An empty engine.
+  /// Creates an empty engine.
   public MemoryEngine(Disk disk, MemoryOptions options) {
     this(disk, options, State.EMPTY);
   }
@@ -58,7 +57,7 @@ public final class MemoryEngine implements Engine {
     this.durable = state;
   }
 
-  /// An engine that begins with what [#checkpoint] left in `directory`.
+  /// Opens the [#checkpoint] in `directory`.
   public static MemoryEngine openCheckpoint(Disk disk, Path directory, MemoryOptions options) {
     State state = State.EMPTY;
     for (ColumnFamily family : ColumnFamily.values()) {
@@ -70,13 +69,13 @@ public final class MemoryEngine implements Engine {
     return new MemoryEngine(disk, options, state);
   }
 
-  /// Drops what is not durable, as the death of the process would, and gives back what a restart
-  /// finds. This engine is closed by it, whatever is still open; after [#close], this reopens.
+  /// Simulates a crash and restart: closes this engine, even with open cursors, and returns a new
+  /// one that holds the durable data. After [#close], this reopens the engine.
   public MemoryEngine crash() {
     return crash(disk);
   }
 
-  /// The same, with files on another disk from then on.
+  /// Like [#crash()], but the new engine keeps its files on `other`.
   public MemoryEngine crash(Disk other) {
     synchronized (writing) {
       closed = true;
@@ -125,7 +124,7 @@ public final class MemoryEngine implements Engine {
       checkOpen();
       Invariant.check(
           batch instanceof MemoryBatch mine && mine.belongsTo(this),
-          "a batch of another engine was given to be written");
+          "the batch belongs to another engine");
       current = ((MemoryBatch) batch).applyTo(current);
       flushed = false;
       unflushedBytes += batch.sizeBytes();
@@ -199,7 +198,7 @@ public final class MemoryEngine implements Engine {
     return (end == null ? tree.bytes() : tree.bytesBefore(end)) - before;
   }
 
-  /// Equal where the range holds the same, at O(log n): for comparing replicas.
+  /// A digest of the range's contents in O(log n), for comparing replicas.
   public long digest(ColumnFamily family, KeyRange range) {
     checkOpen();
     return current.of(family).within(range.start().bytes(), endOf(range)).digest();
@@ -249,7 +248,7 @@ public final class MemoryEngine implements Engine {
       try {
         disk.delete(file);
       } catch (IOException e) {
-        throw DiskFailures.of("delete " + file + " after it was taken over", e);
+        throw DiskFailures.of("delete " + file + " after ingesting it", e);
       }
     }
   }
@@ -264,7 +263,7 @@ public final class MemoryEngine implements Engine {
       now = current;
     }
     tellIf(flushed);
-    Invariant.check(!disk.exists(directory), () -> directory + " exists already");
+    Invariant.check(!disk.exists(directory), () -> directory + " already exists");
     try {
       disk.createDirectories(directory);
       for (ColumnFamily family : ColumnFamily.values()) {
@@ -272,7 +271,7 @@ public final class MemoryEngine implements Engine {
       }
       disk.syncDirectory(directory);
     } catch (IOException e) {
-      throw DiskFailures.of("copy the engine to " + directory, e);
+      throw DiskFailures.of("write a checkpoint to " + directory, e);
     }
   }
 
@@ -295,17 +294,17 @@ public final class MemoryEngine implements Engine {
       return;
     }
     int open = openCursors.get();
-    Invariant.check(open == 0, () -> "an engine is closed under " + open + " cursors or snapshots");
+    Invariant.check(open == 0, () -> "engine closed with " + open + " open cursors or snapshots");
     flush();
     closed = true;
   }
 
-  /// The end as a key, or null if there is none.
+  /// The end key of the range, or null if it is unbounded.
   static byte @Nullable [] endOf(KeyRange range) {
     return range.end().isEmpty() ? null : range.end().bytes();
   }
 
-  /// Whether there was anything to make durable.
+  /// Returns whether there were unflushed writes.
   private boolean makeDurable() {
     boolean something = unflushedBytes > 0;
     durable = current;

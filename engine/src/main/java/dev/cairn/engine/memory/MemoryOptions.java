@@ -1,15 +1,14 @@
 package dev.cairn.engine.memory;
 
-/// How an engine in memory keeps its writes.
+/// The durability options of a [MemoryEngine].
 ///
-/// @param walled true: every write is durable at once; false: only once flushed
-/// @param flushAfterBytes the engine flushes by itself when so many bytes have been written since
-///   the last flush; 0: never
+/// @param walled whether writes are durable immediately, as with a write-ahead log, or on flush
+/// @param flushAfterBytes the unflushed bytes that trigger an automatic flush; 0 disables it
 public record MemoryOptions(boolean walled, long flushAfterBytes) {
-  /// Flushes when told to, and loses everything else in a crash.
+  /// No write-ahead log and no automatic flush: a crash loses unflushed writes.
   public static final MemoryOptions UNWALLED = new MemoryOptions(false, 0);
 
-  /// Loses nothing.
+  /// Every write is durable immediately.
   public static final MemoryOptions WALLED = new MemoryOptions(true, 0);
 
   public MemoryOptions {

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The engine's state at one moment, less the files deleted since. Thread-safe.
+/// The engine's state at one moment, minus the files deleted since. Thread-safe.
 final class MemorySnapshot implements Snapshot {
   private final AtomicReference<State> state;
   private final Consumer<MemorySnapshot> onClose;

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Writes a [SortedFile]. Thread: one.
+/// Writes a [SortedFile]. Not thread-safe.
 final class MemorySstWriter implements SstWriter {
   private static final int BUFFER_BYTES = 64 << 10;
 
@@ -37,11 +37,11 @@ final class MemorySstWriter implements SstWriter {
 
   @Override
   public void put(byte[] key, byte[] value) {
-    Invariant.check(!finished, () -> path + " is finished");
+    Invariant.check(!finished, () -> path + " is already finished");
     MemoryBatch.checkKey(key);
     Invariant.check(
         last == null || Arrays.compareUnsigned(last, key) < 0,
-        () -> "keys do not ascend in " + path);
+        () -> "keys are not in ascending order in " + path);
     last = key.clone();
     count++;
     try {
@@ -61,7 +61,7 @@ final class MemorySstWriter implements SstWriter {
 
   @Override
   public void finish() {
-    Invariant.check(!finished, () -> path + " is finished");
+    Invariant.check(!finished, () -> path + " is already finished");
     Invariant.check(count > 0, () -> path + " has no pairs");
     finished = true;
     try {

@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/// The sorted files of engines in memory, as they travel between simulated stores.
+/// The SST file format of in-memory engines, exchanged between simulated stores.
 ///
 /// ```
 /// file   := magic pair* end
@@ -28,19 +28,19 @@ final class SortedFile {
 
   private SortedFile() {}
 
-  /// All pairs of a finished file; throws [CorruptionException] if it is anything else.
+  /// Reads all pairs. Throws [CorruptionException] unless the file is complete and intact.
   static List<Tree.Pair> read(Disk disk, Path path) throws IOException {
     byte[] bytes = content(disk, path);
     int size = bytes.length;
     if (size < MAGIC.length + END_BYTES
         || !Arrays.equals(Arrays.copyOf(bytes, MAGIC.length), MAGIC)) {
-      throw new CorruptionException(path, 0, "not a sorted file of an engine in memory");
+      throw new CorruptionException(path, 0, "not an SST file of the in-memory engine");
     }
     var crc = new CRC32C();
     crc.update(bytes, 0, size - Integer.BYTES);
     ByteBuffer content = ByteBuffer.wrap(bytes);
     if ((int) crc.getValue() != content.getInt(size - Integer.BYTES)) {
-      throw new CorruptionException(path, size - Integer.BYTES, "the checksum differs");
+      throw new CorruptionException(path, size - Integer.BYTES, "checksum mismatch");
     }
     content.position(MAGIC.length);
     var pairs = new ArrayList<Tree.Pair>();

@@ -3,7 +3,7 @@ package dev.cairn.engine.memory;
 import dev.cairn.engine.ColumnFamily;
 import java.util.List;
 
-/// All families at one moment.
+/// The immutable contents of all column families at one moment.
 record State(Tree data, Tree lock, Tree write, Tree raft) {
   static final State EMPTY = new State(Tree.EMPTY, Tree.EMPTY, Tree.EMPTY, Tree.EMPTY);
 

@@ -3,11 +3,11 @@ package dev.cairn.engine.memory;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// An immutable ordered map of byte strings that knows the bytes of any range of it, and a digest.
+/// An immutable ordered map of byte strings that tracks the size and digest of every range.
 ///
-/// An AVL tree whose one balancing operation is the join of two trees around a pair; everything
-/// else is made of it (Blelloch, Ferizovic, Sun: "Just Join for Parallel Ordered Sets", SPAA 2016,
-/// section 4.1). Changes copy the path from the root and share the rest, at O(log n).
+/// An AVL tree whose operations are all built on joining two trees around a pair (Blelloch,
+/// Ferizovic, Sun: "Just Join for Parallel Ordered Sets", SPAA 2016, section 4.1). An update copies
+/// the path from the root and shares the rest, in O(log n).
 final class Tree {
   static final Tree EMPTY = new Tree(null);
 
@@ -19,7 +19,7 @@ final class Tree {
     this.root = root;
   }
 
-  /// Takes over the arrays, which must not be changed afterwards.
+  /// Does not copy the arrays; the caller must not modify them afterwards.
   Tree put(byte[] key, byte[] value) {
     return new Tree(put(root, key, value));
   }
@@ -28,14 +28,14 @@ final class Tree {
     return deleteRange(key, Arrays.copyOf(key, key.length + 1));
   }
 
-  /// Without the pairs from `start` (included) to `end` (excluded), or to the end if `end` is null.
+  /// Removes the pairs from `start` (inclusive) to `end` (exclusive; null means unbounded).
   Tree deleteRange(byte[] start, byte @Nullable [] end) {
     Node left = before(root, start);
     Node right = end == null ? null : from(root, end);
     return new Tree(join(left, right));
   }
 
-  /// Only the pairs from `start` (included) to `end` (excluded), or to the end if `end` is null.
+  /// Keeps only the pairs from `start` (inclusive) to `end` (exclusive; null means unbounded).
   Tree within(byte[] start, byte @Nullable [] end) {
     return new Tree(from(end == null ? root : before(root, end), start));
   }
@@ -82,12 +82,11 @@ final class Tree {
     return at == null ? null : at.pair;
   }
 
-  /// Pairs in it.
   long count() {
     return root == null ? 0 : root.count;
   }
 
-  /// Pairs on the longest way down.
+  /// The number of nodes on the longest path from the root.
   int height() {
     return height(root);
   }
@@ -97,8 +96,8 @@ final class Tree {
     return bytes(root);
   }
 
-  /// The same for the same pairs in whatever shape, and for others by rare chance only: a
-  /// polynomial in an odd base, modulo 2^64, whose coefficients are the pairs' digests.
+  /// A hash of the contents that does not depend on the tree's shape: a polynomial in an odd base,
+  /// modulo 2^64, whose coefficients are the pairs' digests.
   long digest() {
     return digest(root);
   }
@@ -117,7 +116,7 @@ final class Tree {
     return sum;
   }
 
-  /// The first pair that has at least so many bytes before it.
+  /// The first pair that has at least `wanted` bytes before it.
   @Nullable Pair afterBytes(long wanted) {
     Pair best = null;
     long skipped = 0;
@@ -147,7 +146,7 @@ final class Tree {
         : join(node.left, node.pair, put(node.right, key, value));
   }
 
-  /// What is smaller than `key`.
+  /// The subtree of keys smaller than `key`.
   private static @Nullable Node before(@Nullable Node node, byte[] key) {
     if (node == null) {
       return null;
@@ -157,7 +156,7 @@ final class Tree {
         : before(node.left, key);
   }
 
-  /// What is `key` or greater.
+  /// The subtree of keys from `key` on.
   private static @Nullable Node from(@Nullable Node node, byte[] key) {
     if (node == null) {
       return null;
@@ -167,7 +166,7 @@ final class Tree {
         : join(from(node.left, key), node.pair, node.right);
   }
 
-  /// Both trees, all of `left` being smaller.
+  /// Concatenates two trees. All keys of `left` must be smaller than those of `right`.
   private static @Nullable Node join(@Nullable Node left, @Nullable Node right) {
     if (left == null) {
       return right;
@@ -189,7 +188,7 @@ final class Tree {
     return new Node(left, pair, right);
   }
 
-  /// `left` is too high to be beside `right`: goes down its right side to where `right` fits.
+  /// Joins when `left` is taller: descends its right spine to the height of `right`.
   private static Node joinRight(Node left, Pair pair, @Nullable Node right) {
     Node inner = left.right;
     if (inner != null && inner.height > height(right) + 1) {
@@ -218,7 +217,7 @@ final class Tree {
     return rotateRight(new Node(rotateLeft(joined), right.pair, right.right));
   }
 
-  /// The right child comes up, if there is one.
+  /// Makes the right child the root, if there is one.
   private static Node rotateLeft(Node node) {
     Node up = node.right;
     return up == null ? node : new Node(new Node(node.left, node.pair, up.left), up.pair, up.right);
@@ -260,7 +259,7 @@ final class Tree {
       this.digest = mix(mix(Arrays.hashCode(key)) + Arrays.hashCode(value));
     }
 
-    /// Spreads every bit over all (the finalizer of MurmurHash3).
+    /// The MurmurHash3 finalizer.
     private static long mix(long bits) {
       long mixed = (bits ^ (bits >>> 33)) * 0xFF51AFD7ED558CCDL;
       mixed = (mixed ^ (mixed >>> 33)) * 0xC4CEB9FE1A85EC53L;

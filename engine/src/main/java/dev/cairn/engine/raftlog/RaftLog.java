@@ -5,43 +5,42 @@ import java.util.SortedSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The logs of many Raft groups, durable.
+/// Durable storage for the logs of many Raft groups.
 ///
-/// Each group has a hard state, a contiguous run of entries, and below it the index and term of the
-/// last entry that was dropped (its truncated point). Reads may come from any thread at any time;
-/// batches are written by one thread at a time. The first failure of a write is kept, and every
-/// write after it fails with it: what reached the disk is then unknown.
+/// Each group has a hard state, contiguous entries, and the index and term of the last truncated
+/// entry. Any thread may read at any time; one thread at a time writes. After a write fails, the
+/// state on disk is unknown and all later writes fail with the same exception.
 public interface RaftLog extends AutoCloseable {
-  /// An empty batch.
+  /// Creates an empty batch.
   Batch batch();
 
-  /// Appends the batch and makes it durable with one fdatasync; visible to reads when this returns.
-  /// Batches of many groups in one call are how groups share the fdatasync.
+  /// Appends the batch and makes it durable with one fdatasync, shared by all groups in the batch.
+  /// It is visible to reads on return.
   void write(Batch batch);
 
-  /// The groups that have anything here, ascending.
+  /// The ids of the groups that have any state, ascending.
   SortedSet<Long> groups();
 
   /// The group's hard state; [HardStateRecord#NONE] if it has none.
   HardStateRecord hardState(long group);
 
-  /// Index of the last entry dropped from the front, 0 for none.
+  /// The index of the last truncated entry, 0 for none.
   long truncatedIndex(long group);
 
-  /// Term of that entry, 0 for none.
+  /// The term of the last truncated entry, 0 for none.
   long truncatedTerm(long group);
 
   /// Index of the last entry; the truncated index when there are no entries.
   long lastIndex(long group);
 
-  /// Term of that entry.
+  /// The term at [#lastIndex].
   long lastTerm(long group);
 
-  /// The term of the entry at `index`, which is the truncated index or an entry that is there.
+  /// The term at `index`, which must be the truncated index or an existing entry.
   long term(long group, long index);
 
-  /// Entries from `from` (included) to `to` (excluded), as many as fit into `maxBytes` of payload
-  /// but at least one. All of them must be there.
+  /// The entries from `from` (inclusive) to `to` (exclusive), limited to `maxBytes` of payload but
+  /// at least one. All of them must exist.
   List<LogEntry> entries(long group, long from, long to, long maxBytes);
 
   /// Whether the entry at `index`, which must exist, can be read without the disk.
@@ -56,22 +55,21 @@ public interface RaftLog extends AutoCloseable {
     return () -> entries;
   }
 
-  /// The small note that the embedding keeps beside the group's log, or null.
+  /// The small opaque value that the application stores with the group's log, or null.
   byte @Nullable [] note(long group);
 
-  /// Bytes of payload of the group's entries that are still there.
+  /// The total payload size of the group's remaining entries.
   long sizeBytes(long group);
 
-  /// Takes back the space of what is not needed any more, as far as that can be done without
-  /// holding up writers. To be called from time to time, by one thread at a time. Returns whether
-  /// there is more to be done.
+  /// Reclaims the disk space of obsolete records without stalling writers. Call it periodically,
+  /// from one thread at a time. Returns whether more work remains.
   boolean collectGarbage();
 
   /// Bytes on disk.
   long diskBytes();
 
-  /// The groups for whose entries the oldest part of the log is kept: what would help most if they
-  /// dropped some. Not cheap.
+  /// The groups that keep the oldest part of the log alive; truncating them frees space soonest.
+  /// Expensive.
   default SortedSet<Long> heldBackBy() {
     return groups();
   }
@@ -79,31 +77,30 @@ public interface RaftLog extends AutoCloseable {
   @Override
   void close();
 
-  /// Changes to the logs, applied in order, all or nothing for each group. For one thread.
+  /// Changes to the logs, applied in order and atomically for each group. Not thread-safe.
   interface Batch {
-    /// Appends entries with ascending indexes. Whatever the log holds from the first of them on is
-    /// replaced. The first index is at most one past the last entry and greater than the truncated
-    /// index.
+    /// Appends consecutive entries, replacing existing entries from the first index on. That index
+    /// must be greater than the truncated index and at most one past the last entry.
     void append(long group, List<LogEntry> entries);
 
     /// Sets the hard state.
     void hardState(long group, HardStateRecord state);
 
-    /// Drops the entries up to `index` (included). If the log ends before `index`, or its entry
-    /// there has another term, all entries are dropped and the log continues after `index`: what a
-    /// snapshot does.
+    /// Drops the entries up to `index` (inclusive). If the log ends before `index` or has another
+    /// term there, drops all entries and continues after `index`, as installing a snapshot
+    /// requires.
     void truncate(long group, long index, long term);
 
     /// Sets the note.
     void note(long group, byte[] note);
 
-    /// Forgets the group.
+    /// Deletes all state of the group.
     void delete(long group);
 
-    /// Whether nothing is in it.
+    /// Whether the batch has no changes.
     boolean isEmpty();
 
-    /// Roughly its size in bytes.
+    /// The approximate size in bytes.
     long sizeBytes();
   }
 }

@@ -1,16 +1,16 @@
 package dev.cairn.engine.replicated;
 
-/// How full a store's disk is, and, of a request, how full it may be for the request to be served.
-/// In ascending order.
+/// How full a store's disk is, in ascending order. In a request, the highest level at which it may
+/// still be served.
 public enum DiskUsage {
-  /// There is room.
+  /// Free space is above the reserve.
   NORMAL,
-  /// Less than the reserve is left: whatever adds data is refused.
+  /// Free space is below the reserve: writes that add data are rejected.
   ALMOST_FULL,
-  /// Less than half of the reserve is left: only what keeps the store alive is written.
+  /// Free space is below half the reserve: only writes that keep the store running are accepted.
   ALREADY_FULL;
 
-  /// The fuller one of both.
+  /// The fuller of the two levels.
   public DiskUsage max(DiskUsage other) {
     return compareTo(other) >= 0 ? this : other;
   }

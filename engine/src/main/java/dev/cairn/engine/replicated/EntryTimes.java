@@ -1,22 +1,23 @@
 package dev.cairn.engine.replicated;
 
-/// When an entry of a Region's log was proposed and committed, in monotonic nanoseconds; 0 while it
-/// was not. Shared by all whose writes are in it.
+/// When a Raft entry was proposed and committed, in monotonic nanoseconds; 0 until then. Shared by
+/// all requests in the entry.
 ///
-/// Written by the Region's thread, read by whoever answers, who hears of the outcome from there.
+/// Written by the Region's thread. The responding thread reads it after receiving the outcome from
+/// that thread.
 public final class EntryTimes {
   private long proposed;
   private long committed;
 
-  /// Neither has happened.
+  /// Creates the times of an entry that has not been proposed yet.
   public EntryTimes() {}
 
-  /// It goes into the log.
+  /// Records the time of the proposal.
   public void proposed(long nanos) {
     proposed = nanos;
   }
 
-  /// A quorum has it.
+  /// Records the time of the commit.
   public void committed(long nanos) {
     committed = nanos;
   }

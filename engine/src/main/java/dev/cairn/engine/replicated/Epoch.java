@@ -1,9 +1,9 @@
 package dev.cairn.engine.replicated;
 
-/// Which description of a Region somebody has.
+/// The Region epoch, which versions a Region's metadata.
 ///
-/// @param confVer grows with every membership change
-/// @param version grows with every split and merge
+/// @param confVer increases with every conf change
+/// @param version increases with every split and merge
 public record Epoch(long confVer, long version) {
   /// Whether `other` is newer in either part.
   public boolean isOlderThan(Epoch other) {

@@ -2,17 +2,16 @@ package dev.cairn.engine.replicated;
 
 import dev.cairn.engine.ColumnFamily;
 
-/// One change of a Region's data. Keys are the client's; arrays are taken over and not changed
-/// afterwards.
-@SuppressWarnings(
-    "ArrayRecordComponent") // travels once from a request into a log entry, is never compared
+/// One change to a Region's data. Keys are client keys. Arrays are not copied and must not be
+/// modified afterwards.
+@SuppressWarnings("ArrayRecordComponent") // only copied into a log entry, never compared
 public sealed interface Mutation {
   /// Sets a value.
   record Put(ColumnFamily family, byte[] key, byte[] value) implements Mutation {}
 
-  /// Removes a key, if it is there.
+  /// Deletes a key if it exists.
   record Delete(ColumnFamily family, byte[] key) implements Mutation {}
 
-  /// Removes the keys from `start` (included) to `end` (excluded); an empty `end` is the Region's.
+  /// Deletes the keys from `start` (inclusive) to `end` (exclusive; empty means the Region's end).
   record DeleteRange(ColumnFamily family, byte[] start, byte[] end) implements Mutation {}
 }

@@ -2,28 +2,28 @@ package dev.cairn.engine.replicated;
 
 /// One replica of a Region.
 ///
-/// @param id unique in the cluster, never used again
+/// @param id unique in the cluster and never reused
 /// @param store the store that holds it
-/// @param role what it is in the Region's Raft group
+/// @param role its role in the Region's Raft group
 public record Peer(long id, long store, Role role) {
-  /// What a peer is, also halfway through a joint change.
+  /// The role of a peer, including the transitional roles of joint consensus.
   public enum Role {
-    /// Votes and counts.
+    /// Votes and counts toward the quorum.
     VOTER,
-    /// Gets the log, neither votes nor counts.
+    /// Receives the log, but does not vote or count toward the quorum.
     LEARNER,
-    /// Becomes a voter when the joint change ends: counts in the incoming half only.
+    /// A voter in the incoming configuration only; becomes a voter on leaving the joint state.
     INCOMING_VOTER,
-    /// Becomes a learner when the joint change ends: counts in the outgoing half only.
+    /// A voter in the outgoing configuration only; becomes a learner on leaving the joint state.
     DEMOTING_VOTER
   }
 
-  /// Whether it takes no part in decisions.
+  /// Whether the role is [Role#LEARNER].
   public boolean isLearner() {
     return role == Role.LEARNER;
   }
 
-  /// The same peer in another role.
+  /// A copy with another role.
   public Peer as(Role other) {
     return new Peer(id, store, other);
   }

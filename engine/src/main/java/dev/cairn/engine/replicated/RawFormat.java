@@ -5,8 +5,8 @@ import dev.cairn.base.error.ErrorCode;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/// How raw values are kept: what stands behind the value that clients know. The same as in TiKV's
-/// files, so that tools which read those read these.
+/// The storage encoding of raw values: the metadata that follows the user's value. It matches
+/// TiKV's, so tools that read TiKV's files can read these.
 ///
 /// ```
 /// V1     = value
@@ -14,18 +14,17 @@ import java.util.Arrays;
 /// V2     = value [expiry(8)] flags(1)     bit 0: there is an expiry, bit 1: deleted
 /// ```
 ///
-/// `expiry` is big-endian, in seconds since 1970 and without a sign: the pair is gone from that
-/// second on. Whether it is gone is asked of a moment, never of a clock, so that all replicas can
-/// be asked the same.
+/// `expiry` is an unsigned big-endian Unix time in seconds; the pair is expired from that second
+/// on. Callers pass the time in, so that all replicas reach the same result.
 public enum RawFormat {
-  /// Nothing but the value; pairs stay until they are deleted.
+  /// API V1: the value alone, without a TTL.
   V1(0),
-  /// Pairs may end by themselves.
+  /// API V1 with TTL.
   V1TTL(1),
-  /// The same, for keys that say their mode and keyspace.
+  /// API V2: keys have a mode and keyspace prefix, and values may have a TTL.
   V2(2);
 
-  /// The expiry of what never ends.
+  /// The expiry of a value without a TTL.
   public static final long NEVER = 0;
 
   private static final int EXPIRY_BYTES = 8;
@@ -43,23 +42,23 @@ public enum RawFormat {
     return code;
   }
 
-  /// The format of a byte that [#code] gave.
+  /// The inverse of [#code].
   public static RawFormat ofCode(byte code) {
     return switch (code) {
       case 0 -> V1;
       case 1 -> V1TTL;
       case 2 -> V2;
-      default -> throw new IllegalArgumentException("raw format of unknown code " + code);
+      default -> throw new IllegalArgumentException("unknown raw format code " + code);
     };
   }
 
-  /// Whether pairs may end by themselves.
+  /// Whether the format supports a TTL.
   public boolean hasExpiry() {
     return this != V1;
   }
 
-  /// When a pair ends that is to live for `ttlSeconds` from `nowSeconds` on; 0 means for ever, and
-  /// so does more than can be counted to.
+  /// The expiry time for a TTL that starts at `nowSeconds`. A TTL of 0, or one that overflows,
+  /// never expires.
   public static long expiry(long ttlSeconds, long nowSeconds) {
     if (ttlSeconds == 0) {
       return NEVER;
@@ -68,7 +67,7 @@ public enum RawFormat {
     return Long.compareUnsigned(expiry, nowSeconds) < 0 ? -1L : expiry;
   }
 
-  /// What is stored for `value`, which may be `value` itself.
+  /// Encodes `value` for storage. May return `value` itself.
   public byte[] encode(byte[] value, long expiry) {
     return switch (this) {
       case V1 -> value;
@@ -84,13 +83,13 @@ public enum RawFormat {
     return ByteBuffer.allocate(value.length + more).put(value);
   }
 
-  /// The value that clients know.
+  /// The user's value, without the metadata.
   public byte[] value(byte[] stored) {
     int length = stored.length - metaBytes(stored);
     return length == stored.length ? stored : Arrays.copyOf(stored, length);
   }
 
-  /// When the pair ends, [#NEVER] if it does not.
+  /// The expiry time, or [#NEVER].
   public long expiry(byte[] stored) {
     return switch (this) {
       case V1 -> NEVER;
@@ -102,7 +101,7 @@ public enum RawFormat {
     };
   }
 
-  /// Whether the pair is there for clients at that moment.
+  /// Whether the value is neither expired nor deleted at `nowSeconds`.
   public boolean isLive(byte[] stored, long nowSeconds) {
     if (this == V1) {
       return true;
@@ -112,7 +111,7 @@ public enum RawFormat {
     return !expired && !(this == V2 && (flags(stored) & DELETED) != 0);
   }
 
-  /// How many bytes behind the value are not the client's.
+  /// The length of the metadata after the value.
   private int metaBytes(byte[] stored) {
     int meta =
         switch (this) {
@@ -136,6 +135,6 @@ public enum RawFormat {
   private CairnException malformed(byte[] stored) {
     return new CairnException(
         ErrorCode.FILE_CORRUPT,
-        "a stored value of " + stored.length + " bytes is none of raw format " + this);
+        "a stored value of " + stored.length + " bytes is not valid in raw format " + this);
   }
 }

@@ -2,21 +2,20 @@ package dev.cairn.engine.replicated;
 
 import org.jspecify.annotations.Nullable;
 
-/// Who may answer a read, and what must be known before.
+/// Which replicas may serve a read, and under what condition.
 public sealed interface ReadFrom {
-  /// The leader alone.
+  /// A leader read.
   record Leader() implements ReadFrom {
-    /// The only one.
+    /// The singleton.
     public static final Leader INSTANCE = new Leader();
   }
 
-  /// Any replica, after the leader has said how far it must have come.
+  /// A follower read: any replica, once it has applied up to the leader's read index.
   ///
-  /// @param intent what the leader's [ReadGuard] is to be asked before that, null for nothing
+  /// @param intent what the leader's [ReadGuard] must check first, or null for no check
   record AnyReplica(@Nullable ReadIntent intent) implements ReadFrom {}
 
-  /// Any replica, without asking anybody, if it knows that it has all that will ever be committed
-  /// up to `timestamp`. The reader need not mind locks: nothing of theirs will be committed that
-  /// early.
+  /// A stale read: any replica whose safe ts has reached `timestamp`, without contacting the
+  /// leader. The reader can ignore locks, since none of them will commit at or before `timestamp`.
   record Past(long timestamp) implements ReadFrom {}
 }

@@ -1,10 +1,10 @@
 package dev.cairn.engine.replicated;
 
-/// Whether a Region may be read.
+/// The result of a request to read a Region.
 public sealed interface ReadOutcome {
-  /// It may.
+  /// The read may proceed through `view`.
   record Granted(RegionView view) implements ReadOutcome {}
 
-  /// It may not.
+  /// The read was rejected.
   record Refused(RegionError error) implements ReadOutcome {}
 }

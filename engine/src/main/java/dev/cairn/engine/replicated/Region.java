@@ -5,28 +5,27 @@ import java.util.List;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// A range of keys and the peers that keep it.
+/// A key range and the peers that replicate it.
 ///
 /// @param id unique in the cluster
-/// @param range the keys, as clients address them (encoded where clients encode, raw where they do
-///   not)
-/// @param epoch which description this is
+/// @param range the keys as clients address them: encoded for transactions, raw for raw API V1
+/// @param epoch the version of this metadata
 /// @param peers the replicas, in the order they joined
-/// @param flashback when the flashback began that the Region is in, as a timestamp: its data is
-///   being set back to an earlier state, and nobody else changes it; 0 if it is in none
+/// @param flashback the start timestamp of the flashback in progress, which blocks other writes; 0
+///   if there is none
 public record Region(long id, KeyRange range, Epoch epoch, List<Peer> peers, long flashback) {
   public Region {
     peers = List.copyOf(peers);
   }
 
-  /// One that is in no flashback.
+  /// Creates a Region that is not in a flashback.
   public Region(long id, KeyRange range, Epoch epoch, List<Peer> peers) {
     this(id, range, epoch, peers, 0);
   }
 
-  /// The same in the flashback that began at `startTs`, 0: in none. The epoch's first part rises by
-  /// one, so that nothing is carried out any more that was meant for the Region as it was, a merge
-  /// above all; clients look at the second.
+  /// A copy in the flashback that started at `startTs`, or in none if 0. Increments `confVer`, so
+  /// that pending commands for the old state, above all a merge, are rejected. Clients are
+  /// unaffected, as their requests are checked against `version`.
   public Region inFlashback(long startTs) {
     var next = new Epoch(epoch.confVer() + 1, epoch.version());
     return new Region(id, range, next, peers, startTs);
@@ -42,8 +41,8 @@ public record Region(long id, KeyRange range, Epoch epoch, List<Peer> peers, lon
     return null;
   }
 
-  /// Whether it can elect a leader and commit without the stores that are `gone`: most of its
-  /// voters are elsewhere, inside a joint change of the old and of the new ones.
+  /// Whether a majority of the voters is outside the stores that match `gone`. In a joint state
+  /// this must hold for both configurations.
   public boolean hasQuorumWithout(LongPredicate gone) {
     return hasMajority(Peer.Role.DEMOTING_VOTER, gone)
         && hasMajority(Peer.Role.INCOMING_VOTER, gone);

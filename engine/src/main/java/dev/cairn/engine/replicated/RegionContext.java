@@ -2,21 +2,21 @@ package dev.cairn.engine.replicated;
 
 import org.jspecify.annotations.Nullable;
 
-/// Whom a request is addressed to, as the client sees the cluster.
+/// The target and options of a request to a Region, as the client sees the cluster.
 ///
 /// @param region the Region's id
-/// @param store the store the client believes it speaks to, 0 if it does not say
-/// @param peer the peer it believes it speaks to, 0 if it does not say
-/// @param epoch the epoch it knows the Region by
-/// @param term the term it knows the leader by, 0 if it does not say
-/// @param from who may answer a read
-/// @param diskAtMost how full disks may be for a write to be tried; what takes data away may go
-///   further by itself
-/// @param readTerm the term in which the data was read that a write rests on: in another one it is
-///   refused, for somebody else may have led and written meanwhile; 0 if it rests on none
-/// @param moment the timestamp of the moment that is read, 0 if it is now: a Region in a flashback
-///   serves only who looks at the time before that
-/// @param stages is told how far the request has come, null if nobody wants to know
+/// @param store the store id that the client expects, 0 if unspecified
+/// @param peer the peer id that the client expects, 0 if unspecified
+/// @param epoch the Region epoch that the client knows
+/// @param term the leader's term that the client knows, 0 if unspecified
+/// @param from which replicas may serve a read
+/// @param diskAtMost the highest disk usage at which a write is attempted; writes that only delete
+///   may be allowed beyond it
+/// @param readTerm the term of the read that a write depends on, 0 if none. The write is rejected
+///   in any other term, because another leader may have written in between
+/// @param moment the read timestamp, 0 for the latest data. A Region in a flashback serves only
+///   reads from before the flashback
+/// @param stages records the request's timing, or null
 public record RegionContext(
     long region,
     long store,
@@ -28,7 +28,7 @@ public record RegionContext(
     long readTerm,
     long moment,
     @Nullable Stages stages) {
-  /// For requests that rest on nothing that was read.
+  /// For requests that do not depend on an earlier read.
   public RegionContext(
       long region,
       long store,
@@ -40,8 +40,8 @@ public record RegionContext(
     this(region, store, peer, epoch, term, from, diskAtMost, 0, 0, Stages.current());
   }
 
-  /// For requests that do not insist when a disk is filling up. With `anyReplica`, a follower may
-  /// answer a read after asking the leader how far it must have come.
+  /// For requests that are rejected when a disk is almost full. `anyReplica` allows a follower
+  /// read.
   public RegionContext(
       long region, long store, long peer, Epoch epoch, long term, boolean anyReplica) {
     this(
@@ -54,24 +54,24 @@ public record RegionContext(
         DiskUsage.NORMAL);
   }
 
-  /// Whether another replica than the leader may answer.
+  /// Whether a replica other than the leader may serve the read.
   public boolean anyReplica() {
     return !(from instanceof ReadFrom.Leader);
   }
 
-  /// The same, for a write that rests on what was read from `view`.
+  /// A copy for a write that depends on data read from `view`.
   public RegionContext restingOn(RegionView view) {
     return new RegionContext(
         region, store, peer, epoch, term, from, diskAtMost, view.term(), moment, stages);
   }
 
-  /// The same, for a write that goes on after its request is answered.
+  /// A copy without timing, for a write that continues after the response is sent.
   public RegionContext unobserved() {
     return new RegionContext(
         region, store, peer, epoch, term, from, diskAtMost, readTerm, moment, null);
   }
 
-  /// The same, for who reads at `timestamp`.
+  /// A copy for a read at `timestamp`.
   public RegionContext at(long timestamp) {
     return new RegionContext(
         region, store, peer, epoch, term, from, diskAtMost, readTerm, timestamp, stages);

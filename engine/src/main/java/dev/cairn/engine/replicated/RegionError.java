@@ -4,10 +4,10 @@ import dev.cairn.base.bytes.Key;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Why a Region did not serve a request. None of these happened in part: the request surely has no
-/// effect, except after [Undetermined], and a split after [StaleCommand].
+/// Why a Region did not serve a request. The request had no effect, except possibly after
+/// [Undetermined], or for a split after [StaleCommand]. See docs/errors.md.
 public sealed interface RegionError {
-  /// For people, and for clients that match on text.
+  /// The error text. Some clients match on parts of it.
   String message();
 
   /// The request was meant for another store.
@@ -26,7 +26,7 @@ public sealed interface RegionError {
     }
   }
 
-  /// The peer here is another one than the request names.
+  /// The request names a different peer than the one on this store.
   record PeerNotMatch(long region, long requested, long actual) implements RegionError {
     @Override
     public String message() {
@@ -34,24 +34,23 @@ public sealed interface RegionError {
           + requested
           + " of region "
           + region
-          + ", here is peer "
+          + ", but this store has peer "
           + actual;
     }
   }
 
-  /// This peer does not lead; `leader` does, if somebody is known to.
+  /// This peer is not the leader. `leader` is the current leader, if known.
   record NotLeader(long region, @Nullable Peer leader) implements RegionError {
     @Override
     public String message() {
       return "region "
           + region
-          + " is not led here, "
-          + (leader == null ? "leader may be None" : "peer " + leader.id() + " leads");
+          + ": this peer is not the leader, "
+          + (leader == null ? "leader may be None" : "peer " + leader.id() + " is the leader");
     }
   }
 
-  /// Most of the Region's voters do not answer: nobody leads it, and nobody can until they are
-  /// back.
+  /// A majority of the Region's voters is unreachable, so no leader can be elected.
   record NoQuorum(long region, String reason) implements RegionError {
     @Override
     public String message() {
@@ -59,7 +58,7 @@ public sealed interface RegionError {
     }
   }
 
-  /// The peer here has no data yet: it waits for a snapshot.
+  /// The peer has no data yet and is waiting for a snapshot.
   record NotInitialized(long region) implements RegionError {
     @Override
     public String message() {
@@ -67,17 +66,16 @@ public sealed interface RegionError {
     }
   }
 
-  /// The request's term is over, or leadership changed while the request was under way. A write has
-  /// not taken effect and never will.
+  /// The request's term is stale, or leadership changed while the request was in progress. A write
+  /// has not taken effect and never will.
   record StaleCommand() implements RegionError {
     @Override
     public String message() {
-      return "stale command: leadership changed while the request was under way";
+      return "stale command: leadership changed while the request was in progress";
     }
   }
 
-  /// The client's epoch is not the Region's; `current` are the Regions that cover what it asked
-  /// for.
+  /// The request's epoch is not the Region's. `current` are the Regions that cover its range.
   record EpochNotMatch(List<Region> current) implements RegionError {
     public EpochNotMatch {
       current = List.copyOf(current);
@@ -97,7 +95,7 @@ public sealed interface RegionError {
     }
   }
 
-  /// The Region cannot be divided like that.
+  /// The split request is invalid.
   record BadSplit(String reason) implements RegionError {
     @Override
     public String message() {
@@ -105,7 +103,7 @@ public sealed interface RegionError {
     }
   }
 
-  /// More than one log entry may hold.
+  /// The write exceeds the maximum size of a Raft entry.
   record EntryTooLarge(long region, long sizeBytes, long limitBytes) implements RegionError {
     @Override
     public String message() {
@@ -115,23 +113,23 @@ public sealed interface RegionError {
           + sizeBytes
           + " bytes, limit "
           + limitBytes
-          + "; write less at once";
+          + "; use smaller writes";
     }
   }
 
-  /// More than one answer may hold.
+  /// The response would exceed the maximum size.
   record AnswerTooLarge(long region, long limitBytes) implements RegionError {
     @Override
     public String message() {
-      return "the answer of region "
+      return "the response of region "
           + region
-          + " would take more than "
+          + " would exceed "
           + limitBytes
-          + " bytes; ask for less at once";
+          + " bytes; request less data at a time";
     }
   }
 
-  /// The leader takes no entries for a moment, as while it hands over: the write surely does not
+  /// The leader dropped the proposal, for example during a leader transfer. The write did not
   /// happen.
   record ProposalDropped(String reason) implements RegionError {
     @Override
@@ -140,11 +138,11 @@ public sealed interface RegionError {
     }
   }
 
-  /// Too much is under way; come back after `backoffMillis`. What is in front will take about
+  /// The store is overloaded; retry after `backoffMillis`. Queued work will take about
   /// `estimatedWaitMillis`.
   record ServerBusy(String reason, long backoffMillis, long estimatedWaitMillis)
       implements RegionError {
-    /// Where nothing measures how long it will take: the pause is the estimate.
+    /// For callers without a wait estimate: uses the backoff as the estimate.
     public ServerBusy(String reason, long backoffMillis) {
       this(reason, backoffMillis, backoffMillis);
     }
@@ -155,7 +153,7 @@ public sealed interface RegionError {
     }
   }
 
-  /// The disks of `stores` have no room left.
+  /// The disks of `stores` are full.
   record DiskFull(List<Long> stores, String reason) implements RegionError {
     public DiskFull {
       stores = List.copyOf(stores);
@@ -167,7 +165,7 @@ public sealed interface RegionError {
     }
   }
 
-  /// The read could not be confirmed with a quorum; trying again is safe.
+  /// The read index could not be confirmed with a quorum. Retrying is safe.
   record ReadIndexNotReady(long region, String reason) implements RegionError {
     @Override
     public String message() {
@@ -175,29 +173,29 @@ public sealed interface RegionError {
     }
   }
 
-  /// The leader knows of something that the read must wait for.
+  /// The leader's [ReadGuard] blocked a follower read.
   ///
-  /// @param why in the words of its [ReadGuard]
-  @SuppressWarnings("ArrayRecordComponent") // read once, into an answer
+  /// @param why the guard's encoded reason
+  @SuppressWarnings("ArrayRecordComponent") // only copied into a response
   record ReadHeld(long region, byte[] why) implements RegionError {
     @Override
     public String message() {
-      return "a read of region " + region + " must wait for what its leader is about to write";
+      return "a read of region " + region + " is blocked by a pending write on the leader";
     }
   }
 
-  /// This replica does not know yet that it has all that was committed up to the read's timestamp.
+  /// A stale read's timestamp is above this replica's safe ts.
   ///
-  /// @param known up to which timestamp it does, 0 if it knows of none
+  /// @param known the safe ts, 0 if there is none yet
   record DataNotReady(long region, long peer, long known) implements RegionError {
     @Override
     public String message() {
-      return "data of region %d is not ready on peer %d, which has the past up to %s"
+      return "data of region %d is not ready on peer %d, whose safe ts is %s"
           .formatted(region, peer, Long.toUnsignedString(known));
     }
   }
 
-  /// The Region is being set back to an earlier state, since `startTs`.
+  /// The Region is in the flashback that started at `startTs`.
   record FlashbackInProgress(long region, long startTs) implements RegionError {
     @Override
     public String message() {
@@ -206,7 +204,7 @@ public sealed interface RegionError {
     }
   }
 
-  /// The Region is not in the flashback that the request is a part of.
+  /// The request belongs to a flashback that the Region is not in.
   record FlashbackNotPrepared(long region) implements RegionError {
     @Override
     public String message() {
@@ -224,7 +222,7 @@ public sealed interface RegionError {
     }
   }
 
-  /// The write was proposed, but this peer cannot tell whether it will be committed.
+  /// The write was proposed, but this peer cannot know whether it will be committed.
   record Undetermined(String reason) implements RegionError {
     @Override
     public String message() {

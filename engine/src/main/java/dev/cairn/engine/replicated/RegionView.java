@@ -5,19 +5,18 @@ import dev.cairn.engine.Reads;
 import dev.cairn.engine.Snapshot;
 import org.jspecify.annotations.Nullable;
 
-/// Leave to read a Region's data, as of a moment after the request arrived.
+/// Read access to a Region's data, as of a moment after the request arrived.
 ///
-/// Use: check keys against [Region#range], read, then ask [#confirm] before answering. A view is
-/// for the request that it was given to; it holds nothing and needs no closing. Keys are the
-/// client's keys.
+/// Check keys against [Region#range], read, then call [#confirm] before responding. A view serves
+/// one request, holds no resources and needs no closing. Keys are client keys.
 public interface RegionView {
-  /// The Region as it is here.
+  /// The Region as this replica knows it.
   Region region();
 
-  /// The term in which the view was given out.
+  /// The term in which the view was granted.
   long term();
 
-  /// Reads of the engine as it is at each call: for single keys.
+  /// Reads of the engine's latest state, for single keys.
   Reads reads();
 
   /// The same without disk I/O: see [dev.cairn.engine.Engine#cached].
@@ -25,12 +24,12 @@ public interface RegionView {
     return reads();
   }
 
-  /// One consistent view for several reads; to be closed. It loses data when the replica is
+  /// A consistent snapshot for several reads; must be closed. It loses data when the replica is
   /// removed, so call [#confirm] after the last read.
   Snapshot snapshot();
 
-  /// Null if what was read so far is good; else why the answer must be thrown away: the Region was
-  /// changed or removed here meanwhile.
+  /// Null if the reads so far are valid. Otherwise the Region has changed or was removed from this
+  /// store, and the caller must discard the results and return the error.
   @Nullable RegionError confirm();
 
   /// The GC safe points known to this store. They advance before GC deletes anything, so a check
@@ -39,10 +38,9 @@ public interface RegionView {
     return GcSafePoints.NONE;
   }
 
-  /// Counts what a client's request has read, so that a Region that is read too much is noticed:
-  /// one key, and how many bytes were found. Cheap.
+  /// Records a client's read of one key and `bytes` of results, for hot Region detection. Cheap.
   default void countRead(byte[] key, long bytes) {}
 
-  /// The same for all keys from `from` (inclusive) to `to` (empty: without end).
+  /// The same for the keys from `from` (inclusive) to `to` (empty means unbounded).
   default void countRead(Key from, Key to, long bytes) {}
 }

@@ -6,10 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Where a request's time goes.
+/// Records how long a request spends in each stage.
 ///
-/// It belongs to the request from its arrival on. While the request is begun, [#current] gives it
-/// to whoever makes a [RegionContext], which takes it along from there. For one thread at a time.
+/// Created when the request arrives. While the request is dispatched, a new [RegionContext] picks
+/// it up through [#current] and carries it from there. One thread at a time may use it.
 public final class Stages {
   private static final ThreadLocal<@Nullable Stages> CURRENT = new ThreadLocal<>();
 
@@ -19,24 +19,24 @@ public final class Stages {
   private long unblocked;
   private @Nullable EntryTimes entry;
 
-  /// A request has arrived.
+  /// Starts timing a request that has just arrived.
   public Stages(Clock clock) {
     this.clock = clock;
     this.arrived = clock.monotonicNanos();
   }
 
-  /// A part of a request's time, in monotonic nanoseconds.
+  /// One stage of a request, in monotonic nanoseconds.
   ///
-  /// @param name `queue` for a thread; `lock` of somebody else, until it was gone; `prepare` a
-  ///   write (latches are waited for there), `commit` it, `apply` it; or `serve`, all in one
+  /// @param name `queue` (waiting for a thread); `lock` (waiting for another transaction's lock);
+  ///   `prepare` (including latch waits), `commit` and `apply` for a write; otherwise `serve`
   public record Stage(String name, long from, long to) {}
 
-  /// That of the request which is being begun on this thread, if there is one.
+  /// The stages of the request being dispatched on this thread, or null.
   public static @Nullable Stages current() {
     return CURRENT.get();
   }
 
-  /// Begins the request's work on this thread.
+  /// Runs `work` with this as [#current].
   public void during(Runnable work) {
     CURRENT.set(this);
     try {
@@ -46,32 +46,32 @@ public final class Stages {
     }
   }
 
-  /// A thread has taken it out of a queue.
+  /// Records that a thread has dequeued the request.
   public void begun() {
     begun = clock.monotonicNanos();
   }
 
-  /// It has waited for somebody else's lock, and does so no more.
+  /// Records the end of a lock wait.
   public void unblocked() {
     unblocked = clock.monotonicNanos();
   }
 
-  /// For how long it has waited for locks.
+  /// The time spent waiting for locks.
   public Duration blocked() {
     return Duration.ofNanos(unblocked == 0 ? 0 : unblocked - Math.max(arrived, begun));
   }
 
-  /// Its write is in that entry, if it is not refused before.
+  /// Records the Raft entry that will carry the write, unless it is rejected first.
   public void writtenIn(EntryTimes one) {
     entry = one;
   }
 
-  /// When it arrived.
+  /// When the request arrived.
   public long arrived() {
     return arrived;
   }
 
-  /// All of them, one after the other without gaps, for a request that is answered at `answered`.
+  /// The consecutive stages of a request whose response was sent at `answered`.
   public List<Stage> until(long answered) {
     var out = new ArrayList<Stage>();
     long since = arrived;

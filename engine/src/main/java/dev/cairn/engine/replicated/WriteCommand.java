@@ -4,21 +4,20 @@ import dev.cairn.engine.ColumnFamily;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a client wants changed in one Region, atomically.
+/// An atomic write to one Region.
 public sealed interface WriteCommand {
-  /// Whether data may be more afterwards than before.
+  /// Whether the command may increase the amount of data.
   boolean addsData();
 
-  /// These changes, in order.
+  /// Applies mutations in order.
   ///
-  /// @param flashback when the flashback began that they are a part of; 0 if they are of none, as
-  ///   nearly all are
+  /// @param flashback the start timestamp of the flashback that they belong to, normally 0
   record Mutate(List<Mutation> mutations, long flashback) implements WriteCommand {
     public Mutate {
       mutations = List.copyOf(mutations);
     }
 
-    /// Of no flashback.
+    /// Creates a write that is not part of a flashback.
     public Mutate(List<Mutation> mutations) {
       this(mutations, 0);
     }
@@ -43,9 +42,8 @@ public sealed interface WriteCommand {
     }
   }
 
-  /// Begins the flashback of `startTs`, or ends it: in between only its own changes are taken.
-  /// Beginning twice is beginning once, and so is ending; one that begins takes the place of
-  /// another.
+  /// Prepares or finishes the flashback of `startTs`. In between, only its own writes are accepted.
+  /// Both steps are idempotent, and a new flashback replaces one in progress.
   record Flashback(long startTs, boolean begins) implements WriteCommand {
     @Override
     public boolean addsData() {
@@ -53,17 +51,14 @@ public sealed interface WriteCommand {
     }
   }
 
-  /// Sets `key` to `value` if its value is `expected` (null: if it has none). Decided while
-  /// applying, where the log has put everything in order; so no other write can come between,
-  /// whatever kind it is.
+  /// Sets `key` to `value` if its current value is `expected` (null means absent). The comparison
+  /// happens at apply time, so no other write of any kind can intervene.
   ///
-  /// @param expected as clients know it, without what `format` puts behind
-  /// @param value as it is stored
-  /// @param format how values are kept
-  /// @param nowSeconds the moment at which the present value counts as there or as ended; it is
-  ///   fixed here, so that all replicas decide alike
-  @SuppressWarnings(
-      "ArrayRecordComponent") // travels once from a request into a log entry, is never compared
+  /// @param expected the user's value, without the metadata of `format`
+  /// @param value the encoded value to store
+  /// @param format the encoding of stored values
+  /// @param nowSeconds the time for the expiry check, fixed so that all replicas agree
+  @SuppressWarnings("ArrayRecordComponent") // only copied into a log entry, never compared
   record CompareAndSwap(
       ColumnFamily family,
       byte[] key,
@@ -72,7 +67,7 @@ public sealed interface WriteCommand {
       RawFormat format,
       long nowSeconds)
       implements WriteCommand {
-    /// Of values that are kept as they are.
+    /// For values in [RawFormat#V1].
     public CompareAndSwap(
         ColumnFamily family, byte[] key, byte @Nullable [] expected, byte[] value) {
       this(family, key, expected, value, RawFormat.V1, 0);
@@ -84,10 +79,8 @@ public sealed interface WriteCommand {
     }
   }
 
-  /// Removes those of `keys` whose value is there but has ended by `nowSeconds`. Decided while
-  /// applying, so that a value put meanwhile stays.
-  ///
-  /// @param format how values are kept
+  /// Deletes those of `keys` that have expired by `nowSeconds`. The check happens at apply time, so
+  /// a value written in the meantime is kept.
   record DeleteExpired(ColumnFamily family, List<byte[]> keys, RawFormat format, long nowSeconds)
       implements WriteCommand {
     public DeleteExpired {

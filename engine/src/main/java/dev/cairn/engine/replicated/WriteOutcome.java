@@ -2,19 +2,19 @@ package dev.cairn.engine.replicated;
 
 import org.jspecify.annotations.Nullable;
 
-/// How a write ended.
+/// The result of a write.
 public sealed interface WriteOutcome {
   /// Committed by a quorum and applied here.
   record Applied() implements WriteOutcome {
-    /// The only one.
+    /// The singleton.
     public static final Applied INSTANCE = new Applied();
   }
 
-  /// A compare-and-swap was decided, after being committed: whether it swapped, and the value
-  /// before it as clients know it (null: none).
-  @SuppressWarnings("ArrayRecordComponent") // read once, into an answer
+  /// The result of a committed compare-and-swap: whether it swapped, and the user's previous value
+  /// (null if absent).
+  @SuppressWarnings("ArrayRecordComponent") // only copied into a response
   record Swapped(boolean swapped, byte @Nullable [] previous) implements WriteOutcome {}
 
-  /// Not served; the error says whether it may have happened all the same.
+  /// The write failed. The error determines whether it may still have happened.
   record Refused(RegionError error) implements WriteOutcome {}
 }

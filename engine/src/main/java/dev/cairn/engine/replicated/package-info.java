@@ -1,6 +1,6 @@
-/// The port between those who speak to clients (raw requests, transactions) and those who keep
-/// Regions: reads and writes addressed to one Region, and how they are refused.
-/// [dev.cairn.engine.replicated.ReplicatedKv] is the port; `store` implements it.
+/// The interface between request handling (raw and transactional) and Region replication: reads and
+/// writes addressed to one Region, and their errors. Start at
+/// [dev.cairn.engine.replicated.ReplicatedKv], which `store` implements.
 @NullMarked
 package dev.cairn.engine.replicated;
 

@@ -3,19 +3,18 @@ package dev.cairn.engine.rocks;
 import org.rocksdb.LRUCache;
 import org.rocksdb.RocksDB;
 
-/// Blocks of files in memory, for one engine or for several of one process. Closed after the
-/// engines that use it. Thread-safe.
+/// A RocksDB block cache, which several engines may share. Close it after them. Thread-safe.
 public final class BlockCache implements AutoCloseable {
   static {
     RocksDB.loadLibrary();
   }
 
-  /// Shares are locked one by one; two cores need few of them, and each must hold whole blocks.
+  /// Each shard has its own lock. Two cores need few shards, and each must fit whole blocks.
   private static final int SHARD_BITS = 3;
 
   private final LRUCache cache;
 
-  /// A cache of so many bytes, not allocated in advance.
+  /// Creates a cache with a capacity of `bytes`, not allocated in advance.
   public BlockCache(long bytes) {
     cache = new LRUCache(bytes, SHARD_BITS);
   }

@@ -5,8 +5,8 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.Engine;
 import java.util.Arrays;
 
-/// RocksDB has no word for the end of the key space, so there is a key that lies behind every legal
-/// one.
+/// Converts key ranges to RocksDB bounds. RocksDB cannot express an unbounded end, so a key greater
+/// than every valid key stands in for it.
 final class Bounds {
   private static final byte[] AFTER_ALL = new byte[Engine.KEY_BYTES_MAX + 1];
 
@@ -16,7 +16,7 @@ final class Bounds {
 
   private Bounds() {}
 
-  /// The end of the range as a key; not to be changed.
+  /// The exclusive end key of the range. Must not be modified.
   static byte[] endOf(KeyRange range) {
     return range.end().isEmpty() ? AFTER_ALL : range.end().bytes();
   }

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/// What RocksDB's failures mean to a person, and the first failed write, after which nothing is
-/// written any more. Thread-safe.
+/// Maps RocksDB errors to [CairnException]s, and remembers the first write failure, after which all
+/// writes are rejected. Thread-safe.
 final class Failures {
   private static final Pattern FILE =
       Pattern.compile("\\b(\\d{6,}\\.(?:sst|log)|MANIFEST-\\d+|CURRENT)\\b");
@@ -24,21 +24,21 @@ final class Failures {
     this.directory = directory;
   }
 
-  /// What is thrown for a read, or for anything that leaves the engine as it was.
+  /// Maps the failure of an operation that does not modify the engine.
   CairnException of(String doing, RocksDBException cause) {
     return of(doing, cause.getStatus(), String.valueOf(cause.getMessage()), cause);
   }
 
-  /// What is thrown for a write; the first one is kept.
+  /// Maps a write failure, and remembers it if it is the first.
   CairnException ofWrite(String doing, RocksDBException cause) {
     CairnException failure = of(doing, cause);
     keep(failure);
     return failure;
   }
 
-  /// A file that was brought here could not be read: the engine is as it was.
+  /// Maps a failure to read an external SST file. The engine is unchanged.
   CairnException ofForeignFile(Path file, RocksDBException cause) {
-    CairnException failure = of("take over " + file, cause);
+    CairnException failure = of("ingest " + file, cause);
     if (failure.code() == ErrorCode.FILE_CORRUPT || failure.code() == ErrorCode.BUG) {
       return new CorruptionException(
           file, offset(cause), String.valueOf(cause.getMessage()), cause);
@@ -57,7 +57,7 @@ final class Failures {
     if (first != null) {
       throw new CairnException(
           first.code(),
-          "the engine in " + directory + " writes no more since a write failed",
+          "the engine in " + directory + " rejects writes after an earlier write failure",
           first);
     }
   }

@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.Objects;
 import org.rocksdb.ColumnFamilyHandle;
 
-/// RocksDB's handles of our families. Closed before the database.
+/// The RocksDB handles of the column families. Close them before the database.
 final class Families implements AutoCloseable {
   private final Map<ColumnFamily, ColumnFamilyHandle> handles = new EnumMap<>(ColumnFamily.class);
   private final List<ColumnFamilyHandle> all;
 
-  /// In the order of [ColumnFamily].
+  /// Takes the handles in the order of [ColumnFamily].
   Families(List<ColumnFamilyHandle> inOrder) {
     all = List.copyOf(inOrder);
     ColumnFamily[] names = ColumnFamily.values();

@@ -6,11 +6,11 @@ import org.rocksdb.AbstractEventListener;
 import org.rocksdb.FlushJobInfo;
 import org.rocksdb.RocksDB;
 
-/// Passes on flushes, from RocksDB's own threads. A flush of several families is told once a
-/// family, after all of them are durable.
+/// Forwards flush events on RocksDB's threads. An atomic flush is reported once per column family,
+/// after all of them are durable.
 ///
-/// Failures in the background are not listened for: the binding knows only some of their reasons
-/// and throws at the others (11.8.1). RocksDB keeps them, and fails the next write with them.
+/// It does not listen for background errors: the Java binding (11.8.1) throws on reasons that it
+/// does not know. RocksDB remembers those errors and fails the next write with them.
 final class FlushListener extends AbstractEventListener {
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 

@@ -6,7 +6,7 @@ import java.util.TreeMap;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/// RocksDB's properties under our names.
+/// Reads RocksDB properties for [dev.cairn.engine.Engine#statistics].
 final class Numbers {
   private Numbers() {}
 
@@ -38,7 +38,7 @@ final class Numbers {
             Long.parseLong(db.getProperty(families.of(family), "rocksdb.num-files-at-level0")));
       }
     } catch (RocksDBException e) {
-      throw failures.of("ask for statistics", e);
+      throw failures.of("read statistics", e);
     }
     return numbers;
   }

@@ -15,7 +15,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
 import org.rocksdb.Status;
 
-/// Reads the database as one set of read options sees it. Owns the options. Thread-safe.
+/// Reads the database with one set of read options, which it owns. Thread-safe.
 final class Reader implements Reads, AutoCloseable {
   private final RocksDB db;
   private final Families families;

@@ -11,11 +11,11 @@ import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/// Pushes deletions down to where the data lies that they delete: by itself RocksDB does that only
-/// when writes follow, and there are none while the disk is full.
+/// Compacts tombstones to free disk space. RocksDB does this by itself only when more writes
+/// arrive, and there are none while the disk is full.
 ///
-/// Only files with deletions, and what they overlap below, are rewritten, file by file; so little
-/// more is on disk meanwhile than one compaction writes.
+/// It compacts one file with tombstones at a time, with the files that it overlaps below, so it
+/// needs little more temporary space than one compaction.
 final class Reclaim {
   private Reclaim() {}
 

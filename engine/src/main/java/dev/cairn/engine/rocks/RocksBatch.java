@@ -8,8 +8,8 @@ import dev.cairn.engine.PutListeners;
 import dev.cairn.engine.WriteBatch;
 import org.rocksdb.RocksDBException;
 
-/// A batch in RocksDB's memory: a call into it per change is cheaper than building the bytes in
-/// Java. Thread: one.
+/// A native RocksDB write batch. One JNI call per change is cheaper than encoding the batch in
+/// Java. Not thread-safe.
 final class RocksBatch implements WriteBatch {
   private final Families families;
   private final Failures failures;
@@ -54,7 +54,7 @@ final class RocksBatch implements WriteBatch {
     try {
       batch.deleteRange(families.of(family), range.start().bytes(), Bounds.endOf(range));
     } catch (RocksDBException e) {
-      throw failures.of("add a deletion of a range to a batch", e);
+      throw failures.of("add a range deletion to a batch", e);
     }
     count++;
   }
@@ -93,6 +93,6 @@ final class RocksBatch implements WriteBatch {
   static void checkKey(byte[] key) {
     Invariant.check(
         key.length <= Engine.KEY_BYTES_MAX,
-        () -> "a key of " + key.length + " bytes, more than " + Engine.KEY_BYTES_MAX);
+        () -> "key of " + key.length + " bytes exceeds the limit of " + Engine.KEY_BYTES_MAX);
   }
 }

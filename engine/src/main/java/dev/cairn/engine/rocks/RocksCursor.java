@@ -13,7 +13,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
-/// RocksDB keeps the bounds by address, so the slices live as long as the iterator. Thread: one.
+/// A [Cursor] over a RocksDB iterator. RocksDB keeps pointers to the bounds, so the slices must
+/// live as long as the iterator. Not thread-safe.
 final class RocksCursor implements Cursor {
   private static final ByteBuffer NOTHING = ByteBuffer.allocateDirect(0);
 
@@ -41,7 +42,7 @@ final class RocksCursor implements Cursor {
     openCursors.incrementAndGet();
   }
 
-  /// Takes over `options`.
+  /// Takes ownership of `options`.
   static RocksCursor open(
       RocksDB db, ColumnFamilyHandle family, ReadOptions options, KeyRange range, Reader reader) {
     Slice lower = range.start().isEmpty() ? null : new Slice(range.start().bytes());
@@ -134,20 +135,20 @@ final class RocksCursor implements Cursor {
     openCursors.decrementAndGet();
   }
 
-  /// The end of the range and a broken block look the same until the status is asked for.
+  /// Only the status distinguishes the end of the range from a corrupt block.
   private boolean arrived() {
     valid = iterator.isValid();
     if (!valid) {
       try {
         iterator.status();
       } catch (RocksDBException e) {
-        throw reader.failure("walk a range", e);
+        throw reader.failure("scan a range", e);
       }
     }
     return valid;
   }
 
   private void checkValid() {
-    Invariant.check(valid, "the cursor does not stand on a pair");
+    Invariant.check(valid, "the cursor is not positioned on a key");
   }
 }

@@ -34,14 +34,14 @@ import org.rocksdb.SstFileReader;
 import org.rocksdb.Status;
 import org.rocksdb.WriteOptions;
 
-/// An engine on RocksDB. Without a log of its own, all families are flushed together, so that a
-/// crash leaves them as of one moment.
+/// An [Engine] on RocksDB. Without a write-ahead log, all column families are flushed atomically,
+/// so they are consistent after a crash.
 public final class RocksEngine implements Engine {
   static {
     RocksDB.loadLibrary();
   }
 
-  /// One flush is enough where nobody writes into the range any more.
+  /// One flush suffices if nothing writes to the range any more.
   private static final int INGEST_ATTEMPTS = 10;
 
   private final Path directory;
@@ -62,7 +62,7 @@ public final class RocksEngine implements Engine {
   private final Reader cachedReader;
   private volatile boolean closed;
 
-  /// Loads RocksDB itself, which takes a while. Whoever needs it meanwhile waits for it.
+  /// Loads the native library, which is slow. Other threads that need it wait for it.
   public static void load() {
     RocksDB.loadLibrary();
   }
@@ -89,13 +89,13 @@ public final class RocksEngine implements Engine {
   }
 
   /// Opens the engine in `directory` and creates it if there is none; the parent directory must
-  /// exist. Throws [dev.cairn.base.error.CairnException]: DATA_DIR_IN_USE if somebody has it open,
+  /// exist. Throws [dev.cairn.base.error.CairnException]: DATA_DIR_IN_USE if it is already open,
   /// FILE_CORRUPT, DISK_FULL or DISK_FAILED.
   public static RocksEngine open(Path directory, RocksOptions options) {
     return open(directory, options, new BlockCache(options.blockCacheBytes()), true);
   }
 
-  /// The same with a block cache that is shared with other engines, and stays the caller's.
+  /// The same with a shared block cache, which the caller must close.
   public static RocksEngine open(Path directory, RocksOptions options, BlockCache shared) {
     return open(directory, options, shared, false);
   }
@@ -173,7 +173,7 @@ public final class RocksEngine implements Engine {
     checkWritable();
     Invariant.check(
         batch instanceof RocksBatch mine && mine.belongsTo(families),
-        "a batch of another engine was given to be written");
+        "the batch belongs to another engine");
     if (batch.count() == 0) {
       return;
     }
@@ -234,7 +234,7 @@ public final class RocksEngine implements Engine {
     try {
       Reclaim.run(db, families);
     } catch (RocksDBException e) {
-      throw failures.ofWrite("give back what was deleted", e);
+      throw failures.ofWrite("compact deleted data", e);
     }
   }
 
@@ -287,13 +287,12 @@ public final class RocksEngine implements Engine {
         flush();
       }
     } catch (RocksDBException e) {
-      throw failures.ofWrite("take over " + names, e);
+      throw failures.ofWrite("ingest " + names, e);
     }
   }
 
-  /// False if something in memory lies in the range of the files. It has to be flushed first, and
-  /// not by RocksDB itself: that would keep all writes waiting meanwhile, and gets into a deadlock
-  /// with other flushes.
+  /// Returns false if a memtable overlaps the files, so that the caller flushes first. A flush by
+  /// the ingest itself would block all writes and can deadlock with other flushes.
   private boolean takesOver(
       ColumnFamily family, List<String> files, IngestExternalFileOptions options, int attempt)
       throws RocksDBException {
@@ -312,8 +311,8 @@ public final class RocksEngine implements Engine {
     }
   }
 
-  /// RocksDB would take a damaged file over and notice when it is read; and it tells nobody of
-  /// keys.
+  /// Verifies the file and reports its keys. RocksDB would ingest a corrupt file and fail only on a
+  /// later read.
   private void look(String file, @Nullable PutListener listener) {
     try (var plain = new Options();
         var reader = new SstFileReader(plain)) {
@@ -343,7 +342,7 @@ public final class RocksEngine implements Engine {
     try (Checkpoint checkpoint = Checkpoint.create(db)) {
       checkpoint.createCheckpoint(to.toString());
     } catch (RocksDBException e) {
-      throw failures.of("copy the engine to " + to, e);
+      throw failures.of("write a checkpoint to " + to, e);
     }
   }
 
@@ -361,7 +360,12 @@ public final class RocksEngine implements Engine {
     int open = openCursors.get();
     Invariant.check(
         open == 0,
-        () -> "the engine in " + directory + " is closed under " + open + " cursors or snapshots");
+        () ->
+            "the engine in "
+                + directory
+                + " was closed with "
+                + open
+                + " open cursors or snapshots");
     closed = true;
     reader.close();
     cachedReader.close();
@@ -378,7 +382,7 @@ public final class RocksEngine implements Engine {
 
   @Override
   public String toString() {
-    return "RocksDB in " + directory + (options.walled() ? " with a log" : "");
+    return "RocksDB in " + directory + (options.walled() ? " with a WAL" : "");
   }
 
   private void checkOpen() {

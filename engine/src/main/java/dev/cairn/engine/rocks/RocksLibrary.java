@@ -5,18 +5,17 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
-/// RocksDB's native library, which is part of its jar. A process that finds it on
-/// `java.library.path` under its name takes it from there; any other unpacks it for itself each
-/// time it starts, which takes a while.
+/// Gives access to RocksDB's native library inside its jar. A process that finds the library on
+/// `java.library.path` loads it from there; otherwise it unpacks it at every start, which is slow.
 public final class RocksLibrary {
   private RocksLibrary() {}
 
-  /// The name of the file, for this machine.
+  /// The library's file name on this platform.
   public static String fileName() {
     return Environment.getJniLibraryFileName("rocksdb");
   }
 
-  /// What is in it, to be closed by the caller; null if the jar has none for this machine.
+  /// Opens the library's content; the caller closes it. Null if the jar has none for this platform.
   public static @Nullable InputStream open() {
     return RocksDB.class.getResourceAsStream("/" + fileName());
   }

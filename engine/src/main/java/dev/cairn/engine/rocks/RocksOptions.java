@@ -1,14 +1,14 @@
 package dev.cairn.engine.rocks;
 
-/// What an engine may take of the machine, and whether it logs its writes itself.
+/// The resource limits and durability mode of a [RocksEngine].
 ///
-/// @param walled true: an own write-ahead log, synced at every write, for those that have no Raft
-///   log of their own behind them; false: writes are durable only once flushed
-/// @param blockCacheBytes blocks of files kept in memory; ignored when a [BlockCache] is shared
-/// @param memtableBytes writes kept in memory over all families before they are flushed, charged to
-///   the block cache; while a flush is under way as much again may be in use
-/// @param openFilesMax files that are kept open at once
-/// @param backgroundJobsMax flushes and compactions at once
+/// @param walled whether to use a write-ahead log, synced on every write, for users without a Raft
+///   log; otherwise writes are durable only once flushed
+/// @param blockCacheBytes the block cache size; ignored when a [BlockCache] is shared
+/// @param memtableBytes the total memtable size that triggers a flush, charged to the block cache;
+///   usage may double during a flush
+/// @param openFilesMax the maximum number of open files
+/// @param backgroundJobsMax the maximum number of concurrent flushes and compactions
 public record RocksOptions(
     boolean walled,
     long blockCacheBytes,
@@ -20,32 +20,32 @@ public record RocksOptions(
   public RocksOptions {
     if (blockCacheBytes < MEBIBYTE || memtableBytes < MEBIBYTE) {
       throw new IllegalArgumentException(
-          "block cache (%d bytes) and memtables (%d bytes) need 1 MiB each at least"
+          "block cache (%d bytes) and memtables (%d bytes) must each be at least 1 MiB"
               .formatted(blockCacheBytes, memtableBytes));
     }
     if (openFilesMax < 32 || backgroundJobsMax < 2) {
       throw new IllegalArgumentException(
-          "open files (%d) must be 32 at least, background jobs (%d) 2"
+          "open files (%d) must be at least 32, and background jobs (%d) at least 2"
               .formatted(openFilesMax, backgroundJobsMax));
     }
   }
 
-  /// For a store, whose log is the Raft log.
+  /// Options without a write-ahead log, for a store, which relies on its Raft log.
   public static RocksOptions unwalled() {
     return new RocksOptions(false, 64 * MEBIBYTE, 32 * MEBIBYTE, 512, 2);
   }
 
-  /// For small state that must be durable write by write.
+  /// Options for small state where every write must be durable.
   public static RocksOptions withWal() {
     return new RocksOptions(true, 8 * MEBIBYTE, 8 * MEBIBYTE, 128, 2);
   }
 
-  /// The same with another block cache.
+  /// A copy with another block cache size.
   public RocksOptions withBlockCacheBytes(long bytes) {
     return new RocksOptions(walled, bytes, memtableBytes, openFilesMax, backgroundJobsMax);
   }
 
-  /// The same with other memtables.
+  /// A copy with another memtable size.
   public RocksOptions withMemtableBytes(long bytes) {
     return new RocksOptions(walled, blockCacheBytes, bytes, openFilesMax, backgroundJobsMax);
   }

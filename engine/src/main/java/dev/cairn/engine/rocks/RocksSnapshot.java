@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// A sequence number that RocksDB keeps readable until this is closed. Thread-safe.
+/// A RocksDB snapshot, which pins a sequence number until it is closed. Thread-safe.
 final class RocksSnapshot implements Snapshot {
   private final Reader reader;
   private final Runnable release;

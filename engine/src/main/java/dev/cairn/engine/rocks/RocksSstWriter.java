@@ -12,10 +12,9 @@ import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileWriter;
 
-/// Writes files that other stores, and other readers of RocksDB's format, can take over. Thread:
-/// one.
+/// Writes SST files that other stores and other RocksDB readers can ingest. Not thread-safe.
 final class RocksSstWriter implements SstWriter {
-  /// What every RocksDB since 6.6 reads, TiKV's among them.
+  /// Readable by RocksDB 6.6 and later, including TiKV's.
   private static final int FORMAT_VERSION = 5;
 
   private final Path file;
@@ -62,7 +61,7 @@ final class RocksSstWriter implements SstWriter {
     try {
       return writer.fileSize();
     } catch (RocksDBException e) {
-      throw failures.of("ask for the size of " + file, e);
+      throw failures.of("read the size of " + file, e);
     }
   }
 

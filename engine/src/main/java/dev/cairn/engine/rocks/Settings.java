@@ -18,34 +18,35 @@ import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBufferManager;
 
-/// Our options in RocksDB's words. Owns the native objects; closed after the database.
+/// Builds the native RocksDB options from [RocksOptions] and owns them. Close it after the
+/// database.
 final class Settings implements AutoCloseable {
   private static final long MEBIBYTE = 1 << 20;
   static final int BLOCK_BYTES = 8 << 10;
   static final int BLOOM_BITS_PER_KEY = 10;
 
-  /// Every so many keys one of an index is whole, and the others leave out what they share with the
-  /// one before. The index is smaller then, and a look into a large one waits less for memory.
+  /// Index keys between restart points are prefix-compressed. The smaller index causes fewer CPU
+  /// cache misses on lookup.
   private static final int INDEX_RESTART_INTERVAL = 8;
 
-  /// 6 and later also notice a block that was written to the wrong place.
+  /// Version 6 and later also detect a block written at the wrong offset.
   private static final int OWN_FORMAT_VERSION = 6;
 
-  /// A file where so many of so many pairs in a row, or such a part of all, are deletions is
-  /// compacted on its own: otherwise what they delete stays until somebody writes there again.
+  /// A file with this many tombstones in a window of consecutive keys, or this overall ratio, is
+  /// marked for compaction. Otherwise deleted data stays until the range is written again.
   private static final int DELETIONS_WINDOW = 32_768;
 
   private static final int DELETIONS_IN_WINDOW = 10_000;
   private static final double DELETIONS_RATIO = 0.3;
 
-  /// Of a memtable: some 16 bits for each pair of 200 bytes.
+  /// The bloom filter's share of a memtable: about 16 bits per 200-byte pair.
   private static final double MEMTABLE_FILTER_RATIO = 0.01;
 
   private static final int ARENA_BLOCKS = 8;
   private static final long ARENA_BLOCK_BYTES_MAX = 8 * MEBIBYTE;
 
-  /// By level, the last for all below. What has just been written is little, and soon written
-  /// again.
+  /// Compression by level; the last applies to all lower levels. The top levels are small and soon
+  /// rewritten.
   private static final List<CompressionType> COMPRESSION =
       List.of(
           CompressionType.NO_COMPRESSION,
@@ -61,8 +62,8 @@ final class Settings implements AutoCloseable {
   private final ColumnFamilyOptions family;
 
   Settings(RocksOptions options, BlockCache cache, AbstractEventListener listener) {
-    // What memtables take is charged to the block cache, so that both share one bound. The cache is
-    // not strict: a strict one fails reads while it is full of blocks in use, which are few.
+    // Memtables are charged to the block cache so that both share one limit. The limit is not
+    // strict, as a strict cache fails reads when it is full of pinned blocks, which are few.
     memtables = new WriteBufferManager(options.memtableBytes(), cache.cache());
     database = database(options, memtables, listener);
     family = family(options, cache);
@@ -96,7 +97,7 @@ final class Settings implements AutoCloseable {
             .setWriteBufferManager(memtables)
             .setBytesPerSync(MEBIBYTE)
             .setAvoidUnnecessaryBlockingIO(true)
-            // The first failure of a write is final: see Failures.
+            // The first write failure is permanent: the engine rejects all later writes.
             .setMaxBgErrorResumeCount(0)
             .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
             .setKeepLogFileNum(2)
@@ -104,8 +105,8 @@ final class Settings implements AutoCloseable {
             .setStatsDumpPeriodSec(0)
             .setStatsPersistPeriodSec(0);
     if (options.walled()) {
-      // A record cut off at the end was never acknowledged; anything else wrong with the log was,
-      // and is refused.
+      // A truncated last record was never acknowledged. Any other WAL corruption may affect
+      // acknowledged writes and fails the open.
       settings
           .setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords)
           .setMaxTotalWalSize(options.memtableBytes());
@@ -126,7 +127,7 @@ final class Settings implements AutoCloseable {
             .setIndexBlockRestartInterval(INDEX_RESTART_INTERVAL)
             .setFilterPolicy(bloom)
             .setOptimizeFiltersForMemory(true);
-    // Only these options can hold a collector, and hand it on.
+    // Only Options accepts a collector; ColumnFamilyOptions copies it from there.
     try (var withCollector = new Options()) {
       withCollector.setTablePropertiesCollectorFactory(List.of(deletions));
       return family(new ColumnFamilyOptions(withCollector), table, options);
@@ -140,9 +141,9 @@ final class Settings implements AutoCloseable {
         .setCompressionPerLevel(COMPRESSION)
         .setWriteBufferSize(memtable)
         .setMaxWriteBufferNumber(3)
-        // Large enough for huge pages, where malloc asks for them: keys are looked up all over it.
+        // Large enough for huge pages, if malloc uses them, as lookups access the arena randomly.
         .setArenaBlockSize(Math.min(ARENA_BLOCK_BYTES_MAX, memtable / ARENA_BLOCKS))
-        // Most keys that are read are not in a memtable: the filter spares the search.
+        // Most keys that are read are not in a memtable; the filter avoids searching it.
         .setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_RATIO)
         .setMemtableWholeKeyFiltering(true)
         .setTargetFileSizeBase(32 * MEBIBYTE)

@@ -7,8 +7,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 import org.rocksdb.SstFileReaderIterator;
 
-/// The pairs of one of RocksDB's sorted files (SST) that somebody else has made, in order. Stands
-/// before the first one. Thread: one.
+/// Iterates in order over the pairs of an external SST file, starting before the first. Not
+/// thread-safe.
 public final class SortedPairs implements AutoCloseable {
   private final Path file;
   private final Failures failures;
@@ -30,7 +30,7 @@ public final class SortedPairs implements AutoCloseable {
     }
   }
 
-  /// Throws [dev.cairn.base.error.CorruptionException] if it is none.
+  /// Opens `file`. Throws [dev.cairn.base.error.CorruptionException] if it is not a valid SST file.
   public static SortedPairs open(Path file) {
     var failures = new Failures(file);
     try {
@@ -40,8 +40,8 @@ public final class SortedPairs implements AutoCloseable {
     }
   }
 
-  /// Goes on to the next pair; false if there is none. Throws
-  /// [dev.cairn.base.error.CorruptionException] if the file is damaged there.
+  /// Moves to the next pair; false at the end. Throws [dev.cairn.base.error.CorruptionException] if
+  /// the file is corrupt there.
   public boolean next() {
     if (isBegun) {
       pairs.next();
@@ -60,7 +60,7 @@ public final class SortedPairs implements AutoCloseable {
     }
   }
 
-  /// As it is in the file.
+  /// The current key, as stored in the file.
   public byte[] key() {
     return pairs.key();
   }

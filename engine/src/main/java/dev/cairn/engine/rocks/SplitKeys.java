@@ -10,28 +10,28 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Cuts a range into parts of roughly the same size.
+/// Finds keys that split a range into parts of roughly equal size.
 ///
-/// A range of few pairs is walked and cut exactly. Of a larger one, each cut is found by bisection:
-/// the key halfway between two that exist, snapped to the next one that exists, is asked how much
-/// lies before it. A cut costs at most [#STEPS_MAX] steps of a seek and a size each, whatever the
-/// size of the range.
+/// A small range is scanned and split exactly. In a larger one, each split key is found by
+/// bisection: take the midpoint of two existing keys, seek to the next existing key, and estimate
+/// the size before it. A split key costs at most [#STEPS_MAX] seeks and size estimates, however
+/// large the range.
 final class SplitKeys {
-  /// More pairs than this are not walked.
+  /// The maximum number of pairs to scan.
   private static final int WALKED_PAIRS_MAX = 4096;
 
-  /// More bytes of keys and values than this are not walked.
+  /// The maximum bytes of keys and values to scan.
   private static final long WALKED_BYTES_MAX = 4 << 20;
 
-  /// Half of the key space goes at every step: enough for keys that differ in 12 bytes.
+  /// Each step halves the key space, so this resolves keys that differ within 12 bytes.
   private static final int STEPS_MAX = 96;
 
-  /// A cut may be off by this fraction of a part.
+  /// A split key may be off by the size of a part divided by this.
   private static final int NEAR_ENOUGH = 16;
 
   private SplitKeys() {}
 
-  /// `cursor` walks `range`; `sizeOf` tells roughly how many bytes lie in a range.
+  /// `cursor` iterates over `range`; `sizeOf` estimates the size of a range in bytes.
   static List<byte[]> find(
       Cursor cursor, KeyRange range, int parts, ToLongFunction<KeyRange> sizeOf) {
     if (parts < 2 || !cursor.seekToFirst()) {
@@ -42,7 +42,7 @@ final class SplitKeys {
     return exact != null ? exact : bisect(cursor, first, range, parts, sizeOf);
   }
 
-  /// The cuts, if the range is small enough to see all of it.
+  /// The exact split keys, or null if the range is too large to scan.
   private static @Nullable List<byte[]> walk(Cursor cursor, int parts) {
     var keys = new ArrayList<byte[]>();
     var ends = new ArrayList<Long>();
@@ -100,7 +100,7 @@ final class SplitKeys {
       }
       byte[] found = cursor.key();
       if (Arrays.compareUnsigned(found, above) >= 0) {
-        // Nothing lies in the upper half: the last key of the lower one bounds the rest.
+        // The upper half is empty, so continue from the last key of the lower half.
         if (!cursor.seekForPrevious(middle)) {
           break;
         }
@@ -123,7 +123,7 @@ final class SplitKeys {
     return above;
   }
 
-  /// A key about halfway, as numbers of as many digits as the longer key and two more have.
+  /// The approximate midpoint of two keys, read as numbers two bytes longer than the longer key.
   private static byte[] between(byte[] below, byte[] above) {
     int digits = Math.max(below.length, above.length) + 2;
     BigInteger sum =
@@ -140,9 +140,7 @@ final class SplitKeys {
     return Math.round((double) total * part / parts);
   }
 
-  /// @param start where the range starts
-  /// @param slack how far off a cut may be, in bytes
-  /// @param sizeOf tells roughly how many bytes lie in a range
+  /// Estimates the bytes from `start` to a key. A split key may be off by `slack` bytes.
   private record Goal(Key start, long slack, ToLongFunction<KeyRange> sizeOf) {
     long bytesBefore(byte[] key) {
       return sizeOf.applyAsLong(new KeyRange(start, Key.of(key)));

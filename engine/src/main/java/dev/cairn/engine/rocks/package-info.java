@@ -1,9 +1,9 @@
-/// The real engine: [dev.cairn.engine.rocks.RocksEngine] on RocksDB's Java interface, the only
-/// package that knows of it.
+/// The production engine, [dev.cairn.engine.rocks.RocksEngine]. Only this package uses RocksDB's
+/// Java API.
 ///
-/// Everything native that is opened here is closed here: the engine owns its options, a snapshot
-/// and a cursor own theirs, and closing an engine under an open cursor is refused, because RocksDB
-/// would crash the process.
+/// Every native object is closed by its owner here: the engine, snapshots and cursors each own
+/// their options. Closing an engine with an open cursor is rejected, because RocksDB would crash
+/// the process.
 @NullMarked
 package dev.cairn.engine.rocks;
 

@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What is this engine's own; everything else is in the contract that all engines share.
+/// Tests specific to the in-memory engine. The shared engine contract covers the rest.
 final class MemoryEngineTest {
   private final Disk disk = SystemEnv.create().disk();
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The tree beside a sorted map, and its height, which nobody else sees.
+/// Compares the tree with a sorted map and checks that it stays balanced.
 final class TreeTest {
   private static final int STEPS = 3_000;
 
@@ -111,7 +111,7 @@ final class TreeTest {
     return pair == null ? null : Key.of(pair.key);
   }
 
-  /// What AVL promises.
+  /// The AVL height bound.
   private static int heightMax(long count) {
     return (int) Math.ceil(1.45 * Math.log(count + 2.0) / Math.log(2));
   }

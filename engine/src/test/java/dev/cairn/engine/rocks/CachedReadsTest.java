@@ -13,8 +13,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A cached read must give the right answer or none. Older RocksDB releases returned an empty value
-/// for some misses.
+/// A cached read must return the correct value or miss. Older RocksDB releases returned an empty
+/// value for some misses.
 final class CachedReadsTest {
   private static final int KEYS = 8_000;
   private static final ColumnFamily FAMILY = ColumnFamily.DEFAULT;
@@ -46,7 +46,7 @@ final class CachedReadsTest {
     }
   }
 
-  /// With more files than may be open, and newer versions in other files than the old ones.
+  /// Uses more files than may be open, with old and new versions of a key in different files.
   @Test
   void aPartlyCachedEngineNeverSkipsOrOutdatesAPair(@TempDir Path directory) {
     try (var engine =

@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What is RocksDB's own; everything else is in the contract that all engines share.
+/// Tests specific to the RocksDB engine. The shared engine contract covers the rest.
 final class RocksEngineTest {
   @TempDir Path directory;
 
@@ -46,7 +46,7 @@ final class RocksEngineTest {
       fill(engine);
       engine.flush();
       long full = engine.statistics().getOrDefault("sst_bytes", 0L);
-      // RocksDB may compact by itself at any time; what a snapshot sees it has to keep.
+      // RocksDB may compact at any time, but must keep what a snapshot sees.
       try (Snapshot before = engine.snapshot();
           WriteBatch batch = engine.batch()) {
         batch.deleteRange(DEFAULT, KeyRange.ALL);
@@ -61,8 +61,8 @@ final class RocksEngineTest {
     }
   }
 
-  /// RocksDB itself, told to flush what is in the way of a file, fails or never returns where
-  /// others flush too.
+  /// If the ingest itself flushes an overlapping memtable, RocksDB fails or hangs during concurrent
+  /// flushes.
   @Test
   void filesAreTakenOverWhileOthersWriteAndFlush() throws InterruptedException {
     var done = new AtomicBoolean();
@@ -218,7 +218,7 @@ final class RocksEngineTest {
       Files.move(directory.resolve("elsewhere"), home);
       assertThatThrownBy(() -> put(engine, "b", "2"))
           .satisfies(RocksEngineTest::saysDiskFailed)
-          .hasMessageContaining("writes no more")
+          .hasMessageContaining("rejects writes")
           .cause()
           .satisfies(RocksEngineTest::saysDiskFailed);
       assertThatThrownBy(engine::flush).satisfies(RocksEngineTest::saysDiskFailed);
@@ -237,7 +237,7 @@ final class RocksEngineTest {
           engine.flush();
           readAll(engine);
           assertThat(cache.usedBytes()).isGreaterThan(before);
-          // A flush gives back in the background what its memtable was charged to the cache.
+          // A flush releases its memtable's block cache charge asynchronously.
           await()
               .untilAsserted(() ->
                   assertThat(engine.statistics())

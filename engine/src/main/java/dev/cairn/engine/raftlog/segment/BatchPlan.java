@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Walks through a batch before it is written, as if each change had happened: refuses what the log
-/// must not hold, and decides what each truncation comes to, because replay, which may start in the
-/// middle of a group's history, could not. For the holder of the write lock.
+/// Dry-runs a batch before it is written. Rejects invalid appends and resolves the mode of each
+/// truncation, which replay cannot do because it may start in the middle of a group's history.
+/// Requires the write lock.
 final class BatchPlan {
   private final Map<Long, GroupLog> groups;
   private final Map<Long, Outlook> outlooks = new HashMap<>();
@@ -19,7 +19,7 @@ final class BatchPlan {
     this.groups = groups;
   }
 
-  /// Checks the changes, and writes the decisions into the batch's body.
+  /// Validates the changes and writes the truncation modes into the encoded batch.
   void decide(SegmentBatch batch) {
     for (Change change : batch.changes()) {
       switch (change) {
@@ -41,7 +41,7 @@ final class BatchPlan {
     return outlooks.computeIfAbsent(group, id -> new Outlook(id, groups.get(id)));
   }
 
-  /// One group as it will be.
+  /// The state of one group after the changes seen so far.
   private static final class Outlook {
     private final long id;
     private @Nullable GroupLog present;
@@ -49,8 +49,8 @@ final class BatchPlan {
     private long truncatedTerm;
     private long lastIndex;
 
-    /// What the batch appended so far. The newest run that contains an index is the one that holds
-    /// it, because an append ends the log at its last entry.
+    /// The batch's appends so far. The newest run that contains an index wins, because an append
+    /// discards everything after its last entry.
     private final List<List<LogEntry>> runs = new ArrayList<>(1);
 
     Outlook(long id, @Nullable GroupLog present) {

@@ -5,8 +5,8 @@ import dev.cairn.engine.raftlog.HardStateRecord;
 import dev.cairn.engine.raftlog.LogEntry;
 import java.util.Arrays;
 
-/// Encodes the records of one batch ([SegmentFormat]) behind room for the batch's header. For one
-/// thread; offsets count from the beginning of the batch.
+/// Encodes the records of one batch ([SegmentFormat]), leaving space for the batch header. Offsets
+/// are relative to the start of the batch. Not thread-safe.
 final class Body {
   private static final int RETAINED_MAX = 4 << 20;
 
@@ -18,7 +18,7 @@ final class Body {
     return bytes;
   }
 
-  /// Where the next record begins; the length of the batch so far.
+  /// The length of the batch so far, which is the offset of the next record.
   int end() {
     return end;
   }
@@ -43,7 +43,7 @@ final class Body {
     long needed = end + length;
     Invariant.check(
         needed <= SegmentFormat.BATCH_BODY_MAX,
-        () -> "a batch of the Raft log would grow to " + needed + " bytes");
+        () -> "Raft log batch is too large: " + needed + " bytes");
     if (needed > bytes.length) {
       bytes = Arrays.copyOf(bytes, (int) Math.max(needed, bytes.length * 2L));
     }
@@ -60,7 +60,7 @@ final class Body {
     return at;
   }
 
-  /// Begins a record of entries, `kind` being how they meet what is there; the entries follow.
+  /// Starts an entries record of `kind` APPEND or REWRITTEN. The entries must follow.
   int entriesHeader(byte kind, long group, long first, int count) {
     int at = record(kind, group, SegmentFormat.ENTRIES_HEADER);
     SegmentFormat.putLong(bytes, at + 9, first);
@@ -68,12 +68,12 @@ final class Body {
     return at;
   }
 
-  /// One entry of a record begun before; returns its offset.
+  /// Adds an entry to the current record and returns its offset.
   int entry(long group, LogEntry entry) {
     byte[] data = entry.data();
     Invariant.check(
         data.length <= SegmentFormat.ENTRY_DATA_MAX,
-        () -> "an entry of group " + group + " has " + data.length + " bytes");
+        () -> "entry of group " + group + " is too large: " + data.length + " bytes");
     int at = room(SegmentFormat.ENTRY_HEADER + (long) data.length);
     SegmentFormat.putInt(bytes, at, data.length);
     SegmentFormat.putLong(bytes, at + 8, entry.term());
@@ -84,7 +84,7 @@ final class Body {
     return at;
   }
 
-  /// One entry as it stands in a segment, header and all; returns its offset.
+  /// Copies an encoded entry, including its header, and returns its offset.
   int rawEntry(byte[] from, int at, int length) {
     int to = room(length);
     System.arraycopy(from, at, bytes, to, length);
@@ -107,7 +107,7 @@ final class Body {
     return at;
   }
 
-  /// Says what a truncation encoded before comes to.
+  /// Sets the mode of the truncate record at offset `at`.
   void decideTruncate(int at, byte how) {
     bytes[at + 9] = how;
   }
@@ -115,7 +115,7 @@ final class Body {
   int note(long group, byte[] note) {
     Invariant.check(
         note.length <= SegmentFormat.NOTE_MAX,
-        () -> "the note of group " + group + " has " + note.length + " bytes");
+        () -> "note of group " + group + " is too large: " + note.length + " bytes");
     int at = record(SegmentFormat.NOTE, group, SegmentFormat.NOTE_HEADER + note.length);
     SegmentFormat.putInt(bytes, at + 9, note.length);
     System.arraycopy(note, 0, bytes, at + SegmentFormat.NOTE_HEADER, note.length);

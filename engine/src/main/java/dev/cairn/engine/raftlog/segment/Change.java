@@ -4,11 +4,11 @@ import dev.cairn.engine.raftlog.HardStateRecord;
 import dev.cairn.engine.raftlog.LogEntry;
 import java.util.List;
 
-/// One record of a batch, as it will meet the index. `at` is the record's offset in the batch.
+/// One record of a batch, as it is applied to the index. Offsets are relative to the batch.
 sealed interface Change {
   long group();
 
-  /// @param entriesAt where the first entry begins; the others follow without gaps
+  /// @param entriesAt the offset of the first entry; the others follow without gaps
   record Append(long group, List<LogEntry> entries, int entriesAt) implements Change {}
 
   record SetHardState(long group, HardStateRecord state) implements Change {}

@@ -2,9 +2,9 @@ package dev.cairn.engine.raftlog.segment;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Counts what the cached entries of all groups take, against one bound. Thread-safe.
+/// Tracks the memory of all groups' cached entries against one limit. Thread-safe.
 final class EntryCache {
-  /// What an entry takes beside its data: object, array header, reference.
+  /// Per-entry overhead: object, array header and reference.
   private static final int OVERHEAD = 64;
 
   private final long bytesMax;
@@ -34,7 +34,7 @@ final class EntryCache {
     return bytes.get() > bytesMax;
   }
 
-  /// How much stays when it is overfull: less than the bound, so that thinning out is rare.
+  /// The size to evict down to. It is below the limit so that eviction is rare.
   long bytesAfterThinning() {
     return bytesMax / 4 * 3;
   }

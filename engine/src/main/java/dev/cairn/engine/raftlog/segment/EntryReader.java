@@ -11,16 +11,16 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 
-/// Reads entries from segments, neighbours in one read, and checks each. Stateless.
+/// Reads entries from segments and verifies them, coalescing nearby reads. Stateless.
 final class EntryReader {
-  /// Bytes of others between two entries that are read along rather than skipped.
+  /// The largest gap between two entries that one read may span.
   private static final int GAP_MAX = 16 << 10;
 
   private static final int READ_MAX = 1 << 20;
 
   private EntryReader() {}
 
-  /// Fills the slots that are not cached; returns all.
+  /// Reads the entries that are not cached and returns all entries.
   static List<LogEntry> read(EntrySlots slots) {
     int i = 0;
     while (i < slots.count()) {
@@ -46,8 +46,8 @@ final class EntryReader {
     return near(slots.place(first), endOf(slots, next - 1), slots.place(next), endOf(slots, next));
   }
 
-  /// Whether what begins at `next` and ends at offset `end` can be read with what begins at `first`
-  /// and ends at offset `before`.
+  /// Whether the entry from position `next` to offset `end` can join the read from position `first`
+  /// to offset `before`.
   private static boolean near(long first, long before, long next, long end) {
     long gap = Place.offset(next) - before;
     return Place.segment(first) == Place.segment(next)
@@ -56,8 +56,7 @@ final class EntryReader {
         && end - Place.offset(first) <= READ_MAX;
   }
 
-  /// The end of the run of entries, beginning with the one at `first`, that can be read at once and
-  /// has about `bytesMax` at most.
+  /// The end of the run of entries from `first` that one read of about `bytesMax` can fetch.
   static int endOfRun(LiveParts live, int first, int bytesMax) {
     long bytes = live.length(first);
     int end = first + 1;
@@ -105,7 +104,7 @@ final class EntryReader {
     }
   }
 
-  /// Reads a piece of a segment; it must be there.
+  /// Reads a byte range that must exist in the segment.
   static byte[] read(Segment segment, long from, int length) {
     var buffer = ByteBuffer.allocate(length);
     int read;
@@ -118,13 +117,12 @@ final class EntryReader {
           thrown);
     }
     if (read < length) {
-      throw new CorruptionException(
-          segment.path(), from + read, "the file ends inside what was written to it");
+      throw new CorruptionException(segment.path(), from + read, "unexpected end of file");
     }
     return buffer.array();
   }
 
-  /// Checks the entry that begins at `at` in `bytes`, read from `offset` of the segment.
+  /// Verifies the entry at `at` in `bytes`, which was read from `offset` of the segment.
   static void checkEntry(
       Segment segment, long offset, byte[] bytes, int at, long group, long index, int length) {
     if (SegmentFormat.getInt(bytes, at) != length

@@ -4,9 +4,8 @@ import dev.cairn.base.error.Invariant;
 import dev.cairn.engine.raftlog.LogEntry;
 import org.jspecify.annotations.Nullable;
 
-/// The index of one group's entries: a ring of parallel arrays, 24 bytes an entry, and the entry
-/// itself where it is cached. A place of 0 is a hole, which only exists while a log is replayed.
-/// Not thread-safe.
+/// The index of one group's entries: a ring of parallel arrays, 24 bytes per entry, plus the entry
+/// itself if cached. Position 0 marks a hole, which exists only during replay. Not thread-safe.
 final class EntryRing {
   private static final int CAPACITY_MIN = 8;
 
@@ -70,7 +69,7 @@ final class EntryRing {
     cached[slot(index)] = null;
   }
 
-  /// Sets an entry, growing in either direction; what lies between is holes.
+  /// Sets an entry, growing the ring in either direction. Skipped indexes become holes.
   void put(long index, long place, long term, int length, @Nullable LogEntry entry) {
     if (size == 0) {
       head = 0;
@@ -94,14 +93,12 @@ final class EntryRing {
     cached[slot] = entry;
   }
 
-  /// Forgets the last entry.
   void removeLast() {
     clearSlot(slot(last()));
     size--;
     shrink();
   }
 
-  /// Forgets the first entry.
   void removeFirst() {
     clearSlot(slot(first));
     head = (head + 1) & (places.length - 1);

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Entries about to be returned: cached ones as they are, of the others the place, the segments
-/// held open until [#release]. For one thread.
+/// The entries selected for one read: the cached entries and the positions of the others, whose
+/// segments stay open until [#release]. Not thread-safe.
 final class EntrySlots {
   private final long group;
   private final long from;

@@ -7,28 +7,27 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Drops the oldest segment, after appending anew what lives in it.
+/// Deletes the oldest segment after rewriting its live records to the end of the log.
 ///
-/// Only ever the oldest: then a record that killed others (an append over them, a truncation, a
-/// deletion) never goes before them, and replaying what is left, in order, from nothing, ends in
-/// the same state. A piece is appended anew only if the index, under the write lock, still points
-/// to its old place; so at that point of the stream it is the truth, and no record between its old
-/// place and its new one touches it. Entries are appended in a way that leaves alone what follows
-/// them, since what follows may be older in the stream. Replay sees them late, and therefore
-/// tolerates holes until its end.
+/// Only the oldest segment is deleted, so a record that supersedes others (an overwriting append, a
+/// truncation, a deletion) never disappears before them, and replaying the remaining segments
+/// yields the same state. A record is rewritten only if the index, under the write lock, still
+/// points to its old position; so no record between its old and new position affects it. Rewritten
+/// entries do not discard higher indexes, which may be earlier in the stream. Replay sees them late
+/// and therefore tolerates holes until it ends.
 ///
-/// Then a record says that older segments are not needed, and only after that is durable, the file
-/// goes. A crash between any two of these steps leaves pieces twice, never not at all.
+/// Next, a record marks older segments as obsolete. The file is deleted only once that record is
+/// durable. A crash between these steps can duplicate records but never loses one.
 ///
-/// Garbage is collected when the oldest segment has little that lives, or when the log as a whole
-/// is mostly dead: then the oldest is in the way. Either way less is appended than is freed.
+/// GC runs when little of the oldest segment is live, or when the whole log is mostly dead and the
+/// oldest segment blocks its deletion. Either way it frees more than it rewrites.
 ///
-/// For one thread at a time. Takes the write lock for one chunk of appending at a time.
+/// One thread at a time may call it. It takes the write lock once per rewritten chunk.
 final class GarbageCollector {
-  /// When at most this fraction of the whole log lives, its oldest segment goes whatever it holds.
+  /// If at most this fraction of the whole log is live, the oldest segment is always collected.
   private static final double WHOLE_LIVE_FRACTION_MAX = SegmentRaftLogConfig.LIVE_FRACTION_MAX;
 
-  /// And not before there are that many segments.
+  /// That rule applies only with at least this many segments.
   private static final int WHOLE_SEGMENTS_MIN = 4;
 
   private final Disk disk;
@@ -55,7 +54,7 @@ final class GarbageCollector {
     this.writeLock = writeLock;
   }
 
-  /// Whether the oldest segment should go.
+  /// Whether the oldest segment should be collected.
   boolean isDue() {
     List<Segment> all = segments.all();
     if (all.size() < 2) {
@@ -74,7 +73,7 @@ final class GarbageCollector {
     return all.size() >= WHOLE_SEGMENTS_MIN && live <= total * WHOLE_LIVE_FRACTION_MAX;
   }
 
-  /// Drops the oldest segment.
+  /// Rewrites the oldest segment's live records and deletes it.
   void collect() {
     tail.checkUsable();
     Segment oldest = segments.oldest();
@@ -94,7 +93,7 @@ final class GarbageCollector {
     try {
       Invariant.check(
           oldest.liveBytes() == 0,
-          () -> oldest.liveBytes() + " bytes live in " + oldest.path() + ", which was emptied");
+          () -> oldest.liveBytes() + " live bytes remain in " + oldest.path() + " after rewriting");
       var body = new Body();
       body.firstSegment(next);
       tail.append(

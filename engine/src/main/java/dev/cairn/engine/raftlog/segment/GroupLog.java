@@ -6,13 +6,13 @@ import dev.cairn.engine.raftlog.LogEntry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What is known of one group, and where in the stream each piece of it lives.
+/// The in-memory index of one group: its state and the log position of each record.
 ///
-/// Every method takes the object's monitor for a short time. Changes come from one thread at a time
-/// (the holder of the write lock, or recovery); reads from any. While a log is replayed there may
-/// be holes between the entries and below them, which later records of rewritten entries fill.
+/// Every method holds the monitor briefly. One thread at a time makes changes (the write lock
+/// holder, or recovery); any thread may read. During replay there may be holes between and below
+/// the entries, which later rewritten records fill.
 ///
-/// Keeps the segments' accounts of what lives in them.
+/// Also maintains the live byte counts of the segments.
 final class GroupLog {
   private final long id;
   private final SegmentTable segments;
@@ -75,8 +75,8 @@ final class GroupLog {
     return payloadBytes;
   }
 
-  /// Copies what is needed to return the entries: those cached, the places of the others, whose
-  /// segments are kept open.
+  /// Selects entries for a read: the cached ones, and the positions of the others, whose segments
+  /// are retained.
   synchronized EntrySlots slots(long from, long to, long bytesMax) {
     checkThere(from, to);
     long bytes = 0;
@@ -111,14 +111,13 @@ final class GroupLog {
     Invariant.check(
         from < to && entries.contains(from) && entries.contains(to - 1),
         () ->
-            "group %d: entries %d to %d were asked for, but the log holds %d to %d"
+            "group %d: entries %d to %d were requested, but the log holds %d to %d"
                 .formatted(id, from, to - 1, truncatedIndex + 1, lastIndex()));
   }
 
   // --- changes
 
-  /// Appends entries whose first stands at `place` and the others behind it; what was there from
-  /// the first on goes.
+  /// Appends entries stored consecutively from `place`, replacing those from their first index on.
   synchronized void append(List<LogEntry> added, long place) {
     dropFrom(added.getFirst().index());
     long at = place;
@@ -129,7 +128,7 @@ final class GroupLog {
     }
   }
 
-  /// Forgets the entries from `index` on, which an append replaces.
+  /// Drops the entries from `index` on, which an append replaces.
   synchronized void dropFrom(long index) {
     while (!entries.isEmpty() && entries.last() >= index) {
       killed(entries.last());
@@ -152,7 +151,7 @@ final class GroupLog {
     segments.get(Place.segment(place)).addLive(SegmentFormat.ENTRY_HEADER + (long) length);
   }
 
-  /// Accounts for an entry that is about to go.
+  /// Updates the byte counts for an entry that is about to be removed.
   private void killed(long index) {
     long place = entries.place(index);
     if (place == Place.NONE) {
@@ -201,7 +200,7 @@ final class GroupLog {
     note = newNote;
   }
 
-  /// Forgets everything; the object is of no use afterwards.
+  /// Drops all state. The object must not be used afterwards.
   synchronized void delete() {
     dropFrom(Long.MIN_VALUE);
     moveLive(truncatedSegment, 0, SegmentFormat.TRUNCATE_BYTES);
@@ -227,9 +226,9 @@ final class GroupLog {
     }
   }
 
-  // --- collecting garbage
+  // --- garbage collection
 
-  /// What of this group lives in the segment.
+  /// This group's live records in the segment.
   synchronized LiveParts liveIn(int segment) {
     long state = truncatedSegment == segment ? SegmentFormat.TRUNCATE_BYTES : 0;
     state += hardStateSegment == segment ? SegmentFormat.HARD_STATE_BYTES : 0;
@@ -245,12 +244,12 @@ final class GroupLog {
     return live;
   }
 
-  /// Whether the entry still lives where it did.
+  /// Whether the entry still exists at this position.
   synchronized boolean livesAt(long index, long place) {
     return entries.contains(index) && entries.place(index) == place;
   }
 
-  /// The entry has been appended anew; nobody has changed it since [#livesAt].
+  /// Records the new position of a rewritten entry, which must be unchanged since [#livesAt].
   synchronized void moved(long index, long place) {
     int length = entries.length(index);
     long bytes = SegmentFormat.ENTRY_HEADER + (long) length;
@@ -262,7 +261,7 @@ final class GroupLog {
     }
   }
 
-  /// The segment that holds the truncated point, 0 for none.
+  /// The segment that holds the truncated state, 0 for none.
   synchronized int truncatedSegment() {
     return truncatedSegment;
   }
@@ -277,7 +276,7 @@ final class GroupLog {
     return noteSegment;
   }
 
-  /// The least place of an entry, [Place#NONE] if there is no entry.
+  /// The lowest position of any entry, or [Place#NONE] if there is none.
   synchronized long oldestEntryPlace() {
     long oldest = Place.NONE;
     for (int i = 0; i < entries.size(); i++) {
@@ -291,8 +290,8 @@ final class GroupLog {
 
   // --- cache and recovery
 
-  /// Forgets cached entries that were written before `place`. Cached places ascend with the index,
-  /// because an entry that moves leaves the cache.
+  /// Evicts cached entries written before `place`. Cached positions ascend with the index, because
+  /// a rewritten entry leaves the cache.
   synchronized void evictBefore(long place) {
     if (entries.isEmpty()) {
       return;
@@ -310,7 +309,7 @@ final class GroupLog {
     cachedFrom = index;
   }
 
-  /// The first index that should be there and is not; 0 if the log is whole.
+  /// The first missing index, or 0 if the log has no holes.
   synchronized long firstMissing() {
     for (int i = 0; i < entries.size(); i++) {
       long index = truncatedIndex + 1 + i;

@@ -2,7 +2,7 @@ package dev.cairn.engine.raftlog.segment;
 
 import java.util.Arrays;
 
-/// What of one group lives in one segment, as of one moment. For one thread.
+/// A snapshot of one group's live records in one segment. Not thread-safe.
 final class LiveParts {
   private final GroupLog group;
   private final long stateBytes;
@@ -33,17 +33,17 @@ final class LiveParts {
     return group;
   }
 
-  /// Whether anything but entries lives there.
+  /// Whether the segment holds the group's hard state, truncated state or note.
   boolean hasState() {
     return stateBytes > 0;
   }
 
-  /// Bytes of everything but entries.
+  /// The size of the live records other than entries.
   long stateBytes() {
     return stateBytes;
   }
 
-  /// How many entries.
+  /// The number of live entries.
   int count() {
     return count;
   }
@@ -56,7 +56,7 @@ final class LiveParts {
     return places[i];
   }
 
-  /// Bytes of data of the entry, without its header.
+  /// The entry's data length, excluding its header.
   int length(int i) {
     return lengths[i];
   }
@@ -65,7 +65,7 @@ final class LiveParts {
     return count == 0 && stateBytes == 0;
   }
 
-  /// Bytes of everything that lives there.
+  /// The total size of the live records.
   long bytes() {
     long sum = stateBytes;
     for (int i = 0; i < count; i++) {

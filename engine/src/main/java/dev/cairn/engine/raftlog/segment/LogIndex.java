@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// All groups, in memory. Reads from any thread; changes by the holder of the write lock, or
-/// recovery.
+/// The in-memory index of all groups. Any thread may read; only the write lock holder or recovery
+/// makes changes.
 final class LogIndex {
   private final ConcurrentHashMap<Long, GroupLog> groups = new ConcurrentHashMap<>();
   private final SegmentTable segments;
@@ -60,7 +60,7 @@ final class LogIndex {
     return all;
   }
 
-  /// Lets a written batch, which begins at `place`, happen.
+  /// Applies a batch that was written at `place`.
   void apply(SegmentBatch batch, long place) {
     int segment = Place.segment(place);
     byte[] bytes = batch.body().bytes();
@@ -85,11 +85,11 @@ final class LogIndex {
       case SegmentFormat.TRUNCATE_NOTHING -> {}
       case SegmentFormat.TRUNCATE_PREFIX -> get(group).truncatePrefix(index, term, segment);
       case SegmentFormat.TRUNCATE_ALL -> get(group).truncateAll(index, term, segment);
-      default -> Invariant.check(false, "truncation of kind " + how);
+      default -> Invariant.check(false, "unknown truncate mode " + how);
     }
   }
 
-  /// Drops from the cache what is older than the newest stretch of the stream that surely fits.
+  /// Evicts all but the entries in the newest part of the log that fits the eviction target.
   private void thinOutCache() {
     long oldest = stretchStart(cache.bytesAfterThinning());
     for (GroupLog group : groups.values()) {
@@ -97,7 +97,7 @@ final class LogIndex {
     }
   }
 
-  /// The place `bytes` before the end of the stream.
+  /// The position `bytes` before the end of the log.
   private long stretchStart(long bytes) {
     long left = bytes;
     for (Segment segment : segments.all().reversed()) {

@@ -10,16 +10,15 @@ import java.util.Locale;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// The end of the stream: appends batches, begins new segments, fills ahead, and keeps the first
-/// failure. For the holder of the write lock; failures may be asked and told by anyone.
+/// Appends batches to the log, rolls and preallocates segments, and remembers the first failure.
+/// Requires the write lock, except to read or record a failure.
 ///
-/// Filling ahead: fdatasync of bytes that the file system has already allocated needs no journal
-/// commit. Measured with bare writes to one file on the 2-core virtual machine of development
-/// (virtio disk), batches of 400 bytes: plain appends 5.2 k/s (184 us, 77 us of CPU); zeros 256
-/// KiB, 1 MiB, 4 MiB or 16 MiB ahead 7.5 to 8.3 k/s (123 us, 45 us of CPU); a file written before
-/// 8.2 k/s. The step decides how long the one append takes that fills: 256 KiB 1 ms, 1 MiB 3 ms, 4
-/// MiB 12 ms, 16 MiB 23 ms. At 20 KB a batch: plain 4.4 k/s, 256 KiB to 1 MiB 5.6 k/s, written
-/// before 7.3 k/s. Hence steps of 512 KiB.
+/// Segments are preallocated with zeros because fdatasync of allocated blocks needs no journal
+/// commit. Measured with plain writes to one file on a 2-core virtual machine (virtio disk), with
+/// 400-byte batches: appends 5.2 k/s (184 us, 77 us of CPU); preallocating 256 KiB to 16 MiB 7.5 to
+/// 8.3 k/s (123 us, 45 us of CPU); a reused file 8.2 k/s. The append that preallocates takes 1 ms
+/// for 256 KiB, 3 ms for 1 MiB, 12 ms for 4 MiB and 23 ms for 16 MiB. With 20 KB batches: appends
+/// 4.4 k/s, 256 KiB to 1 MiB 5.6 k/s, a reused file 7.3 k/s. Hence steps of 512 KiB.
 final class LogTail {
   private static final int PIECE = 256 << 10;
 
@@ -49,7 +48,7 @@ final class LogTail {
     this.firstSegment = firstSegment;
   }
 
-  /// The sequence of the next batch.
+  /// The sequence number of the next batch.
   long nextSequence() {
     return nextSequence;
   }
@@ -69,7 +68,7 @@ final class LogTail {
     return failure == null;
   }
 
-  /// Keeps the first failure; returns it.
+  /// Records the failure if it is the first, and returns the first.
   synchronized CairnException fail(CairnException thrown) {
     CairnException first = failure;
     if (first == null) {
@@ -79,7 +78,7 @@ final class LogTail {
     return first;
   }
 
-  /// Keeps the first failure; returns it.
+  /// Records the I/O failure if it is the first, and returns the first.
   CairnException fail(Path file, String doing, IOException thrown) {
     String message = String.valueOf(thrown.getMessage()).toLowerCase(Locale.ROOT);
     boolean full = message.contains("no space left") || message.contains("quota exceeded");
@@ -90,7 +89,7 @@ final class LogTail {
             thrown));
   }
 
-  /// The oldest segment that is needed.
+  /// The oldest segment that is still needed.
   int firstSegment() {
     return firstSegment;
   }
@@ -99,8 +98,8 @@ final class LogTail {
     firstSegment = segment;
   }
 
-  /// Makes a batch durable, then lets it happen in the index: `apply` is told the place where it
-  /// begins. Adds the header to the body. If this throws, nothing is ever written again.
+  /// Adds the header, makes the batch durable, then calls `apply` with its position to update the
+  /// index. If this throws, all later writes fail.
   void append(Body body, LongConsumer apply) {
     boolean applied = false;
     try {
@@ -110,13 +109,13 @@ final class LogTail {
       if (!applied) {
         fail(
             new CairnException(
-                ErrorCode.BUG, "a write to the Raft log ended before the index knew of it"));
+                ErrorCode.BUG, "a Raft log write was aborted before the index was updated"));
       }
     }
   }
 
-  /// Appends an empty batch, unless the last one is empty already. What has another batch behind it
-  /// is surely not unfinished, so from now on damage to it will be noticed.
+  /// Appends an empty batch unless the log is already sealed. A batch that is followed by another
+  /// cannot be a torn write, so recovery can detect corruption in it.
   void seal() {
     if (!sealed && segments.newest().end() > SegmentFormat.FILE_HEADER) {
       append(new Body(), _ -> {});
@@ -163,8 +162,8 @@ final class LogTail {
     }
   }
 
-  /// Once the batches reach what was filled, fills the next step, which the batch's sync makes
-  /// durable as well.
+  /// Preallocates the next step once the batches reach the end of the file. The batch's sync also
+  /// makes the zeros durable.
   private void fillAhead(Segment segment, long end) throws IOException {
     if (end <= segment.fileBytes()) {
       return;
@@ -189,7 +188,7 @@ final class LogTail {
     }
   }
 
-  /// Begins the segment of that number. Its name appears only once its header is durable.
+  /// Creates a segment. It gets its final name only once its header is durable.
   Segment begin(int number) {
     checkUsable();
     Path path = directory.resolve(SegmentFormat.fileName(number));
@@ -219,7 +218,7 @@ final class LogTail {
       segments.add(segment);
       return segment;
     } catch (IOException thrown) {
-      throw fail(path, "beginning", thrown);
+      throw fail(path, "creating", thrown);
     }
   }
 

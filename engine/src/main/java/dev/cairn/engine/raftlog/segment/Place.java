@@ -1,7 +1,7 @@
 package dev.cairn.engine.raftlog.segment;
 
-/// A place in the stream as one number: segment above, offset below, so that later places are
-/// greater. 0 is no place.
+/// Packs a log position into a long: the segment number in the high 32 bits and the offset in the
+/// low 32, so later positions are greater. 0 means none.
 final class Place {
   static final long NONE = 0;
 

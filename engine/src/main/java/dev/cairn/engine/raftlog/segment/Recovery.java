@@ -12,21 +12,19 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads a log's segments in order and builds the index. For one thread, before anybody else knows
-/// the log.
+/// Replays the segments in order to build the index. Runs on one thread before the log is shared.
 ///
-/// Every batch was durable before the next was written, and every segment before the next was
-/// begun. So in all segments but the newest, every batch up to the next segment's first must check.
-/// In the newest, the first that does not check ends the log. It was never acknowledged, and is cut
-/// off, if no header of a later batch follows it anywhere in the file; otherwise it is damage, and
-/// the log is refused. (A flipped bit in the very last batch cannot be told from a batch that a
-/// crash left unfinished; hence the empty batch that an idle log is sealed with.) Blocks of an
-/// unfinished batch may have reached the disk in any order, but none of them looks like a header of
-/// a later one.
+/// Each batch is durable before the next is written, and each segment before the next is created.
+/// So in all segments but the newest, every batch up to the next segment's first must be valid. In
+/// the newest, the first invalid batch ends the log. If no header of a later batch follows it in
+/// the file, it is a torn, unacknowledged write and is truncated; otherwise the log is corrupt and
+/// fails to open. (A flipped bit in the very last batch looks like a torn write, which is why an
+/// idle log is sealed with an empty batch.) Blocks of a torn batch may reach the disk in any order,
+/// but none of them can pass as the header of a later batch.
 ///
-/// The last batch may check and still not be on disk: after a failed fsync, Linux keeps the pages
-/// readable but marks them clean, so another fsync skips them. It may also be acknowledged, so it
-/// cannot be dropped. It is written again in place with the same bytes, then synced.
+/// The last batch may be valid and still not be on disk: after a failed fsync, Linux keeps the
+/// pages readable but marks them clean, so another fsync skips them. It may also be acknowledged,
+/// so it cannot be dropped. It is rewritten in place with the same bytes, then synced.
 final class Recovery {
   private static final Logger log = LoggerFactory.getLogger(Recovery.class);
 
@@ -46,12 +44,12 @@ final class Recovery {
     this.replay = new Replay(index);
   }
 
-  /// The sequence of the next batch to be written.
+  /// The sequence number of the next batch to be written.
   long nextSequence() {
     return nextSequence;
   }
 
-  /// The oldest segment that is needed.
+  /// The oldest segment that is still needed.
   int firstSegment() {
     return replay.firstSegment();
   }
@@ -60,7 +58,7 @@ final class Recovery {
   void run() {
     try {
       List<Integer> numbers = segmentNumbers();
-      // A name that is read here may be in the system's memory only, and is about to be relied on.
+      // The listed names may not be durable yet, and recovery is about to rely on them.
       disk.syncDirectory(directory);
       openAll(numbers);
       List<Segment> all = segments.all();
@@ -90,7 +88,7 @@ final class Recovery {
       int number = SegmentFormat.segmentOf(name);
       if (number > 0) {
         if (!numbers.isEmpty() && number != numbers.getLast() + 1) {
-          throw missing(numbers.getLast() + 1, "but segment " + number + " is there");
+          throw missing(numbers.getLast() + 1, "but segment " + number + " exists");
         }
         numbers.add(number);
       }
@@ -152,7 +150,7 @@ final class Recovery {
           .addKeyValue("offset", end)
           .addKeyValue("bytes", unfinished)
           .log(
-              "Cut an unfinished batch off the Raft log: it was never acknowledged, unless the disk damaged it");
+              "truncated a torn batch at the end of the Raft log; it was never acknowledged, unless the disk corrupted it");
     }
     if (segment.fileBytes() > end) {
       segment.file().truncate(end);
@@ -201,7 +199,7 @@ final class Recovery {
     return new CorruptionException(
         segment.path(),
         offset,
-        "the batch there, number " + nextSequence + ", fails its checksum or is cut, " + why);
+        "batch " + nextSequence + " fails its checksum or is truncated, " + why);
   }
 
   private void checkWhole() {
@@ -218,7 +216,8 @@ final class Recovery {
         throw new CorruptionException(
             segments.oldest().path(),
             0,
-            "entry %d of group %d is in no segment from this one on".formatted(hole, group.id()));
+            "entry %d of group %d is missing from this and all later segments"
+                .formatted(hole, group.id()));
       }
     }
   }

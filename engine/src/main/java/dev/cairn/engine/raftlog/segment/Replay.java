@@ -5,10 +5,10 @@ import dev.cairn.engine.raftlog.HardStateRecord;
 import java.nio.file.Path;
 import java.util.Arrays;
 
-/// Lets the records of a batch that was read happen in the index. For recovery.
+/// Applies the records of a batch to the index during recovery.
 ///
-/// The batch has passed its checksum, so a record that makes no sense was written so; it is
-/// reported as damage all the same.
+/// The batch has passed its checksum, so a malformed record was written that way. It is still
+/// reported as corruption.
 final class Replay {
   private final LogIndex index;
   private int firstSegment = 1;
@@ -24,7 +24,7 @@ final class Replay {
     this.index = index;
   }
 
-  /// The oldest segment that is needed, as far as replayed.
+  /// The oldest segment that is still needed, according to the records replayed so far.
   int firstSegment() {
     return firstSegment;
   }
@@ -62,12 +62,12 @@ final class Replay {
         need(SegmentFormat.FIRST_SEGMENT_BYTES);
         long first = group();
         if (first < 1 || first > segment) {
-          throw senseless("asks for segment " + first);
+          throw senseless("has invalid first segment " + first);
         }
         firstSegmentAtLeast((int) first);
         at += SegmentFormat.FIRST_SEGMENT_BYTES;
       }
-      default -> throw senseless("is of unknown kind " + bytes[at]);
+      default -> throw senseless("has unknown kind " + bytes[at]);
     }
   }
 
@@ -77,12 +77,12 @@ final class Replay {
 
   private void need(long length) {
     if (length < 0 || length > end - at) {
-      throw senseless("does not fit into its batch");
+      throw senseless("extends past the end of its batch");
     }
   }
 
   private CorruptionException senseless(String what) {
-    return new CorruptionException(path, offset + at, "the record there " + what);
+    return new CorruptionException(path, offset + at, "the record " + what);
   }
 
   private void entries() {
@@ -124,7 +124,7 @@ final class Replay {
     need(SegmentFormat.TRUNCATE_BYTES);
     byte how = bytes[at + 9];
     if (how < SegmentFormat.TRUNCATE_NOTHING || how > SegmentFormat.TRUNCATE_ALL) {
-      throw senseless("truncates in an unknown way " + how);
+      throw senseless("has unknown truncate mode " + how);
     }
     index.truncate(
         group(),

@@ -6,8 +6,8 @@ import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongConsumer;
 
-/// Appends anew what lives in one segment, a chunk at a time: reads without a lock, then, under the
-/// write lock, appends what has not died meanwhile and points the index to it. For one thread.
+/// Rewrites the live records of one segment in chunks. It reads without a lock; then, under the
+/// write lock, it appends the records that are still live and updates the index. Not thread-safe.
 final class Rewriter {
   private final Segment source;
   private final int chunkBytes;
@@ -32,7 +32,7 @@ final class Rewriter {
   private record LiveEntry(
       GroupLog group, long index, long place, byte[] bytes, int at, int length) {}
 
-  /// Takes over what of a group lives in the segment.
+  /// Rewrites one group's live records.
   void rewrite(LiveParts live) {
     if (live.isEmpty()) {
       return;
@@ -55,7 +55,7 @@ final class Rewriter {
     }
   }
 
-  /// Appends what is left.
+  /// Appends the last chunk.
   void finish() {
     if (gathered > 0) {
       append();
@@ -96,7 +96,7 @@ final class Rewriter {
     gathered = 0;
   }
 
-  /// Whatever of the group's state is still in the segment, as it is now.
+  /// Encodes the current value of each state record of the group that is still in the segment.
   private void encodeState(GroupLog group) {
     long id = group.id();
     if (group.truncatedSegment() == source.number()) {

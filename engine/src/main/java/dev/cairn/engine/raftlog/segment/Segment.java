@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One file of the stream. Stays open as long as the log or a reader holds it, so that dropping it
-/// never breaks a read. Thread-safe, except that only the holder of the write lock writes.
+/// One log file. It is reference-counted and stays open while the log or a reader holds it, so
+/// deleting it never breaks a read. Thread-safe, but writing requires the write lock.
 final class Segment {
   private static final Logger log = LoggerFactory.getLogger(Segment.class);
 
@@ -57,7 +57,7 @@ final class Segment {
     end = newEnd;
   }
 
-  /// Size of the file, what is written ahead included.
+  /// The file size, including preallocated space.
   long fileBytes() {
     return fileBytes;
   }
@@ -75,11 +75,11 @@ final class Segment {
     liveBytes.addAndGet(bytes);
   }
 
-  /// Keeps the file open until [#release]. Only for one who knows that somebody holds it: the index
-  /// points into it, and its group's monitor is held.
+  /// Keeps the file open until [#release]. The segment must still be open: the caller holds the
+  /// monitor of a group whose index points into it.
   void retain() {
     int before = holders.getAndIncrement();
-    Invariant.check(before > 0, () -> path + " is read after it was dropped");
+    Invariant.check(before > 0, () -> path + " was read after it was released");
   }
 
   void release() {
@@ -90,7 +90,7 @@ final class Segment {
         log.atWarn()
             .addKeyValue("file", path)
             .setCause(failed)
-            .log("Closing a segment of the Raft log failed; nothing in it is needed any more");
+            .log("failed to close a Raft log segment; no data is lost");
       }
     }
   }

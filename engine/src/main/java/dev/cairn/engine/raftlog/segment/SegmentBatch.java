@@ -7,7 +7,7 @@ import dev.cairn.engine.raftlog.RaftLog;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A batch that is encoded as it is filled, so that the thread that writes it only writes.
+/// A batch that is encoded as it is filled, so the writing thread does no encoding.
 final class SegmentBatch implements RaftLog.Batch {
   private final Body body = new Body();
   private final List<Change> changes = new ArrayList<>();
@@ -39,7 +39,7 @@ final class SegmentBatch implements RaftLog.Batch {
       long index = expected++;
       Invariant.check(
           entry.index() == index,
-          () -> "group " + group + ": entry " + entry.index() + " in the place of " + index);
+          () -> "group " + group + ": got entry " + entry.index() + ", expected " + index);
       body.entry(group, entry);
     }
     changes.add(new Change.Append(group, own, entriesAt));

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// The grammar of a segment file. Numbers are little-endian; checksums are CRC-32C.
+/// The format of a segment file. Numbers are little-endian; checksums are CRC-32C.
 ///
 /// ```
 /// name       := segment number, ten decimal digits, ".raftlog"
@@ -18,25 +18,24 @@ import org.jspecify.annotations.Nullable;
 /// header     := magic:8 version:4 zero:4 segment:8 firstSequence:8 firstSegment:8 zero:20 check:4
 /// batch      := magic:4 headerCheck:4 sequence:8 bodyLength:4 bodyCheck:4 records:4 zero:4 body
 /// body       := record*
-/// record     := 1 group:8 first:8 count:4 entry{count}     append: what is there from first on goes
-///             | 2 group:8 first:8 count:4 entry{count}     rewritten: what follows them stays
+/// record     := 1 group:8 first:8 count:4 entry{count}     append: drops entries from first on
+///             | 2 group:8 first:8 count:4 entry{count}     rewritten: keeps later entries
 ///             | 3 group:8 term:8 vote:8 commit:8           hard state
-///             | 4 group:8 how:1 index:8 term:8             truncate
+///             | 4 group:8 mode:1 index:8 term:8            truncate
 ///             | 5 group:8 length:4 byte{length}            note
 ///             | 6 group:8                                  delete the group
-///             | 7 segment:8                                segments below this one are not needed
-/// how        := 0 (nothing) | 1 (entries up to index go) | 2 (all entries go)
+///             | 7 segment:8                                older segments are obsolete
+/// mode       := 0 (no-op) | 1 (drop entries up to index) | 2 (drop all entries)
 /// entry      := length:4 check:4 term:8 kind:1 byte{length}
 /// ```
 ///
 /// The header's `check` covers the 60 bytes before it. A batch's `headerCheck` covers the header
-/// from `sequence` on, then the segment's number and the batch's offset (8 bytes each), so that a
-/// batch is only ever itself: not a copy of it in somebody's value, not what an earlier life of the
-/// file left behind. An entry's `check` covers group, index (8 bytes each), and the entry from
-/// `term` on. Sequences count batches from 1, without gaps, over all segments; `firstSequence` is
-/// that of the segment's first batch. `firstSegment` is the oldest segment that was needed when
-/// this one was begun. `unused` is whatever a batch that was never acknowledged, or filling ahead,
-/// left there.
+/// from `sequence` on, then the segment number and the batch's offset (8 bytes each), so that
+/// neither a copy of a batch inside a user's value nor stale file content passes as a batch. An
+/// entry's `check` covers group, index (8 bytes each), and the entry from `term` on. Sequence
+/// numbers count batches from 1, without gaps, across segments; `firstSequence` is that of the
+/// segment's first batch. `firstSegment` is the oldest segment that was needed when this one was
+/// created. `unused` is preallocated space or the remains of an unacknowledged batch.
 ///
 /// A file gets its name only after its header is durable. Every batch is durable before the next is
 /// written.
@@ -81,10 +80,8 @@ final class SegmentFormat {
 
   private SegmentFormat() {}
 
-  /// What a file's header says.
   record FileHeader(int segment, long firstSequence, int firstSegment) {}
 
-  /// What a batch's header says.
   record BatchHeader(long sequence, int bodyLength, int bodyCheck, int records) {}
 
   static int getInt(byte[] bytes, int at) {
@@ -121,7 +118,7 @@ final class SegmentFormat {
     return name.endsWith(UNFINISHED_SUFFIX);
   }
 
-  /// The number of the segment of that name; 0 if it is no segment's name.
+  /// The segment number in a file name, or 0 if it is not a segment's name.
   static int segmentOf(String name) {
     if (!name.endsWith(SUFFIX) || name.length() != NAME_DIGITS + SUFFIX.length()) {
       return 0;
@@ -148,13 +145,13 @@ final class SegmentFormat {
     return bytes;
   }
 
-  /// Checks the header of the segment that `file` must be by its name.
+  /// Parses the file header and verifies it, including against the file's name.
   static FileHeader readFileHeader(Path file, byte[] bytes, int length) {
     if (length < FILE_HEADER) {
       throw new CorruptionException(file, length, "the file ends inside its header");
     }
     if (getLong(bytes, 0) != FILE_MAGIC) {
-      throw new CorruptionException(file, 0, "this is not a segment of a Raft log");
+      throw new CorruptionException(file, 0, "not a Raft log segment");
     }
     if (getInt(bytes, FILE_HEADER - 4) != check(bytes, 0, FILE_HEADER - 4)) {
       throw new CorruptionException(file, 0, "the header fails its checksum");
@@ -163,15 +160,16 @@ final class SegmentFormat {
     if (version != VERSION) {
       throw new CairnException(
           ErrorCode.DATA_VERSION_UNKNOWN,
-          file + " has format version " + version + ", this program knows " + VERSION);
+          file + " has format version " + version + "; this binary supports version " + VERSION);
     }
     long segment = getLong(bytes, 16);
     if (segment != segmentOf(String.valueOf(file.getFileName()))) {
-      throw new CorruptionException(file, 16, "the header is that of segment " + segment);
+      throw new CorruptionException(file, 16, "the header belongs to segment " + segment);
     }
     long firstSegment = getLong(bytes, 32);
     if (firstSegment < 1 || firstSegment > segment) {
-      throw new CorruptionException(file, 32, "the header asks for segment " + firstSegment);
+      throw new CorruptionException(
+          file, 32, "the header has invalid first segment " + firstSegment);
     }
     return new FileHeader((int) segment, getLong(bytes, 24), (int) firstSegment);
   }
@@ -187,8 +185,8 @@ final class SegmentFormat {
     putInt(bytes, 4, batchHeaderCheck(bytes, 0, segment, offset));
   }
 
-  /// The header of a batch at `at` in `bytes`, which is at `offset` in the segment; null if there
-  /// is none.
+  /// Parses the batch header at `at` in `bytes`, which is at `offset` in the segment. Null if it is
+  /// not a valid header.
   static @Nullable BatchHeader readBatchHeader(byte[] bytes, int at, int segment, long offset) {
     if (getInt(bytes, at) != BATCH_MAGIC
         || getInt(bytes, at + 4) != batchHeaderCheck(bytes, at, segment, offset)) {

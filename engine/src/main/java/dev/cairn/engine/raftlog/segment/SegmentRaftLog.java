@@ -18,16 +18,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The logs of many groups in one stream of segment files.
+/// A [RaftLog] that stores all groups in one sequence of segment files.
 ///
-/// A write is checked against the index, appended and synced as one batch, and only then shown to
-/// readers. Reads take entries from memory where they are among the newest, from the files
-/// otherwise. Thread-safe; writers take turns.
+/// A write is validated against the index, appended and synced as one batch, and only then made
+/// visible. Reads take recent entries from the cache and older ones from the files. Thread-safe;
+/// writes are serialized.
 ///
-/// A batch is left empty by [#write], ready to be filled again.
+/// [#write] empties the batch for reuse.
 ///
-/// An empty batch is appended when the log is closed, and when nothing was written for a while: it
-/// seals what is in front of it, see [Recovery].
+/// The log is sealed with an empty batch when it is closed or idle; see [Recovery].
 public final class SegmentRaftLog implements RaftLog {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentRaftLog.class);
 
@@ -37,14 +36,14 @@ public final class SegmentRaftLog implements RaftLog {
   private final GarbageCollector collector;
   private final EntryCache cache;
 
-  /// Held for a write from its check to its last change of the index. Fair, so that a busy writer
-  /// and a collection of garbage take turns.
+  /// Held from a write's validation to its last index update. Fair, so that a busy writer and GC
+  /// alternate.
   private final ReentrantLock writeLock = new ReentrantLock(true);
 
   private boolean closed;
   private long sequenceSeen;
 
-  /// Held for a collection of garbage; taken before the write lock.
+  /// Held during GC. Acquired before the write lock.
   private final ReentrantLock collectionLock = new ReentrantLock();
 
   private SegmentRaftLog(
@@ -56,8 +55,8 @@ public final class SegmentRaftLog implements RaftLog {
     this.collector = new GarbageCollector(disk, directory, config, index, tail, writeLock);
   }
 
-  /// Opens the log in `directory`, which is created if it is missing; nobody else may use it.
-  /// Throws [dev.cairn.base.error.CorruptionException] if what is there does not check.
+  /// Opens the log in `directory`, creating it if missing. The caller must have exclusive use of
+  /// it. Throws [dev.cairn.base.error.CorruptionException] if the log is corrupt.
   public static SegmentRaftLog open(Disk disk, Path directory, SegmentRaftLogConfig config) {
     var segments = new SegmentTable();
     var index = new LogIndex(segments, new EntryCache(config.cacheBytes()));
@@ -104,11 +103,11 @@ public final class SegmentRaftLog implements RaftLog {
   @Override
   public void write(Batch batch) {
     Invariant.check(
-        batch instanceof SegmentBatch, "a batch of another log was given to the segment log");
+        batch instanceof SegmentBatch, "the batch belongs to another Raft log implementation");
     var own = (SegmentBatch) batch;
     writeLock.lock();
     try {
-      Invariant.check(!closed, "the Raft log is written after it was closed");
+      Invariant.check(!closed, "write to a closed Raft log");
       tail.checkUsable();
       if (own.isEmpty()) {
         return;
@@ -211,8 +210,7 @@ public final class SegmentRaftLog implements RaftLog {
     return segments.all().stream().mapToLong(Segment::fileBytes).sum();
   }
 
-  /// Drops at most one segment: appends anew what lives in it, a chunk at a time, writers taking
-  /// turns with the chunks.
+  /// Collects at most one segment. Writers can run between the rewritten chunks.
   @Override
   public boolean collectGarbage() {
     collectionLock.lock();
@@ -231,7 +229,7 @@ public final class SegmentRaftLog implements RaftLog {
     }
   }
 
-  /// Seals the log if nothing was written since the last look.
+  /// Seals the log if nothing was written since the previous call.
   private void sealIfIdle() {
     writeLock.lock();
     try {
@@ -244,7 +242,7 @@ public final class SegmentRaftLog implements RaftLog {
     }
   }
 
-  /// Looks at every entry of every group.
+  /// Scans every entry of every group.
   @Override
   public SortedSet<Long> heldBackBy() {
     int oldest = segments.oldest().number();
@@ -257,12 +255,12 @@ public final class SegmentRaftLog implements RaftLog {
     return groups;
   }
 
-  /// What the cached entries take in memory, in bytes.
+  /// The memory used by cached entries, in bytes.
   public long cachedBytes() {
     return cache.bytes();
   }
 
-  /// Waits for a collection of garbage that is under way.
+  /// Waits for a running GC to finish.
   @Override
   public void close() {
     collectionLock.lock();
@@ -286,12 +284,11 @@ public final class SegmentRaftLog implements RaftLog {
     try {
       tail.seal();
     } catch (CairnException failed) {
-      // Nothing is lost by it.
+      // No data is lost.
       LOG.atWarn()
           .addKeyValue("reason", failed.getMessage())
           .log(
-              "the Raft log is closed without a seal: damage to its last batch would not be"
-                  + " noticed");
+              "failed to seal the Raft log on close; no data is lost, but corruption of its last batch would go undetected");
     }
   }
 }

@@ -4,24 +4,23 @@ import dev.cairn.base.error.Invariant;
 
 /// Sizes of a [SegmentRaftLog], in bytes.
 ///
-/// @param segmentBytes a segment that would grow beyond this is ended and a new one begun; a single
-///   batch may be larger
-/// @param prewriteBytes how far ahead of its end a segment is filled with zeros (syncing what is
-///   already allocated costs half); 0 for not at all
-/// @param cacheBytes bound of the newest entries kept in memory, over all groups
-/// @param rewriteChunkBytes how much a collection of garbage appends in one go while writers wait
-/// @param liveFractionMax the oldest segment is collected once at most this fraction of it is alive
+/// @param segmentBytes the size at which a new segment is started; a single batch may be larger
+/// @param prewriteBytes how far ahead a segment is preallocated with zeros, which halves the cost
+///   of a sync; 0 disables it
+/// @param cacheBytes the limit of the entry cache, over all groups
+/// @param rewriteChunkBytes how much GC rewrites at a time while writers wait
+/// @param liveFractionMax the oldest segment is collected once at most this fraction of it is live
 public record SegmentRaftLogConfig(
     long segmentBytes,
     int prewriteBytes,
     long cacheBytes,
     int rewriteChunkBytes,
     double liveFractionMax) {
-  /// The bound of `segmentBytes`: offsets are 32 bits.
+  /// The upper limit of `segmentBytes`, as offsets have 32 bits.
   public static final long SEGMENT_BYTES_MAX = 1L << 30;
 
-  /// The bound of `liveFractionMax`: what was just appended anew must not look dead enough to be
-  /// appended again, and of the smallest entries 45 % of the bytes count as alive.
+  /// The upper limit of `liveFractionMax`. A freshly rewritten segment must not qualify for GC
+  /// again, and with the smallest entries only 45% of its bytes count as live.
   public static final double LIVE_FRACTION_MAX = 0.4;
 
   /// Checks the limits.
@@ -40,30 +39,30 @@ public record SegmentRaftLogConfig(
         "liveFractionMax must be 0 to " + LIVE_FRACTION_MAX);
   }
 
-  /// What a store uses unless told otherwise.
+  /// The defaults for a store.
   public static SegmentRaftLogConfig defaults() {
     return new SegmentRaftLogConfig(128 << 20, 512 << 10, 64 << 20, 512 << 10, 0.25);
   }
 
-  /// The same with other segments.
+  /// A copy with another segment size.
   public SegmentRaftLogConfig withSegmentBytes(long bytes) {
     return new SegmentRaftLogConfig(
         bytes, prewriteBytes, cacheBytes, rewriteChunkBytes, liveFractionMax);
   }
 
-  /// The same with another bound of the cache.
+  /// A copy with another cache limit.
   public SegmentRaftLogConfig withCacheBytes(long bytes) {
     return new SegmentRaftLogConfig(
         segmentBytes, prewriteBytes, bytes, rewriteChunkBytes, liveFractionMax);
   }
 
-  /// The same with another distance of pre-writing.
+  /// A copy with another preallocation step.
   public SegmentRaftLogConfig withPrewriteBytes(int bytes) {
     return new SegmentRaftLogConfig(
         segmentBytes, bytes, cacheBytes, rewriteChunkBytes, liveFractionMax);
   }
 
-  /// The same with another chunk of rewriting.
+  /// A copy with another rewrite chunk size.
   public SegmentRaftLogConfig withRewriteChunkBytes(int bytes) {
     return new SegmentRaftLogConfig(
         segmentBytes, prewriteBytes, cacheBytes, bytes, liveFractionMax);

@@ -7,8 +7,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the batches of one segment from front to back through a window, and stops at the first
-/// that does not check. For one thread.
+/// Reads the batches of one segment in order through a buffer, and stops at the first invalid one.
+/// Not thread-safe.
 final class SegmentScanner {
   private static final int WINDOW = 1 << 20;
 
@@ -27,12 +27,12 @@ final class SegmentScanner {
     this.windowStart = offset;
   }
 
-  /// The window, grown if need was, for the next scanner.
+  /// The buffer, which may have grown, for reuse by the next scanner.
   byte[] window() {
     return window;
   }
 
-  /// A batch that checks; its body is in the scanner's window until the next call.
+  /// A verified batch. Its body stays in the scanner's buffer until the next call.
   record Batch(
       SegmentFormat.BatchHeader header,
       long bodyOffset,
@@ -49,8 +49,7 @@ final class SegmentScanner {
     offset = position;
   }
 
-  /// The next batch, which must have this sequence; null if what stands there is not it, or not
-  /// whole.
+  /// The next batch, or null if it is invalid, incomplete or has another sequence number.
   @Nullable Batch next(long sequence) {
     if (!load(offset, SegmentFormat.BATCH_HEADER)) {
       return null;
@@ -86,7 +85,7 @@ final class SegmentScanner {
     return -1;
   }
 
-  /// Where the last byte that is not zero ends, at or after `from`.
+  /// The offset after the last non-zero byte, at or after `from`.
   long endOfContent(long from) {
     long end = from;
     for (long at = from; load(at, 1); at++) {
@@ -101,8 +100,7 @@ final class SegmentScanner {
     return (int) (position - windowStart);
   }
 
-  /// Makes sure that the window holds `length` bytes from `position`; false if the file ends
-  /// before.
+  /// Loads `length` bytes from `position` into the buffer. Returns false if the file is too short.
   private boolean load(long position, int length) {
     if (position >= windowStart && position + length <= windowStart + windowLength) {
       return true;

@@ -4,8 +4,8 @@ import dev.cairn.base.error.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The segments there are, oldest first, their numbers without gaps. Read by any thread; changed
-/// under the write lock only.
+/// The log's segments, oldest first and numbered without gaps. Any thread may read; changes require
+/// the write lock.
 final class SegmentTable {
   private volatile List<Segment> segments = List.of();
 

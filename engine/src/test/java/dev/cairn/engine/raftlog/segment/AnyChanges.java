@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
-/// Makes up batches that a log accepts in the state it is in: each group at most once in a batch.
+/// Generates random batches that are valid for a log's current state, with each group at most once.
 final class AnyChanges {
   private static final int GROUPS = 5;
 

@@ -37,7 +37,7 @@ class CrashTest {
     return SegmentRaftLog.open(disk, DIRECTORY, config);
   }
 
-  /// A log that never crashed, after the acknowledged batches.
+  /// A reference log that applied the acknowledged batches and never crashed.
   private SegmentRaftLog shadow() {
     var shadow = open(new CrashingDisk(), SegmentRaftLogConfig.defaults().withPrewriteBytes(0));
     acknowledged.forEach(changes -> AnyChanges.write(shadow, changes));
@@ -92,7 +92,7 @@ class CrashTest {
     if (random.nextBoolean()) {
       disk.crash(random);
     } else {
-      disk.mend(); // only the process died; what it wrote is in the system's memory
+      disk.mend(); // only the process died; its writes are still in the page cache
     }
     String found;
     try (var log = open(disk, config(random))) {
@@ -110,7 +110,7 @@ class CrashTest {
     }
   }
 
-  /// A log whose oldest segments hold a little of many groups.
+  /// A log whose oldest segments hold a few live records of many groups.
   private static CrashingDisk logWithGarbage(SegmentRaftLogConfig config) {
     var disk = new CrashingDisk();
     var random = new SplittableRandom(5);

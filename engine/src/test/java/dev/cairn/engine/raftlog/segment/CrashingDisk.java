@@ -17,9 +17,8 @@ import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// A disk in memory that keeps no more than [Disk] promises: after [#crash], of what was not synced
-/// each sector, each name and the size of each file is there or not, by chance. It also fails on
-/// demand. Test only. Thread-safe.
+/// An in-memory disk that guarantees only what [Disk] promises: [#crash] randomly keeps or loses
+/// each unsynced sector, name and file size. It can also inject failures. Thread-safe.
 final class CrashingDisk implements Disk {
   private static final int SECTOR = 64;
 
@@ -32,7 +31,7 @@ final class CrashingDisk implements Disk {
   private int syncsToFail;
   private IntPredicate writtenByFailedSync = _ -> false;
 
-  /// A change of names that happens as a whole; a null inode removes the name.
+  /// An atomic change of names; a null inode removes the name.
   private record NameChange(Path directory, Map<Path, @Nullable Inode> names) {}
 
   private static final class Inode {
@@ -116,7 +115,7 @@ final class CrashingDisk implements Disk {
     }
   }
 
-  /// A copy of the disk as it is, what is not synced included.
+  /// A copy of the disk, including unsynced state.
   synchronized CrashingDisk copy() {
     var copy = new CrashingDisk();
     var inodes = new IdentityHashMap<Inode, Inode>();
@@ -132,7 +131,7 @@ final class CrashingDisk implements Disk {
     return copy;
   }
 
-  /// Loses what the power going off could lose; after that, the disk works again.
+  /// Simulates power loss, then clears injected failures.
   synchronized void crash(SplittableRandom random) {
     for (NameChange change : pendingNames) {
       if (random.nextBoolean()) {
@@ -151,19 +150,19 @@ final class CrashingDisk implements Disk {
     mend();
   }
 
-  /// Lets the disk work again; nothing is lost.
+  /// Clears injected failures without losing data.
   synchronized void mend() {
     operationsMax = Long.MAX_VALUE;
     bytesMax = Long.MAX_VALUE;
     syncsToFail = 0;
   }
 
-  /// How many changes and syncs were asked for so far.
+  /// The number of changes and syncs so far.
   synchronized long operations() {
     return operations;
   }
 
-  /// After so many more changes and syncs, each fails.
+  /// Makes every change and sync fail after `more` further ones.
   synchronized void cutAfter(long more) {
     operationsMax = operations + more;
   }
@@ -180,7 +179,7 @@ final class CrashingDisk implements Disk {
     syncsToFail = 1;
   }
 
-  /// Nothing may grow any more beyond so many bytes in all.
+  /// Limits the total size of all files.
   synchronized void limitBytes(long max) {
     bytesMax = max;
   }

@@ -4,7 +4,7 @@ import dev.cairn.engine.raftlog.RaftLog;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/// All that a Raft log holds, as text, so that two can be compared.
+/// Renders a Raft log's contents as text, for comparisons.
 final class LogDump {
   private LogDump() {}
 

@@ -21,7 +21,7 @@ class RecoveryTest {
   private final CrashingDisk disk = new CrashingDisk();
   private final List<Acknowledged> acknowledged = new ArrayList<>();
 
-  /// The log after a batch: its newest file, where that ended, what was in the log.
+  /// The state after a batch: the newest file, its end offset, and a dump of the log.
   private record Acknowledged(Path file, int end, String dump) {}
 
   private static Path file(int segment) {
@@ -32,7 +32,7 @@ class RecoveryTest {
     return DIRECTORY.resolve(disk.list(DIRECTORY).getLast());
   }
 
-  /// A log whose process died without closing it.
+  /// Writes a log without closing it, as if the process had crashed.
   private void writeSmallLog() {
     writeSmallLogAndClose();
     var last = acknowledged.getLast();
@@ -64,8 +64,8 @@ class RecoveryTest {
     return changed;
   }
 
-  /// What must be left when that is what the newest file holds: the batches up to the last one that
-  /// is there whole.
+  /// The expected dump if the newest file holds `content`: everything up to the last complete
+  /// batch.
   private String expectedFrom(byte[] content) {
     byte[] whole = disk.content(newest());
     int same = Arrays.mismatch(whole, content);
