@@ -3,20 +3,19 @@ package dev.cairn.net.channel;
 import dev.cairn.base.env.Dice;
 import java.time.Duration;
 
-/// How long to wait before trying again: doubles from `first` up to `max`, each wait drawn evenly
-/// from its upper half, so that many who failed together do not come back together.
-///
-/// For one thread.
+/// Exponential backoff with jitter. The delay doubles from `first` up to `max`, and each wait is
+/// drawn uniformly from its upper half, so clients that failed together do not retry together. Not
+/// thread-safe.
 public final class Backoff {
   private final long firstNanos;
   private final long maxNanos;
   private final Dice dice;
   private long nextNanos;
 
-  /// Waits between half of `first` (more than zero) and `max` (at least `first`).
+  /// `first` must be positive, and `max` at least `first`.
   public Backoff(Duration first, Duration max, Dice dice) {
     if (first.isNegative() || first.isZero() || max.compareTo(first) < 0) {
-      throw new IllegalArgumentException("back-off from " + first + " to " + max);
+      throw new IllegalArgumentException("invalid backoff from " + first + " to " + max);
     }
     this.firstNanos = first.toNanos();
     this.maxNanos = max.toNanos();
@@ -33,7 +32,7 @@ public final class Backoff {
     return Duration.ofNanos(half + spread);
   }
 
-  /// Something worked: the next failure waits shortly again.
+  /// Resets the delay after a success.
   public void reset() {
     nextNanos = firstNanos;
   }

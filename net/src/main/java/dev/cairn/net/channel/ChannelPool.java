@@ -16,22 +16,22 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// One channel for each address and lane, opened when first asked for. Thread-safe; nothing here
-/// blocks but [#close].
+/// Caches one gRPC channel per address and lane, opened on first use. Thread-safe; only [#close]
+/// blocks.
 ///
-/// Callbacks of calls run on the event loops and must not block. A channel pings its peer also when
-/// no call is under way, so that a dead peer is noticed within [Config#keepAliveTime] plus
-/// [Config#keepAliveTimeout]. Beyond [Config#channelsMax] the channel that was asked for longest
-/// ago is shut down: its calls end in peace, new ones on it are refused.
+/// Call callbacks run on the event loops and must not block. Idle channels also send keepalive
+/// pings, so a dead peer is detected within [Config#keepAliveTime] plus [Config#keepAliveTimeout].
+/// Beyond [Config#channelsMax], the least recently used channel is shut down: its calls complete,
+/// and new calls on it are rejected.
 public final class ChannelPool implements AutoCloseable {
-  /// How channels are made.
+  /// Channel settings.
   ///
   /// @param connectTimeout for the TCP connection
   /// @param keepAliveTime between pings
   /// @param keepAliveTimeout how long a ping may stay unanswered
-  /// @param inboundMessageMaxBytes the largest answer accepted
-  /// @param channelsMax how many channels are kept
-  /// @param tls how they are secured; stays the caller's
+  /// @param inboundMessageMaxBytes the largest response accepted
+  /// @param channelsMax the maximum number of cached channels
+  /// @param tls the TLS settings; the caller closes them
   public record Config(
       Duration connectTimeout,
       Duration keepAliveTime,
@@ -39,7 +39,7 @@ public final class ChannelPool implements AutoCloseable {
       int inboundMessageMaxBytes,
       int channelsMax,
       Tls tls) {
-    /// What stores and tools use among themselves, not encrypted.
+    /// The defaults for stores and tools, without TLS.
     public static final Config DEFAULT =
         new Config(
             Duration.ofSeconds(3),
@@ -49,7 +49,7 @@ public final class ChannelPool implements AutoCloseable {
             1024,
             Tls.NONE);
 
-    /// The same, secured.
+    /// A copy with other TLS settings.
     public Config with(Tls other) {
       return new Config(
           connectTimeout,
@@ -72,8 +72,8 @@ public final class ChannelPool implements AutoCloseable {
   private final Map<Lane, ManagedChannel> channels = new LinkedHashMap<>(16, 0.75f, true);
   private boolean closed;
 
-  /// A pool whose connections live on `eventLoops`; `loops` gives the threads that names are looked
-  /// up on.
+  /// Creates a pool whose connections run on `eventLoops`. `loops` provides threads for DNS
+  /// lookups.
   public ChannelPool(EventLoops eventLoops, Loops loops, Config config) {
     this.eventLoops = eventLoops;
     this.loops = loops;
@@ -81,7 +81,7 @@ public final class ChannelPool implements AutoCloseable {
     this.security = config.tls.isOn() ? config.tls.forClient() : null;
   }
 
-  /// A pool of the same kind whose connections live on other threads.
+  /// A new pool with the same settings on other event loops.
   public ChannelPool on(EventLoops others) {
     return new ChannelPool(others, loops, config);
   }
@@ -143,15 +143,15 @@ public final class ChannelPool implements AutoCloseable {
         .build();
   }
 
-  /// Lets the channels to `address` connect at once, where gRPC by itself would wait up to two
-  /// minutes after failures. For callers that keep a back-off of their own.
+  /// Makes the channels to `address` reconnect now; gRPC would wait up to two minutes after
+  /// failures. For callers with their own backoff.
   public void retryNow(String address) {
     for (ManagedChannel channel : of(address, false)) {
       channel.resetConnectBackoff();
     }
   }
 
-  /// Forgets the channels to `address`: calls under way fail, a later one connects anew.
+  /// Closes the channels to `address`. Calls in progress fail, and the next call reconnects.
   public void drop(String address) {
     for (ManagedChannel channel : of(address, true)) {
       channel.shutdownNow();
@@ -175,7 +175,7 @@ public final class ChannelPool implements AutoCloseable {
     return found;
   }
 
-  /// Ends all channels; calls under way fail.
+  /// Closes all channels. Calls in progress fail.
   @Override
   public void close() {
     List<ManagedChannel> open;

@@ -3,7 +3,7 @@ package dev.cairn.net.channel;
 import dev.cairn.base.env.Clock;
 import java.time.Duration;
 
-/// A moment after which an answer is of no use. Immutable.
+/// A point in monotonic time at which an operation times out. Immutable.
 public final class Deadline {
   private final Clock clock;
   private final long atNanos;
@@ -13,7 +13,7 @@ public final class Deadline {
     this.atNanos = atNanos;
   }
 
-  /// The moment `time` from now.
+  /// The deadline `time` from now.
   public static Deadline in(Duration time, Clock clock) {
     return new Deadline(clock, clock.monotonicNanos() + time.toNanos());
   }
@@ -28,7 +28,7 @@ public final class Deadline {
     return atNanos - clock.monotonicNanos() <= 0;
   }
 
-  /// Time left, but at most `most`.
+  /// The time left, capped at `most`.
   public Duration remainingAtMost(Duration most) {
     Duration left = remaining();
     return left.compareTo(most) < 0 ? left : most;

@@ -20,10 +20,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// The threads that move bytes between sockets and gRPC: epoll on Linux, NIO elsewhere.
+/// The Netty I/O threads for gRPC: epoll on Linux, NIO elsewhere.
 ///
-/// Thread-safe. Servers and clients of one process may share one instance; whoever opened it closes
-/// it, after everything that uses it.
+/// Thread-safe. The servers and clients of a process may share one instance. Its creator closes it,
+/// after everything that uses it.
 public final class EventLoops implements AutoCloseable {
   private static final long CLOSE_SECONDS_MAX = 5;
 
@@ -46,8 +46,8 @@ public final class EventLoops implements AutoCloseable {
     return new EventLoops(group, epoll, true);
   }
 
-  /// One of the threads, for connections whose users would otherwise wake each other. It ends with
-  /// this; closing what is returned does nothing.
+  /// A view of one of the threads, so that connections which work together avoid cross-thread
+  /// wake-ups. It stops with this instance; closing the view does nothing.
   public EventLoops one() {
     return new EventLoops(group.next(), epoll, false);
   }
@@ -57,10 +57,10 @@ public final class EventLoops implements AutoCloseable {
     return group;
   }
 
-  /// A loop on one of the threads, for who acts on what arrives there and never blocks. To be
-  /// closed before this.
+  /// A [Loop] on one of the threads, for non-blocking code that handles input there. Close it
+  /// before this instance.
   ///
-  /// @param onFatal hears of an exception that a task let out; nothing runs after it
+  /// @param onFatal receives an exception thrown by a task; no task runs after it
   public Loop loop(Consumer<Throwable> onFatal) {
     return new IoLoop(group.next(), onFatal);
   }
@@ -72,17 +72,17 @@ public final class EventLoops implements AutoCloseable {
     return loops;
   }
 
-  /// The kind of outgoing connection that fits the loops.
+  /// The client channel type for this transport.
   public Class<? extends Channel> clientChannelType() {
     return epoll ? EpollSocketChannel.class : NioSocketChannel.class;
   }
 
-  /// The kind of listening socket that fits the loops.
+  /// The server channel type for this transport.
   public Class<? extends ServerChannel> serverChannelType() {
     return epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
   }
 
-  /// Ends the threads after what is queued, and waits for them up to five seconds.
+  /// Runs the queued tasks, then stops the threads, waiting up to five seconds.
   @Override
   public void close() {
     if (!owned) {

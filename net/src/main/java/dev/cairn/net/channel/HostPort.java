@@ -3,19 +3,19 @@ package dev.cairn.net.channel;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 
-/// An address that processes listen on and are found at.
+/// A network address to listen on or connect to.
 ///
-/// @param host a name or an IP address, an IPv6 one without brackets
-/// @param port 0 (any free one, when listening) to 65535
+/// @param host a name or an IP address; IPv6 without brackets
+/// @param port 0 to 65535; when listening, 0 means any free port
 public record HostPort(String host, int port) {
   public HostPort {
     if (host.isEmpty() || port < 0 || port > 65535) {
-      throw new IllegalArgumentException("host \"" + host + "\", port " + port);
+      throw new IllegalArgumentException("invalid address: host \"" + host + "\", port " + port);
     }
   }
 
-  /// Reads `host:port`, `[v6]:port`, or either behind `http://` or `https://` and before a slash,
-  /// as PD's members give it. `setting` names, in the error, where the text comes from.
+  /// Parses `host:port` or `[v6]:port`, optionally as an `http://` or `https://` URL like those of
+  /// PD members. `setting` names the source of the text in the error message.
   public static HostPort parse(String text, String setting) {
     int scheme = text.indexOf("://");
     String rest = scheme < 0 ? text : text.substring(scheme + 3);

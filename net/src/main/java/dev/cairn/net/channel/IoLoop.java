@@ -7,16 +7,15 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// A loop on the thread that moves a connection's bytes: what arrives is acted upon where it
-/// arrives, without waking another thread.
+/// A [Loop] on a Netty I/O thread, so that input is handled without waking another thread.
 final class IoLoop implements Loop {
   private final EventExecutor thread;
   private final Consumer<Throwable> onFatal;
 
-  /// Nothing is taken any more, nor are timers run.
+  /// No new tasks are accepted and no timers run.
   private volatile boolean closed;
 
-  /// Nothing runs any more.
+  /// No task runs, not even a queued one.
   private volatile boolean failed;
 
   IoLoop(EventExecutor thread, Consumer<Throwable> onFatal) {
@@ -32,7 +31,7 @@ final class IoLoop implements Loop {
     try {
       thread.execute(() -> run(task));
     } catch (RejectedExecutionException _) {
-      // The thread has ended, which is as good as closed.
+      // The thread has stopped; treat the loop as closed.
       closed = true;
     }
   }
@@ -72,7 +71,7 @@ final class IoLoop implements Loop {
     return thread.inEventLoop();
   }
 
-  /// The thread stays: it is that of others, too.
+  /// Leaves the thread running, because it is shared.
   @Override
   public void close() {
     closed = true;

@@ -1,4 +1,4 @@
-/// Connections to other processes: event loops, channels by address, back-off and deadlines.
+/// Connections to other processes: event loops, channels by address, backoff and deadlines.
 ///
 /// Start with [dev.cairn.net.channel.ChannelPool]. [dev.cairn.net.tls.Tls] secures it.
 @NullMarked

@@ -13,19 +13,18 @@ import java.util.List;
 import javax.management.JMException;
 import javax.management.ObjectName;
 
-/// Pages for whoever wants to know why a process is slow, or large. For those alone who may also
-/// change things.
+/// HTTP routes for diagnosing CPU and memory use. Restricted to trusted callers.
 ///
-/// | path | |
+/// | path | response |
 /// |---|---|
-/// | `/debug/threads` | what every thread is doing, virtual ones too |
-/// | `/debug/heap` | which classes fill the heap |
+/// | `/debug/threads` | a thread dump, including virtual threads |
+/// | `/debug/heap` | a class histogram of the heap |
 /// | `/debug/pprof/profile` | a flame graph; see [ProfileQuery] |
 /// | `/debug/jfr` | a recording for JDK Mission Control, of `?seconds=10` |
 public final class DebugRoutes {
   private DebugRoutes() {}
 
-  /// All of them. Profiles are made one at a time.
+  /// All debug routes. Only one profile runs at a time.
   public static List<StatusRoute> all() {
     var profiles = new Profiles();
     return List.of(
@@ -49,12 +48,12 @@ public final class DebugRoutes {
         Files.delete(directory);
       }
     } catch (IOException failed) {
-      throw new UncheckedIOException("the JVM cannot write its threads to a file", failed);
+      throw new UncheckedIOException("cannot write the thread dump to a temporary file", failed);
     }
   }
 
-  /// What `jcmd PID GC.class_histogram -all` prints: without a collection, which would stop the
-  /// process for as long as it takes.
+  /// The output of `jcmd PID GC.class_histogram -all`. `-all` avoids a full GC, which would pause
+  /// the process.
   private static StatusReply heap() {
     try {
       var commands = new ObjectName("com.sun.management:type=DiagnosticCommand");
@@ -65,7 +64,7 @@ public final class DebugRoutes {
               .invoke(commands, "gcClassHistogram", arguments, types);
       return StatusReply.text(200, found.toString());
     } catch (JMException failed) {
-      throw new IllegalStateException("the JVM does not say what fills the heap", failed);
+      throw new IllegalStateException("cannot get a class histogram from the JVM", failed);
     }
   }
 }

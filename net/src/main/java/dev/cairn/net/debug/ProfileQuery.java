@@ -3,19 +3,19 @@ package dev.cairn.net.debug;
 import java.time.Duration;
 import java.util.Set;
 
-/// Which profile somebody wants, from the query of a URL:
+/// The query parameters of a profile request:
 ///
 /// ```
-/// seconds=10          how long to look, 1 to 600
-/// event=cpu           or wall (also what waits), alloc (who fills the heap), lock
-/// format=flamegraph   or collapsed, which other tools read
+/// seconds=10          the duration, 1 to 600
+/// event=cpu           or wall (includes waiting), alloc (allocations), lock
+/// format=flamegraph   or collapsed, for other tools
 /// ```
 record ProfileQuery(Duration time, String event, String format) {
   private static final Set<String> EVENTS = Set.of("cpu", "wall", "alloc", "lock");
   private static final Set<String> FORMATS = Set.of("flamegraph", "collapsed");
   private static final int SECONDS_MAX = 600;
 
-  /// @throws IllegalArgumentException for anything else, in words for whoever has asked
+  /// @throws IllegalArgumentException for an invalid query, with a message for the client
   static ProfileQuery parse(String query) {
     var time = Duration.ofSeconds(10);
     var event = "cpu";
@@ -31,7 +31,7 @@ record ProfileQuery(Duration time, String event, String format) {
         case "format" -> format = oneOf(key, FORMATS, value);
         default ->
             throw new IllegalArgumentException(
-                "there is no '" + key + "'; there are seconds, event and format");
+                "unknown parameter '" + key + "'; expected seconds, event or format");
       }
     }
     return new ProfileQuery(time, event, format);
@@ -45,13 +45,13 @@ record ProfileQuery(Duration time, String event, String format) {
       }
     }
     throw new IllegalArgumentException(
-        "seconds is a number from 1 to " + SECONDS_MAX + ", not '" + value + "'");
+        "seconds must be a number from 1 to " + SECONDS_MAX + ", not '" + value + "'");
   }
 
   private static String oneOf(String key, Set<String> known, String value) {
     if (!known.contains(value)) {
       throw new IllegalArgumentException(
-          key + " is one of " + String.join(", ", known) + ", not '" + value + "'");
+          key + " must be one of " + String.join(", ", known) + ", not '" + value + "'");
     }
     return value;
   }

@@ -14,17 +14,16 @@ import jdk.jfr.Configuration;
 import jdk.jfr.Recording;
 import one.profiler.AsyncProfiler;
 
-/// Makes profiles of this process, one at a time. Each question waits for as long as it wants to
-/// look.
+/// Profiles this process, one request at a time. A request blocks for the profile's duration.
 final class Profiles {
   private final Semaphore free = new Semaphore(1);
 
-  /// A flame graph, by async-profiler.
+  /// Records a profile with async-profiler.
   StatusReply profile(String query) {
     return alone(query, Profiles::sampled);
   }
 
-  /// A recording of JDK Flight Recorder.
+  /// Records a profile with JDK Flight Recorder.
   StatusReply recording(String query) {
     return alone(query, Profiles::recorded);
   }
@@ -37,7 +36,7 @@ final class Profiles {
       return StatusReply.text(400, wrong.getMessage() + "\n");
     }
     if (!free.tryAcquire()) {
-      return StatusReply.text(409, "somebody else is making a profile; try again later\n");
+      return StatusReply.text(409, "another profile is in progress; try again later\n");
     }
     try {
       return look.apply(wanted);
@@ -57,11 +56,12 @@ final class Profiles {
           tell("stop," + wanted.format()));
     } catch (ExecutionException failed) {
       return StatusReply.text(
-          501, "async-profiler does not run here; /debug/jfr does: " + failed.getCause() + "\n");
+          501,
+          "async-profiler is unavailable; use /debug/jfr instead: " + failed.getCause() + "\n");
     }
   }
 
-  /// Finds its way into the JVM from the thread it is first called on, which must be a real one.
+  /// async-profiler attaches to the JVM from its first caller, which must be a platform thread.
   private static String tell(String command) throws ExecutionException {
     var task = new FutureTask<>(() -> AsyncProfiler.getInstance().execute(command));
     Thread.ofPlatform().name("profile").daemon().start(task);
@@ -74,7 +74,7 @@ final class Profiles {
 
   private static IllegalStateException interrupted(InterruptedException cause) {
     Thread.currentThread().interrupt();
-    return new IllegalStateException("interrupted while looking", cause);
+    return new IllegalStateException("interrupted while profiling", cause);
   }
 
   private static StatusReply recorded(ProfileQuery wanted) {
@@ -91,9 +91,9 @@ final class Profiles {
         Files.delete(file);
       }
     } catch (IOException failed) {
-      throw new UncheckedIOException("the recording cannot be written", failed);
+      throw new UncheckedIOException("cannot write the JFR recording", failed);
     } catch (ParseException broken) {
-      throw new IllegalStateException("this JDK's own profile settings cannot be read", broken);
+      throw new IllegalStateException("cannot read the JDK's JFR profile settings", broken);
     }
   }
 

@@ -1,4 +1,4 @@
-/// What a running process is busy with: threads, heap, profiles.
+/// Diagnostic HTTP routes: thread dumps, heap histograms and profiles.
 @NullMarked
 package dev.cairn.net.debug;
 

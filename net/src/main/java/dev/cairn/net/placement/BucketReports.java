@@ -9,9 +9,10 @@ import kvproto.pdpb.ReportBucketsResponse;
 import kvproto.pdpb.RequestHeader;
 import org.jspecify.annotations.Nullable;
 
-/// The stream on which leaders report the buckets of their Regions. PD answers nothing.
+/// The stream on which leaders report their Regions' buckets to PD, which does not respond.
 ///
-/// While the stream is away or full, only the newest report of each Region is kept. Thread-safe.
+/// While the stream is disconnected or full, only the newest report per Region is kept.
+/// Thread-safe.
 public final class BucketReports {
   private final Loop loop;
   private final LeaderFinder finder;
@@ -53,7 +54,7 @@ public final class BucketReports {
 
     @Override
     public void received(ReportBucketsResponse message) {
-      // Only when PD has nothing to do with Regions yet; leaders report again.
+      // PD responds only before it is bootstrapped; leaders will report again.
     }
 
     @Override
@@ -63,7 +64,7 @@ public final class BucketReports {
 
     @Override
     public void lost(String why) {
-      // The heartbeats' stream tells when PD is away.
+      // The Region heartbeat stream already logs disconnects.
     }
   }
 }

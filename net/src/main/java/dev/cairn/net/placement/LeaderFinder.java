@@ -16,22 +16,23 @@ import kvproto.pdpb.Member;
 import kvproto.pdpb.PDGrpc;
 import org.jspecify.annotations.Nullable;
 
-/// Finds PD's leader: asks all known members at once and believes the first that names one.
+/// Discovers the PD leader: queries all known members in parallel and accepts the first response
+/// that names one.
 ///
-/// Members come and go, and all that were there at the start may have left when the leader fails.
-/// So the leader is asked from time to time who they are. All that were ever named are remembered.
+/// Membership changes, and all initial members may have left by the time the leader fails. So the
+/// member list is periodically refreshed from the leader. Members are never forgotten.
 ///
-/// Thread: the client's loop.
+/// Confined to the client's loop.
 final class LeaderFinder {
-  /// What a search comes to.
+  /// The result of a search.
   sealed interface Result {
     /// PD's leader, as `host:port`.
     record Leader(String address) implements Result {}
 
-    /// No member named a leader; `why` says what each answered.
+    /// No member named a leader; `why` lists each member's failure.
     record Nobody(String why) implements Result {}
 
-    /// PD is that of another cluster.
+    /// PD belongs to another cluster.
     record WrongCluster(CairnException error) implements Result {}
   }
 
@@ -82,19 +83,19 @@ final class LeaderFinder {
         config.attemptTimeout(),
         (_, answer) ->
             loop.execute(() -> {
-              // Whether it still leads shows when it is called.
+              // If it is no longer the leader, the next call will detect that.
               if (answer != null && answer.getHeader().getClusterId() == clusterId) {
                 learn(answer);
               }
             }));
   }
 
-  /// The cluster's id, 0 until the first answer.
+  /// The cluster id, 0 until it is configured or learned.
   long clusterId() {
     return clusterId;
   }
 
-  /// Tells the listener who leads: at once if known, else after a search.
+  /// Reports the leader to the listener: immediately if known, otherwise after a search.
   void find(Listener listener) {
     if (leader != null) {
       learnFrom(leader);
@@ -108,7 +109,7 @@ final class LeaderFinder {
     }
   }
 
-  /// A call to that leader failed: the next [#find] asks again.
+  /// Forgets the leader after a failed call to it, so that the next [#find] searches again.
   void doubt(String address) {
     if (address.equals(leader)) {
       leader = null;
@@ -175,11 +176,11 @@ final class LeaderFinder {
         return new Result.WrongCluster(
             new CairnException(
                 ErrorCode.CLUSTER_MISMATCH,
-                "PD at " + member + " is of cluster " + cluster + ", not of " + clusterId));
+                "PD at " + member + " belongs to cluster " + cluster + ", expected " + clusterId));
       }
       Member named = answer.getLeader();
       if (cluster == 0 || named.getMemberId() == 0 || named.getClientUrlsCount() == 0) {
-        return new Result.Nobody(member + ": knows no leader");
+        return new Result.Nobody(member + ": no known leader");
       }
       clusterId = cluster;
       learn(answer);

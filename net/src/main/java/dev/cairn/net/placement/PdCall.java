@@ -7,9 +7,9 @@ import kvproto.pdpb.ResponseHeader;
 
 /// A unary call to PD.
 ///
-/// @param method where it goes
-/// @param request made anew for each attempt, because the header carries the cluster's id
-/// @param header of an answer
+/// @param method the gRPC method
+/// @param request builds the request for each attempt, because the header carries the cluster id
+/// @param header extracts the header from a response
 record PdCall<Q, R>(
     MethodDescriptor<Q, R> method,
     Function<RequestHeader, Q> request,

@@ -19,11 +19,10 @@ import kvproto.pdpb.RequestHeader;
 import kvproto.pdpb.ResponseHeader;
 import org.jspecify.annotations.Nullable;
 
-/// Repeats a unary call until PD's leader has answered it or its time is over.
+/// Retries a unary call until the PD leader responds or the call times out.
 ///
-/// Repeated are attempts that found nobody, timed out, met a member that does not lead, or one that
-/// is asked more than it can answer; all of PD's calls bear being made twice. Every other failure
-/// ends the call.
+/// It retries when no leader is reachable, an attempt times out, the member is not the leader, or
+/// PD is rate limiting; every PD call is safe to repeat. Any other failure ends the call.
 final class PdCaller {
   private static final String TOO_MANY = "rate limit exceeded";
   private static final List<String> NOT_LEADER =
@@ -57,13 +56,13 @@ final class PdCaller {
     var running = new Running<>(call);
     loop.execute(running::begin);
     if (closed) {
-      // Whether the loop still took the task is not known; ending a call twice does no harm.
+      // The loop may have dropped the task. Completing the future twice is harmless.
       running.future.completeExceptionally(closed());
     }
     return running.future;
   }
 
-  /// Ends the calls under way, and later ones as they come. Then the loop is to be closed.
+  /// Fails the calls in progress and all later ones. Close the loop afterwards.
   void close() {
     closed = true;
     loop.execute(() -> {
@@ -77,7 +76,7 @@ final class PdCaller {
     return new CairnException(ErrorCode.REQUEST_FAILED, "the PD client is closed");
   }
 
-  /// Whether a call that ended so may be made again.
+  /// Whether a call that ended with this status may be retried.
   static boolean isTransient(Status status) {
     return switch (status.getCode()) {
       case UNAVAILABLE, DEADLINE_EXCEEDED -> true;
@@ -89,14 +88,14 @@ final class PdCaller {
     };
   }
 
-  /// Whether PD does answer, but not to everybody just now. gRPC uses the same code for what is too
-  /// large, which no patience helps against.
+  /// Whether PD is rate limiting. gRPC uses the same code for an oversized message, which must not
+  /// be retried.
   private static boolean isTooMany(Status status) {
     return status.getCode() == Status.Code.RESOURCE_EXHAUSTED
         && String.valueOf(status.getDescription()).contains(TOO_MANY);
   }
 
-  /// What a call's final status means to the caller.
+  /// Converts a non-retryable status to an exception.
   static CairnException failure(String name, Status status) {
     String text = LeaderFinder.describe(status);
     boolean cluster = text.contains("mismatch cluster id");
@@ -111,7 +110,7 @@ final class PdCaller {
     private final CompletableFuture<R> future = new CompletableFuture<>();
     private final Deadline deadline = Deadline.in(config.callTimeout(), clock);
     private final Backoff backoff = new Backoff(config.backoffFirst(), config.backoffMax(), dice);
-    private String lastFailure = "no answer yet";
+    private String lastFailure = "no response yet";
 
     Running(PdCall<Q, R> call) {
       this.call = call;

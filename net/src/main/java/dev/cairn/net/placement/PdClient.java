@@ -68,11 +68,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Calls to PD. Thread-safe; no method blocks but [#await] and [#close].
+/// An asynchronous PD client. Thread-safe; only [#await] and [#close] block.
 ///
-/// A future fails with [CairnException]: PD_UNREACHABLE when nobody answered until the call's
-/// deadline, CLUSTER_MISMATCH when PD is that of another cluster, [PdRefusedException] when PD
-/// answered with an error of its own, REQUEST_FAILED otherwise.
+/// A future fails with [CairnException]: PD_UNREACHABLE if no leader responds before the deadline,
+/// CLUSTER_MISMATCH if PD belongs to another cluster, [PdRefusedException] if the response header
+/// has an error, and REQUEST_FAILED otherwise.
 public final class PdClient implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PdClient.class);
 
@@ -99,14 +99,14 @@ public final class PdClient implements AutoCloseable {
             loop, env.clock(), config, finder, one -> stream(PDGrpc.getTsoMethod(), one));
   }
 
-  /// A client that connects when first used, as `channels` do, but on a thread of its own: whoever
-  /// waits for a timestamp shall not wait for other requests.
+  /// Creates a client that connects on first use with the settings of `channels`. It has its own
+  /// I/O thread, so that TSO requests do not wait behind other traffic.
   public static PdClient open(Env env, ChannelPool channels, PdClientConfig config) {
     return new PdClient(env, EventLoops.open("pd-client", 1), channels, config);
   }
 
-  /// The same on one of `eventLoops`, where `channels` have theirs: whoever waits for a timestamp
-  /// to send a request sends it from the thread that brings the timestamp, and no other is woken.
+  /// Creates a client on one of `eventLoops`, which `channels` also use. A request that waits for a
+  /// timestamp can then be sent by the thread that receives it, without waking another.
   public static PdClient openOn(
       EventLoops eventLoops, Env env, ChannelPool channels, PdClientConfig config) {
     return new PdClient(env, eventLoops.one(), channels, config);
@@ -115,10 +115,10 @@ public final class PdClient implements AutoCloseable {
   private static void failed(Throwable thrown) {
     LOG.atError()
         .setCause(thrown)
-        .log("The PD client stopped by a bug: PD is not reached any more; restart the process");
+        .log("PD client stopped because of a bug and can no longer reach PD; restart the process");
   }
 
-  /// Waits for an answer: for set-up and tools. What the future failed with is thrown.
+  /// Blocks for the result and rethrows a failure. For startup and tools.
   public static <T> T await(CompletableFuture<T> future) {
     try {
       return future.get();
@@ -148,7 +148,7 @@ public final class PdClient implements AutoCloseable {
     return members().thenApply(answer -> answer.getHeader().getClusterId());
   }
 
-  /// Whether the cluster has its first Region.
+  /// Whether the cluster is bootstrapped.
   public CompletableFuture<Boolean> isBootstrapped() {
     return caller
         .call(
@@ -159,8 +159,8 @@ public final class PdClient implements AutoCloseable {
         .thenApply(IsBootstrappedResponse::getBootstrapped);
   }
 
-  /// Founds the cluster. False if it exists already, also if an earlier attempt of this very call
-  /// founded it and only its answer was lost: then PD's Region is the one given here.
+  /// Bootstraps the cluster. Returns false if it is already bootstrapped, including by an earlier
+  /// attempt of this call whose response was lost; PD then has the Region given here.
   public CompletableFuture<Boolean> bootstrap(Store store, kvproto.metapb.Region region) {
     return caller
         .call(
@@ -192,7 +192,7 @@ public final class PdClient implements AutoCloseable {
     }
   }
 
-  /// An id that was never given out before.
+  /// Allocates a new unique id.
   public CompletableFuture<Long> allocateId() {
     return caller
         .call(
@@ -203,7 +203,7 @@ public final class PdClient implements AutoCloseable {
         .thenApply(AllocIDResponse::getId);
   }
 
-  /// Announces a store, or what changed about it.
+  /// Registers a store or updates its metadata.
   public CompletableFuture<PutStoreResponse> putStore(Store store) {
     return caller.call(
         new PdCall<>(
@@ -212,7 +212,7 @@ public final class PdClient implements AutoCloseable {
             PutStoreResponse::getHeader));
   }
 
-  /// A keyspace of API V2. PD gives it Regions of its own first, if it has none.
+  /// Loads an API V2 keyspace. PD first splits off Regions for it if it has none.
   public CompletableFuture<KeyspaceMeta> keyspace(String name) {
     return caller
         .call(
@@ -223,7 +223,7 @@ public final class PdClient implements AutoCloseable {
         .thenApply(LoadKeyspaceResponse::getKeyspace);
   }
 
-  /// Where a store is.
+  /// Looks up a store by id.
   public CompletableFuture<StoreLookup> store(long id) {
     return caller
         .call(
@@ -234,7 +234,7 @@ public final class PdClient implements AutoCloseable {
         .handle((answer, thrown) -> StoreAnswers.judge(id, answer, thrown));
   }
 
-  /// All stores, the removed ones only if asked for.
+  /// All stores, including tombstones if `withTombstones`.
   public CompletableFuture<List<Store>> stores(boolean withTombstones) {
     return caller
         .call(
@@ -297,8 +297,8 @@ public final class PdClient implements AutoCloseable {
     return Optional.of(region.build());
   }
 
-  /// Regions from the one that holds `start` on, in the order of keys, up to `end` (exclusive,
-  /// empty for no end), at most `limit` of them (0: all).
+  /// The Regions from the one that holds `start` up to `end` (exclusive; empty means unbounded), in
+  /// key order. At most `limit`; 0 means no limit.
   public CompletableFuture<List<Region>> scanRegions(ByteString start, ByteString end, int limit) {
     return caller
         .call(
@@ -315,7 +315,7 @@ public final class PdClient implements AutoCloseable {
         .thenApply(ScanRegionsResponse::getRegionsList);
   }
 
-  /// Ids for `count` new Regions that `region` shall be divided into.
+  /// Allocates ids for `count` new Regions to be split from `region`.
   public CompletableFuture<List<SplitID>> askSplit(kvproto.metapb.Region region, int count) {
     return caller
         .call(
@@ -331,10 +331,10 @@ public final class PdClient implements AutoCloseable {
         .thenApply(AskBatchSplitResponse::getIdsList);
   }
 
-  /// Has Regions divided at those keys, as PD knows them, and the parts spread over the stores if
-  /// `scatter`.
+  /// Asks PD to split Regions at `keys`, given in PD's key encoding, and optionally to scatter
+  /// them.
   ///
-  /// @return how many percent of that were done after so many retries
+  /// @return the percentage completed within `retries` retries
   public CompletableFuture<Long> splitRegions(List<ByteString> keys, int retries, boolean scatter) {
     return scatter ? splitAndScatter(keys, retries) : splitRegions(keys, retries);
   }
@@ -370,7 +370,7 @@ public final class PdClient implements AutoCloseable {
             Math.min(answer.getSplitFinishedPercentage(), answer.getScatterFinishedPercentage()));
   }
 
-  /// Tells PD what a Region was divided into, in the order of keys.
+  /// Reports the Regions that resulted from a split, in key order.
   public CompletableFuture<ReportBatchSplitResponse> reportSplit(
       List<kvproto.metapb.Region> regions) {
     return caller.call(
@@ -384,12 +384,12 @@ public final class PdClient implements AutoCloseable {
             ReportBatchSplitResponse::getHeader));
   }
 
-  /// Tells PD how a store is.
+  /// Sends a store heartbeat.
   public CompletableFuture<StoreHeartbeatResponse> storeHeartbeat(StoreStats stats) {
     return storeHeartbeat(stats, null);
   }
 
-  /// The same, with all that it has of Regions if PD has asked for that.
+  /// Sends a store heartbeat, with the report of all peers if PD requested it.
   public CompletableFuture<StoreHeartbeatResponse> storeHeartbeat(
       StoreStats stats, @Nullable StoreReport peers) {
     return caller.call(
@@ -402,7 +402,7 @@ public final class PdClient implements AutoCloseable {
             StoreHeartbeatResponse::getHeader));
   }
 
-  /// Versions that were overwritten before this timestamp may be collected.
+  /// The GC safe point: versions overwritten before it may be deleted.
   public CompletableFuture<Long> gcSafePoint() {
     return caller
         .call(
@@ -429,7 +429,7 @@ public final class PdClient implements AutoCloseable {
         .thenApply(GetAllKeyspacesGCStatesResponse::getGcStatesList);
   }
 
-  /// Tells PD up to which timestamp nothing will be committed any more in what the store leads.
+  /// Reports the minimum resolved ts of the Regions that the store leads.
   public CompletableFuture<ReportMinResolvedTsResponse> reportResolved(long store, long timestamp) {
     return caller.call(
         new PdCall<>(
@@ -443,7 +443,7 @@ public final class PdClient implements AutoCloseable {
             ReportMinResolvedTsResponse::getHeader));
   }
 
-  /// The cluster's own settings.
+  /// The cluster configuration.
   public CompletableFuture<Cluster> clusterConfig() {
     return caller
         .call(
@@ -454,8 +454,8 @@ public final class PdClient implements AutoCloseable {
         .thenApply(GetClusterConfigResponse::getCluster);
   }
 
-  /// A timestamp greater than every one given out before: milliseconds since 1970 in the upper 46
-  /// bits, a counter in the lower 18.
+  /// Gets a timestamp from the TSO, greater than all earlier ones: Unix milliseconds in the upper
+  /// 46 bits and a logical counter in the lower 18.
   public CompletableFuture<Long> timestamp() {
     return timestamps.next();
   }
@@ -468,7 +468,7 @@ public final class PdClient implements AutoCloseable {
     return heartbeats;
   }
 
-  /// Opens the stream of buckets; it lives as long as the client.
+  /// Opens the stream of bucket reports; it lives as long as the client.
   public BucketReports bucketReports() {
     var reports = new BucketReports(loop, finder);
     loop.execute(() -> reports.over(stream(PDGrpc.getReportBucketsMethod(), reports.new Events())));
@@ -482,7 +482,7 @@ public final class PdClient implements AutoCloseable {
     return stream;
   }
 
-  /// Ends the streams; calls under way fail.
+  /// Closes the streams. Calls in progress fail.
   @Override
   public void close() {
     caller.close();

@@ -3,15 +3,15 @@ package dev.cairn.net.placement;
 import java.time.Duration;
 import java.util.List;
 
-/// How PD is found and how long it is waited for.
+/// The endpoints, timeouts and retry settings of a [PdClient].
 ///
 /// @param endpoints addresses of PD members (`host:port`, with or without `http://`), at least one
-/// @param clusterId the cluster that PD must belong to, 0 to take what it says
-/// @param callTimeout how long a call is repeated while PD is away
+/// @param clusterId the expected cluster id, or 0 to accept PD's
+/// @param callTimeout the total time for a call, including retries
 /// @param attemptTimeout how long one attempt may take
 /// @param backoffFirst the first wait between attempts
 /// @param backoffMax the longest wait between attempts
-/// @param learnEvery how old may be what is known of PD's members when PD is called
+/// @param learnEvery the age at which a call refreshes the list of PD members
 public record PdClientConfig(
     List<String> endpoints,
     long clusterId,
@@ -23,11 +23,11 @@ public record PdClientConfig(
   public PdClientConfig {
     endpoints = List.copyOf(endpoints);
     if (endpoints.isEmpty()) {
-      throw new IllegalArgumentException("no PD endpoint is given");
+      throw new IllegalArgumentException("at least one PD endpoint is required");
     }
   }
 
-  /// The usual patience: ten seconds a call, three an attempt.
+  /// The defaults: a timeout of 10 s per call and 3 s per attempt.
   public static PdClientConfig of(List<String> endpoints) {
     return new PdClientConfig(
         endpoints,
@@ -39,19 +39,19 @@ public record PdClientConfig(
         Duration.ofSeconds(10));
   }
 
-  /// The same for a cluster whose id is known.
+  /// A copy with an expected cluster id.
   public PdClientConfig withClusterId(long id) {
     return new PdClientConfig(
         endpoints, id, callTimeout, attemptTimeout, backoffFirst, backoffMax, learnEvery);
   }
 
-  /// The same with another patience.
+  /// A copy with another call timeout.
   public PdClientConfig withCallTimeout(Duration timeout) {
     return new PdClientConfig(
         endpoints, clusterId, timeout, attemptTimeout, backoffFirst, backoffMax, learnEvery);
   }
 
-  /// The same, learning of new members earlier or later.
+  /// A copy with another member refresh interval.
   public PdClientConfig withLearnEvery(Duration age) {
     return new PdClientConfig(
         endpoints, clusterId, callTimeout, attemptTimeout, backoffFirst, backoffMax, age);

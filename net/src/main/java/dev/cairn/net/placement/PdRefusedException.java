@@ -4,7 +4,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import kvproto.pdpb.ErrorType;
 
-/// PD answered a call with an error in the answer's header: the call had no effect.
+/// PD returned an error in the response header. The call had no effect.
 public final class PdRefusedException extends CairnException {
   private static final long serialVersionUID = 1;
 
@@ -17,7 +17,7 @@ public final class PdRefusedException extends CairnException {
     this.type = error.getType();
   }
 
-  /// What kind of refusal it is.
+  /// The error type in the header.
   public ErrorType type() {
     return type;
   }

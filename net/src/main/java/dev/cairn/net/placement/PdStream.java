@@ -11,22 +11,22 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
-/// A stream to PD's leader that is opened again, after a back-off, whenever it ends.
+/// A stream to the PD leader that reconnects with backoff whenever it ends.
 ///
-/// Thread: the client's loop; the listener is called there too.
+/// Confined to the client's loop, which also calls the listener.
 final class PdStream<Q, R> {
-  /// What happens to the stream.
+  /// Receives the stream's events.
   interface Listener<R> {
-    /// A new stream is open; what was under way on the one before is lost.
+    /// A new stream is open. Messages in flight on the previous one are lost.
     void opened();
 
-    /// PD said something.
+    /// A message arrived from PD.
     void received(R message);
 
-    /// The stream takes more, after having been full.
+    /// The stream is writable again.
     void ready();
 
-    /// The stream ended; another one follows.
+    /// The stream ended or could not be opened; a reconnect follows.
     void lost(String why);
   }
 
@@ -86,7 +86,7 @@ final class PdStream<Q, R> {
     loop.schedule(backoff.next(), this::open);
   }
 
-  /// Whether [#send] would be taken now.
+  /// Whether the stream is connected and writable.
   boolean isReady() {
     return current != null && current.call.isReady();
   }
@@ -97,7 +97,7 @@ final class PdStream<Q, R> {
     }
   }
 
-  /// Gives the present stream up: it hangs.
+  /// Cancels the current stream, which causes a reconnect.
   void restart(String why) {
     if (current != null) {
       current.call.cancel(why, null);

@@ -11,18 +11,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The stream on which leaders report their Regions and PD gives its orders.
+/// The stream on which leaders send Region heartbeats and PD responds with operator steps.
 ///
-/// While the stream is away or full, only the newest report of each Region is kept. Thread-safe.
+/// While the stream is disconnected or full, only the newest heartbeat per Region is kept.
+/// Thread-safe.
 public final class RegionHeartbeats {
   private static final Logger LOG = LoggerFactory.getLogger(RegionHeartbeats.class);
 
   /// Called on the client's loop; must not block.
   public interface Listener {
-    /// PD wants something of a Region's leader.
+    /// PD sent an operator step for a Region's leader.
     void order(RegionHeartbeatResponse order);
 
-    /// The stream is open, again: PD may be a new leader that knows no more than what is reported
+    /// The stream was opened or reopened. PD may have a new leader that knows only what is reported
     /// from now on.
     void opened();
   }
@@ -73,7 +74,7 @@ public final class RegionHeartbeats {
     public void received(RegionHeartbeatResponse message) {
       if (away) {
         away = false;
-        LOG.atInfo().log("PD takes Region heartbeats again");
+        LOG.atInfo().log("region heartbeat stream to PD restored");
       }
       if (message.getRegionId() != 0) {
         listener.order(message);
@@ -91,7 +92,7 @@ public final class RegionHeartbeats {
         away = true;
         LOG.atWarn()
             .addKeyValue("why", why)
-            .log("Region heartbeats to PD are cut; they are kept back and sent when PD answers");
+            .log("region heartbeat stream to PD lost; buffering heartbeats and reconnecting");
       }
     }
   }

@@ -7,9 +7,9 @@ import kvproto.metapb.StoreState;
 import kvproto.pdpb.GetStoreResponse;
 import org.jspecify.annotations.Nullable;
 
-/// What PD's answer about a store means. A store that PD does not know is an error by its text
-/// only: "invalid store ID 7, not found", with ": removed (tombstone)" behind it when the store was
-/// purged.
+/// Converts a GetStore response or failure to a [StoreLookup]. An unknown store is recognizable
+/// only by the error text, "invalid store ID 7, not found", followed by ": removed (tombstone)" if
+/// the store was purged.
 final class StoreAnswers {
   private StoreAnswers() {}
 

@@ -2,14 +2,14 @@ package dev.cairn.net.placement;
 
 import kvproto.metapb.Store;
 
-/// What PD knows of a store id.
+/// The result of looking up a store id in PD.
 public sealed interface StoreLookup {
-  /// The store is known and may come up again.
+  /// The store is registered, though it may be down.
   record Found(Store store) implements StoreLookup {}
 
-  /// The store is gone for good: forget its address and drop what waits for it.
+  /// The store was removed permanently: forget its address and drop pending messages to it.
   record Tombstone(long store) implements StoreLookup {}
 
-  /// PD never saw that id, or does not know it yet: ask again later.
+  /// PD does not know the id, or not yet: retry later.
   record NotFound(long store) implements StoreLookup {}
 }

@@ -17,10 +17,10 @@ import kvproto.pdpb.TsoRequest;
 import kvproto.pdpb.TsoResponse;
 import org.jspecify.annotations.Nullable;
 
-/// Timestamps, many in one message: whoever asks while requests are under way shares the next one.
+/// Batches TSO requests: callers that arrive while a request is in flight share the next one.
 ///
-/// PD answers in the order it was asked, with the last of `count` timestamps. Thread: the client's
-/// loop, but for [#next].
+/// PD responds in request order, with the last of `count` timestamps. Confined to the client's
+/// loop, except for [#next].
 final class TimestampStream implements PdStream.Listener<TsoResponse> {
   private static final int UNDER_WAY_MAX = 1;
   private static final int BATCH_MAX = 10_000;
@@ -41,9 +41,9 @@ final class TimestampStream implements PdStream.Listener<TsoResponse> {
   private @Nullable PdStream<TsoRequest, TsoResponse> stream;
   private volatile boolean closed;
   private boolean checking;
-  private String lastFailure = "no answer yet";
+  private String lastFailure = "no response yet";
 
-  /// Opens one of `streams` when first asked.
+  /// Creates the stream with `streams` on first use.
   TimestampStream(
       Loop loop,
       Clock clock,
@@ -74,7 +74,7 @@ final class TimestampStream implements PdStream.Listener<TsoResponse> {
     return waiter.future;
   }
 
-  /// Ends who waits, and later ones as they come. Then the loop is to be closed.
+  /// Fails the waiting callers and all later ones. Close the loop afterwards.
   void close() {
     closed = true;
     loop.execute(() -> {
@@ -121,7 +121,7 @@ final class TimestampStream implements PdStream.Listener<TsoResponse> {
     }
     if (message.getCount() != batch.waiters.size()) {
       underWay.addFirst(batch);
-      stream.restart("PD gave another number of timestamps than it was asked for");
+      stream.restart("PD returned the wrong number of timestamps");
       return;
     }
     var last = message.getTimestamp();
@@ -143,8 +143,8 @@ final class TimestampStream implements PdStream.Listener<TsoResponse> {
     }
   }
 
-  /// Runs once a second while somebody waits: a stream that does not answer is replaced, and who
-  /// has waited too long is told.
+  /// Runs once a second while callers are waiting: restarts an unresponsive stream and fails the
+  /// callers whose deadline has passed.
   private void check() {
     if (checking) {
       return;
@@ -156,7 +156,7 @@ final class TimestampStream implements PdStream.Listener<TsoResponse> {
           checking = false;
           Batch oldest = underWay.peek();
           if (stream != null && oldest != null && oldest.deadline.expired()) {
-            stream.restart("PD gives no timestamps");
+            stream.restart("TSO request timed out");
           }
           while (!waiting.isEmpty() && waiting.peek().deadline.expired()) {
             waiting.remove().future.completeExceptionally(overdue());
@@ -172,7 +172,7 @@ final class TimestampStream implements PdStream.Listener<TsoResponse> {
         ErrorCode.PD_UNREACHABLE,
         "PD at "
             + String.join(", ", config.endpoints())
-            + " gave no timestamp within "
+            + " returned no timestamp within "
             + config.callTimeout().toMillis()
             + " ms: "
             + lastFailure);

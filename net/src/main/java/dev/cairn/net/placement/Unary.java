@@ -11,7 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// One attempt at a unary call. `done` gets the status and, if it is OK, the answer; exactly once.
+/// One attempt of a unary call. Calls `done` exactly once, with the status and, if OK, the
+/// response.
 final class Unary<R> extends ClientCall.Listener<R> {
   private final BiConsumer<Status, @Nullable R> done;
   private @Nullable R answer;
@@ -43,6 +44,6 @@ final class Unary<R> extends ClientCall.Listener<R> {
   @Override
   public void onClose(Status status, Metadata trailers) {
     boolean empty = status.isOk() && answer == null;
-    done.accept(empty ? Status.INTERNAL.withDescription("PD answered nothing") : status, answer);
+    done.accept(empty ? Status.INTERNAL.withDescription("PD sent no response") : status, answer);
   }
 }

@@ -1,8 +1,7 @@
-/// PD as its clients see it: who leads, and the calls, each repeated until its deadline while PD is
-/// away or changes its leader. Start with [dev.cairn.net.placement.PdClient].
+/// The PD client: leader discovery, and calls that retry until their deadline while PD is
+/// unavailable or changing leaders. Start with [dev.cairn.net.placement.PdClient].
 ///
-/// All state is owned by one loop, on which futures complete too: what hangs on a future must not
-/// block.
+/// One loop owns all state and completes the futures, so their callbacks must not block.
 @NullMarked
 package dev.cairn.net.placement;
 

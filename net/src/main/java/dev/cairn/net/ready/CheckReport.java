@@ -2,19 +2,17 @@ package dev.cairn.net.ready;
 
 import java.util.Map;
 
-/// What is known of one check at one moment. Times are wall-clock milliseconds since 1970, 0 for
-/// never.
+/// The latest state of one readiness check. Times are Unix milliseconds, 0 for never.
 ///
-/// @param check which one
-/// @param hasBeenReady whether it ever was
-/// @param isReadyNow what the last look said
-/// @param sinceMillis since when it says so
-/// @param lastHealthyMillis when it was ready last
-/// @param lastLookMillis when it was looked at last
-/// @param tookMicros how long that took, in microseconds
-/// @param failures how many looks in a row have thrown or not come back
+/// @param hasBeenReady whether the check has ever passed
+/// @param isReadyNow whether the last run passed
+/// @param sinceMillis when `isReadyNow` last changed
+/// @param lastHealthyMillis when the check last passed
+/// @param lastLookMillis when the check last ran
+/// @param tookMicros the duration of the last run
+/// @param failures how many consecutive runs threw or timed out
 /// @param message what is wrong, or empty
-/// @param details the numbers behind it
+/// @param details supporting values, by name
 public record CheckReport(
     ReadyCheck check,
     boolean hasBeenReady,
@@ -26,9 +24,9 @@ public record CheckReport(
     int failures,
     String message,
     Map<String, Object> details) {
-  /// Whether it counts as ready.
+  /// Whether the check counts as ready.
   ///
-  /// @param live also what is about starting can fall back
+  /// @param live whether a startup check that has passed once can fail again
   public boolean isReady(boolean live) {
     return isReadyNow || (hasBeenReady && check.isAboutStarting() && !live);
   }

@@ -1,10 +1,10 @@
 package dev.cairn.net.ready;
 
-/// How much a process is ready for.
+/// The readiness level of a process.
 public enum Grade {
-  /// It serves requests.
+  /// The process serves requests.
   BASIC,
-  /// It has also caught up with the others, and everything that works in the background does: the
-  /// next process can be restarted.
+  /// The process has also caught up and its background work is healthy, so a rolling restart can
+  /// proceed to the next one.
   FULL
 }

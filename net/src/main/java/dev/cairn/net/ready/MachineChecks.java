@@ -6,16 +6,15 @@ import java.lang.management.MemoryType;
 import java.util.List;
 import java.util.Map;
 
-/// Whether there is still some of what the machine gives to this process: `file-descriptors`,
-/// `heap`.
+/// The readiness checks for resource exhaustion: `file-descriptors` and `heap`.
 ///
-/// How busy the processor is does not count: a server that has all hands full is ready.
+/// CPU load is not checked: a busy server is still ready.
 public final class MachineChecks {
   private static final int FULL_PERCENT = 95;
 
   private MachineChecks() {}
 
-  /// All of them.
+  /// Both checks.
   public static List<ReadyCheck> all() {
     return List.of(
         new NamedCheck(
@@ -23,7 +22,6 @@ public final class MachineChecks {
         new NamedCheck("heap", Subsystem.RESOURCES, Grade.FULL, MachineChecks::heap));
   }
 
-  /// Files and connections that may be open at once.
   private static Finding fileDescriptors() {
     if (!(ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix)) {
       return Finding.READY;
@@ -32,14 +30,14 @@ public final class MachineChecks {
     long max = unix.getMaxFileDescriptorCount();
     return Finding.unless(
         isFull(open, max)
-            ? "%d of %d file descriptors are taken; raise the limit (ulimit -n)"
+            ? "%d of %d file descriptors are in use; raise the limit (ulimit -n)"
                 .formatted(open, max)
             : "",
         Map.of("open", open, "max", max));
   }
 
-  /// What stays in the JVM's heap after it was cleaned up. It all ends in one pool, the old
-  /// generation, which may be much smaller than the heap.
+  /// Checks heap usage after GC. Surviving objects end up in the old generation, which may be much
+  /// smaller than the heap.
   private static Finding heap() {
     long used = 0;
     long max = 0;
@@ -52,7 +50,7 @@ public final class MachineChecks {
     }
     return Finding.unless(
         max > 0 && isFull(used, max)
-            ? "%d of %d MiB for what stays in the heap are in use; give the process more memory"
+            ? "%d of %d MiB of the old generation are in use after GC; give the process more memory"
                 .formatted(used >> 20, max >> 20)
             : "",
         Map.of("used_bytes", used, "max_bytes", max));

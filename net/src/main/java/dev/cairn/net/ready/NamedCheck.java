@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-/// A check out of its parts: see [ReadyCheck] for what they mean.
+/// A [ReadyCheck] built from its properties and a function.
 public record NamedCheck(
     String name,
     Subsystem subsystem,
@@ -14,12 +14,12 @@ public record NamedCheck(
     Duration timeout,
     Supplier<Finding> looking)
     implements ReadyCheck {
-  /// Looked at once a second, and able to fall back at any time.
+  /// Creates a check that runs once a second and is not a startup check.
   public NamedCheck(String name, Subsystem subsystem, Grade grade, Supplier<Finding> looking) {
     this(name, subsystem, grade, false, Duration.ofSeconds(1), Duration.ofSeconds(5), looking);
   }
 
-  /// Somebody else's, asked once for all but its looks.
+  /// Wraps a plug-in check, reading its properties once.
   static NamedCheck of(ReadyCheck check) {
     return new NamedCheck(
         Objects.requireNonNull(check.name()),
@@ -31,12 +31,12 @@ public record NamedCheck(
         check::look);
   }
 
-  /// The same, looked at less often.
+  /// A copy with another interval.
   public NamedCheck every(Duration time) {
     return new NamedCheck(name, subsystem, grade, isAboutStarting, time, timeout, looking);
   }
 
-  /// The same, about starting.
+  /// A copy that is a startup check.
   public NamedCheck aboutStarting() {
     return new NamedCheck(name, subsystem, grade, true, interval, timeout, looking);
   }

@@ -6,17 +6,17 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One check, and when to look again.
+/// Tracks the state of one check and computes the delay before its next run.
 ///
-/// A look that throws or does not come back is repeated after twice the time, up to half a minute,
-/// so that what is broken is not also kept busy. One that says "not ready" is as welcome as any.
+/// After a run that throws or times out, the delay doubles, up to 30 s, to spare the broken
+/// component. A "not ready" result causes no backoff.
 ///
-/// Thread: the loop of [Readiness].
+/// Confined to the loop of [Readiness].
 final class Probe {
   private static final Logger LOG = LoggerFactory.getLogger(Probe.class);
   private static final Duration PAUSE_MAX = Duration.ofSeconds(30);
 
-  /// Somebody may be waiting for what is not ready.
+  /// A failing check runs at least this often, as a caller may be waiting for it to pass.
   private static final Duration PAUSE_IN_TROUBLE_MAX = Duration.ofSeconds(1);
 
   private static final int DOUBLINGS_MAX = 8;
@@ -33,7 +33,7 @@ final class Probe {
     this.clock = clock;
     this.report =
         new CheckReport(
-            check, false, false, clock.wallMillis(), 0, 0, 0, 0, "nobody has looked yet", Map.of());
+            check, false, false, clock.wallMillis(), 0, 0, 0, 0, "not checked yet", Map.of());
   }
 
   ReadyCheck check() {
@@ -48,20 +48,20 @@ final class Probe {
     return looking;
   }
 
-  /// A look begins; returns its number.
+  /// Starts a run and returns its number.
   long begin() {
     looking = true;
     begunNanos = clock.monotonicNanos();
     return ++looks;
   }
 
-  /// That look has taken all the time it has, and perhaps it never ends.
+  /// Whether that run is still in progress. Called when its timeout expires.
   boolean isOverdue(long look) {
     return looking && look == looks;
   }
 
   void overdue() {
-    failed("has not answered within " + check.timeout().toMillis() + " ms");
+    failed("the check timed out after " + check.timeout().toMillis() + " ms");
   }
 
   void threw(Throwable thrown) {
@@ -101,17 +101,17 @@ final class Probe {
 
   private void tell(Finding finding) {
     if (finding.isReady()) {
-      LOG.atInfo().addKeyValue("check", check.name()).log("Ready again");
+      LOG.atInfo().addKeyValue("check", check.name()).log("readiness check passes again");
     } else {
       LOG.atWarn()
           .addKeyValue("check", check.name())
           .addKeyValue("grade", check.grade())
           .addKeyValue("reason", finding.message())
-          .log("Not ready any more; /ready says so to whoever asks for this grade");
+          .log("readiness check failed; see the reason, and /ready?verbose for all checks");
     }
   }
 
-  /// From the end of a look to the next.
+  /// The delay before the next run.
   Duration pause() {
     var usual = check.interval();
     if (report.failures() == 0) {

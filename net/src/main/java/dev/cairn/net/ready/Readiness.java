@@ -17,16 +17,14 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// Looks at all checks again and again, and knows at any time what came of it.
+/// Runs the readiness checks periodically and caches their results.
 ///
-/// Whoever asks reads a field: no question ever causes a look. Looks take turns on one thread; for
-/// each that does not come back in time there is one more, so it holds up nothing but itself.
-///
-/// Thread-safe.
+/// A query only reads the cached state and never runs a check. Checks share a worker thread, and
+/// another is started whenever none is idle, so a check that hangs blocks only itself. Thread-safe.
 public final class Readiness implements AutoCloseable {
   private static final int PER_MILLE = 1_000;
 
-  /// Looks are spread by this part of their interval, so that they do not all come at once.
+  /// Intervals are shortened by a random jitter of up to this fraction, to spread the runs.
   private static final int SPREAD_PER_MILLE = 200;
 
   private final Env env;
@@ -37,7 +35,7 @@ public final class Readiness implements AutoCloseable {
   private final Deque<Loop> free = new ArrayDeque<>();
   private volatile boolean closed;
 
-  /// What is known of all checks, replaced as a whole.
+  /// The latest results, replaced atomically.
   private volatile State state;
 
   private record State(boolean isBasic, boolean isFull, List<CheckReport> checks) {
@@ -51,10 +49,10 @@ public final class Readiness implements AutoCloseable {
     }
   }
 
-  /// Begins to look at `own` checks, and at those that are on the class path.
+  /// Starts running the `own` checks and those found on the class path.
   ///
-  /// @param name begins the names of its threads
-  /// @param onFatal hears of a bug here; a check's own is its result
+  /// @param name the prefix of the thread names
+  /// @param onFatal receives a bug in this class; an exception from a check is that check's result
   public static Readiness open(
       Env env, String name, List<ReadyCheck> own, Consumer<Throwable> onFatal) {
     var checks = new ArrayList<>(own);
@@ -71,7 +69,7 @@ public final class Readiness implements AutoCloseable {
     return readiness;
   }
 
-  /// Looks at nothing yet, and is not ready. The names of `checks` must differ.
+  /// Creates an instance that is not started and not ready. The names of `checks` must be unique.
   Readiness(Env env, String name, List<ReadyCheck> checks, Consumer<Throwable> onFatal) {
     this.env = env;
     this.name = name;
@@ -86,7 +84,7 @@ public final class Readiness implements AutoCloseable {
       if (!names.add(check.name())) {
         throw new CairnException(
             ErrorCode.CONFIG_INVALID,
-            "two readiness checks are called " + check.name() + "; rename the one that you added");
+            "two readiness checks are named " + check.name() + "; rename the one that you added");
       }
     }
     this.state = State.of(reports());
@@ -101,7 +99,7 @@ public final class Readiness implements AutoCloseable {
     loop.execute(() -> probes.forEach(this::look));
   }
 
-  /// Something has happened: looks at everything now, wherever it is not being looked at.
+  /// Runs every check that is not already running, for example after a state change.
   public void lookNow() {
     loop.execute(() -> probes.stream().filter(probe -> !probe.isLooking()).forEach(this::begin));
   }
@@ -112,7 +110,7 @@ public final class Readiness implements AutoCloseable {
     return grade == Grade.BASIC ? now.isBasic : now.isFull;
   }
 
-  /// What is known of each check, in the order of their names.
+  /// The latest report of each check, sorted by name.
   public List<CheckReport> checks() {
     return state.checks;
   }
@@ -130,7 +128,7 @@ public final class Readiness implements AutoCloseable {
   }
 
   private void begin(Probe probe) {
-    var looker = free.isEmpty() ? env.loops().open(name + "-look", onFatal) : free.removeLast();
+    var looker = free.isEmpty() ? env.loops().open(name + "-check", onFatal) : free.removeLast();
     long look = probe.begin();
     looker.execute(() -> {
       var end = end(probe);
@@ -153,10 +151,11 @@ public final class Readiness implements AutoCloseable {
         });
   }
 
-  /// A check may be anybody's code, so nothing that it does is a surprise.
+  /// Runs the check and returns the action that records its result. Catches everything, because
+  /// checks may be third-party code.
   private static Runnable end(Probe probe) {
     try {
-      var finding = Objects.requireNonNull(probe.check().look(), "a check found nothing: null");
+      var finding = Objects.requireNonNull(probe.check().look(), "the check returned null");
       return () -> probe.found(finding);
     } catch (CairnException known) {
       return () -> probe.found(Finding.notReady(String.valueOf(known.getMessage())));
@@ -177,7 +176,7 @@ public final class Readiness implements AutoCloseable {
     }
   }
 
-  /// Looks no more. What a check that never comes back holds on to stays with it.
+  /// Stops running checks. A check that never returns keeps its thread and resources.
   @Override
   public void close() {
     closed = true;

@@ -2,41 +2,41 @@ package dev.cairn.net.ready;
 
 import java.time.Duration;
 
-/// Something that must be well for a process to be ready.
+/// A condition that must hold for a process to be ready.
 ///
 /// To add one of your own, implement this in a jar with a file
 /// `META-INF/services/dev.cairn.net.ready.ReadyCheck` that names the class, and put the jar on the
-/// class path. Whatever a check does, the others and the answers go on without it: one that throws
-/// or does not come back counts as not ready, and is looked at less often.
+/// class path. A check cannot block other checks or `/ready`: one that throws or times out counts
+/// as not ready and is retried with backoff.
 public interface ReadyCheck {
-  /// What it is called in answers and in `/ready/NAME`: lower case, with dashes.
+  /// The name in responses and in `/ready/NAME`: lower case, with dashes.
   String name();
 
-  /// What it looks at.
+  /// The subsystem that it is listed under.
   default Subsystem subsystem() {
     return Subsystem.CUSTOM;
   }
 
-  /// From which grade on it counts.
+  /// The lowest grade that requires this check.
   Grade grade();
 
-  /// Whether it is about starting: once it was well, it stays so for all who do not ask for the
-  /// live view.
+  /// Whether this is a startup check: once it has passed, it counts as ready, except in queries
+  /// with `live`.
   default boolean isAboutStarting() {
     return false;
   }
 
-  /// From one look to the next; at most a second while it is not ready.
+  /// The interval between runs; capped at one second while the check is not ready.
   default Duration interval() {
     return Duration.ofSeconds(1);
   }
 
-  /// How long a look may take.
+  /// The timeout of one run.
   default Duration timeout() {
     return Duration.ofSeconds(5);
   }
 
-  /// Looks. Never called again before it has returned; on a thread that it may block. A
-  /// [dev.cairn.base.error.CairnException] says why it is not ready as a finding does.
+  /// Runs the check. Never called concurrently; may block. Throwing
+  /// [dev.cairn.base.error.CairnException] is the same as returning "not ready" with its message.
   Finding look();
 }

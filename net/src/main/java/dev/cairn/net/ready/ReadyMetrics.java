@@ -4,15 +4,15 @@ import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.Locale;
 
-/// Tells Prometheus what `/ready` tells others.
+/// Exports readiness as Prometheus metrics.
 public final class ReadyMetrics {
   private ReadyMetrics() {}
 
-  /// Shows `readiness` in `registry`.
+  /// Registers the gauges for `readiness` in `registry`.
   public static void register(PrometheusRegistry registry, Readiness readiness) {
     GaugeWithCallback.builder()
         .name("cairn_ready")
-        .help("1 if /ready answers 200 for that level, 0 if it does not")
+        .help("1 if /ready returns 200 for this level, otherwise 0")
         .labelNames("level")
         .callback(gauge -> {
           for (var grade : Grade.values()) {
@@ -22,7 +22,7 @@ public final class ReadyMetrics {
         .register(registry);
     GaugeWithCallback.builder()
         .name("cairn_check_ready")
-        .help("1 if that readiness check is well at this moment, 0 if not")
+        .help("1 if this readiness check currently passes, otherwise 0")
         .labelNames("check")
         .callback(gauge -> {
           for (var report : readiness.checks()) {

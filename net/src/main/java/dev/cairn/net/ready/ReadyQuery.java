@@ -6,13 +6,13 @@ import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
 
-/// What somebody wants to know, from the query of a URL:
+/// The query parameters of `/ready`:
 ///
 /// ```
-/// level=basic|full    how much the process must be ready for; basic if nothing is said
-/// verbose             all that is known, as JSON; verbose=false is as good as nothing
-/// live                what is about starting can fall back, too
-/// exclude=NAME        does not count; may be there several times
+/// level=basic|full    the required readiness level; default basic
+/// verbose             respond with details as JSON; verbose=false turns it off
+/// live                startup checks that have passed once can fail again
+/// exclude=NAME        ignore this check; may be repeated
 /// ```
 record ReadyQuery(Grade grade, boolean verbose, boolean live, Set<String> excluded) {
   static final ReadyQuery PLAIN = new ReadyQuery(Grade.BASIC, false, false, Set.of());
@@ -21,7 +21,7 @@ record ReadyQuery(Grade grade, boolean verbose, boolean live, Set<String> exclud
     excluded = Set.copyOf(excluded);
   }
 
-  /// @throws IllegalArgumentException for anything else, in words for whoever has asked
+  /// @throws IllegalArgumentException for an invalid query, with a message for the client
   static ReadyQuery parse(String query) {
     var grade = Grade.BASIC;
     boolean verbose = false;
@@ -40,7 +40,7 @@ record ReadyQuery(Grade grade, boolean verbose, boolean live, Set<String> exclud
         case "exclude" -> excluded.add(value);
         default ->
             throw new IllegalArgumentException(
-                "there is no '" + key + "'; there are level, verbose, live and exclude");
+                "unknown parameter '" + key + "'; expected level, verbose, live or exclude");
       }
     }
     return new ReadyQuery(grade, verbose, live, excluded);
@@ -50,7 +50,8 @@ record ReadyQuery(Grade grade, boolean verbose, boolean live, Set<String> exclud
     return switch (value) {
       case "basic" -> Grade.BASIC;
       case "full" -> Grade.FULL;
-      default -> throw new IllegalArgumentException("level is basic or full, not '" + value + "'");
+      default ->
+          throw new IllegalArgumentException("level must be basic or full, not '" + value + "'");
     };
   }
 
@@ -58,11 +59,12 @@ record ReadyQuery(Grade grade, boolean verbose, boolean live, Set<String> exclud
     return switch (value.toLowerCase(Locale.ROOT)) {
       case "", "true", "1" -> true;
       case "false", "0" -> false;
-      default -> throw new IllegalArgumentException(key + " is true or false, not '" + value + "'");
+      default ->
+          throw new IllegalArgumentException(key + " must be true or false, not '" + value + "'");
     };
   }
 
-  /// Whether that check counts.
+  /// Whether the check affects the result of this query.
   boolean counts(CheckReport one) {
     return one.check().grade().compareTo(grade) <= 0 && !excluded.contains(one.check().name());
   }

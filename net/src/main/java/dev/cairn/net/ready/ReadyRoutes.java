@@ -14,15 +14,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/// `/ready` and `/ready/NAME`: 200 if the process is ready, or that check; 503 if not, with the
-/// reasons. [ReadyQuery] lists what can be asked.
+/// Serves `/ready` and `/ready/NAME`: 200 if the process or the named check is ready, otherwise 503
+/// with the reasons. [ReadyQuery] lists the parameters.
 ///
-/// TiKV answers 500 where this says 503, which load balancers expect. Its two conditions are
-/// members of the verbose answer here as there.
+/// TiKV returns 500 instead of 503, but load balancers expect 503. TiKV's two conditions appear as
+/// the same top-level fields of the verbose response.
 public final class ReadyRoutes {
   private static final StatusReply OK = StatusReply.text(200, "ok\n");
 
-  /// Made when somebody asks for details first: a process is ready sooner without.
+  /// Initialized on the first verbose request, to keep Jackson off the startup path.
   private static final class Json {
     static final ObjectWriter WRITER = new JsonMapper().writerWithDefaultPrettyPrinter();
   }
@@ -51,7 +51,7 @@ public final class ReadyRoutes {
           var checks = readiness.checks();
           for (var name : asked.excluded()) {
             if (checks.stream().noneMatch(one -> one.check().name().equals(name))) {
-              return StatusReply.text(400, "there is no check '%s' to exclude%n".formatted(name));
+              return StatusReply.text(400, "cannot exclude unknown check '%s'%n".formatted(name));
             }
           }
           return answer(checks, asked);

@@ -1,19 +1,19 @@
 package dev.cairn.net.ready;
 
-/// What a check looks at, for people who read a long list.
+/// The category under which a readiness check is listed.
 public enum Subsystem {
-  /// The engine that keeps the data.
+  /// The storage engine.
   STORAGE,
-  /// The groups that replicate it.
+  /// Raft replication.
   RAFT,
-  /// The threads that work in the background.
+  /// Background threads.
   WORKERS,
-  /// What the process and PD have to do with each other.
+  /// Communication with PD.
   SCHEDULING,
-  /// What the machine gives.
+  /// Machine resources.
   RESOURCES,
-  /// Whether the versions in the cluster go together.
+  /// Version compatibility within the cluster.
   VERSIONS,
-  /// Checks that others have written.
+  /// Plug-in checks.
   CUSTOM
 }

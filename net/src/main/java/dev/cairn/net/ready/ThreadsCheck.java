@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// Whether the threads of a process do what they are asked for: `threads`.
+/// The `threads` readiness check, which fails when an event loop is stalled.
 public final class ThreadsCheck {
   private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
 
   private ThreadsCheck() {}
 
-  /// A check of `threads`.
+  /// Creates the check for the given loops.
   public static ReadyCheck of(WatchedLoops threads) {
     return new NamedCheck("threads", Subsystem.WORKERS, Grade.FULL, () -> look(threads));
   }
@@ -25,7 +25,7 @@ public final class ThreadsCheck {
             .map(one -> one.getKey() + " for " + one.getValue().toSeconds() + " s")
             .collect(Collectors.joining(", "));
     return Finding.unless(
-        names.isEmpty() ? "" : "threads do not answer: " + names,
+        names.isEmpty() ? "" : "threads are unresponsive: " + names,
         Map.of("threads", threads.count()));
   }
 }

@@ -1,10 +1,9 @@
-/// Whether a process is ready, and why not: what load balancers, Kubernetes and rolling restarts
-/// ask.
+/// Readiness reporting for load balancers, Kubernetes and rolling restarts.
 ///
-/// [dev.cairn.net.ready.Readiness] looks at everything from time to time and keeps what it saw, so
-/// that an answer costs a look at a field. What it looks at are [dev.cairn.net.ready.ReadyCheck]s:
-/// each process brings its own, and the class path may add more. [dev.cairn.net.ready.ReadyRoutes]
-/// puts it on the status port.
+/// [dev.cairn.net.ready.Readiness] runs each [dev.cairn.net.ready.ReadyCheck] periodically and
+/// caches the results, so a request only reads a field. Each process has its own checks, and the
+/// class path may add more. [dev.cairn.net.ready.ReadyRoutes] serves the results on the status
+/// port.
 @NullMarked
 package dev.cairn.net.ready;
 

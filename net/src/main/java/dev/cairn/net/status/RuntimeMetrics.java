@@ -8,11 +8,11 @@ import io.prometheus.metrics.instrumentation.jvm.JvmThreadsMetrics;
 import io.prometheus.metrics.instrumentation.jvm.ProcessMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 
-/// What every process tells Prometheus of itself: CPU, memory, files, threads, garbage collection.
+/// The process and JVM metrics of every server: CPU, memory, files, threads and GC.
 public final class RuntimeMetrics {
   private RuntimeMetrics() {}
 
-  /// Shows them in `registry`. Registers nothing with the Java VM, so nothing has to be undone.
+  /// Registers them in `registry`. Installs nothing in the JVM, so no cleanup is needed.
   public static void register(PrometheusRegistry registry) {
     ProcessMetrics.builder().register(registry);
     JvmRuntimeInfoMetric.builder().register(registry);

@@ -2,13 +2,12 @@ package dev.cairn.net.status;
 
 import java.util.Objects;
 
-/// Where a status server listens.
+/// The listen address of a status server.
 ///
 /// @param host name or address of a local interface, `0.0.0.0` or `::` for all; an IPv6 address
 ///   without brackets
-/// @param port 0 takes any free port
-/// @param flag the command-line flag that sets this address, for messages to whoever has to change
-///   it, for example `--status-addr`
+/// @param port 0 means any free port
+/// @param flag the flag that sets this address, such as `--status-addr`, for error messages
 public record StatusAddress(String host, int port, String flag) {
   /// Checks the range of the port; the host is looked up when the server starts.
   public StatusAddress {
@@ -19,7 +18,7 @@ public record StatusAddress(String host, int port, String flag) {
     }
   }
 
-  /// The same interface with the port that was taken.
+  /// A copy with the port that was bound.
   StatusAddress at(int takenPort) {
     return new StatusAddress(host, takenPort, flag);
   }

@@ -29,21 +29,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Somebody's connection to a [StatusServer]. Requests are answered one after the other: at once if
-/// that waits for nothing, else on a virtual thread. Answers to requests that came together leave
-/// together. Whoever takes too long to ask, or to take the answer, is cut off.
+/// Handles one HTTP connection to a [StatusServer]. Requests are served in order: inline if the
+/// route does not block, otherwise on a virtual thread. Responses to pipelined requests are flushed
+/// together. A client that is too slow to send or receive is disconnected.
 ///
-/// Thread: the event loop's.
+/// Confined to the event loop.
 final class StatusConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
   private static final Logger LOG = LoggerFactory.getLogger(StatusConnection.class);
 
-  /// How long a request may take to arrive, and an answer to be taken.
+  /// How long the client may take to send a request or accept a response.
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /// So many requests may be sent before the first is answered.
+  /// The maximum number of pipelined requests awaiting a response.
   private static final int ASKED_MAX = 16;
 
-  /// What goes into them is known to be right.
+  /// Response headers are generated here and need no validation.
   private static final HttpHeadersFactory OWN_HEADERS =
       DefaultHttpHeadersFactory.headersFactory().withValidation(false);
 
@@ -51,10 +51,10 @@ final class StatusConnection extends SimpleChannelInboundHandler<FullHttpRequest
   private final Loops loops;
   private final Deque<Question> asked = new ArrayDeque<>();
 
-  /// Since when the other end is waited for, as [#now] counts.
+  /// When the wait for the client began, on the clock of [#now].
   private long waitingSince;
 
-  /// Whether an answer is being worked out, so that the other end waits for this one.
+  /// Whether a handler is running, which suspends the client's timeout.
   private boolean isWorking;
 
   private @Nullable Future<?> patience;
@@ -83,7 +83,7 @@ final class StatusConnection extends SimpleChannelInboundHandler<FullHttpRequest
     return context.executor().ticker().nanoTime();
   }
 
-  /// One timer for a connection, not one for each request: there may be many.
+  /// Uses one timer per connection, which is cheaper than one per request.
   private void checkIn(ChannelHandlerContext context, long nanos) {
     patience = context.executor().schedule(() -> check(context), nanos, TimeUnit.NANOSECONDS);
   }
@@ -163,7 +163,7 @@ final class StatusConnection extends SimpleChannelInboundHandler<FullHttpRequest
     context.fireChannelReadComplete();
   }
 
-  /// Thread: one of its own.
+  /// Runs on its own virtual thread.
   private void answerAside(ChannelHandlerContext context, Question question) {
     boolean isAnswered = false;
     try {
@@ -183,7 +183,7 @@ final class StatusConnection extends SimpleChannelInboundHandler<FullHttpRequest
     }
   }
 
-  /// An answer that others had to wait for has been taken, or the connection is broken.
+  /// Continues with the next request after a response was written, or closes on failure.
   private void taken(ChannelHandlerContext context, boolean isTaken) {
     if (isTaken) {
       next(context);
@@ -225,7 +225,7 @@ final class StatusConnection extends SimpleChannelInboundHandler<FullHttpRequest
     return response;
   }
 
-  /// What comes after something that cannot be read cannot be read either.
+  /// Responds with an error and closes, because input after a malformed request cannot be parsed.
   private static void refuse(ChannelHandlerContext context, Throwable wrong) {
     int status =
         switch (wrong) {
@@ -238,13 +238,13 @@ final class StatusConnection extends SimpleChannelInboundHandler<FullHttpRequest
     var _ = context.writeAndFlush(response);
   }
 
-  /// Connections break: those of others are theirs to look after.
+  /// Logs only at debug level: broken client connections are routine.
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable broken) {
     LOG.atDebug()
         .addKeyValue("from", context.channel().remoteAddress())
         .addKeyValue("reason", broken)
-        .log("A connection to the status port broke");
+        .log("status port connection failed");
     var _ = context.close();
   }
 }

@@ -9,18 +9,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds the route that is asked for, and has it answer. Unknown paths get 404 with the paths there
-/// are, methods that a path does not have 405.
+/// Dispatches requests to routes. An unknown path gets 404 with the list of paths, and an
+/// unsupported method gets 405.
 ///
-/// What is sent must be called JSON, which a page in somebody's browser cannot do to a server that
-/// is not its own. Thread-safe.
+/// A POST must declare a JSON content type, which a web page cannot do cross-origin. Thread-safe.
 final class StatusPages {
   private static final Logger LOG = LoggerFactory.getLogger(StatusPages.class);
 
   private final SortedMap<String, StatusRoute> routes = new TreeMap<>();
   private final Tls tls;
 
-  /// The paths of `routes` must differ.
+  /// The paths of `routes` must be unique.
   StatusPages(List<StatusRoute> routes, Tls tls) {
     this.tls = tls;
     for (StatusRoute route : routes) {
@@ -30,14 +29,13 @@ final class StatusPages {
     }
   }
 
-  /// A request.
+  /// A parsed HTTP request.
   ///
-  /// @param method in capitals
-  /// @param path decoded; null if the request line has none, as `GET mailto:x`
-  /// @param query as it was sent, without `?`; empty if there is none
-  /// @param contentType of what was sent, null if it does not say
-  /// @param sent the body
-  /// @param visitor tells who asks, which few routes want to know
+  /// @param method in upper case
+  /// @param path decoded; null if the request line has none, as in `GET mailto:x`
+  /// @param query raw, without `?`; empty if there is none
+  /// @param contentType null if absent
+  /// @param visitor identifies the caller lazily, as few routes need it
   record Question(
       String method,
       @Nullable String path,
@@ -54,7 +52,7 @@ final class StatusPages {
     return asked.path == null ? null : routes.get(asked.path);
   }
 
-  /// Whether [#answer] answers without waiting for anything.
+  /// Whether [#answer] will not block for this request.
   boolean knows(Question asked) {
     var route = route(asked);
     return route == null || (route.isKnown() && asked.isReading());
@@ -63,7 +61,7 @@ final class StatusPages {
   StatusReply answer(Question asked) {
     var route = route(asked);
     if (route == null) {
-      return StatusReply.text(404, "no such path; there are " + routes.keySet() + "\n");
+      return StatusReply.text(404, "no such path; available paths: " + routes.keySet() + "\n");
     }
     if (asked.isReading()) {
       return route.isGuarded() && !asked.visitor.get().isTrusted(tls)
@@ -72,8 +70,7 @@ final class StatusPages {
     }
     var changing = route.changing();
     if (changing == null || !asked.method.equals("POST")) {
-      return StatusReply.text(
-          405, asked.method + " is not served here, only " + route.methods() + "\n");
+      return StatusReply.text(405, asked.method + " is not allowed; use " + route.methods() + "\n");
     }
     if (!asked.visitor.get().isTrusted(tls)) {
       return Visitor.refusal("POST " + route.path());
@@ -84,7 +81,7 @@ final class StatusPages {
     return answer(route.path(), changing, asked.sent);
   }
 
-  /// Which methods the path has that was asked for.
+  /// The methods that the requested path supports.
   String methods(Question asked) {
     var route = route(asked);
     return route == null ? "" : route.methods();
@@ -97,7 +94,7 @@ final class StatusPages {
       LOG.atError()
           .addKeyValue("path", path)
           .setCause(e)
-          .log("Status request failed and was answered with 500; the process goes on. Report this");
+          .log("status request failed with 500; the process keeps running; report this as a bug");
       return StatusReply.text(500, "failed, see the log: " + e + "\n");
     }
   }

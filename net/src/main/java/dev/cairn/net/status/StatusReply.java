@@ -3,13 +3,12 @@ package dev.cairn.net.status;
 import com.google.protobuf.ByteString;
 import java.util.Objects;
 
-/// What a route answers.
+/// The HTTP response of a route.
 ///
 /// @param status the HTTP status code
-/// @param contentType value of the header Content-Type, which is left out when the body is empty
-/// @param body as it is sent
+/// @param contentType the Content-Type header, omitted when the body is empty
 public record StatusReply(int status, String contentType, ByteString body) {
-  /// Refuses nulls and codes that are not final ones.
+  /// Rejects nulls and status codes outside 200 to 599.
   public StatusReply {
     Objects.requireNonNull(contentType);
     Objects.requireNonNull(body);
@@ -18,7 +17,7 @@ public record StatusReply(int status, String contentType, ByteString body) {
     }
   }
 
-  /// Text of that type, in UTF-8.
+  /// Creates a reply with a UTF-8 body.
   public StatusReply(int status, String contentType, String body) {
     this(status, contentType, ByteString.copyFromUtf8(body));
   }
@@ -38,7 +37,7 @@ public record StatusReply(int status, String contentType, ByteString body) {
     return text(200, "");
   }
 
-  /// The body of a text.
+  /// The body as UTF-8 text.
   public String text() {
     return body.toStringUtf8();
   }

@@ -3,18 +3,17 @@ package dev.cairn.net.status;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// One path of a status server.
+/// One path of a status server and its handlers.
 ///
-/// @param path the whole path, which begins with a slash and is matched exactly
-/// @param reading answers GET and HEAD, given the raw query (what follows `?`, without it), empty
-///   when there is none
-/// @param changing answers POST, given the JSON document that was sent, to those alone whom
-///   [Visitor#isTrusted] lets; null if there is nothing to change
-/// @param isGuarded whether reading, too, is for those alone: it costs much, or tells much
-/// @param isKnown whether what is read is known: the answer costs little and waits for nothing
+/// @param path the full path, starting with a slash; matched exactly
+/// @param reading handles GET and HEAD, given the raw query without `?` (empty if there is none)
+/// @param changing handles POST, given the JSON body, for callers that pass [Visitor#isTrusted];
+///   null for a read-only route
+/// @param isGuarded whether reads also require a trusted caller, being expensive or sensitive
+/// @param isKnown whether reads are cheap and non-blocking, and so run on the I/O thread
 public record StatusRoute(
     String path, Handler reading, @Nullable Handler changing, boolean isGuarded, boolean isKnown) {
-  /// Refuses a path that no request can have.
+  /// Rejects a path that does not start with a slash.
   public StatusRoute {
     Objects.requireNonNull(reading);
     if (!path.startsWith("/")) {
@@ -22,36 +21,36 @@ public record StatusRoute(
     }
   }
 
-  /// For everybody, and only to be read.
+  /// Creates an unrestricted, read-only route.
   public StatusRoute(String path, Handler reading) {
     this(path, reading, null, false, false);
   }
 
-  /// The same, read by those alone who may also change things.
+  /// A copy that only trusted callers may read.
   public StatusRoute guarded() {
     return new StatusRoute(path, reading, changing, true, isKnown);
   }
 
-  /// The same, answered by the thread that the question arrives on.
+  /// A copy whose reads run on the I/O thread.
   public StatusRoute known() {
     return new StatusRoute(path, reading, changing, isGuarded, true);
   }
 
-  /// The same, which can be changed, too.
+  /// A copy with a POST handler.
   public StatusRoute with(Handler change) {
     return new StatusRoute(path, reading, change, isGuarded, isKnown);
   }
 
-  /// The methods that are served, as the header `Allow` has them.
+  /// The value of the `Allow` header.
   String methods() {
     return changing == null ? "GET, HEAD" : "GET, HEAD, POST";
   }
 
-  /// Called for every request, by many at once, and on a virtual thread unless [#isKnown]; there it
-  /// may wait. An exception it lets out is logged and answered with 500.
+  /// Handles requests concurrently. It runs on a virtual thread and may block, except for reads of
+  /// a route with [#isKnown]. An exception is logged and returned as 500.
   @FunctionalInterface
   public interface Handler {
-    /// Answers a request.
+    /// Handles a request, given its query or, for POST, its body.
     StatusReply answer(String asked);
   }
 }

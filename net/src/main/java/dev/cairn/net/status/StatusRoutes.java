@@ -10,13 +10,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// The routes that every process answers.
+/// The routes that every server process has.
 public final class StatusRoutes {
   private static final PrometheusTextFormatWriter TEXT_FORMAT = PrometheusTextFormatWriter.create();
 
   private StatusRoutes() {}
 
-  /// `/status`: 200 without a body for as long as the process answers at all.
+  /// `/status`: always 200 with an empty body.
   public static StatusRoute status() {
     return new StatusRoute("/status", _ -> StatusReply.empty()).known();
   }
@@ -26,14 +26,14 @@ public final class StatusRoutes {
     return new StatusRoute("/metrics", _ -> scrape(registry));
   }
 
-  /// `/config`: the effective configuration, a JSON document made anew for every request.
+  /// `/config`: the effective configuration as JSON, rendered for each request.
   public static StatusRoute config(Supplier<String> document) {
     return new StatusRoute("/config", _ -> StatusReply.json(document.get()));
   }
 
-  /// `/livez`: 503 means that only a restart can help. `reasons` says why, one sentence each; none
-  /// means alive. Never depends on another process: what restarts it would not help that one. It
-  /// must not wait.
+  /// `/livez`: 503 means that only a restart can help. `reasons` returns one sentence per problem,
+  /// or none if the process is live. It must not block or depend on another process, which a
+  /// restart would not fix.
   public static StatusRoute live(Supplier<List<String>> reasons) {
     return new StatusRoute("/livez", _ -> verdict(reasons.get())).known();
   }
@@ -49,7 +49,7 @@ public final class StatusRoutes {
     try {
       TEXT_FORMAT.write(body, registry.scrape(), EscapingScheme.DEFAULT);
     } catch (IOException e) {
-      throw new UncheckedIOException("the metrics could not be written out", e);
+      throw new UncheckedIOException("cannot serialize the metrics", e);
     }
     return new StatusReply(
         200, TEXT_FORMAT.getContentType(), body.toString(StandardCharsets.UTF_8));

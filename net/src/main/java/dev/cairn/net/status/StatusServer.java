@@ -21,17 +21,16 @@ import java.util.Locale;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// Answers HTTP/1.1 on an address of its own, with a thread of its own, so that it does when the
-/// process's other ports are stuck. What is asked for, and who may have it, is up to [StatusPages].
+/// The HTTP/1.1 status server. It has its own address and thread, so it responds even when the
+/// process's other ports are stuck. [StatusPages] does routing and access control.
 ///
-/// With TLS whoever connects is asked for a certificate, but may read without one: probes have
-/// none.
+/// With TLS it requests a client certificate but allows reads without one, as probes have none.
 ///
-/// Listens from [#start] to [#close]. Thread-safe.
+/// Thread-safe.
 public final class StatusServer implements AutoCloseable {
   private static final int CONNECTIONS_MAX = 1_000;
 
-  /// What is sent are small JSON documents.
+  /// Request bodies are small JSON documents.
   private static final int SENT_BYTES_MAX = 64 << 10;
 
   private final StatusAddress address;
@@ -44,12 +43,12 @@ public final class StatusServer implements AutoCloseable {
     this.eventLoops = eventLoops;
   }
 
-  /// Begins to listen and to answer `routes`, whose paths must differ.
+  /// Starts serving `routes`, whose paths must be unique.
   ///
-  /// @param tls how it is secured; stays the caller's
-  /// @param loops runs what takes long to answer
-  /// @throws CairnException with code ADDRESS_IN_USE when another process listens there, and
-  ///   CONFIG_INVALID when the address cannot be had for another reason
+  /// @param tls the TLS settings; the caller closes them
+  /// @param loops runs the handlers that may block
+  /// @throws CairnException ADDRESS_IN_USE if the port is taken, or CONFIG_INVALID if the address
+  ///   cannot be bound for another reason
   public static StatusServer start(
       StatusAddress address, Tls tls, List<StatusRoute> routes, Loops loops) {
     var pages = new StatusPages(routes, tls);
@@ -57,7 +56,7 @@ public final class StatusServer implements AutoCloseable {
     if (socket.isUnresolved()) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID,
-          "status port: no interface is called " + address.host() + ", set by " + address.flag());
+          "status port: cannot resolve host " + address.host() + ", set by " + address.flag());
     }
     var eventLoops = EventLoops.open("status", 1);
     var bound =
@@ -77,8 +76,8 @@ public final class StatusServer implements AutoCloseable {
     return new StatusServer(address.at(port), listening, eventLoops);
   }
 
-  /// One exception stands for a port in use, a foreign address and a privileged port; only its text
-  /// tells them apart.
+  /// Only the exception's text distinguishes a port in use from a non-local address or a privileged
+  /// port.
   private static CairnException refusal(StatusAddress address, Throwable refused) {
     var why = String.valueOf(refused.getMessage());
     boolean isTaken = why.toLowerCase(Locale.ROOT).contains("in use");
@@ -88,12 +87,12 @@ public final class StatusServer implements AutoCloseable {
         refused);
   }
 
-  /// Where it listens, with the port that was taken if any would do.
+  /// The listen address, with the port that was actually bound.
   public StatusAddress address() {
     return address;
   }
 
-  /// Stops listening; requests under way are cut off.
+  /// Stops listening and aborts requests in progress.
   @Override
   public void close() {
     var _ = listening.close().awaitUninterruptibly();

@@ -10,20 +10,20 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/// Who asks over HTTP.
+/// The origin and credentials of an HTTP caller.
 ///
 /// @param isHere whether the connection comes from this machine
-/// @param speaksForOthers whether it is a proxy, or a browser in which somebody's page asks
-/// @param session of TLS, null without
+/// @param speaksForOthers whether the request came through a proxy or from a web page
+/// @param session the TLS session, or null without TLS
 public record Visitor(boolean isHere, boolean speaksForOthers, @Nullable SSLSession session) {
-  /// What proxies add to requests, and browsers to those of pages.
+  /// Headers that proxies add, and that browsers add to requests from web pages.
   private static final List<String> FOR_OTHERS =
       List.of("Forwarded", "X-Forwarded-For", "Via", "Origin");
 
-  /// Whoever is at the other end of a connection.
+  /// Describes the caller of a connection.
   ///
-  /// @param at this end
-  /// @param headers tells whether the request has one of that name
+  /// @param at the local address
+  /// @param headers tests whether the request has a header
   public static Visitor of(
       @Nullable SocketAddress from,
       @Nullable SocketAddress at,
@@ -37,8 +37,8 @@ public record Visitor(boolean isHere, boolean speaksForOthers, @Nullable SSLSess
     return new Visitor(isHere, FOR_OTHERS.stream().anyMatch(headers), session);
   }
 
-  /// Whether they may change things, and see what not everybody may: they have shown a certificate
-  /// of an allowed name, or are on this machine where nobody is asked for one.
+  /// Whether the caller may use POST and guarded routes. With mutual TLS this needs a certificate
+  /// with an allowed name; otherwise the caller must be on this machine.
   public boolean isTrusted(Tls tls) {
     return !speaksForOthers && (tls.isMutual() ? isKnown(tls) : isHere);
   }
@@ -49,17 +49,16 @@ public record Visitor(boolean isHere, boolean speaksForOthers, @Nullable SSLSess
           && session.getPeerCertificates()[0] instanceof X509Certificate shown
           && tls.isAllowed(shown);
     } catch (SSLPeerUnverifiedException _) {
-      // They have shown none.
+      // The client presented no certificate.
       return false;
     }
   }
 
-  /// What the others are told.
+  /// The 403 response for an untrusted caller.
   public static StatusReply refusal(String path) {
     return StatusReply.text(
         403,
         path
-            + " is for callers with a client certificate ([security] ca-path, cert-allowed-cn), or"
-            + " without such on the same machine; not for proxies and web pages\n");
+            + " requires a client certificate ([security] ca-path, cert-allowed-cn) or, without mutual TLS, a caller on the same machine; proxies and web pages are rejected\n");
   }
 }

@@ -1,8 +1,8 @@
-/// The status port of a process: HTTP/1.1 for probes, Prometheus and curious people, apart from the
-/// port that serves clients. What changes something, or tells much, is for callers on the same
-/// machine, or with a certificate.
+/// The status port: an HTTP/1.1 server for probes, Prometheus and operators, separate from the
+/// client port. Routes that change state or expose sensitive data require a local caller or a
+/// client certificate.
 ///
-/// Start at [StatusServer]; [StatusRoutes] has the routes that every process answers.
+/// Start at [StatusServer]; [StatusRoutes] has the routes common to all processes.
 @NullMarked
 package dev.cairn.net.status;
 

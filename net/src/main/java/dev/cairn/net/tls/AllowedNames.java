@@ -9,9 +9,7 @@ import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.net.ssl.SSLEngine;
 
-/// Lets in only clients whose certificates have one of these common names.
-///
-/// @param names none for all
+/// Accepts only clients whose certificate has one of these common names. An empty list accepts all.
 record AllowedNames(List<String> names) implements SslSocketAndEnginePeerVerifier {
   @Override
   public void verifyPeerCertificate(X509Certificate[] chain, String authType, Socket socket)
@@ -28,7 +26,7 @@ record AllowedNames(List<String> names) implements SslSocketAndEnginePeerVerifie
   private void verify(X509Certificate client) throws CertificateException {
     if (!contains(names, client)) {
       throw new CertificateException(
-          "the client '%s' is none of cert-allowed-cn %s"
+          "client '%s' is not in cert-allowed-cn %s"
               .formatted(client.getSubjectX500Principal(), names));
     }
   }

@@ -17,15 +17,14 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What the files of a [TlsConfig] hold at one moment. Immutable.
+/// The certificates and key loaded from the files of a [TlsConfig]. Immutable.
 ///
-/// @param authorities who is trusted; none for those of the Java VM
-/// @param chain this process's certificate and what leads to its authority; none for a client that
-///   shows none
-/// @param key belongs to the first of `chain`
+/// @param authorities the trusted CAs; empty means the JVM's defaults
+/// @param chain this process's certificate chain; empty for a client without a certificate
+/// @param key the private key of the first certificate in `chain`
 public record Credentials(
     List<X509Certificate> authorities, List<X509Certificate> chain, @Nullable PrivateKey key) {
-  /// None at all.
+  /// No certificates and no key.
   static final Credentials NONE = new Credentials(List.of(), List.of(), null);
 
   private static final int BYTES_MAX = 1 << 20;
@@ -35,8 +34,8 @@ public record Credentials(
     chain = List.copyOf(chain);
   }
 
-  /// Reads the files. Throws [CairnException], CONFIG_INVALID, that names the file which is missing
-  /// or of no use, and says what to do.
+  /// Reads and validates the files. Throws [CairnException] (CONFIG_INVALID) naming the file that
+  /// is missing or invalid.
   static Credentials read(TlsConfig config, Disk disk) {
     var authorities =
         config.caPath().isEmpty()
@@ -52,14 +51,14 @@ public record Credentials(
     } catch (CertificateException outside) {
       var own = chain.getFirst();
       throw invalid(
-          "the certificate in %s holds from %s to %s, and not now: renew it"
+          "the certificate in %s is valid only from %s to %s: renew it"
               .formatted(
                   config.certPath(), own.getNotBefore().toInstant(), own.getNotAfter().toInstant()),
           outside);
     }
     if (!belongTogether(key, chain.getFirst())) {
       throw invalid(
-          "the private key in %s is not that of the certificate in %s"
+          "the private key in %s does not match the certificate in %s"
               .formatted(config.keyPath(), config.certPath()),
           null);
     }
@@ -73,9 +72,9 @@ public record Credentials(
         return List.of(found);
       }
     } catch (CertificateException broken) {
-      throw invalid(file + " is no certificate in PEM: " + broken.getMessage(), broken);
+      throw invalid(file + " is not a valid PEM certificate: " + broken.getMessage(), broken);
     }
-    throw invalid(file + " holds no certificate in PEM", null);
+    throw invalid(file + " contains no PEM certificate", null);
   }
 
   private static PrivateKey key(String file, Disk disk) {
@@ -83,8 +82,8 @@ public record Credentials(
       return CertificateUtils.getPrivateKey(new ByteArrayInputStream(bytes(file, disk)));
     } catch (IOException | GeneralSecurityException | RuntimeException broken) {
       throw invalid(
-          ("%s holds no private key that can be read (RSA or EC, in PKCS #8: 'BEGIN PRIVATE KEY')."
-                  + " To convert another: openssl pkcs8 -topk8 -nocrypt -in %s -out new.key")
+          ("%s contains no readable private key (RSA or EC, in PKCS #8: 'BEGIN PRIVATE KEY')."
+                  + " To convert another format: openssl pkcs8 -topk8 -nocrypt -in %s -out new.key")
               .formatted(file, file),
           broken);
     }
@@ -102,7 +101,7 @@ public record Credentials(
     }
   }
 
-  /// Tries it: what the key signs, the certificate confirms.
+  /// Signs with the key and verifies the signature with the certificate.
   private static boolean belongTogether(PrivateKey key, X509Certificate certificate) {
     var algorithm = key.getAlgorithm().equals("EC") ? "SHA256withECDSA" : "SHA256withRSA";
     try {
@@ -115,7 +114,7 @@ public record Credentials(
       checking.update(certificate.getSignature());
       return checking.verify(signed);
     } catch (GeneralSecurityException _) {
-      // Keys of two kinds, for example.
+      // For example, the keys use different algorithms.
       return false;
     }
   }

@@ -29,17 +29,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// How the ports and connections of a process are secured.
+/// The TLS contexts for all ports and connections of a process.
 ///
-/// The files are read again every ten seconds. New certificates hold for whoever connects from then
-/// on; connections that are open stay. What is of no use (half written, run out, a key that belongs
-/// to another certificate) is reported, and the old ones stay in use. Thread-safe.
+/// The files are reloaded every ten seconds. New certificates apply to new connections; existing
+/// ones stay open. Invalid files (partly written, expired, or with a mismatched key) are logged and
+/// the previous certificates stay in use. Thread-safe.
 public final class Tls implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Tls.class);
   private static final Duration LOOK_INTERVAL = Duration.ofSeconds(10);
   private static final Duration WARNED_BEFORE = Duration.ofDays(14);
 
-  /// Nothing is encrypted.
+  /// TLS disabled.
   public static final Tls NONE = new Tls(TlsConfig.NONE, () -> Credentials.NONE, null);
 
   private final TlsConfig config;
@@ -65,12 +65,12 @@ public final class Tls implements AutoCloseable {
       this.credentials = files.get();
       use(credentials);
     } catch (IOException | GeneralSecurityException e) {
-      throw new CairnException(ErrorCode.CONFIG_INVALID, "TLS cannot be used: " + e, e);
+      throw new CairnException(ErrorCode.CONFIG_INVALID, "cannot initialize TLS: " + e, e);
     }
   }
 
-  /// Reads the certificates, and keeps looking for new ones. Throws [CairnException],
-  /// CONFIG_INVALID, that names the file which is of no use.
+  /// Loads the certificates and reloads them periodically. Throws [CairnException] (CONFIG_INVALID)
+  /// naming an invalid file.
   public static Tls open(TlsConfig config, Env env, Consumer<Throwable> onFatal) {
     return open(config, env, onFatal, LOOK_INTERVAL);
   }
@@ -93,7 +93,7 @@ public final class Tls implements AutoCloseable {
     }
   }
 
-  /// For a tool that ends before certificates do. Throws as [#open].
+  /// Loads the certificates once, for short-lived tools. Throws like [#open].
   public static Tls once(TlsConfig config) {
     var disk = SystemEnv.create().disk();
     return config.isOn() ? new Tls(config, () -> Credentials.read(config, disk), null) : NONE;
@@ -124,8 +124,8 @@ public final class Tls implements AutoCloseable {
     looking.schedule(interval, () -> keepLooking(looking, interval, clock));
   }
 
-  /// Says once a day that the certificate in use will soon be of no use, and once an hour that it
-  /// is. Returns whether it did. Thread: the loop.
+  /// Logs once a day while the certificate is about to expire, and once an hour after it has.
+  /// Returns whether it logged. Runs on the loop.
   boolean warn(Instant now) {
     if (credentials.chain().isEmpty()) {
       return false;
@@ -143,14 +143,12 @@ public final class Tls implements AutoCloseable {
         .addKeyValue("file", config.certPath())
         .log(
             isOver
-                ? "This process's certificate has run out, and others refuse its connections: put a"
-                    + " new one into the file"
-                : "This process's certificate runs out soon: put a new one into the file, a restart"
-                    + " is not needed");
+                ? "TLS certificate has expired and peers will reject new connections; replace the certificate file"
+                : "TLS certificate expires soon; replace the certificate file, no restart is needed");
     return true;
   }
 
-  /// Takes new certificates into use, if there are any. Thread: the loop.
+  /// Reloads the certificates if the files have changed. Runs on the loop.
   void look() {
     try {
       var found = files.get();
@@ -158,25 +156,26 @@ public final class Tls implements AutoCloseable {
         use(found);
         LOG.atInfo()
             .addKeyValue("until", found.chain().getFirst().getNotAfter().toInstant())
-            .log("New certificates are in use, for connections from now on");
+            .log("reloaded TLS certificates; they apply to new connections");
       }
       isBroken = false;
     } catch (CairnException | IOException | GeneralSecurityException broken) {
       if (!isBroken) {
         LOG.atWarn()
             .addKeyValue("reason", broken.getMessage())
-            .log("The files of certificates are of no use; what was read before stays in use");
+            .log(
+                "cannot reload TLS certificates; the previous ones stay in use until the files are fixed");
       }
       isBroken = true;
     }
   }
 
-  /// Whether anything is encrypted.
+  /// Whether TLS is enabled.
   public boolean isOn() {
     return config.isOn();
   }
 
-  /// Whether whoever connects must show a certificate.
+  /// Whether clients must present a certificate.
   public boolean isMutual() {
     return !config.caPath().isEmpty();
   }
@@ -186,17 +185,17 @@ public final class Tls implements AutoCloseable {
     return isOn() ? "https" : "http";
   }
 
-  /// The certificates of this moment.
+  /// The certificates currently in use.
   public Credentials credentials() {
     return credentials;
   }
 
-  /// Checks clients: their certificates and common names.
+  /// The trust manager that verifies client certificates and their common names.
   public X509ExtendedTrustManager clientCheck() {
     return allowed;
   }
 
-  /// For gRPC servers of Netty. TLS must be on.
+  /// The context for Netty gRPC servers. TLS must be enabled.
   public SslContext forServer() {
     var builder =
         GrpcSslContexts.configure(SslContextBuilder.forServer(own))
@@ -205,7 +204,7 @@ public final class Tls implements AutoCloseable {
     return built(builder);
   }
 
-  /// For gRPC clients of Netty. TLS must be on.
+  /// The context for Netty gRPC clients. TLS must be enabled.
   public SslContext forClient() {
     var builder = GrpcSslContexts.forClient().trustManager(anyone);
     return built(hasIdentity() ? builder.keyManager(own) : builder);
@@ -215,7 +214,7 @@ public final class Tls implements AutoCloseable {
     try {
       return builder.build();
     } catch (SSLException e) {
-      throw new CairnException(ErrorCode.CONFIG_INVALID, "TLS cannot be used: " + e, e);
+      throw new CairnException(ErrorCode.CONFIG_INVALID, "cannot initialize TLS: " + e, e);
     }
   }
 
@@ -223,8 +222,8 @@ public final class Tls implements AutoCloseable {
     return !config.certPath().isEmpty();
   }
 
-  /// For the status port, and the JDK's HTTP client. Clients may show a certificate of any name;
-  /// see [#isAllowed]. TLS must be on.
+  /// The context for the status port and the JDK's HTTP client. It accepts any common name; see
+  /// [#isAllowed]. TLS must be enabled.
   public SSLContext forHttp() {
     try {
       var context = SSLContext.getInstance("TLS");
@@ -232,11 +231,11 @@ public final class Tls implements AutoCloseable {
       context.init(identity, new TrustManager[] {anyone}, null);
       return context;
     } catch (GeneralSecurityException e) {
-      throw new CairnException(ErrorCode.CONFIG_INVALID, "TLS cannot be used: " + e, e);
+      throw new CairnException(ErrorCode.CONFIG_INVALID, "cannot initialize TLS: " + e, e);
     }
   }
 
-  /// Whether a client with this certificate, which has been checked, may do what not everybody may.
+  /// Whether a client with this verified certificate may use restricted routes.
   public boolean isAllowed(X509Certificate client) {
     return isMutual() && AllowedNames.contains(config.certAllowedCn(), client);
   }

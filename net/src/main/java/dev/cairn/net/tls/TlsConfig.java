@@ -4,16 +4,16 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import java.util.List;
 
-/// Where the certificates of a process are, all as PEM. Without any, nothing is encrypted.
+/// The paths of a process's PEM files. TLS is disabled if none is set.
 ///
-/// @param caPath authorities that are trusted. With them, whoever connects must show a certificate
-///   of theirs; empty: those that the Java VM trusts, and clients need none
-/// @param certPath this process's own certificate, and behind it what leads to its authority
+/// @param caPath the trusted CAs; if set, clients must present a certificate signed by one. If
+///   empty, the JVM's CAs are trusted and clients need no certificate
+/// @param certPath this process's certificate, followed by its intermediates
 /// @param keyPath its private key, in PKCS #8
-/// @param certAllowedCn the common names of clients that are let in; empty for all
+/// @param certAllowedCn the allowed common names of clients; empty allows all
 public record TlsConfig(
     String caPath, String certPath, String keyPath, List<String> certAllowedCn) {
-  /// Nothing is encrypted.
+  /// TLS disabled.
   public static final TlsConfig NONE = new TlsConfig("", "", "", List.of());
 
   public TlsConfig {
@@ -21,7 +21,7 @@ public record TlsConfig(
     if (certPath.isEmpty() != keyPath.isEmpty()) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID,
-          "a certificate and its private key belong together: give both cert-path and key-path");
+          "incomplete TLS configuration: set both cert-path and key-path");
     }
   }
 
@@ -30,19 +30,18 @@ public record TlsConfig(
     return !caPath.isEmpty() || !certPath.isEmpty();
   }
 
-  /// Checks that a server can use it: it has a certificate if anything is to be encrypted, and
-  /// knows who may be let in. Throws [CairnException]: CONFIG_INVALID.
+  /// Validates the settings for a server: TLS needs a certificate, and allowed names need a CA.
+  /// Throws [CairnException] (CONFIG_INVALID).
   public TlsConfig forServer() {
     if (isOn() && certPath.isEmpty()) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID,
-          "a server needs a certificate of its own: set cert-path and key-path too");
+          "a server with TLS needs its own certificate: set cert-path and key-path too");
     }
     if (caPath.isEmpty() && !certAllowedCn.isEmpty()) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID,
-          "cert-allowed-cn names clients, but without the path of an authority's certificate none"
-              + " is asked who it is");
+          "cert-allowed-cn requires the path of a CA certificate; without it, clients are not authenticated");
     }
     return this;
   }

@@ -1,5 +1,4 @@
-/// TLS: certificates from files that may change while a process runs, for all its ports and
-/// connections.
+/// TLS for all ports and connections of a process, with certificate reloading.
 ///
 /// Start with [dev.cairn.net.tls.Tls].
 @NullMarked

@@ -47,7 +47,7 @@ final class DebugRoutesTest {
   @Test
   void aMalformedQueryIsAnsweredWithWhatThereIs() {
     assertThat(ask("/debug/pprof/profile", "secs=3").text())
-        .isEqualTo("there is no 'secs'; there are seconds, event and format\n");
+        .isEqualTo("unknown parameter 'secs'; expected seconds, event or format\n");
     assertThat(ask("/debug/pprof/profile", "seconds=0").status()).isEqualTo(400);
     assertThat(ask("/debug/pprof/profile", "seconds=99999999999").status()).isEqualTo(400);
     assertThat(ask("/debug/pprof/profile", "event=disk").text()).contains("alloc", "wall");

@@ -41,7 +41,7 @@ import kvproto.pdpb.TsoRequest;
 import kvproto.pdpb.TsoResponse;
 import org.jspecify.annotations.Nullable;
 
-/// One member of a PD, on a real port, that says what the test wants.
+/// A fake PD member on a real port, with responses controlled by the test.
 final class FakePd extends PDGrpc.PDImplBase implements AutoCloseable {
   static final long CLUSTER = 7;
 
@@ -82,7 +82,7 @@ final class FakePd extends PDGrpc.PDImplBase implements AutoCloseable {
     return address;
   }
 
-  /// The next calls are refused, so many of them.
+  /// Fails the next `calls` calls with `status`.
   void refuseNext(int calls, Status status) {
     refusals.addAll(Collections.nCopies(calls, status));
   }

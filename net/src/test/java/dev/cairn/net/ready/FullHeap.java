@@ -3,14 +3,14 @@ package dev.cairn.net.ready;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A process of its own, with a small heap: fills it, frees it, and says each time what the check
-/// of the heap finds.
+/// A child process with a small heap. Fills the heap, frees it, and prints the heap check's result
+/// each time.
 final class FullHeap {
   private static final int PIECE_BYTES = 256 << 10;
 
   private FullHeap() {}
 
-  // Read by the test that starts it; the pieces only have to be held.
+  // The parent test reads the output; the arrays only need to stay reachable.
   @SuppressWarnings({"SystemOut", "ModifiedButNotUsed"})
   public static void main(String[] arguments) {
     var check =

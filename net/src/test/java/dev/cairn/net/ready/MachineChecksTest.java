@@ -24,7 +24,7 @@ final class MachineChecksTest {
     assertThat(process.waitFor()).as("%s", said).isZero();
     assertThat(said).hasSize(3);
     assertThat(said.getFirst()).isEqualTo("true");
-    assertThat(said.get(1)).endsWith("are in use; give the process more memory");
+    assertThat(said.get(1)).endsWith("are in use after GC; give the process more memory");
     assertThat(said.getLast()).isEqualTo("true");
   }
 }

@@ -66,7 +66,7 @@ final class ReadinessTest {
     readiness = new Readiness(env, "ready", List.of(diskCheck), fatal::set);
     assertThat(readiness.isReady(Grade.BASIC)).isTrue();
     assertThat(readiness.isReady(Grade.FULL)).isFalse();
-    assertThat(ask("/ready", "level=full").text()).isEqualTo("disk: nobody has looked yet\n");
+    assertThat(ask("/ready", "level=full").text()).isEqualTo("disk: not checked yet\n");
   }
 
   @Test
@@ -134,7 +134,7 @@ final class ReadinessTest {
     await()
         .untilAsserted(() ->
             assertThat(ask("/ready/mine", "").text())
-                .isEqualTo("mine: has not answered within 20 ms\n"));
+                .isEqualTo("mine: the check timed out after 20 ms\n"));
     disk.set(Finding.notReady("the disk is full"));
     awaitStatus("/ready/disk", "", 503);
     disk.set(Finding.READY);
@@ -201,11 +201,11 @@ final class ReadinessTest {
     open(diskCheck);
     assertThat(ask("/ready", "levle=full").status()).isEqualTo(400);
     assertThat(ask("/ready", "levle=full").text())
-        .isEqualTo("there is no 'levle'; there are level, verbose, live and exclude\n");
+        .isEqualTo("unknown parameter 'levle'; expected level, verbose, live or exclude\n");
     assertThat(ask("/ready", "level=some").status()).isEqualTo(400);
     assertThat(ask("/ready", "verbose=maybe").status()).isEqualTo(400);
     assertThat(ask("/ready", "exclude=dsik").text())
-        .isEqualTo("there is no check 'dsik' to exclude\n");
+        .isEqualTo("cannot exclude unknown check 'dsik'\n");
     assertThat(ask("/ready", "exclude=%zz").status()).isEqualTo(400);
     assertThat(ask("/ready", "&&").status()).isEqualTo(200);
   }
@@ -215,6 +215,6 @@ final class ReadinessTest {
     assertThatThrownBy(
             () -> new Readiness(env, "ready", List.of(diskCheck, diskCheck), fatal::set).close())
         .isInstanceOf(CairnException.class)
-        .hasMessageContaining("two readiness checks are called disk");
+        .hasMessageContaining("two readiness checks are named disk");
   }
 }

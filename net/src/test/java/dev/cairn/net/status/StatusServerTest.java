@@ -203,7 +203,7 @@ final class StatusServerTest {
         .startsWith("HTTP/1.1 431");
   }
 
-  /// Sends these lines, and answers all that comes until the server ends the connection.
+  /// Sends these lines and returns everything received until the server closes the connection.
   private static String converse(StatusServer server, String... lines) throws IOException {
     try (var socket = new Socket(InetAddress.getLoopbackAddress(), server.address().port())) {
       var sent = String.join("\r\n", lines) + "\r\n";

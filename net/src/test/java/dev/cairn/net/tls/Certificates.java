@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 
-/// An authority, and the certificates it gives out, as files in a directory.
+/// A test CA that issues certificates as files in a directory.
 final class Certificates {
   private final Path dir;
   private final X509Bundle authority;
@@ -35,12 +35,12 @@ final class Certificates {
         .buildIssuedBy(authority);
   }
 
-  /// A certificate for an hour.
+  /// Issues a certificate that is valid for an hour.
   X509Bundle make(String name) throws Exception {
     return make(name, Instant.now().plusSeconds(3600));
   }
 
-  /// Replaces what [#config] names.
+  /// Overwrites the files that [#config] refers to.
   void write(X509Bundle certificate) throws IOException {
     Files.writeString(dir.resolve("key.pem"), certificate.getPrivateKeyPEM());
     Files.writeString(dir.resolve("cert.pem"), certificate.getCertificatePathPEM());

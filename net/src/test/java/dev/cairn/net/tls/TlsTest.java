@@ -179,14 +179,14 @@ final class TlsTest {
     var cert = dir.resolve("cert.pem");
     Files.writeString(
         key, "-----BEGIN RSA PRIVATE KEY-----\nAAAA\n-----END RSA PRIVATE KEY-----\n");
-    refused(key + " holds no private key", "openssl pkcs8");
+    refused(key + " contains no readable private key", "openssl pkcs8");
 
     certificates.write(certificates.make("old", Instant.now().minusSeconds(60)));
     refused("the certificate in " + cert, "renew it");
 
     certificates.write(certificates.make("one"));
     Files.writeString(key, certificates.make("two").getPrivateKeyPEM());
-    refused("the private key in " + key, "is not that of the certificate in " + cert);
+    refused("the private key in " + key, "does not match the certificate in " + cert);
 
     Files.delete(cert);
     refused(cert + " does not exist");
@@ -203,7 +203,7 @@ final class TlsTest {
     assertThatThrownBy(() -> new TlsConfig("", "cert.pem", "", List.of()))
         .hasMessageContaining("key-path");
     assertThatThrownBy(() -> new TlsConfig("ca.pem", "", "", List.of()).forServer())
-        .hasMessageContaining("a server needs a certificate of its own");
+        .hasMessageContaining("a server with TLS needs its own certificate");
     assertThatThrownBy(
             () -> new TlsConfig("", "cert.pem", "key.pem", List.of("client")).forServer())
         .hasMessageContaining("cert-allowed-cn");
