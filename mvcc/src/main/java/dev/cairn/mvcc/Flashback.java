@@ -24,33 +24,30 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Sets keys of a Region back to what they were at an earlier moment, by new versions: whoever
-/// reads at a moment in between still finds what was there.
+/// Restores a Region's keys to their values at an earlier timestamp. It writes new versions, so
+/// reads between that timestamp and the flashback are unaffected.
 ///
-/// 1. [#prepare]: the Region enters the flashback and serves nobody else, its locks are rolled
-///    back. The client does that to all Regions, and then gets the commit timestamp.
-/// 2. [#restore]: every key that has changed since that moment gets its old value, and the Region
-///    leaves the flashback.
+/// 1. [#prepare]: the Region enters the flashback state, rejects other requests and rolls back its
+///    locks. The client prepares all Regions, then gets the commit ts.
+/// 2. [#restore]: every key changed since the target ts gets its old value, and the Region leaves
+///    the flashback state.
 ///
-/// The client sees to it that no transaction is half committed at that moment.
+/// The client must ensure that no transaction is partly committed at the target ts.
 ///
-/// Both can be asked for again, of the same leader or another one: what is done already is not
-/// found any more. Outcomes are what is wrong, empty if nothing is. Thread-safe.
-///
-/// @param kv the Regions
-/// @param transactions carries out each part
+/// Both phases can be retried on any leader, because scans skip finished keys. The result is an
+/// error message, empty on success. Thread-safe.
 public record Flashback(ReplicatedKv kv, Transactions transactions) {
   private static final int KEYS_AT_ONCE = 256;
 
-  /// Earlier than every flashback: a Region that somebody has left in one enters the next.
+  /// Lower than any flashback ts, so a Region left in an abandoned flashback can enter a new one.
   private static final long LONG_AGO = 1;
 
-  /// One flashback.
+  /// The parameters of one flashback.
   ///
-  /// @param range of stored keys
-  /// @param moment the timestamp to whose state they return
-  /// @param startTs names the flashback; later than `moment`
-  /// @param commitTs when they return; later than `startTs`, 0 if that is not known yet
+  /// @param range stored keys to restore
+  /// @param moment the timestamp to restore to
+  /// @param startTs identifies the flashback; greater than the target ts
+  /// @param commitTs of the new versions; greater than `startTs`, or 0 if not yet known
   public record Goal(KeyRange range, long moment, long startTs, long commitTs) {
     private String refuse() {
       boolean isInOrder =
@@ -58,7 +55,7 @@ public record Flashback(ReplicatedKv kv, Transactions transactions) {
               && (commitTs == 0 || Timestamps.isAfter(commitTs, startTs));
       return moment != 0 && isInOrder
           ? ""
-          : "a flashback to %s cannot begin at %s and end at %s"
+          : "invalid flashback timestamps: need 0 < version (%s) < start_ts (%s) < commit_ts (%s)"
               .formatted(
                   Long.toUnsignedString(moment),
                   Long.toUnsignedString(startTs),
@@ -73,12 +70,12 @@ public record Flashback(ReplicatedKv kv, Transactions transactions) {
     RESTORING
   }
 
-  /// Finds some of the keys of a range that are left to do.
+  /// Finds the next batch of unprocessed keys in a range.
   private interface Search {
     List<Key> find(RegionView view, KeyRange range);
   }
 
-  /// Brings the Region into the flashback, and rolls back what is under way in the range.
+  /// Puts the Region into the flashback state and rolls back the locks in the range.
   public void prepare(RegionContext context, Goal goal, Consumer<TxnOutcome<String>> done) {
     String wrong = goal.refuse();
     if (!wrong.isEmpty()) {
@@ -141,7 +138,7 @@ public record Flashback(ReplicatedKv kv, Transactions transactions) {
         });
   }
 
-  /// Restores the range, and lets the Region out of the flashback. Reads on the calling thread.
+  /// Restores the range and ends the Region's flashback state. Reads on the calling thread.
   public void restore(RegionContext context, Goal goal, Consumer<TxnOutcome<String>> done) {
     String wrong = goal.refuse();
     if (!wrong.isEmpty()) {
@@ -187,7 +184,7 @@ public record Flashback(ReplicatedKv kv, Transactions transactions) {
         LockScan.first(view.reads(), range, inMemory, _ -> true, KEYS_AT_ONCE).keySet());
   }
 
-  /// Those whose newest change is later than the moment, but not the flashback's own.
+  /// Finds keys whose latest change is after the target ts and is not the flashback's own.
   private static List<Key> changed(Reads reads, KeyRange range, Goal goal) {
     var keys = new ArrayList<Key>();
     try (var cursor = TxnCursor.commits(reads, range);
@@ -207,7 +204,7 @@ public record Flashback(ReplicatedKv kv, Transactions transactions) {
     return keys;
   }
 
-  /// Does something to all keys of a range that a search finds, until it finds none.
+  /// Runs a command on each batch of keys that a scan finds, until it finds none.
   private final class Walk implements Runnable {
     private final RegionContext context;
     private final Search search;
@@ -258,7 +255,7 @@ public record Flashback(ReplicatedKv kv, Transactions transactions) {
       } else if (found.isEmpty()) {
         done.accept(new TxnOutcome.Answered<>(""));
       } else {
-        // What is done now is not found again.
+        // The next scan skips the keys that this batch finishes.
         left = new KeyRange(found.getFirst(), left.end());
         transactions.execute(context, work.apply(found), this::hear);
       }

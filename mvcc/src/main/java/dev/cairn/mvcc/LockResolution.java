@@ -20,23 +20,20 @@ import kvproto.kvrpcpb.PessimisticRollbackRequest;
 import kvproto.kvrpcpb.PessimisticRollbackResponse;
 import kvproto.kvrpcpb.ResolveLockResponse;
 
-/// Changes all locks of some transactions in a Region, a number of keys at a time. Thread-safe.
-///
-/// @param kv the Regions
-/// @param transactions carries out each part
+/// Resolves or releases all locks of given transactions in a Region, in batches. Thread-safe.
 public record LockResolution(ReplicatedKv kv, Transactions transactions) {
   private static final int KEYS_AT_ONCE = 256;
 
-  /// What is done.
+  /// A scan for locks and the command to run on them.
   ///
-  /// @param isWanted which locks it is for
-  /// @param command does it at some of their keys
-  /// @param good the answer after which it goes on
+  /// @param isWanted selects the locks
+  /// @param command builds the command for one batch of keys
+  /// @param good the response that means success; any other ends the scan
   private record Work<R>(
       Predicate<Lock> isWanted, Function<List<Key>, Command<R>> command, R good) {}
 
-  /// Carries out what was decided about the transactions that `commits` maps to their commit
-  /// timestamps, 0 for a rollback. Reads on the calling thread.
+  /// Commits or rolls back locks. `commits` maps start ts to commit ts, 0 for a rollback. Reads on
+  /// the calling thread.
   public void resolve(
       RegionContext context,
       Map<Long, Long> commits,
@@ -49,8 +46,8 @@ public record LockResolution(ReplicatedKv kv, Transactions transactions) {
     go(context, work, Key.EMPTY, done);
   }
 
-  /// Takes all pessimistic locks of a transaction back, as a request wants that names no keys.
-  /// Reads on the calling thread.
+  /// Releases all pessimistic locks of a transaction, for a request without keys. Reads on the
+  /// calling thread.
   public void unlock(
       RegionContext context,
       PessimisticRollbackRequest request,
@@ -71,7 +68,7 @@ public record LockResolution(ReplicatedKv kv, Transactions transactions) {
             case ReadOutcome.Refused(var error) -> done.accept(new TxnOutcome.Refused<>(error));
             case ReadOutcome.Granted(var view) -> {
               var keys = locked(view, work.isWanted(), from);
-              // Of data that is being taken away, a part may be gone: no lock is no proof.
+              // If the Region's data is being deleted, an empty scan proves nothing.
               var gone = view.confirm();
               if (gone != null) {
                 done.accept(new TxnOutcome.Refused<>(gone));

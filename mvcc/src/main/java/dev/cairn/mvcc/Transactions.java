@@ -38,10 +38,11 @@ import java.util.function.Supplier;
 import kvproto.kvrpcpb.KeyError;
 import org.jspecify.annotations.Nullable;
 
-/// Carries out the requests that write: see [dev.cairn.mvcc] for their path. One for each store.
+/// Schedules transactional write commands: acquires their latches, runs them and replicates their
+/// changes. See [dev.cairn.mvcc] for the full path. One per store.
 ///
-/// A command runs where it arrived, if its keys are free and the Region is led here; else on the
-/// pool. There it reads only the cache; after a miss it runs again on the disk pool.
+/// A command runs on the calling thread if its latches are free and this store leads the Region,
+/// and otherwise on the pool. Both read only the cache; after a miss it reruns on the disk pool.
 ///
 /// Thread-safe.
 public final class Transactions {
@@ -59,17 +60,16 @@ public final class Transactions {
   private final NewestReads newestReads;
   private final NewestRecords newestRecords;
 
-  /// What it is made of.
+  /// The scheduler's dependencies.
   ///
-  /// @param kv the Regions
-  /// @param pool runs commands whose turn comes later
-  /// @param diskPool runs commands that need the disk
-  /// @param timers for those that wait; runs what the pool has no room for
-  /// @param memory shared with all who read
-  /// @param newest the same, told of what comes into the engine
-  /// @param pessimistic how much memory locks may take that need not be written
-  /// @param lookout looks for deadlocks over several stores
-  /// @param timestamps PD's, a new one for each call
+  /// @param pool runs commands that had to wait
+  /// @param diskPool runs commands after a cache miss
+  /// @param timers runs lock wait timeouts, and tasks that the full pool rejects
+  /// @param memory shared with all readers
+  /// @param newest shared with all readers, and notified of writes to the engine
+  /// @param pessimistic limits on in-memory pessimistic locks
+  /// @param lookout detects deadlocks across stores
+  /// @param timestamps gets a new timestamp from PD on each call
   public record Parts(
       ReplicatedKv kv,
       Clock clock,
@@ -82,7 +82,6 @@ public final class Transactions {
       LockWaits.Lookout lookout,
       Supplier<CompletionStage<Long>> timestamps) {}
 
-  /// Carries nothing out yet.
   public Transactions(Parts parts) {
     this.kv = parts.kv();
     this.clock = parts.clock();
@@ -96,8 +95,8 @@ public final class Transactions {
     this.newestReads = new NewestReads(memory, parts.timestamps());
   }
 
-  /// Carries a command out; `done` is called once, on the caller's thread or on one of the store's
-  /// that it must not hold up.
+  /// Runs a command. `done` is called once, on the caller's thread or a store thread, and must not
+  /// block.
   public <R> void execute(RegionContext context, Command<R> command, Consumer<TxnOutcome<R>> done) {
     new Run<>(context, command, done).begin();
   }
@@ -107,28 +106,27 @@ public final class Transactions {
     return kv.redirect(region);
   }
 
-  /// Where the newest records of keys are.
   public NewestRecords newest() {
     return newestRecords;
   }
 
-  /// The locks that are only in memory.
+  /// The in-memory pessimistic locks.
   public PessimisticLocks pessimistic() {
     return pessimistic;
   }
 
-  /// Who waits for whose lock.
+  /// The current lock waits.
   public List<LockWaits.Edge> waiting() {
     return waits.edges();
   }
 
-  /// Who looks out for deadlocks has found this one.
+  /// Aborts the first waiter of a cycle that the cross-store deadlock detector found.
   public void refuse(List<LockWaits.Edge> circle) {
     waits.refuse(circle);
   }
 
-  /// A Region is about to get another leader or another range: writes the pessimistic locks into
-  /// its log that are only in memory, then runs `change`, also if that was not possible.
+  /// Proposes a Region's in-memory pessimistic locks before a leader transfer, split or merge. Then
+  /// runs `change`, even if the proposal failed.
   public void beforeChange(long region, Runnable change) {
     var remaining = pessimistic.close(region);
     if (remaining == null) {
@@ -139,14 +137,14 @@ public final class Transactions {
     later(() -> execute(context, new WriteDown(remaining.keys()), _ -> change.run()));
   }
 
-  /// Runs what cannot go on where it is. How much there is of that, is bounded at the door.
+  /// Runs a task on another thread. Admission control at the entry point bounds their number.
   void later(Runnable work) {
     if (!pool.tryExecute(work)) {
       timers.execute(work);
     }
   }
 
-  /// What is known of a Region without its engine.
+  /// The in-memory state of one Region, as a command sees it.
   private final class Known implements Workspace.Memory {
     private final RegionView view;
 
@@ -170,7 +168,7 @@ public final class Transactions {
     }
   }
 
-  /// One command on its way.
+  /// One command in progress.
   private final class Run<R> {
     private final RegionContext context;
     private final Command<R> command;
@@ -191,7 +189,7 @@ public final class Transactions {
       latches.acquire(command.keys(), this::latched);
     }
 
-    /// Gets in line at once, so that those who waited keep their order.
+    /// Queues for the latches immediately, so that woken waiters keep their order.
     private void beginAgain() {
       latches.acquire(command.keys(), mine -> later(() -> latched(mine)));
     }
@@ -220,7 +218,7 @@ public final class Transactions {
       } else {
         refuse(
             new RegionError.ServerBusy(
-                "PD gives no timestamp, which a region needs to commit by itself after a change",
+                "max_ts not synced after a leader or epoch change: no timestamp from PD",
                 BUSY_BACKOFF_MILLIS));
       }
     }
@@ -238,8 +236,7 @@ public final class Transactions {
         // The command keeps its latches and starts over.
         held.close();
         if (!diskPool.tryExecute(() -> run(view, view.reads()))) {
-          refuse(
-              new RegionError.ServerBusy("too many reads wait for the disk", BUSY_BACKOFF_MILLIS));
+          refuse(new RegionError.ServerBusy("disk read queue is full", BUSY_BACKOFF_MILLIS));
         }
       }
     }
@@ -265,7 +262,7 @@ public final class Transactions {
       } catch (RecordException unreadable) {
         var changed = view.confirm();
         if (changed != null) {
-          // Its data was being taken away.
+          // The Region's data was being deleted.
           refuse(changed);
         } else {
           finish(
@@ -276,7 +273,7 @@ public final class Transactions {
       }
     }
 
-    /// A bug that one request meets must not keep its keys from all others for ever.
+    /// Releases the latches if the command throws, so that a bug cannot block its keys forever.
     private R carryOut(Workspace work) {
       boolean ended = false;
       try {
@@ -303,7 +300,7 @@ public final class Transactions {
             @Override
             public void proposed() {
               if (isPipelined) {
-                // Its keys stay latched until it is applied: whoever comes next finds the locks.
+                // The latches stay held until apply, so the next command sees the locks.
                 answer(new TxnOutcome.Answered<>(answer));
               }
             }
@@ -317,8 +314,8 @@ public final class Transactions {
 
     private void written(WriteOutcome outcome, RegionView view, Workspace work, R answer) {
       if (outcome instanceof WriteOutcome.Refused(var error)) {
-        // If it happened all the same, this store has ceased to lead, and with that the locks in
-        // memory are void.
+        // If the write was applied anyway, this store has lost leadership, which invalidates its
+        // in-memory locks.
         refuse(error);
       } else {
         var _ = pessimistic.tryChange(view, work.changed(), Map.of());
@@ -326,7 +323,8 @@ public final class Transactions {
       }
     }
 
-    /// Queues before the latches are given back, so that the lock cannot go unnoticed.
+    /// Registers the waiter before releasing the latches, so that it cannot miss the lock's
+    /// release.
     private void await(LockWaits.Edge obstacle, Duration patience, R refusal) {
       waits.await(
           obstacle,
@@ -361,7 +359,7 @@ public final class Transactions {
       answer(outcome);
     }
 
-    /// A write tells of its outcome on the thread on which it was proposed, or after that.
+    /// Needs no lock: a write reports its outcome on the proposing thread, or after the proposal.
     private void answer(TxnOutcome<R> outcome) {
       if (!answered) {
         answered = true;

@@ -2,13 +2,13 @@ package dev.cairn.mvcc;
 
 import dev.cairn.engine.replicated.RegionError;
 
-/// How a transactional request ended.
+/// The outcome of a transactional request.
 ///
-/// @param <R> the answer
+/// @param <R> the response type
 public sealed interface TxnOutcome<R> {
-  /// It was carried out, or refused for a reason that its answer names.
+  /// The request ran; the response may hold a key error.
   record Answered<R>(R answer) implements TxnOutcome<R> {}
 
-  /// The Region did not serve it; the error says whether it may have happened all the same.
+  /// The request failed with a Region error, which says whether it may still have been applied.
   record Refused<R>(RegionError error) implements TxnOutcome<R> {}
 }

@@ -1,11 +1,10 @@
 /// Transactions over Regions: Percolator with TiKV's extensions. [dev.cairn.mvcc.Transactions] is
-/// the way in for requests that write; readers use `read` by themselves.
+/// the entry point for writes; reads use the `read` package directly.
 ///
-/// The path of a write: latches keep other commands off its keys (`flow`), the Region grants a
-/// view, the command looks and decides (`command`), its changes go through the Region's log, the
-/// client is answered once they are applied, and the latches open. Nothing else is kept in memory
-/// that a crash or a change of leaders must not lose: what a transaction has done is in the engine
-/// (`record`).
+/// A write acquires its latches ([dev.cairn.mvcc.flow.Latches]), gets a view of the Region and runs
+/// its command (`command`). Its changes go through the Raft log; once they are applied, the latches
+/// are released and the client gets the response. All state that must survive a crash or leader
+/// change is in the engine (`record`).
 @NullMarked
 package dev.cairn.mvcc;
 

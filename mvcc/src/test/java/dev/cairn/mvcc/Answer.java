@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.cairn.engine.replicated.RegionError;
 import org.jspecify.annotations.Nullable;
 
-/// What a client waits for.
+/// The pending response to a request.
 final class Answer<R> {
   private @Nullable TxnOutcome<R> outcome;
 

@@ -7,7 +7,7 @@ import dev.cairn.mvcc.record.Timestamps;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Transactions whose commit timestamp the store chooses, against readers who look meanwhile.
+/// Async commit and 1PC with concurrent reads.
 final class AsyncCommitTest {
   private final OneRegion region = new OneRegion();
 

@@ -14,7 +14,7 @@ import java.util.Map;
 import kvproto.kvrpcpb.ResolveLockResponse;
 import org.junit.jupiter.api.Test;
 
-/// Requests and data that ought not to be.
+/// Invalid requests and corrupt records.
 final class BadInputTest {
   private static final byte[] NONSENSE = {'?', 1, 2};
 
@@ -25,7 +25,7 @@ final class BadInputTest {
     byte[] place = OneRegion.stored("a").bytes();
     region.plant(ColumnFamily.LOCK, place, NONSENSE);
     var txn = region.txn(10).put("a", "1");
-    assertThat(txn.prewriteRefusal()).contains("lock at ‹a").contains("does not know");
+    assertThat(txn.prewriteRefusal()).contains("lock at ‹a").contains("has an unknown tag");
     assertThat(txn.commit(20)).contains("lock at ‹a");
     assertThat(txn.rollBack()).contains("lock at ‹a");
     assertThat(txn.resolve(0, "a")).contains("lock at ‹a");
@@ -67,8 +67,8 @@ final class BadInputTest {
   void aCommitRecordThatCannotBeReadIsNamedAndLeftAlone() {
     byte[] place = StoredKeys.version(OneRegion.stored("a"), 7);
     region.plant(ColumnFamily.WRITE, place, NONSENSE);
-    assertThat(region.txn(10).put("a", "1").prewriteRefusal()).contains("commit record at ‹a");
-    assertThat(region.txn(5).cleanUp("a", 0)).contains("commit record at ‹a");
+    assertThat(region.txn(10).put("a", "1").prewriteRefusal()).contains("write record at ‹a");
+    assertThat(region.txn(5).cleanUp("a", 0)).contains("write record at ‹a");
     assertThatThrownBy(() -> region.readAt(10).get("a")).isInstanceOf(RecordException.class);
     assertThat(region.kv.engine.get(ColumnFamily.WRITE, place)).isEqualTo(NONSENSE);
   }
@@ -82,7 +82,7 @@ final class BadInputTest {
                 ColumnFamily.DEFAULT, StoredKeys.version(OneRegion.stored("a"), 10))));
     assertThatThrownBy(() -> region.readAt(30).get("a"))
         .isInstanceOf(RecordException.class)
-        .hasMessageContaining("written at 10");
+        .hasMessageContaining("with start_ts 10 is missing");
   }
 
   @Test

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import kvproto.kvrpcpb.ResolveLockResponse;
 import org.junit.jupiter.api.Test;
 
-/// How a transaction ends: committed or rolled back, once and for all.
+/// Commit, rollback, cleanup and lock resolution.
 final class CommitTest {
   private final OneRegion region = new OneRegion();
 
@@ -62,8 +62,8 @@ final class CommitTest {
   @Test
   void aCommitNotAfterTheStartIsAMistake() {
     var txn = region.txn(10).prewrites("a", "1");
-    assertThat(txn.commit(10)).contains("began at 10");
-    assertThat(txn.resolve(9, "a")).contains("began at 10");
+    assertThat(txn.commit(10)).contains("greater than start_ts 10");
+    assertThat(txn.resolve(9, "a")).contains("greater than start_ts 10");
     assertThat(region.heldOn("a").startTs()).isEqualTo(10);
   }
 
@@ -166,7 +166,7 @@ final class CommitTest {
         .resolve(OneRegion.CONTEXT, Map.of(10L, 20L, 11L, 0L), answer::come);
     region.thread.settle();
     assertThat(answer.get().hasError()).isFalse();
-    // A third committed, a third rolled back, a third still under way.
+    // One third committed, one third rolled back, one third still running.
     var left = region.readAt(30).scan();
     assertThat(Pattern.compile("=1").matcher(left).results()).hasSize(200);
     assertThat(Pattern.compile("=locked by 12").matcher(left).results()).hasSize(200);

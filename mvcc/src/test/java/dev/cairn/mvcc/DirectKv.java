@@ -22,19 +22,19 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One Region without replicas: a write is applied at once, or when the test lets it.
+/// One unreplicated Region that applies writes immediately, or when the test says so.
 final class DirectKv implements ReplicatedKv {
   final MemoryEngine engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.UNWALLED);
   KeyRange range = KeyRange.ALL;
   long term = 5;
 
-  /// What becomes of the Region while it is read.
+  /// The error that invalidates the Region during a read.
   @Nullable RegionError change;
 
   private long flashback;
   private @Nullable List<Runnable> held;
 
-  /// Writes are on their way, but not applied, until [#applyWrites].
+  /// Queues writes until [#applyWrites].
   void holdWrites() {
     held = new ArrayList<>();
   }
@@ -45,7 +45,7 @@ final class DirectKv implements ReplicatedKv {
     waiting.forEach(Runnable::run);
   }
 
-  /// Somebody else led for a while.
+  /// Simulates losing and regaining leadership.
   void leadershipComesBack() {
     term += 2;
   }

@@ -6,7 +6,7 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.replicated.RegionError;
 import org.junit.jupiter.api.Test;
 
-/// Keys return to what they were at 10.
+/// Flashback to timestamp 10.
 final class FlashbackTest {
   private static final String LONG = "v".repeat(700_000);
 
@@ -111,8 +111,8 @@ final class FlashbackTest {
 
   @Test
   void timestampsThatAreOutOfOrderAreRefused() {
-    assertThat(prepare(10).get()).contains("cannot begin at 10");
-    assertThat(restore(KeyRange.ALL, 20, 20).get()).contains("end at 20");
+    assertThat(prepare(10).get()).contains("version (10) < start_ts (10)");
+    assertThat(restore(KeyRange.ALL, 20, 20).get()).contains("start_ts (20) < commit_ts (20)");
     region.txn(25).prewrites("a", "1");
   }
 }

@@ -10,7 +10,7 @@ import kvproto.kvrpcpb.Assertion;
 import kvproto.kvrpcpb.AssertionLevel;
 import org.junit.jupiter.api.Test;
 
-/// Transactions that write in parts while they run.
+/// Pipelined transactions, which flush writes while they run.
 final class FlushTest {
   private static final long START = Timestamps.ofMillis(1_000);
   private static final String LONG = "v".repeat(300);
@@ -48,7 +48,7 @@ final class FlushTest {
 
   @Test
   void aPartWithoutANumberIsRefused() {
-    assertThat(txn.put("a", "1").flush(0)).contains("numbered from 1");
+    assertThat(txn.put("a", "1").flush(0)).contains("must be at least 1");
     assertThat(region.lockOn("a")).isNull();
   }
 

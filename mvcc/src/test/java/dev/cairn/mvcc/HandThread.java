@@ -10,7 +10,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 
-/// A thread, a pool and a clock that go on only when a test says so.
+/// A loop, pool and clock that the test advances manually.
 final class HandThread implements Clock, Loop, Loops.Pool {
   private final Deque<Runnable> tasks = new ArrayDeque<>();
   private final List<Alarm> alarms = new ArrayList<>();
@@ -18,14 +18,14 @@ final class HandThread implements Clock, Loop, Loops.Pool {
 
   private record Alarm(long at, Runnable task) {}
 
-  /// Runs everything that can run now.
+  /// Runs all ready tasks.
   void settle() {
     for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
       task.run();
     }
   }
 
-  /// Lets time pass.
+  /// Advances the clock.
   void pass(Duration time) {
     long until = nanos + time.toNanos();
     while (true) {

@@ -13,15 +13,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What transactions did, by the definition of snapshot isolation: all that a transaction wrote is
-/// there from its commit on, and whoever checked a key found nothing committed between its check
-/// and its commit. It is told what became of every transaction, and what readers saw; it judges at
-/// the end, when all is known.
+/// Checks snapshot isolation: all writes of a transaction are visible from its commit ts, and no
+/// other commit falls between a key's conflict check and the commit. It records every outcome and
+/// read, and verifies them at the end.
 final class Ledger {
-  /// For a deletion.
+  /// Marks a delete.
   static final String GONE = "-";
 
-  /// For a lock that changes nothing.
+  /// Marks a lock-only mutation.
   static final String UNCHANGED = "=";
 
   private final Map<Long, Written> transactions = new HashMap<>();
@@ -29,10 +28,9 @@ final class Ledger {
   private final Set<Long> rolledBack = new HashSet<>();
   private final List<Seen> seen = new ArrayList<>();
 
-  /// What a transaction means to write.
+  /// A transaction's intended writes.
   ///
-  /// @param checkedAt for each key the timestamp until which it knows what was committed there;
-  ///   keys that it writes blindly are missing
+  /// @param checkedAt the ts of each key's conflict check; blind writes are omitted
   record Written(Map<String, String> values, Map<String, Long> checkedAt) {}
 
   private record Seen(long at, String key, String value) {}
@@ -76,7 +74,7 @@ final class Ledger {
     return Set.copyOf(commits.values());
   }
 
-  /// What ought to be at a key.
+  /// The expected value of a key.
   String valueAt(String key, long timestamp) {
     String value = GONE;
     for (var change : changes(key)) {

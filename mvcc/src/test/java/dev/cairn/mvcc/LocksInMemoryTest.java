@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/// Pessimistic locks that are not written: they do all that others do, and may be lost.
+/// In-memory pessimistic locks, which behave like persisted ones but may be lost.
 final class LocksInMemoryTest {
   private final OneRegion region = new OneRegion();
 
@@ -84,7 +84,7 @@ final class LocksInMemoryTest {
     assertThat(isWritten("a")).isTrue();
     assertThat(isWritten("b")).isFalse();
     assertThat(region.transactions.pessimistic().bytes()).isZero();
-    // What is locked meanwhile is not lost either.
+    // Locks acquired in the meantime are not lost either.
     region.txn(20).locks("c");
     assertThat(isWritten("c")).isTrue();
     region.failsOver();
@@ -100,7 +100,7 @@ final class LocksInMemoryTest {
     region.pass(Duration.ofSeconds(1));
     region.txn(10).locks("b");
     assertThat(isWritten("b")).isFalse();
-    // This one is in the engine, and stays there.
+    // This lock stays in the engine.
     region.txn(10).forUpdate(15).locks("a");
     assertThat(isWritten("a")).isTrue();
     assertThat(region.heldOn("a").forUpdateTs()).isEqualTo(15);
@@ -129,7 +129,7 @@ final class LocksInMemoryTest {
     region.txn(10).locks("a");
     var second = region.txn(20).lockForUpdate(lock -> lock.setWaitTimeout(-1), "a");
     assertThat(isWritten("a")).isFalse();
-    assertThat(second.isAwaited()).as("nobody passes a lock that is on its way").isTrue();
+    assertThat(second.isAwaited()).as("a pipelined lock blocks other writers").isTrue();
     region.applyWrites();
     assertThat(isWritten("a")).isTrue();
     assertThat(second.get().getErrors(0).getLocked().getLockVersion()).isEqualTo(10);

@@ -9,12 +9,11 @@ import dev.cairn.mvcc.record.Timestamps;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// A store notes where the newest record of each key is. Who reads sees what he would see who
-/// looked at all records.
+/// Reads through the latest write cache return the same results as a full version scan.
 final class NewestVersionTest {
   private final OneRegion region = new OneRegion();
 
-  /// PD's timestamp when the store began.
+  /// PD's timestamp at store startup.
   NewestVersionTest() {
     region.pdTimestamp = at(10);
     assertThat(noted()).isZero();

@@ -28,8 +28,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/// A store with one Region that it leads, in one thread, with a clock moved by hand. Requests are
-/// answered at once unless they wait for a lock or a write is held up.
+/// A single-threaded store that leads one Region, with a manual clock. Requests complete
+/// immediately unless they wait for a lock or writes are held.
 final class OneRegion {
   static final RegionContext CONTEXT = new RegionContext(1, 0, 0, new Epoch(1, 1), 0, false);
 
@@ -39,19 +39,19 @@ final class OneRegion {
   NewestRecords newest = newest();
   Transactions transactions;
 
-  /// What this store tells a lookout for deadlocks over several stores.
+  /// The waits reported to the cross-store deadlock detector.
   final List<String> toldLookout = new ArrayList<>();
 
   PessimisticLocks.Limits inMemory = PessimisticLocks.Limits.DEFAULT;
 
-  /// The next timestamp of PD; null if PD does not answer.
+  /// PD's next timestamp; null if PD is unavailable.
   @Nullable Long pdTimestamp = 1L;
 
   OneRegion() {
     transactions = store();
   }
 
-  /// Another store leads from now on, which knows only what the engine does.
+  /// Moves leadership to a new store, which has only the engine's state.
   void failsOver() {
     kv.leadershipComesBack();
     memory = new MemoryLocks();
@@ -97,7 +97,7 @@ final class OneRegion {
             this::timestamp));
   }
 
-  /// The transaction that began then.
+  /// The transaction with this start ts.
   Txn txn(long startTs) {
     return new Txn(this, startTs);
   }
@@ -113,7 +113,7 @@ final class OneRegion {
     thread.pass(time);
   }
 
-  /// Lets writes that were held up be applied.
+  /// Applies the held writes.
   void applyWrites() {
     kv.applyWrites();
     thread.settle();
@@ -131,28 +131,28 @@ final class OneRegion {
     return new Reader(this, at);
   }
 
-  /// The lock of a key, in the engine or in memory.
+  /// The key's lock, in the engine or in memory.
   @Nullable Lock lockOn(String key) {
     var written = writtenLockOn(key);
     return written != null ? written : transactions.pessimistic().at(kv.view(), stored(key));
   }
 
-  /// The lock of a key as the engine has it.
+  /// The key's lock in the engine.
   @Nullable Lock writtenLockOn(String key) {
     var stored = stored(key);
     byte[] bytes = kv.engine.get(ColumnFamily.LOCK, stored.bytes());
     return bytes == null ? null : Lock.decode(stored, bytes);
   }
 
-  /// The lock that must be there.
+  /// The key's lock, which must exist.
   Lock heldOn(String key) {
     var lock = lockOn(key);
     assertThat(lock).as("lock on " + key).isNotNull();
     return Objects.requireNonNull(lock);
   }
 
-  /// All records of a key in a few words, the newest first: `20 PUT of 10, 5 ROLLBACK!`, where `!`
-  /// is protected, `+R` an overlapped rollback and `|` the fence.
+  /// Describes a key's write records, newest first: `20 PUT of 10, 5 ROLLBACK!`, where `!` is
+  /// protected, `+R` an overlapped rollback and `|` the GC fence.
   String historyOf(String key) {
     var stored = stored(key);
     var all = new ArrayList<String>();
@@ -175,7 +175,7 @@ final class OneRegion {
     return String.join(", ", all);
   }
 
-  /// Puts bytes into the engine that no transaction would write.
+  /// Writes arbitrary bytes to the engine.
   void plant(ColumnFamily family, byte[] key, byte[] value) {
     kv.put(List.of(new Mutation.Put(family, key, value)));
   }

@@ -18,7 +18,7 @@ import kvproto.kvrpcpb.PessimisticRollbackRequest;
 import kvproto.kvrpcpb.PessimisticRollbackResponse;
 import org.junit.jupiter.api.Test;
 
-/// Locks that a transaction takes before it writes, and who waits for them.
+/// Pessimistic locks, lock waits and deadlock detection.
 final class PessimisticLockTest {
   private final OneRegion region = new OneRegion();
 
@@ -94,7 +94,7 @@ final class PessimisticLockTest {
     assertThat(told(txn.lockForUpdate(PessimisticLockTest::asNew, "a"))).isEqualTo("a exists");
     assertThat(region.lockOn("a")).isNull();
     assertThat(told(txn.lockForUpdate(PessimisticLockTest::asNew, "b"))).isEmpty();
-    // Also if it is locked already.
+    // Also when the key is already locked.
     txn.locks("a");
     assertThat(told(txn.lockForUpdate(PessimisticLockTest::asNew, "a"))).isEqualTo("a exists");
   }
@@ -124,7 +124,7 @@ final class PessimisticLockTest {
     assertThat(result.getValue()).isEqualTo(Txn.bytes("1"));
     assertThat(result.getExistence()).isTrue();
     assertThat(region.heldOn("a").forUpdateTs()).isEqualTo(20);
-    // A second time it is told again; at a later timestamp nothing was missed.
+    // A duplicate reports the conflict again; a higher for_update_ts has none.
     result = txn.lockForUpdate(PessimisticLockTest::forced, "a").get().getResults(0);
     assertThat(result.getLockedWithConflictTs()).isEqualTo(20);
     result = txn.forUpdate(30).lockForUpdate(PessimisticLockTest::forced, "a").get().getResults(0);
@@ -333,7 +333,7 @@ final class PessimisticLockTest {
     assertThat(region.lockOn("key0")).isNull();
     assertThat(region.lockOn("key598")).isNull();
     assertThat(region.lockOn("key599")).isNotNull();
-    // Asked for anew since, and written since.
+    // One key was relocked since, and one prewritten.
     assertThat(region.lockOn("late")).isNotNull();
     assertThat(region.lockOn("key2")).isNotNull();
   }

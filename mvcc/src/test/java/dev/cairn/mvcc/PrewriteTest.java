@@ -12,7 +12,7 @@ import kvproto.kvrpcpb.Op;
 import kvproto.kvrpcpb.PrewriteRequest.ForUpdateTSConstraint;
 import org.junit.jupiter.api.Test;
 
-/// What a first phase finds at its keys, and leaves there.
+/// The checks and writes of prewrite.
 final class PrewriteTest {
   private final OneRegion region = new OneRegion();
 
@@ -105,7 +105,7 @@ final class PrewriteTest {
     var txn = region.txn(20).with(one -> one.setAssertionLevel(Strict));
     assertThat(txn.put("a", "1").believing(Exist).put("b", "1").prewriteRefusal())
         .isEqualTo("Optimistic conflict with 30@40");
-    // A pessimistic transaction does not look before by itself, but then it does.
+    // A pessimistic prewrite skips the conflict check, unless its assertion fails.
     var pessimistic =
         region.txn(20).forUpdate(20).with(one -> one.setAssertionLevel(Strict)).put("b", "1");
     assertThat(pessimistic.believing(NotExist).prewriteRefusal())
@@ -189,7 +189,7 @@ final class PrewriteTest {
     var txn = region.txn(10).forUpdate(20).put("a", "2");
     txn.with(one -> one.getContextBuilder().setIsRetryRequest(true));
     assertThat(txn.prewriteRefusal()).isEqualTo("PessimisticLockNotFound");
-    // Rollbacks since the lock are no conflict.
+    // Rollbacks after the lock are not a conflict.
     region.txn(40).prewrites("b", "1").rollsBack();
     var other = region.txn(35).forUpdate(35).put("b", "2");
     other.with(one -> one.getContextBuilder().setIsRetryRequest(true)).prewrites();
@@ -220,11 +220,13 @@ final class PrewriteTest {
   void whatIsNoFirstPhaseIsRefused() {
     assertThat(region.txn(10).with(one -> one.clearPrimaryLock()).prewriteRefusal())
         .contains("primary");
-    assertThat(region.txn(10).put("a", "1").put("a", "2").prewriteRefusal()).contains("twice");
+    assertThat(region.txn(10).put("a", "1").put("a", "2").prewriteRefusal())
+        .contains("duplicate key");
     assertThat(region.txn(10).forUpdate(10).mustNotExist("a").prewriteRefusal())
         .contains("pessimistic");
     for (var op : new Op[] {Op.Rollback, Op.PessimisticLock, Op.SharedLock}) {
-      assertThat(region.txn(10).write(op, "a", "").prewriteRefusal()).contains("operation " + op);
+      assertThat(region.txn(10).write(op, "a", "").prewriteRefusal())
+          .contains("mutation type " + op);
     }
     assertThat(region.lockOn("a")).isNull();
   }

@@ -16,7 +16,7 @@ import kvproto.kvrpcpb.PrewriteRequest.PessimisticAction;
 import kvproto.kvrpcpb.PrewriteResponse;
 import org.jspecify.annotations.Nullable;
 
-/// One transaction of a client that goes on step by step, and may be left at any of them.
+/// Runs one random transaction step by step; it may be abandoned at any step.
 final class RandomClient {
   private static final int TTL_MILLIS_MAX = 60;
 
@@ -75,7 +75,7 @@ final class RandomClient {
     };
   }
 
-  /// Takes a step; false if none is left.
+  /// Takes one step; false if the transaction is finished.
   boolean goOn() {
     if (world.ledger.isRolledBack(startTs)) {
       return false;
@@ -106,7 +106,7 @@ final class RandomClient {
     return overcomes(answer.getErrors(0));
   }
 
-  /// Whether it makes sense to try again.
+  /// Whether a retry can succeed.
   private boolean overcomes(KeyError error) {
     if (error.hasLocked()) {
       world.clear(error.getLocked(), world.now(), new HashSet<>());
@@ -136,7 +136,7 @@ final class RandomClient {
     var keys = List.copyOf(toPrewrite.subList(0, count));
     boolean isSync = isTwoPhases;
     long at = forUpdateTs;
-    // What comes again much later is judged by what it does.
+    // A much later replay is checked by its effects.
     remember(() -> take(keys, request(keys, isSync, at).prewrite()));
     boolean isSlow = world.oneIn(3);
     if (isSlow) {
@@ -198,7 +198,7 @@ final class RandomClient {
     return null;
   }
 
-  /// Asks PD in one step and commits in a later one: readers come between.
+  /// Gets the commit ts in one step and commits in a later one, so that reads can interleave.
   private boolean commit() {
     if (commitTs == 0) {
       commitTs = world.now();

@@ -18,9 +18,9 @@ import kvproto.kvrpcpb.Action;
 import kvproto.kvrpcpb.LockInfo;
 import kvproto.kvrpcpb.Op;
 
-/// A store, some clients that die now and then, readers at new and old timestamps who clear away
-/// what the dead have left, requests that come again much later, and other leaders. One seed, one
-/// run. The [Ledger] hears everything.
+/// A seeded random workload on one store: clients that crash, readers at new and old timestamps
+/// that resolve leftover locks, replayed requests and leader changes. The [Ledger] records
+/// everything.
 final class RandomTransactions {
   static final List<String> KEYS = List.of("a", "b", "c", "d", "e");
   private static final int CLIENTS = 5;
@@ -29,7 +29,7 @@ final class RandomTransactions {
   final OneRegion region = new OneRegion();
   final Ledger ledger = new Ledger();
 
-  /// Requests that may come again.
+  /// Requests that may be replayed.
   final List<Runnable> sent = new ArrayList<>();
 
   private final List<RandomClient> clients = new ArrayList<>();
@@ -55,7 +55,7 @@ final class RandomTransactions {
     return dice.nextInt(chances) == 0;
   }
 
-  /// A timestamp of PD's.
+  /// A new PD timestamp.
   long now() {
     millis++;
     return Timestamps.ofMillis(millis);
@@ -66,7 +66,7 @@ final class RandomTransactions {
       region.pdTimestamp = now();
       step();
     }
-    // Everybody is dead for long.
+    // All locks have expired.
     millis += 1_000_000;
     region.pdTimestamp = now();
     for (String key : KEYS) {
@@ -101,8 +101,8 @@ final class RandomTransactions {
     }
   }
 
-  /// Reads until no lock is in the way, or until one is that cannot be cleared away; true if it got
-  /// an answer.
+  /// Reads, resolving locks until none blocks or one cannot be resolved; true if the read
+  /// completed.
   boolean read(String key, long at, boolean clears) {
     var resolved = new HashSet<Long>();
     for (int tries = 0; tries < 10; tries++) {
@@ -126,7 +126,7 @@ final class RandomTransactions {
               return false;
             }
           }
-          case Found.Newer _ -> throw new AssertionError("nobody asked for that");
+          case Found.Newer _ -> throw new AssertionError("unexpected RcCheckTs result");
         }
       }
     }
@@ -145,8 +145,8 @@ final class RandomTransactions {
     }
   }
 
-  /// Finds out what became of the transaction whose lock is in the way, and carries it out. False
-  /// if it is alive and in the way.
+  /// Checks a blocking lock's transaction and resolves the lock. False if it is alive and still
+  /// blocks.
   boolean clear(LockInfo lock, long reader, Set<Long> resolved) {
     return clear(lock, reader, resolved, false);
   }

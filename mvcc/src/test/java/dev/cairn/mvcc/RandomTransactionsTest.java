@@ -3,7 +3,7 @@ package dev.cairn.mvcc;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Snapshot isolation by its definition, under random transactions whose clients die.
+/// Checks snapshot isolation under random transactions with client crashes.
 final class RandomTransactionsTest {
   private static final int SEEDS_EACH = 60;
 

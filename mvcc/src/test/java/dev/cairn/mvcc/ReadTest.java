@@ -18,7 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// What a reader at one timestamp sees.
+/// Visibility of versions and locks at a read ts.
 final class ReadTest {
   private final OneRegion region = new OneRegion();
 
@@ -87,7 +87,7 @@ final class ReadTest {
     region.txn(30).prewrites("a", "2", "b", "2");
     region.readAt(Timestamps.MAX).finds("a", "1").isBlocked("b", 30);
     region.txn(30).rollsBack("a", "b");
-    // An asynchronous commit may be decided already.
+    // An async commit may already be committed.
     region.txn(40).async().prewrites("a", "3");
     region.readAt(Timestamps.MAX).isBlocked("a", 40);
   }
@@ -187,7 +187,7 @@ final class ReadTest {
     try (var read =
         new PointRead(region.kv.engine, region.memory, region.newest, ReadAt.snapshot(50))) {
       read.get(OneRegion.stored("a"));
-      // Its timestamp may come from PD before the reader's and its records later.
+      // A commit can get its ts before the reader's and write its records afterwards.
       region.txn(30).commitsAt(40, "b");
       assertThat(read.get(OneRegion.stored("b"))).isInstanceOf(Found.Value.class);
     }

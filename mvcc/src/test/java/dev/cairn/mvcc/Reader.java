@@ -12,9 +12,9 @@ import dev.cairn.mvcc.record.StoredKeys;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 
-/// Somebody who reads at one timestamp.
+/// Reads at one timestamp and asserts on the results.
 record Reader(OneRegion region, ReadAt at) {
-  /// What is found at a key in a few words: the value, `-` for none, or what is in the way.
+  /// Describes the result for a key: its value, `-` for none, or what blocks the read.
   String get(String key) {
     try (var read = new PointRead(region.kv.engine, region.memory, region.newest, at)) {
       return words(read.get(OneRegion.stored(key)));
@@ -34,7 +34,7 @@ record Reader(OneRegion region, ReadAt at) {
     return finds(key, "locked by " + by);
   }
 
-  /// All that a scan finds: `a=1 b=2`.
+  /// Describes the scan results: `a=1 b=2`.
   String scan() {
     return scan(KeyRange.ALL, true);
   }

@@ -14,8 +14,8 @@ import kvproto.kvrpcpb.LockInfo;
 import kvproto.kvrpcpb.PessimisticLockWakeUpMode;
 import org.junit.jupiter.api.Test;
 
-/// What others hear of a transaction whose lock they met, and what becomes of it by their asking.
-/// The first half are the rows of the table of [dev.cairn.mvcc.command.CheckTxnStatus].
+/// Transaction status checks and their side effects. The first half follows the table in
+/// [dev.cairn.mvcc.command.CheckTxnStatus].
 final class StatusTest {
   private static final long START = Timestamps.ofMillis(1_000);
   private static final long ALIVE = Timestamps.ofMillis(1_100);

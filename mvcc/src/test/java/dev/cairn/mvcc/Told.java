@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.LockInfo;
 
-/// What a client hears, in a few words.
+/// Describes key errors briefly, for assertions.
 final class Told {
   private Told() {}
 

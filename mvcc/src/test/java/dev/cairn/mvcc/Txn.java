@@ -41,9 +41,9 @@ import kvproto.kvrpcpb.PrewriteResponse;
 import kvproto.kvrpcpb.ResolveLockRequest;
 import kvproto.kvrpcpb.TxnHeartBeatRequest;
 
-/// A transaction as its client, and others who meet its locks, drive it. The primary key is the
-/// first that it writes or locks unless it is told another. Verbs in the third person insist on
-/// success (`prewrites`); those in the first tell how it went (`prewrite`).
+/// Drives one transaction, as its client and as other clients that meet its locks. The primary key
+/// defaults to the first key written or locked. Third-person methods assert success (`prewrites`);
+/// the others return the result (`prewrite`).
 final class Txn {
   private final OneRegion region;
   private final long startTs;
@@ -55,7 +55,7 @@ final class Txn {
     this.request = PrewriteRequest.newBuilder().setStartVersion(startTs);
   }
 
-  /// Changes what the next prewrites say.
+  /// Customizes later prewrite requests.
   Txn with(Consumer<PrewriteRequest.Builder> change) {
     change.accept(request);
     return this;
@@ -81,7 +81,7 @@ final class Txn {
     return this;
   }
 
-  /// Adds to the next prewrite.
+  /// Adds a mutation to the next prewrite.
   Txn put(String key, String value) {
     return write(Op.Put, key, value);
   }
@@ -114,14 +114,14 @@ final class Txn {
     return this;
   }
 
-  /// What it believes of the key that was added last.
+  /// Sets the assertion of the last added mutation.
   Txn believing(Assertion assertion) {
     int last = request.getMutationsCount() - 1;
     request.getMutationsBuilder(last).setAssertion(assertion);
     return this;
   }
 
-  /// What is known of the lock of the key that was added last.
+  /// Sets the pessimistic action of the last added mutation.
   Txn knowing(PessimisticAction action) {
     while (request.getPessimisticActionsCount() < request.getMutationsCount()) {
       request.addPessimisticActions(PessimisticAction.SKIP_PESSIMISTIC_CHECK);
@@ -130,12 +130,12 @@ final class Txn {
     return this;
   }
 
-  /// A key that it has locked before.
+  /// Puts a key that is already locked pessimistically.
   Txn putLocked(String key, String value) {
     return put(key, value).knowing(PessimisticAction.DO_PESSIMISTIC_CHECK);
   }
 
-  /// Sends what was added; the same again if nothing was added since.
+  /// Sends the added mutations, or repeats the last request if there are no new ones.
   Answer<PrewriteResponse> sendPrewrite() {
     return region.send(new Prewrite(request.build()));
   }
@@ -144,7 +144,7 @@ final class Txn {
     return sendPrewrite().get();
   }
 
-  /// Why it cannot be prewritten, in a few words.
+  /// Describes why the prewrite fails.
   String prewriteRefusal() {
     return words(prewrite().getErrorsList());
   }
@@ -154,7 +154,7 @@ final class Txn {
     return this;
   }
 
-  /// Keys and values, in turn.
+  /// Takes alternating keys and values.
   Txn prewrites(String... pairs) {
     for (int i = 0; i < pairs.length; i += 2) {
       put(pairs[i], pairs[i + 1]);
@@ -162,7 +162,7 @@ final class Txn {
     return prewrites();
   }
 
-  /// Sends what was added as that part of a large transaction, and forgets it; how it went.
+  /// Flushes and clears the added mutations, and describes the result.
   String flush(long generation) {
     var part =
         FlushRequest.newBuilder()
@@ -181,7 +181,7 @@ final class Txn {
     return this;
   }
 
-  /// What it has written at a key so far, `gone` if it has removed it.
+  /// The transaction's own write to a key; `gone` for a delete.
   String written(String key) {
     try (var versions = new Versions(region.kv.engine)) {
       byte[] value = versions.written(OneRegion.stored(key), startTs);
@@ -192,7 +192,7 @@ final class Txn {
     }
   }
 
-  /// How a commit ended: empty if well.
+  /// Returns the commit error, empty on success.
   String commit(long commitTs, String... keys) {
     var commit =
         CommitRequest.newBuilder()
@@ -203,7 +203,7 @@ final class Txn {
     return answer.hasError() ? Told.of(answer.getError()) : "";
   }
 
-  /// At all keys that it has written, if none are named.
+  /// Commits all written keys if none are given.
   Txn commitsAt(long commitTs, String... keys) {
     assertThat(commit(commitTs, keys)).isEmpty();
     return this;
@@ -227,7 +227,7 @@ final class Txn {
     return this;
   }
 
-  /// Somebody cleans up its primary key: `committed at 7`, `rolled back`, or why not.
+  /// Sends `Cleanup` for the primary key: `committed at 7`, `rolled back`, or the error.
   String cleanUp(String key, long now) {
     var answer =
         region
@@ -247,7 +247,7 @@ final class Txn {
         : "committed at " + answer.getCommitVersion();
   }
 
-  /// Somebody asks for its status at its primary key.
+  /// Sends `CheckTxnStatus`.
   CheckTxnStatusResponse status(String key, Consumer<CheckTxnStatusRequest.Builder> how) {
     var check = CheckTxnStatusRequest.newBuilder().setPrimaryKey(bytes(key)).setLockTs(startTs);
     how.accept(check);
@@ -265,7 +265,7 @@ final class Txn {
         .get();
   }
 
-  /// Somebody carries out what was decided; 0 is a rollback.
+  /// Sends `ResolveLock`; a commit ts of 0 rolls back.
   String resolve(long commitTs, String... keys) {
     var answer =
         region
@@ -280,7 +280,7 @@ final class Txn {
     return answer.hasError() ? Told.of(answer.getError()) : "";
   }
 
-  /// The time to live after the heartbeat, or why there is none.
+  /// Returns the TTL after a heartbeat, or the error.
   String beat(String key, long ttlMillis) {
     var answer =
         region
@@ -295,7 +295,7 @@ final class Txn {
     return answer.hasError() ? Told.of(answer.getError()) : answer.getLockTtl() + " ms";
   }
 
-  /// Asks for pessimistic locks, waiting as long as the store does by itself.
+  /// Requests pessimistic locks with the store's default wait timeout.
   Answer<PessimisticLockResponse> lockForUpdate(
       Consumer<PessimisticLockRequest.Builder> how, String... keys) {
     var lock =

@@ -11,14 +11,13 @@ import dev.cairn.mvcc.record.Timestamps;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Who writes a key that nobody has touched since need not look for conflicts; everybody else must
-/// find them.
+/// The latest write cache skips conflict checks only for keys not written since the start ts.
 final class UntouchedKeysTest {
   private static final byte[] UNREADABLE = {'?'};
 
   private final OneRegion region = new OneRegion();
 
-  /// PD's timestamp when the first record came.
+  /// PD's timestamp at the first write record.
   UntouchedKeysTest() {
     region.pdTimestamp = at(10);
   }
@@ -27,7 +26,7 @@ final class UntouchedKeysTest {
     return Timestamps.ofMillis(millis);
   }
 
-  /// It is only PD's word that makes this store know the Region's past.
+  /// Commits another key in one phase, which also syncs max_ts with PD.
   private void begins() {
     region.txn(at(11)).inOnePhase().prewrites("other", "1");
   }
@@ -41,11 +40,12 @@ final class UntouchedKeysTest {
     region.pdTimestamp = null;
     region.plant(ColumnFamily.WRITE, version("a", at(5)), UNREADABLE);
     region.plant(ColumnFamily.WRITE, version("b", at(5)), UNREADABLE);
-    assertThat(region.txn(at(20)).put("a", "1").prewriteRefusal()).contains("does not know");
+    assertThat(region.txn(at(20)).put("a", "1").prewriteRefusal()).contains("has an unknown tag");
     region.pdTimestamp = at(10);
     begins();
     region.txn(at(20)).prewrites("a", "1");
-    assertThat(region.txn(at(20)).insert("b", "1").prewriteRefusal()).contains("does not know");
+    assertThat(region.txn(at(20)).insert("b", "1").prewriteRefusal())
+        .contains("has an unknown tag");
   }
 
   @Test

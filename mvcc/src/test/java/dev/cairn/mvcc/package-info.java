@@ -1,5 +1,5 @@
-/// The rules of transactions, each with its test: `docs/design/transactions.md` has the table.
-/// [dev.cairn.mvcc.OneRegion] is where they play, [dev.cairn.mvcc.Txn] who plays.
+/// Tests of the transaction rules. [dev.cairn.mvcc.OneRegion] is the store fixture, and
+/// [dev.cairn.mvcc.Txn] drives a transaction on it.
 @NullMarked
 package dev.cairn.mvcc;
 

@@ -6,12 +6,11 @@ import kvproto.kvrpcpb.BatchRollbackRequest;
 import kvproto.kvrpcpb.BatchRollbackResponse;
 import kvproto.kvrpcpb.KeyError;
 
-/// A client gives its own transaction up at some keys.
+/// Rolls back the client's own transaction on the given keys.
 public final class BatchRollback implements Command<BatchRollbackResponse> {
   private final long startTs;
   private final SequencedSet<Key> keys;
 
-  /// For a request.
   public BatchRollback(BatchRollbackRequest request) {
     this.startTs = request.getStartVersion();
     this.keys = Wire.stored(request.getKeysList());

@@ -6,17 +6,14 @@ import kvproto.kvrpcpb.CheckSecondaryLocksRequest;
 import kvproto.kvrpcpb.CheckSecondaryLocksResponse;
 import kvproto.kvrpcpb.KeyError;
 
-/// Asks the secondaries of an asynchronous commit whether all locks are there, in which case the
-/// transaction is committed. A key without its lock can never get it after this, so the answer
-/// stays true.
+/// Checks the secondary locks of an async commit transaction, which is committed if all exist. A
+/// key without its lock gets a rollback record, so the result cannot change later.
 ///
-/// The answer has a lock for each key; or fewer, then the transaction was rolled back; or a commit
-/// timestamp.
+/// The response has a lock for every key, fewer locks (rolled back), or a commit ts.
 public final class CheckSecondaryLocks implements Command<CheckSecondaryLocksResponse> {
   private final long startTs;
   private final SequencedSet<Key> keys;
 
-  /// For a request.
   public CheckSecondaryLocks(CheckSecondaryLocksRequest request) {
     this.startTs = request.getStartVersion();
     this.keys = Wire.stored(request.getKeysList());

@@ -11,25 +11,24 @@ import kvproto.kvrpcpb.CheckTxnStatusResponse;
 import kvproto.kvrpcpb.KeyError;
 import org.jspecify.annotations.Nullable;
 
-/// Somebody met a lock and asks the primary key of its transaction, which decides for all others.
+/// Checks a transaction's status on its primary key, for a client that met one of its locks.
 ///
-/// | at the primary key | answer |
+/// | primary key has | result |
 /// |---|---|
-/// | lock, kept alive | it lives; a reader may pass, if the commit can be pushed behind its timestamp |
-/// | lock, expired | it is rolled back; a pessimistic one is only taken back while the client still chooses what to write |
-/// | lock of an asynchronous commit | it lives; the secondaries decide, unless the client says not |
-/// | pessimistic lock that was left over | as if there were none |
-/// | lock that names another primary key | that |
-/// | committed, rolled back | that |
-/// | nothing | it is rolled back, if the client wants; else an error |
+/// | a live lock | alive; a reader may bypass it if min_commit_ts can be pushed past its ts |
+/// | an expired lock | rolled back; only unlocked if both it and the lock being resolved are pessimistic |
+/// | an async commit lock | alive; the secondaries decide, unless `force_sync_commit` is set |
+/// | a stale pessimistic lock | treated as no lock |
+/// | a lock with another primary | primary mismatch error |
+/// | a commit or rollback record | committed or rolled back |
+/// | nothing | rolled back if `rollback_if_not_exist` is set, otherwise an error |
 ///
-/// Time is that of PD's timestamps, never that of this machine.
+/// Expiry uses PD timestamps, never the local clock.
 public final class CheckTxnStatus implements Command<CheckTxnStatusResponse> {
   private final CheckTxnStatusRequest request;
   private final Key primary;
   private final long startTs;
 
-  /// For a request.
   public CheckTxnStatus(CheckTxnStatusRequest request) {
     this.request = request;
     this.primary = Wire.stored(request.getPrimaryKey());
@@ -71,14 +70,14 @@ public final class CheckTxnStatus implements Command<CheckTxnStatusResponse> {
     }
     long reader = request.getCallerStartTs();
     if (!Timestamps.isMoment(reader)) {
-      // It reads whatever is committed, and this is not.
+      // The caller reads the latest committed version, and this lock is not committed.
       return alive(lock, Action.MinCommitTSPushed);
     }
     var pushed = lock;
-    // Without a bound it belongs to an old client, which would commit below one that it does not
-    // know.
+    // A lock without min_commit_ts is from an old client, which cannot handle a pushed one.
     if (lock.minCommitTs() != 0 && !Timestamps.isBefore(reader, lock.minCommitTs())) {
-      // current_ts may be ahead of PD, and a pessimistic lock's bound can become a commit_ts.
+      // current_ts may be ahead of PD, and a pessimistic lock's min_commit_ts can become a
+      // commit_ts.
       long bound = Timestamps.later(reader + 1, lock.isPessimistic() ? 0 : request.getCurrentTs());
       pushed = lock.toBuilder().minCommitTs(bound).build();
       work.putLock(primary, pushed);
@@ -87,8 +86,8 @@ public final class CheckTxnStatus implements Command<CheckTxnStatusResponse> {
     return alive(pushed, passes ? Action.MinCommitTSPushed : Action.NoAction);
   }
 
-  /// Pessimistic locks may stay behind: one on a former primary key, once the client has begun to
-  /// write and so has settled for another; and one that came late, in spite of a conflict, which
+  /// Detects two kinds of stale pessimistic lock: one on a former primary key, after the client
+  /// began to prewrite with another primary; and one force-locked late despite a conflict, which
   /// may have been the transaction's own commit.
   private boolean isLeftOver(Workspace work, Lock lock, boolean decides) {
     if (!lock.isPessimistic()) {

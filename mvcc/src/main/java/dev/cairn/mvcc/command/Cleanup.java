@@ -6,13 +6,11 @@ import kvproto.kvrpcpb.CleanupRequest;
 import kvproto.kvrpcpb.CleanupResponse;
 import kvproto.kvrpcpb.KeyError;
 
-/// Somebody wants a transaction out of the way that nobody keeps alive: rolls it back at its
-/// primary key, or tells that it was committed.
+/// Rolls back an expired transaction on its primary key, or reports that it committed.
 public final class Cleanup implements Command<CleanupResponse> {
   private final CleanupRequest request;
   private final Key key;
 
-  /// For a request.
   public Cleanup(CleanupRequest request) {
     this.request = request;
     this.key = Wire.stored(request.getKey());
@@ -30,7 +28,7 @@ public final class Cleanup implements Command<CleanupResponse> {
 
   @Override
   public CleanupResponse run(Workspace work) {
-    // Nobody may choose a commit timestamp at which word of this rollback stands.
+    // Keeps async commits from choosing this rollback record's ts as their commit ts.
     work.memory().raise(request.getStartVersion());
     var late = work.lock(key);
     if (late != null

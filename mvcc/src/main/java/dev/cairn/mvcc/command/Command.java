@@ -4,18 +4,18 @@ import dev.cairn.base.bytes.Key;
 import java.util.Collection;
 import kvproto.kvrpcpb.KeyError;
 
-/// A request that may change locks or versions.
+/// A transactional request that may change locks or versions.
 ///
-/// @param <R> the answer
+/// @param <R> the response type
 public interface Command<R> {
-  /// All keys that it looks at or changes, each once.
+  /// The keys to latch: all that it reads or writes, without duplicates.
   Collection<Key> keys();
 
-  /// Looks, says what to change, and answers. If the changes cannot be made, the answer is thrown
-  /// away. Called again if it had to wait.
+  /// Reads, buffers its changes and returns the response, which is discarded if the write fails.
+  /// Runs again after a lock wait.
   R run(Workspace work);
 
-  /// The answer that says no more than `error`.
+  /// Builds a response that holds only `error`.
   R refused(KeyError error);
 
   /// The highest timestamp by which it may raise max_ts or choose a commit_ts, 0 if none.
@@ -23,24 +23,22 @@ public interface Command<R> {
     return 0;
   }
 
-  /// For how long it may wait for a lock that is in its way, in ms; 0: not at all.
+  /// How long it may wait for a conflicting lock, in ms; 0 for no wait.
   default long patienceMillis() {
     return 0;
   }
 
-  /// When the flashback began that it is a part of, 0 if it is of none.
+  /// The start ts of the flashback it belongs to, or 0.
   default long flashback() {
     return 0;
   }
 
-  /// Whether what it changes may be lost without harm, so that nobody need wait until a quorum has
-  /// it.
+  /// Whether its write can be lost safely, so that the response need not wait for a quorum.
   default boolean mayBeLost() {
     return false;
   }
 
-  /// Whether it chooses a commit timestamp by what was read here, which a new leader must learn
-  /// from PD first.
+  /// Whether it derives a commit ts from max_ts, which a new leader must first sync with PD.
   default boolean choosesTimestamp() {
     return false;
   }

@@ -6,13 +6,12 @@ import kvproto.kvrpcpb.CommitRequest;
 import kvproto.kvrpcpb.CommitResponse;
 import kvproto.kvrpcpb.KeyError;
 
-/// Makes what was prewritten visible, from the commit timestamp on. With the primary key the
-/// transaction is committed; the others only follow.
+/// Commits prewritten keys, making them visible from the commit ts on. Committing the primary key
+/// commits the transaction.
 public final class Commit implements Command<CommitResponse> {
   private final CommitRequest request;
   private final SequencedSet<Key> keys;
 
-  /// For a request.
   public Commit(CommitRequest request) {
     this.request = request;
     this.keys = Wire.stored(request.getKeysList());

@@ -7,15 +7,13 @@ import dev.cairn.mvcc.record.Timestamps;
 import kvproto.kvrpcpb.KeyError;
 import org.jspecify.annotations.Nullable;
 
-/// Commits a transaction at single keys: its locks become versions.
-///
-/// @param startTs the transaction
+/// Commits a transaction key by key, turning its locks into write records.
 record Committing(Workspace work, long startTs, long commitTs) {
-  /// Null if it is committed now, or was already; else why it cannot be.
+  /// Returns null if the key is now or was already committed, otherwise the error.
   @Nullable KeyError commit(Key key) {
     if (!Timestamps.isAfter(commitTs, startTs)) {
       return KeyErrors.abort(
-          "a transaction cannot be committed at %s, for it began at %s"
+          "invalid commit_ts %s: must be greater than start_ts %s"
               .formatted(Long.toUnsignedString(commitTs), Long.toUnsignedString(startTs)));
     }
     var lock = work.lock(key);
@@ -23,15 +21,15 @@ record Committing(Workspace work, long startTs, long commitTs) {
       if (Fate.of(work.versions(), key, startTs) instanceof Fate.Committed) {
         return null;
       }
-      // Below the safe point a missing commit record does not prove a rollback.
+      // Below the safe point a missing write record does not prove a rollback.
       var collected = work.checkSafePoint(key, startTs);
       return collected == null ? KeyErrors.lockNotFound(key, startTs, commitTs) : collected;
     }
     if (Timestamps.isBefore(commitTs, lock.minCommitTs())) {
       return KeyErrors.commitTsExpired(key, lock, commitTs);
     }
-    // One that was left behind by a request that came twice, or whose undoing was lost: the
-    // transaction does not know it and has written nothing here.
+    // A pessimistic lock here is left from a duplicate request or a lost pessimistic rollback. The
+    // transaction wrote nothing to this key.
     if (!lock.isPessimistic()) {
       work.putRecord(key, commitTs, record(lock, commitTs));
     }
@@ -39,7 +37,7 @@ record Committing(Workspace work, long startTs, long commitTs) {
     return null;
   }
 
-  /// What a lock becomes when it is committed at `commitTs`.
+  /// The write record for `lock` committed at `commitTs`.
   static CommitRecord record(Lock lock, long commitTs) {
     var kind =
         switch (lock.kind()) {

@@ -8,35 +8,33 @@ import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.Timestamps;
 import org.jspecify.annotations.Nullable;
 
-/// What the versions of a key say became of a transaction that has no lock there.
+/// A transaction's status on a key, according to the key's write records.
 sealed interface Fate {
-  /// It was committed.
   record Committed(Version version) implements Fate {}
 
-  /// It was rolled back.
   record RolledBack() implements Fate {}
 
-  /// Nobody has left word.
+  /// No record of the transaction exists.
   ///
-  /// @param atStart somebody else's commit at the very timestamp at which the transaction began,
-  ///   where a rollback would have its record; null if there is none
+  /// @param atStart another transaction's commit at this start ts, where the rollback record would
+  ///   go; or null
   record Unknown(@Nullable Overlap atStart) implements Fate {}
 
-  /// A commit where a rollback would stand.
+  /// An overlapped write: a commit that occupies the position of a rollback record.
   ///
-  /// @param fence when the next newer change of the key was committed, 0 if there is none
+  /// @param fence the commit ts of the key's next newer put or delete, or 0
   record Overlap(Version version, long fence) {}
 
-  /// Whether a transaction had already ended at a key when it got this lock there: one that came
-  /// late, in spite of a conflict, which may have been the transaction's own commit.
+  /// Whether the transaction had already finished on this key when it acquired `lock`. A late
+  /// request can force-lock despite a conflict, which may be the transaction's own commit.
   static boolean precedes(Lock lock, Versions versions, Key key) {
     return lock.isPessimistic()
         && lock.lockedWithConflict()
         && !(of(versions, key, lock.startTs()) instanceof Unknown);
   }
 
-  /// Looks for it. A transaction that began earlier may be committed later, so all versions since
-  /// the start are looked through.
+  /// Finds the status. Commit order differs from start order, so this scans every version since
+  /// `startTs`.
   static Fate of(Versions versions, Key key, long startTs) {
     long fence = 0;
     var version = versions.newest(key, Timestamps.MAX);

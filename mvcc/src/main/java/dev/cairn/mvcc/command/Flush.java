@@ -8,20 +8,17 @@ import kvproto.kvrpcpb.FlushResponse;
 import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.PrewriteRequest;
 
-/// A part of the first phase of a transaction that is too large for its client's memory: prewritten
-/// while the transaction still runs, read back with `KvBufferBatchGet`, committed as all others.
+/// Prewrites one batch of a pipelined transaction, which is too large for its client to buffer. The
+/// client reads flushed keys with `KvBufferBatchGet` and commits as usual.
 ///
-/// Parts are numbered from 1. Where several write one key, the one with the highest number counts,
-/// in whatever order they arrive.
+/// Batches have generations from 1. For each key the highest generation wins, in any arrival order.
 public final class Flush implements Command<FlushResponse> {
-  /// Nobody knows yet how many keys it will have: whoever resolves its locks does so in whole
-  /// Regions.
+  /// The final key count is unknown, so resolvers must resolve whole Regions.
   private static final long SIZE_UNKNOWN = -1;
 
   private final long generation;
   private final Prewrite prewrite;
 
-  /// For a request.
   public Flush(FlushRequest request) {
     this.generation = request.getGeneration();
     this.prewrite =
@@ -33,7 +30,7 @@ public final class Flush implements Command<FlushResponse> {
                 .setStartVersion(request.getStartTs())
                 .setLockTtl(request.getLockTtl())
                 .setTxnSize(SIZE_UNKNOWN)
-                // Readers may push only a bound that is there.
+                // Readers can push min_commit_ts only if it is set.
                 .setMinCommitTs(
                     Timestamps.later(request.getMinCommitTs(), request.getStartTs() + 1))
                 .setAssertionLevel(request.getAssertionLevel())
@@ -54,7 +51,7 @@ public final class Flush implements Command<FlushResponse> {
   @Override
   public FlushResponse run(Workspace work) {
     return generation == 0
-        ? refused(KeyErrors.abort("the parts of a transaction are numbered from 1"))
+        ? refused(KeyErrors.abort("flush generation must be at least 1"))
         : FlushResponse.newBuilder().addAllErrors(prewrite.run(work).getErrorsList()).build();
   }
 

@@ -17,21 +17,21 @@ import kvproto.kvrpcpb.TxnNotFound;
 import kvproto.kvrpcpb.WriteConflict;
 import org.jspecify.annotations.Nullable;
 
-/// How clients are told what is wrong with a key. They act on the fields; texts are for people.
+/// Builds `KeyError` messages. Clients act on the fields, and on the text only where noted.
 public final class KeyErrors {
   private KeyErrors() {}
 
-  /// Somebody else's transaction is in the way.
+  /// The key is locked by another transaction.
   public static KeyError locked(Key key, Lock lock) {
     return KeyError.newBuilder().setLocked(Wire.lockInfo(key, lock)).build();
   }
 
-  /// The transaction cannot go on, for a reason that has no field of its own.
+  /// The transaction must abort, for a reason without a dedicated field.
   public static KeyError abort(String why) {
     return KeyError.newBuilder().setAbort(why).build();
   }
 
-  /// Somebody has committed since. Old clients look at the text only.
+  /// A write conflict. Old clients match only the text.
   public static KeyError conflict(
       Key key, long startTs, byte[] primary, Version version, WriteConflict.Reason reason) {
     return KeyError.newBuilder()
@@ -77,8 +77,8 @@ public final class KeyErrors {
         .build();
   }
 
-  /// The lock that was to be committed is gone: the transaction was rolled back. Old clients look
-  /// at the text only.
+  /// The lock to commit is missing: the transaction was rolled back. Old clients match only the
+  /// text.
   static KeyError lockNotFound(Key key, long startTs, long commitTs) {
     return KeyError.newBuilder()
         .setTxnLockNotFound(TxnLockNotFound.newBuilder().setKey(Wire.client(key)))
@@ -88,7 +88,7 @@ public final class KeyErrors {
         .build();
   }
 
-  /// It cannot be rolled back any more.
+  /// A rollback failed because the transaction is committed.
   static KeyError committed(Key key, long startTs, Version version) {
     return abort(
         "Txn(Mvcc(Committed { start_ts: %s, commit_ts: %s, key: %s }))"
@@ -96,8 +96,8 @@ public final class KeyErrors {
                 Long.toUnsignedString(startTs), Long.toUnsignedString(version.commitTs()), key));
   }
 
-  /// Whoever waits for the first of `circle` would wait for itself. The chain that the client gets
-  /// begins with whom it would wait for and ends with it.
+  /// The first wait of `cycle` would close a cycle. The wait chain starts at that wait's lock
+  /// holder and ends with the rejected wait.
   public static KeyError deadlock(List<LockWaits.Edge> circle) {
     var refused = circle.getFirst();
     var closing = circle.getLast();
@@ -120,7 +120,7 @@ public final class KeyErrors {
 
   static KeyError lockOfAnotherKind(Key key, Lock lock, String wanted) {
     return abort(
-        "Txn(Mvcc(LockTypeNotMatch { start_ts: %s, key: %s })): it has a lock of kind %s, not %s"
+        "Txn(Mvcc(LockTypeNotMatch { start_ts: %s, key: %s })): found a %s lock, expected %s"
             .formatted(Long.toUnsignedString(lock.startTs()), key, lock.kind(), wanted));
   }
 

@@ -17,7 +17,7 @@ import kvproto.kvrpcpb.PrewriteRequest.PessimisticAction;
 import kvproto.kvrpcpb.WriteConflict.Reason;
 import org.jspecify.annotations.Nullable;
 
-/// One key of a [Prewrite]. Used once.
+/// Prewrites one mutation of a [Prewrite]. Single use.
 final class KeyPrewrite {
   private final PrewriteRequest request;
   private final Mutation mutation;
@@ -32,30 +32,29 @@ final class KeyPrewrite {
   private @Nullable Version before;
   private boolean lookedBefore;
 
-  /// How it ends.
   sealed interface Outcome {
-    /// This lock is to be written, over one that is there if `overOwn`.
+    /// The lock to write; `replacesOwnLock` if it replaces the transaction's existing lock.
     record Locked(Lock lock, boolean overOwn) implements Outcome {}
 
-    /// Nothing is to be written.
+    /// Nothing to write.
     record Done() implements Outcome {}
 
-    /// Somebody else's lock is there.
+    /// Another transaction holds the lock.
     record Blocked(KeyError error) implements Outcome {}
 
-    /// The transaction cannot go on.
+    /// The transaction cannot continue.
     record Failed(KeyError error) implements Outcome {}
 
-    /// The client is wrong about the key; if anything else is wrong too, that says more.
+    /// The mutation's assertion failed. Any other fatal error takes precedence.
     record Surprised(KeyError error) implements Outcome {}
 
-    /// This request came twice: the whole transaction is committed.
+    /// A duplicate request: the transaction is already committed.
     record CommittedBefore(long commitTs) implements Outcome {}
   }
 
-  /// For the mutation at `index`.
+  /// Prepares the mutation at `index`.
   ///
-  /// @param generation which part of a large transaction writes it, 0 if it is written at once
+  /// @param generation the flush generation of a pipelined transaction, otherwise 0
   KeyPrewrite(
       PrewriteRequest request,
       int index,
@@ -77,7 +76,7 @@ final class KeyPrewrite {
     this.expectedForUpdateTs = expectedForUpdateTs(request, index);
   }
 
-  /// 0 if the client expects none.
+  /// Returns 0 if the request has no constraint for this mutation.
   private static long expectedForUpdateTs(PrewriteRequest request, int index) {
     for (var constraint : request.getForUpdateTsConstraintsList()) {
       if (constraint.getIndex() == index) {
@@ -119,7 +118,7 @@ final class KeyPrewrite {
     return mutation.getOp() == Op.Insert || mutation.getOp() == Op.CheckNotExists;
   }
 
-  /// What a lock on the key means; null if the transaction goes on.
+  /// Checks an existing lock. Returns null to continue.
   private @Nullable Outcome withLock(Lock lock) {
     if (lock.startTs() != startTs) {
       return action == PessimisticAction.DO_PESSIMISTIC_CHECK
@@ -130,14 +129,14 @@ final class KeyPrewrite {
       return generation > lock.generation() ? inLaterPart(lock) : again(lock);
     }
     if (!isPessimistic()) {
-      return new Outcome.Failed(KeyErrors.lockOfAnotherKind(key, lock, "an optimistic one"));
+      return new Outcome.Failed(KeyErrors.lockOfAnotherKind(key, lock, "an optimistic lock"));
     }
     return expectedForUpdateTs != 0 && lock.forUpdateTs() != expectedForUpdateTs
         ? lost("LockForUpdateTsMismatch")
         : null;
   }
 
-  /// The request came before. What is locked already is not committed in one phase with the rest.
+  /// Handles a duplicate request. An already prewritten key rules out 1PC.
   private Outcome again(Lock lock) {
     if (lock.isAsyncCommit() && !request.getTryOnePc()) {
       bound.include(lock.minCommitTs());
@@ -147,21 +146,20 @@ final class KeyPrewrite {
     return new Outcome.Done();
   }
 
-  /// What an earlier part of the transaction wrote gives way.
+  /// A higher generation overwrites the transaction's earlier flush.
   private @Nullable Outcome inLaterPart(Lock lock) {
     return mustNotExist() && lock.kind() == Lock.Kind.PUT
         ? new Outcome.Failed(KeyErrors.alreadyExists(key))
         : null;
   }
 
-  /// A pessimistic transaction has locked what decides its order before. Who is on its other keys
-  /// is late, and to be resolved at once: hence no time to live.
+  /// A pessimistic transaction already holds the locks that order it. A lock on its other keys
+  /// belongs to a transaction that lost, so it is reported with TTL 0 to be resolved immediately.
   private KeyError blockedBy(Lock lock) {
     return KeyErrors.locked(key, isPessimistic() ? lock.toBuilder().ttlMillis(0).build() : lock);
   }
 
-  /// A pessimistic lock that ought to be here can be done without if nobody has touched the key
-  /// since the transaction began.
+  /// Amends a missing pessimistic lock if the key has not been written since the start ts.
   private @Nullable Outcome withoutLock() {
     if (action != PessimisticAction.DO_PESSIMISTIC_CHECK || isUntouched()) {
       return null;
@@ -177,15 +175,15 @@ final class KeyPrewrite {
         new Outcome.Failed(KeyErrors.pessimisticLockNotFound(key, startTs, reason)));
   }
 
-  /// If the answer to the first request was lost, what it did looks like an obstacle to the second.
+  /// If the first response was lost, a retry sees the transaction's own commit as a conflict.
   private Outcome unlessCommitted(Outcome outcome) {
     return Fate.of(work.versions(), key, startTs) instanceof Fate.Committed(var version)
         ? new Outcome.CommittedBefore(version.commitTs())
         : outcome;
   }
 
-  /// Whether there is nothing to look for: no conflict, no end of this transaction. Who only locks
-  /// tells readers where the last change is, wherever that may be.
+  /// Whether the write record lookup can be skipped: no conflict, commit or rollback can exist.
+  /// `Op.Lock` always looks, because it must record the last change.
   private boolean isUntouched() {
     return mutation.getOp() != Op.Lock && work.isUntouchedSince(key, startTs);
   }
@@ -203,13 +201,13 @@ final class KeyPrewrite {
     return switch (action) {
       case DO_PESSIMISTIC_CHECK -> true;
       case DO_CONSTRAINT_CHECK -> false;
-      // A key that was never locked is looked at only if the request may have come before.
+      // An unlocked key is checked only if the request may be a retry.
       case SKIP_PESSIMISTIC_CHECK, UNRECOGNIZED -> !request.getContext().getIsRetryRequest();
     };
   }
 
-  /// A request that comes after the transaction was decided must not begin it anew, even if nothing
-  /// else is to be checked.
+  /// A request that arrives after the commit or rollback must not restart the transaction, even
+  /// when constraint checks are skipped.
   private @Nullable Outcome checkFate() {
     if (own != null || lookedBefore || isUntouched()) {
       return null;
@@ -229,7 +227,7 @@ final class KeyPrewrite {
     };
   }
 
-  /// Whether what was committed before leaves room for this; null if it does.
+  /// Checks for write conflicts and constraint violations. Returns null if there are none.
   private @Nullable Outcome checkBefore() {
     if (!mustNotExist() && isUntouched()) {
       return null;
@@ -248,7 +246,7 @@ final class KeyPrewrite {
       if (!isPessimistic() || !Timestamps.isAfter(version.commitTs(), request.getForUpdateTs())) {
         break;
       }
-      // Rollbacks may come while the key is locked pessimistically: they are no conflict.
+      // A rollback record can appear under a pessimistic lock and is not a conflict.
       if (!isRollback) {
         return lost("NonLockKeyConflict");
       }
@@ -259,7 +257,7 @@ final class KeyPrewrite {
         : null;
   }
 
-  /// For the transaction itself, which may have removed the key in an earlier part.
+  /// Whether the key exists for this transaction, which may have deleted it in an earlier flush.
   private boolean exists() {
     if (own != null && own.kind() == Lock.Kind.DELETE) {
       return false;
@@ -273,7 +271,7 @@ final class KeyPrewrite {
         key, startTs, request.getPrimaryLock().toByteArray(), version, reason);
   }
 
-  /// Clients say what they believe of a key, so that a flaw of theirs is found before it does harm.
+  /// Checks the client's existence assertion, which catches client bugs before they corrupt data.
   private @Nullable Outcome checkAssertion() {
     var assertion = mutation.getAssertion();
     boolean isLaterPart = generation != 0 && own != null;
@@ -296,7 +294,7 @@ final class KeyPrewrite {
         : new Outcome.Surprised(KeyErrors.assertionFailed(key, startTs, assertion, change));
   }
 
-  /// Nothing is written at this key, so no reader matters to it.
+  /// `CheckNotExists` writes nothing, so its min_commit_ts does not depend on max_ts.
   private Outcome checked() {
     if (bound.isWanted()) {
       bound.include(Timestamps.later(request.getMinCommitTs(), startTs + 1));
@@ -309,7 +307,7 @@ final class KeyPrewrite {
     if (!bound.isWanted()) {
       return new Outcome.Locked(plain, own != null);
     }
-    // Who writes without looking is still committed after what is there.
+    // Even a blind write must commit after the latest existing version.
     long newest = before == null ? 0 : before.commitTs();
     long floor = Timestamps.later(newest, Timestamps.later(startTs, plain.forUpdateTs()));
     var secondaries = request.getUseAsyncCommit() ? secondaries() : null;
@@ -332,7 +330,7 @@ final class KeyPrewrite {
     return new Outcome.Locked(bounded, own != null);
   }
 
-  /// Only the primary key names the others.
+  /// Only the primary lock lists the secondaries.
   private List<Key> secondaries() {
     return mutation.getKey().equals(request.getPrimaryLock())
         ? request.getSecondariesList().stream().map(one -> Key.of(one.toByteArray())).toList()
@@ -358,7 +356,7 @@ final class KeyPrewrite {
       lock.lastChange(lastChange());
     }
     if (own != null) {
-      // Others may have prolonged the pessimistic lock, or pushed its commit.
+      // The pessimistic lock's TTL or min_commit_ts may have been raised.
       lock.ttlMillis(Math.max(request.getLockTtl(), own.ttlMillis()))
           .forUpdateTs(Timestamps.later(request.getForUpdateTs(), own.forUpdateTs()))
           .minCommitTs(Timestamps.later(request.getMinCommitTs(), own.minCommitTs()));

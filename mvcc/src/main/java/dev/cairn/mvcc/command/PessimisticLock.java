@@ -22,12 +22,10 @@ import kvproto.kvrpcpb.PessimisticLockWakeUpMode;
 import kvproto.kvrpcpb.WriteConflict.Reason;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps others away from keys that a transaction is going to write, and tells what is there now.
-/// All keys are locked, or none.
+/// Acquires pessimistic locks on all of the keys or none, and optionally returns their values.
 ///
-/// A key that was changed after `for_update_ts` is not what the client has seen: it hears of a
-/// conflict and asks again with a newer timestamp. If it allows that, a single key is locked all
-/// the same and the answer says what it had missed.
+/// A commit after `for_update_ts` is a write conflict, and the client retries with a newer ts. In
+/// force-lock mode a single key is locked anyway and the response reports the conflict.
 public final class PessimisticLock implements Command<PessimisticLockResponse> {
   private static final long PATIENCE_MILLIS_MAX = LockWaits.PATIENCE_MAX.toMillis();
 
@@ -35,7 +33,6 @@ public final class PessimisticLock implements Command<PessimisticLockResponse> {
   private final List<Key> keys;
   private final boolean forces;
 
-  /// For a request.
   public PessimisticLock(PessimisticLockRequest request) {
     this.request = request;
     this.keys =
@@ -44,10 +41,10 @@ public final class PessimisticLock implements Command<PessimisticLockResponse> {
   }
 
   private sealed interface Result {
-    /// The key is locked, or need not be.
+    /// The key is locked, or needs no lock.
     ///
-    /// @param value what is there, null if nothing is or if nobody asked
-    /// @param conflictTs a commit that the client had missed, or 0
+    /// @param value null if absent or not requested
+    /// @param conflictTs the ts of a conflicting commit, or 0
     record Locked(boolean exists, @Nullable ByteString value, long conflictTs) implements Result {}
 
     record Failed(KeyError error) implements Result {}
@@ -58,14 +55,14 @@ public final class PessimisticLock implements Command<PessimisticLockResponse> {
     return new LinkedHashSet<>(keys);
   }
 
-  /// 0 stands for the default, a negative number for no patience at all.
+  /// In the request, 0 means the default and a negative value means no wait.
   @Override
   public long patienceMillis() {
     long wanted = request.getWaitTimeout() == 0 ? PATIENCE_MILLIS_MAX : request.getWaitTimeout();
     return Math.clamp(wanted, 0, PATIENCE_MILLIS_MAX);
   }
 
-  /// A transaction whose lock is gone can still be committed if nobody came between.
+  /// A transaction whose lock was lost can still commit if the key was not written meanwhile.
   @Override
   public boolean mayBeLost() {
     return true;
@@ -80,13 +77,13 @@ public final class PessimisticLock implements Command<PessimisticLockResponse> {
   @Override
   public PessimisticLockResponse run(Workspace work) {
     if (request.getPrimaryLock().isEmpty()) {
-      return refused(KeyErrors.abort("a transaction must name its primary key"));
+      return refused(KeyErrors.abort("primary_lock must not be empty"));
     }
     if (forces && keys.size() != 1) {
-      return refused(KeyErrors.abort("only a single key can be locked in spite of a conflict"));
+      return refused(KeyErrors.abort("force-lock mode supports only a single key"));
     }
     if (request.getLockOnlyIfExists() && !request.getReturnValues()) {
-      return refused(KeyErrors.abort("who locks only what exists must ask for values"));
+      return refused(KeyErrors.abort("lock_only_if_exists requires return_values"));
     }
     var results = new ArrayList<Result.Locked>();
     for (int i = 0; i < keys.size(); i++) {
@@ -124,7 +121,7 @@ public final class PessimisticLock implements Command<PessimisticLockResponse> {
     }
     return lock.isPessimistic()
         ? lockAgain(work, key, lock, mustNotExist)
-        : new Result.Failed(KeyErrors.lockOfAnotherKind(key, lock, "a pessimistic one"));
+        : new Result.Failed(KeyErrors.lockOfAnotherKind(key, lock, "a pessimistic lock"));
   }
 
   private Result lockAnew(Workspace work, Key key, boolean mustNotExist) {
@@ -164,8 +161,8 @@ public final class PessimisticLock implements Command<PessimisticLockResponse> {
     return found(work, key, change, conflictTs);
   }
 
-  /// The transaction has locked the key before: it may ask for it anew, at a later timestamp, and
-  /// with another primary key. One that comes late hears what the lock in force had missed.
+  /// Handles a key that the transaction already locked; it may relock with a higher for_update_ts
+  /// and another primary. A stale force-lock request gets the current lock's ts as a conflict.
   private Result lockAgain(Workspace work, Key key, Lock lock, boolean mustNotExist) {
     long forUpdateTs = request.getForUpdateTs();
     boolean isLate = forces && Timestamps.isBefore(forUpdateTs, lock.forUpdateTs());

@@ -8,24 +8,24 @@ import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.PessimisticRollbackRequest;
 import kvproto.kvrpcpb.PessimisticRollbackResponse;
 
-/// Takes pessimistic locks back, where the transaction has not asked for them anew since. Nothing
-/// was written under them, so no word of it is left.
+/// Releases pessimistic locks, unless they were reacquired with a higher for_update_ts. They cover
+/// no data, so no rollback record is written.
 public final class PessimisticRollback implements Command<PessimisticRollbackResponse> {
   private final PessimisticRollbackRequest request;
   private final Collection<Key> keys;
 
-  /// For a request that names its keys.
+  /// For a request that lists its keys.
   public PessimisticRollback(PessimisticRollbackRequest request) {
     this(request, Wire.stored(request.getKeysList()));
   }
 
-  /// For `keys`, where locks were seen that a request without keys means.
+  /// For a request without keys; `keys` come from a lock scan.
   public PessimisticRollback(PessimisticRollbackRequest request, Collection<Key> keys) {
     this.request = request;
     this.keys = keys;
   }
 
-  /// Whether the request is about this lock, if about its key.
+  /// Whether the request applies to this lock, ignoring the key.
   public static boolean isMeant(PessimisticRollbackRequest request, Lock lock) {
     return lock.isPessimistic()
         && lock.startTs() == request.getStartVersion()

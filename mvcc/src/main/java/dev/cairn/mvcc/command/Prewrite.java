@@ -12,34 +12,33 @@ import kvproto.kvrpcpb.PrewriteRequest;
 import kvproto.kvrpcpb.PrewriteResponse;
 import org.jspecify.annotations.Nullable;
 
-/// The first phase of a commit: puts a lock with the new value on each key, unless somebody else
-/// has locked or changed it.
+/// The first phase of a commit: locks each key with its new value, unless it is locked or has a
+/// write conflict.
 ///
-/// | the client wants | what happens |
+/// | mode | effect |
 /// |---|---|
-/// | two phases | locks; the client asks PD for a commit timestamp and sends `KvCommit` |
-/// | an asynchronous commit | locks that know each other; the transaction is committed when all are there, at the latest of their least timestamps |
-/// | one phase | all keys are in this request: they are committed at once |
+/// | 2PC | writes locks; the client gets a commit ts from PD and sends `KvCommit` |
+/// | async commit | the primary lock lists the secondaries; the transaction is committed once all locks exist, at their highest min_commit_ts |
+/// | 1PC | the request holds all keys and commits them directly |
 ///
-/// Where a least timestamp would be later than the client allows, the latter two become the first:
-/// the answer then names no timestamp. Locks of others are all named; any other reason ends the
-/// request at once, but for a client's wrong belief, which is told if nothing worse turns up. In
-/// all these cases nothing is changed.
+/// If a min_commit_ts would exceed `max_commit_ts`, async commit and 1PC fall back to 2PC and the
+/// response has no timestamp. All conflicting locks are reported. Any other error ends the request
+/// immediately, except a failed assertion, which is reported only if no fatal error follows.
+/// Nothing is written on error.
 ///
 /// Source: Peng and Dabek, "Large-scale Incremental Processing Using Distributed Transactions and
-/// Notifications", OSDI 2010, section 2.2; the rest is TiKV's.
+/// Notifications", OSDI 2010, section 2.2; the extensions are TiKV's.
 public final class Prewrite implements Command<PrewriteResponse> {
   private final PrewriteRequest request;
   private final long generation;
   private final List<Key> keys;
   private final Set<Key> distinct;
 
-  /// For a request.
   public Prewrite(PrewriteRequest request) {
     this(request, 0);
   }
 
-  /// For one part of several, the one with that number; 0 if there are no others.
+  /// For one flush of a pipelined transaction; `generation` is 0 for an ordinary prewrite.
   Prewrite(PrewriteRequest request, long generation) {
     this.request = request;
     this.generation = generation;
@@ -109,21 +108,21 @@ public final class Prewrite implements Command<PrewriteResponse> {
 
   private @Nullable String refuse() {
     if (request.getPrimaryLock().isEmpty()) {
-      return "a transaction must name its primary key";
+      return "primary_lock must not be empty";
     }
     if (distinct.size() < keys.size()) {
-      return "a key is written twice in one request";
+      return "duplicate key in prewrite mutations";
     }
     for (var mutation : request.getMutationsList()) {
       switch (mutation.getOp()) {
         case Put, Del, Lock, Insert -> {}
         case CheckNotExists -> {
           if (request.getForUpdateTs() != 0) {
-            return "a pessimistic transaction checks what is there when it locks, not later";
+            return "CheckNotExists is invalid in a pessimistic prewrite";
           }
         }
         default -> {
-          return "operation " + mutation.getOp() + " is not one of a first phase";
+          return "unsupported mutation type " + mutation.getOp() + " in prewrite";
         }
       }
     }
@@ -142,9 +141,9 @@ public final class Prewrite implements Command<PrewriteResponse> {
     return PrewriteResponse.newBuilder().addErrors(error).build();
   }
 
-  /// A key whose lock is made but not written yet.
+  /// A key whose lock is built but not yet written.
   private record PrewrittenKey(Key key, Lock lock, boolean overOwn) {
-    /// Writes the lock, or, with a commit timestamp, what becomes of it.
+    /// Writes the lock, or for 1PC (nonzero `commitTs`) the write record.
     void write(Workspace work, long commitTs) {
       if (commitTs == 0) {
         work.putLock(key, lock);
@@ -157,7 +156,7 @@ public final class Prewrite implements Command<PrewriteResponse> {
     }
   }
 
-  /// The earliest timestamp at which a whole transaction may be committed: the latest of its keys'.
+  /// The transaction's min_commit_ts: the maximum over its keys.
   static final class CommitBound {
     private boolean wanted;
     private long bound;
@@ -178,12 +177,12 @@ public final class Prewrite implements Command<PrewriteResponse> {
       bound = Timestamps.later(bound, keyBound);
     }
 
-    /// One key cannot have any: the client has to ask PD.
+    /// Falls back to 2PC, where the client gets the commit ts from PD.
     void giveUp() {
       wanted = false;
     }
 
-    /// 0 if there is none.
+    /// Returns 0 for 2PC.
     long get() {
       return wanted ? bound : 0;
     }

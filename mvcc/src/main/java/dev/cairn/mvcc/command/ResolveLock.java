@@ -11,7 +11,7 @@ import kvproto.kvrpcpb.ResolveLockResponse;
 import kvproto.kvrpcpb.TxnInfo;
 import org.jspecify.annotations.Nullable;
 
-/// Carries out at other keys what the primary keys have decided.
+/// Commits or rolls back locks according to the status of their primary keys.
 public final class ResolveLock implements Command<ResolveLockResponse> {
   private final Collection<Key> keys;
   private final Map<Long, Long> commits;
@@ -23,8 +23,7 @@ public final class ResolveLock implements Command<ResolveLockResponse> {
     this.named = named;
   }
 
-  /// For a request that names the keys of one transaction; it is decided there even if there is no
-  /// lock.
+  /// For a request that lists keys of one transaction. A key is resolved even if it has no lock.
   public static ResolveLock ofKeys(ResolveLockRequest request) {
     return new ResolveLock(
         Wire.stored(request.getKeysList()),
@@ -32,13 +31,12 @@ public final class ResolveLock implements Command<ResolveLockResponse> {
         true);
   }
 
-  /// At `keys`, where locks of the transactions were seen that `commits` maps to their commit
-  /// timestamps, 0 for a rollback.
+  /// For keys from a lock scan. `commits` maps start ts to commit ts, 0 for a rollback.
   public static ResolveLock ofSeen(List<Key> keys, Map<Long, Long> commits) {
     return new ResolveLock(keys, commits, false);
   }
 
-  /// The transactions that a request is about, with their commit timestamps, 0 for a rollback.
+  /// Maps the start ts of each transaction in the request to its commit ts, 0 for a rollback.
   public static Map<Long, Long> commits(ResolveLockRequest request) {
     return request.getTxnInfosList().isEmpty()
         ? Map.of(request.getStartVersion(), request.getCommitVersion())

@@ -7,19 +7,16 @@ import java.util.List;
 import kvproto.kvrpcpb.KeyError;
 import org.jspecify.annotations.Nullable;
 
-/// The second half of a flashback: some keys get the values again that they had at an earlier
-/// moment, as a new version; who had none is deleted. The answer is what is wrong, empty if nothing
-/// is.
+/// Flashback phase 2: writes each key's value at the target ts as a new version, or a delete if it
+/// had none. The response is an error message, empty on success.
 ///
-/// Of many large values only the first are restored: whoever asks looks what is left.
+/// Stops at a size limit; the caller scans again for the remaining keys.
 ///
-/// @param keys those that have changed since
-/// @param moment the timestamp whose values come back
-/// @param flashback when the flashback began
-/// @param commitTs when they come back
+/// @param keys keys changed since the target ts
+/// @param flashback the flashback's start ts
 public record RestoreKeys(List<Key> keys, long moment, long flashback, long commitTs)
     implements Command<String> {
-  /// What goes into one write, about.
+  /// Approximate size limit of one write.
   private static final long BYTES_GOAL = 1L << 20;
 
   public RestoreKeys {

@@ -4,26 +4,23 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.mvcc.read.Version;
 import dev.cairn.mvcc.record.Lock;
 
-/// Rolls a transaction back at single keys, whether or not it has a lock there.
-///
-/// @param startTs the transaction
+/// Rolls back a transaction key by key, whether or not it holds a lock there.
 record RollingBack(Workspace work, long startTs) {
-  /// How that ends.
   sealed interface Outcome {
-    /// It is rolled back, now or before.
+    /// Rolled back, now or earlier.
     record Done() implements Outcome {}
 
-    /// It is committed, and stays so.
+    /// Already committed.
     record Committed(Version version) implements Outcome {}
 
-    /// Somebody keeps it alive.
+    /// The lock has not expired.
     record Alive(Lock lock) implements Outcome {}
   }
 
-  /// Rolls back at a key.
+  /// Rolls back one key.
   ///
-  /// @param currentTs only if the lock has expired by then; 0: in any case
-  /// @param isProtected whether word of it must stay, if there is no lock
+  /// @param currentTs roll back only if the lock has expired by this ts; 0 for unconditionally
+  /// @param isProtected whether to protect the rollback record if there is no lock
   Outcome rollBack(Key key, long currentTs, boolean isProtected) {
     var lock = work.lock(key);
     var undoing = new Undoing(work, startTs);

@@ -7,12 +7,11 @@ import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.TxnHeartBeatRequest;
 import kvproto.kvrpcpb.TxnHeartBeatResponse;
 
-/// A client keeps its transaction alive: the primary lock lives at least as long as it asks for.
+/// Extends the TTL of a transaction's primary lock to at least the requested value.
 public final class TxnHeartBeat implements Command<TxnHeartBeatResponse> {
   private final TxnHeartBeatRequest request;
   private final Key primary;
 
-  /// For a request.
   public TxnHeartBeat(TxnHeartBeatRequest request) {
     this.request = request;
     this.primary = Wire.stored(request.getPrimaryLock());
@@ -30,7 +29,7 @@ public final class TxnHeartBeat implements Command<TxnHeartBeatResponse> {
       return refused(KeyErrors.txnNotFound(primary, request.getStartVersion()));
     }
     long ttl = Math.max(lock.ttlMillis(), request.getAdviseLockTtl());
-    // Only a transaction that is written in parts tells how far its commit has been pushed.
+    // Only a pipelined transaction advances min_commit_ts by heartbeat.
     boolean isInParts = lock.generation() != 0 && !lock.isAsyncCommit();
     long bound =
         isInParts

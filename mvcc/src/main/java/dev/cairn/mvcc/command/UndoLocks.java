@@ -4,11 +4,11 @@ import dev.cairn.base.bytes.Key;
 import java.util.List;
 import kvproto.kvrpcpb.KeyError;
 
-/// The first half of a flashback: whatever is under way at some keys is rolled back, whoever's it
-/// is. The answer is what is wrong, empty if nothing is.
+/// Flashback phase 1: rolls back the locks of all transactions on the given keys. The response is
+/// an error message, empty on success.
 ///
-/// @param keys where locks were seen
-/// @param flashback when the flashback began
+/// @param keys keys from a lock scan
+/// @param flashback the flashback's start ts
 public record UndoLocks(List<Key> keys, long flashback) implements Command<String> {
   public UndoLocks {
     keys = List.copyOf(keys);

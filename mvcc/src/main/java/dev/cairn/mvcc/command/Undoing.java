@@ -8,22 +8,20 @@ import dev.cairn.mvcc.record.Timestamps;
 import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
-/// Rolls a transaction back at single keys, and leaves word of it, so that a request of the same
-/// transaction that comes late finds it and does nothing.
-///
-/// @param startTs the transaction
+/// Removes a transaction's locks and writes its rollback records, which make late requests of that
+/// transaction fail.
 record Undoing(Workspace work, long startTs) {
-  /// Rolls back what `lock`, which is the transaction's, was about to do.
+  /// Rolls back the transaction's own `lock`.
   ///
-  /// @param collapses whether the rollback before this one may give way, if nobody needs it
+  /// @param collapses whether to delete the previous rollback record if it is unprotected
   void undo(Key key, Lock lock, boolean collapses) {
     var fate = Fate.of(work.versions(), key, startTs);
     if (fate instanceof Fate.Unknown(var overlap)) {
       if (lock.hasLongValue()) {
         work.removeValue(key, startTs);
       }
-      // The primary key decides for all others, and a later part of a large transaction looks here
-      // for what became of the earlier ones.
+      // Protect the record on the primary, which decides the transaction, and for a pipelined
+      // transaction, whose later flushes check it.
       boolean decides = StoredKeys.of(lock.primary().bytes()).equals(key);
       leaveWord(key, decides || lock.generation() != 0, overlap);
       if (collapses) {
@@ -33,9 +31,9 @@ record Undoing(Workspace work, long startTs) {
     work.removeLock(key);
   }
 
-  /// The transaction has no lock here and never shall: keeps a late prewrite from making one.
+  /// Rolls back a key that the transaction has not locked, so that a late prewrite fails.
   ///
-  /// @param other the lock that is here instead, or null
+  /// @param other another transaction's lock on the key, or null
   void forbid(Key key, @Nullable Lock other, boolean isProtected, Fate.@Nullable Overlap overlap) {
     if (!isProtected) {
       collapseBefore(key);
@@ -45,8 +43,8 @@ record Undoing(Workspace work, long startTs) {
     leaveWord(key, isProtected, overlap);
   }
 
-  /// The other transaction may choose this one's start as its commit timestamp, and would then
-  /// write its record over the rollback: its lock has to remember.
+  /// The other transaction may commit at this start ts and overwrite the rollback record, so its
+  /// lock records the rollback too.
   private void noteIn(Key key, Lock other) {
     if (other.isAsyncCommit() && !Timestamps.isBefore(startTs, other.minCommitTs())) {
       var rollbacks = new ArrayList<>(other.rollbacks());
@@ -64,8 +62,8 @@ record Undoing(Workspace work, long startTs) {
     }
   }
 
-  /// Of rollbacks in a row only the newest is needed, but for those that are protected: an older
-  /// transaction that comes late finds a newer record and gives up all the same.
+  /// Of consecutive unprotected rollbacks only the newest is needed: a late request of an older
+  /// transaction conflicts with it and fails anyway.
   private void collapseBefore(Key key) {
     var before = work.versions().newest(key, startTs);
     if (before != null

@@ -14,33 +14,33 @@ import kvproto.deadlock.WaitForEntry;
 import kvproto.kvrpcpb.LockInfo;
 import kvproto.kvrpcpb.Op;
 
-/// Keys and locks as messages have them.
+/// Converts keys, locks and lock waits to and from their protobuf forms.
 public final class Wire {
   private Wire() {}
 
-  /// The stored form of a key from a message.
+  /// Encodes a client key as a stored key.
   public static Key stored(ByteString clientKey) {
     return StoredKeys.of(clientKey.toByteArray());
   }
 
-  /// The stored forms of keys from a message, each once.
+  /// Encodes client keys as stored keys, dropping duplicates.
   static SequencedSet<Key> stored(List<ByteString> clientKeys) {
     var keys = new LinkedHashSet<Key>();
     clientKeys.forEach(key -> keys.add(stored(key)));
     return keys;
   }
 
-  /// The client's form of a stored key, for a message.
+  /// Decodes a stored key to a client key.
   public static ByteString client(Key stored) {
     return wrap(StoredKeys.clientKey(stored));
   }
 
-  /// A message's bytes over `array`, which is not changed any more.
+  /// Wraps `array` without copying; it must not be modified afterwards.
   public static ByteString wrap(byte[] array) {
     return UnsafeByteOperations.unsafeWrap(array);
   }
 
-  /// What a client has to know of a lock to do something about it.
+  /// The lock information that a client needs to resolve it.
   public static LockInfo lockInfo(Key key, Lock lock) {
     var info =
         LockInfo.newBuilder()
@@ -60,7 +60,7 @@ public final class Wire {
     return info.build();
   }
 
-  /// Who waits for whom, as stores tell each other and clients.
+  /// Encodes a wait-for edge for clients and other stores.
   public static WaitForEntry waiting(LockWaits.Edge edge) {
     return WaitForEntry.newBuilder()
         .setTxn(edge.waiter())
@@ -70,17 +70,17 @@ public final class Wire {
         .build();
   }
 
-  /// The same, as another store has told it.
+  /// Decodes a wait-for edge from another store.
   public static LockWaits.Edge waiting(WaitForEntry entry) {
     return new LockWaits.Edge(entry.getTxn(), entry.getWaitForTxn(), stored(entry.getKey()));
   }
 
-  /// By this, clients find out which of their keys a deadlock is about.
+  /// The hash by which clients identify the key in a deadlock error.
   public static long hash(Key stored) {
     return Hashing.farmHashFingerprint64().hashBytes(StoredKeys.clientKey(stored)).asLong();
   }
 
-  /// What a lock's transaction means to do, as messages have it.
+  /// The protobuf lock type.
   public static Op op(Lock lock) {
     return switch (lock.kind()) {
       case PUT -> Op.Put;

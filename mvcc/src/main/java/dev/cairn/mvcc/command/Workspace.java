@@ -18,8 +18,8 @@ import java.util.Set;
 import kvproto.kvrpcpb.KeyError;
 import org.jspecify.annotations.Nullable;
 
-/// What a command finds and what it leaves: the versions of its keys, and the changes that it
-/// wants. A command does not see its own changes. For one thread.
+/// Gives one command its reads and buffers its writes. A command does not see its own writes. Not
+/// thread-safe.
 public final class Workspace {
   private final Versions versions;
   private final MemoryLocks memory;
@@ -32,21 +32,19 @@ public final class Workspace {
   private final List<Key> released = new ArrayList<>();
   private LockWaits.@Nullable Edge obstacle;
 
-  /// What the store knows of a Region's keys without the engine.
+  /// A Region's in-memory state, available without reading the engine.
   public interface Memory {
-    /// The pessimistic lock on a key that the engine need not have, or null.
+    /// The in-memory pessimistic lock on a key, or null.
     @Nullable Lock lock(Key key);
 
-    /// Whether nothing was committed or rolled back at a key at `timestamp` or later; false also if
-    /// only the engine can tell.
+    /// Whether the key has no write record at or after `timestamp`; false if unknown.
     boolean isUntouchedSince(Key key, long timestamp);
 
     /// See [SafePointCheck#key].
     @Nullable KeyError checkSafePoint(Key key, long timestamp);
   }
 
-  /// Over `versions` and `known`; `held` takes the locks that must be seen before the engine has
-  /// them.
+  /// `lockGuard` receives the locks that readers must see before they reach the engine.
   public Workspace(Versions versions, MemoryLocks memory, MemoryLocks.Holding held, Memory known) {
     this.versions = versions;
     this.memory = memory;
@@ -74,7 +72,7 @@ public final class Workspace {
     return known.checkSafePoint(key, timestamp);
   }
 
-  /// The lock on a key, wherever it is; or null. To be asked for before it is changed.
+  /// The key's lock in the engine or in memory, or null. Call this before changing the lock.
   @Nullable Lock lock(Key key) {
     var lock = memory.inEngine().mayBe(key) ? versions.lock(key) : null;
     if (lock != null) {
@@ -84,7 +82,7 @@ public final class Workspace {
     return known.lock(key);
   }
 
-  /// A pessimistic lock may stay in memory, unless the engine has one already.
+  /// Buffers a lock. A pessimistic one may stay in memory unless the engine has a lock on the key.
   void putLock(Key key, Lock lock) {
     if (lock.isPessimistic() && !inEngine.contains(key)) {
       changed.add(key);
@@ -94,7 +92,7 @@ public final class Workspace {
     }
   }
 
-  /// Puts a lock into the engine, whatever it is.
+  /// Buffers a lock of any kind for the engine.
   void writeLock(Key key, Lock lock) {
     changed.add(key);
     mutations.add(new Mutation.Put(ColumnFamily.LOCK, key.bytes(), lock.encode()));
@@ -125,7 +123,7 @@ public final class Workspace {
     mutations.add(new Mutation.Delete(ColumnFamily.WRITE, StoredKeys.version(key, commitTs)));
   }
 
-  /// Takes everything back that was to be changed.
+  /// Discards all buffered changes.
   void changeNothing() {
     mutations.clear();
     pessimistic.clear();
@@ -137,33 +135,33 @@ public final class Workspace {
     obstacle = lock;
   }
 
-  /// What is to be changed in the engine, in order.
+  /// The buffered engine mutations, in order.
   public List<Mutation> mutations() {
     return mutations;
   }
 
-  /// The pessimistic locks that need not be written if there is room for them in memory.
+  /// The pessimistic locks to keep in memory if capacity allows.
   public Map<Key, Lock> pessimistic() {
     return pessimistic;
   }
 
-  /// There is none: they become mutations.
+  /// Turns the buffered in-memory pessimistic locks into engine mutations.
   public void writePessimistic() {
     pessimistic.forEach(this::writeLock);
     pessimistic.clear();
   }
 
-  /// The keys whose locks are put, replaced or removed, wherever they are.
+  /// The keys whose locks are added, replaced or removed, in the engine or in memory.
   public List<Key> changed() {
     return changed;
   }
 
-  /// The keys whose locks go.
+  /// The keys whose locks are removed.
   public List<Key> released() {
     return released;
   }
 
-  /// The lock that the command would wait for, or null.
+  /// The lock wait that blocks the command, or null.
   public LockWaits.@Nullable Edge obstacle() {
     return obstacle;
   }

@@ -4,9 +4,9 @@ import dev.cairn.base.bytes.Key;
 import java.util.List;
 import kvproto.kvrpcpb.KeyError;
 
-/// Puts pessimistic locks into the engine that were only in memory so far.
+/// Writes in-memory pessimistic locks to the engine.
 ///
-/// @param keys that had such locks a moment ago
+/// @param keys keys that recently had such locks
 public record WriteDown(List<Key> keys) implements Command<Boolean> {
   @Override
   public Boolean run(Workspace work) {

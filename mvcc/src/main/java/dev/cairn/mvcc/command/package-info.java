@@ -1,13 +1,12 @@
-/// The writing requests of transactions, one class each, named after what clients send. A
-/// [dev.cairn.mvcc.command.Command] runs while nobody else touches its keys: it looks at their
-/// locks and versions, says what to change, and answers.
+/// Transactional write commands, one class per request type. A [dev.cairn.mvcc.command.Command]
+/// runs under the latches of its keys: it reads locks and versions, buffers changes and returns a
+/// response.
 ///
-/// What several of them do lies in [dev.cairn.mvcc.command.Undoing] (rolling back, and leaving word
-/// of it), [dev.cairn.mvcc.command.Fate] (what became of a transaction) and
-/// [dev.cairn.mvcc.command.KeyErrors] (how a client is told).
+/// Shared logic is in [dev.cairn.mvcc.command.Undoing] (rollback records),
+/// [dev.cairn.mvcc.command.Fate] (transaction status) and [dev.cairn.mvcc.command.KeyErrors]
+/// (client errors).
 ///
-/// All of them may come twice, late, or in another order than they were sent, and answer as if they
-/// had not where that is possible.
+/// Any request may be duplicated, delayed or reordered; commands are idempotent where possible.
 @NullMarked
 package dev.cairn.mvcc.command;
 

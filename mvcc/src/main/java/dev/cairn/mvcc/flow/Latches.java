@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// Lets one command at a time have a key, in the order in which they came. A command queues for all
-/// its keys at once, so no two ever wait for each other. Thread-safe.
+/// Per-key latches that serialize commands in arrival order. A command queues for all its keys
+/// atomically, so latches cannot deadlock. Thread-safe.
 public final class Latches {
   private final Map<Key, Deque<Ticket>> queues = new HashMap<>();
 
-  /// A command's place in the queues.
+  /// A command's position in the latch queues.
   public static final class Ticket {
     private final Collection<Key> keys;
     private final Consumer<Ticket> begin;
@@ -26,17 +26,16 @@ public final class Latches {
       this.begin = begin;
     }
 
-    /// Its turn has come.
+    /// Starts the command once it holds all its latches.
     public void run() {
       begin.accept(this);
     }
   }
 
-  /// All keys are free.
   public Latches() {}
 
-  /// Queues for `keys`, each given once. `begin` runs at once, on this thread, if all are free;
-  /// else whoever calls [#release] has to run the ticket. In both cases [#release] must follow.
+  /// Queues for `keys`, which must be distinct. If all are free, `onAcquired` runs on this thread;
+  /// otherwise a caller of [#release] runs the ticket. Either way [#release] must follow.
   public void acquire(Collection<Key> keys, Consumer<Ticket> begin) {
     var ticket = new Ticket(keys, begin);
     boolean free;
@@ -53,14 +52,14 @@ public final class Latches {
     }
   }
 
-  /// Gives the keys back; the tickets whose turn has come are to be run.
+  /// Releases the latches and returns the tickets that the caller must now run.
   public List<Ticket> release(Ticket ticket) {
     var next = new ArrayList<Ticket>();
     synchronized (this) {
       for (Key key : ticket.keys) {
         var queue = queues.get(key);
         if (queue == null || queue.pollFirst() != ticket) {
-          throw new IllegalStateException("key " + key + " is given back by who does not have it");
+          throw new IllegalStateException("latch on key " + key + " released by a non-owner");
         }
         var first = queue.peekFirst();
         if (first == null) {

@@ -13,15 +13,15 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Transactions that wait until somebody's lock is gone. When it goes, all who wait for the key try
-/// again, the oldest transaction first.
+/// Queues transactions that wait for a lock. When it is released, all waiters on the key retry,
+/// oldest transaction first.
 ///
-/// Who would wait for itself, over whatever others, is told so instead of waiting. Those who wait
-/// on this store are seen here; a [Lookout] sees those on all stores.
+/// A wait that would close a cycle fails with a deadlock. This class detects cycles within the
+/// store; a [Lookout] detects those across stores.
 ///
 /// Thread-safe.
 public final class LockWaits {
-  /// Nobody waits longer in one request: meanwhile the client can look whether the holder is dead.
+  /// The longest wait of one request; afterwards the client can check whether the holder is alive.
   public static final Duration PATIENCE_MAX = Duration.ofSeconds(1);
 
   private final Loop timers;
@@ -29,29 +29,29 @@ public final class LockWaits {
   private final Lookout lookout;
   private final Map<Key, Set<Waiter>> byKey = new TreeMap<>();
 
-  /// Loses patience on `timers`.
+  /// Timeouts run on `timers`.
   public LockWaits(Loop timers, Clock clock, Lookout lookout) {
     this.timers = timers;
     this.graph = new WaitGraph(clock, PATIENCE_MAX);
     this.lookout = lookout;
   }
 
-  /// Who waits for whom.
+  /// An edge of the wait-for graph.
   ///
-  /// @param waiter start timestamp
-  /// @param holder start timestamp of the transaction whose lock is on `key`
-  /// @param isFirst whether the waiter has no lock yet, so that nobody can wait for it
+  /// @param waiter start ts of the waiting transaction
+  /// @param holder start ts of the transaction that has locked `key`
+  /// @param isFirst whether the waiter holds no lock yet, and so cannot be part of a cycle
   public record Edge(long waiter, long holder, Key key, boolean isFirst) {
-    /// Of a waiter that may have locks.
+    /// For a waiter that may hold locks.
     public Edge(long waiter, long holder, Key key) {
       this(waiter, holder, key, false);
     }
   }
 
-  /// Hears of all who wait and may be waited for, in order, and says so ([LockWaits#refuse]) if it
-  /// finds a circle. Called with a lock held: must not block, nor call back at once.
+  /// Receives, in order, every wait that could be part of a deadlock, and calls [LockWaits#refuse]
+  /// if it finds a cycle. Called under a lock: must not block or call back synchronously.
   public interface Lookout {
-    /// For a store that looks after itself.
+    /// No cross-store detection.
     Lookout NOBODY =
         new Lookout() {
           @Override
@@ -61,14 +61,11 @@ public final class LockWaits {
           public void ends(Edge edge) {}
         };
 
-    /// Somebody waits.
     void begins(Edge edge);
 
-    /// And no more.
     void ends(Edge edge);
   }
 
-  /// One that waits.
   private static final class Waiter {
     private final Edge edge;
     private final Runnable again;
@@ -82,9 +79,8 @@ public final class LockWaits {
     }
   }
 
-  /// Waits. One of `again` and `giveUp` is called, once, on a thread that must not be held up: the
-  /// first when the lock is gone; the other when patience is lost, or, with the circle, if the
-  /// transaction would wait for itself.
+  /// Registers a wait. Exactly one callback runs, once, and must not block: `onWakeUp` when the
+  /// lock is released; `onAbort` with an empty list on timeout, or with the cycle on deadlock.
   public void await(Edge edge, Duration patience, Runnable again, Consumer<List<Edge>> giveUp) {
     var waiter = new Waiter(edge, again, giveUp);
     List<Edge> circle;
@@ -109,8 +105,7 @@ public final class LockWaits {
     }
   }
 
-  /// Somebody who sees more stores has found this circle: its first transaction gives up, if it
-  /// still waits so.
+  /// Aborts the first wait of a cycle found across stores, if that wait is still active.
   public void refuse(List<Edge> circle) {
     var refused = circle.getFirst();
     List<Waiter> waiters;
@@ -123,7 +118,7 @@ public final class LockWaits {
     waiters.forEach(waiter -> giveUp(waiter, circle));
   }
 
-  /// The locks of `keys` are gone.
+  /// Wakes the waiters on `keys`, whose locks were released.
   public void released(List<Key> keys) {
     var woken = new ArrayList<Waiter>();
     synchronized (this) {
@@ -139,7 +134,7 @@ public final class LockWaits {
     woken.forEach(waiter -> waiter.again.run());
   }
 
-  /// False if it has left already.
+  /// Returns false if the waiter was already removed.
   private synchronized boolean leave(Waiter waiter) {
     var edge = waiter.edge;
     var all = byKey.get(edge.key());
@@ -159,7 +154,7 @@ public final class LockWaits {
     return true;
   }
 
-  /// Who waits at the moment, and for whom.
+  /// The current waits.
   public synchronized List<Edge> edges() {
     return byKey.values().stream().flatMap(Set::stream).map(waiter -> waiter.edge).toList();
   }

@@ -8,29 +8,29 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// What was read of a Region while others led it, or while its keys belonged to another Region, is
-/// not known here; but PD gives out no timestamp twice, so a fresh one is later than all of that.
-/// It is asked for once in each term and after each change of the Region's range. Thread-safe.
+/// Syncs max_ts with PD once per Region term and range change. This store does not know the reads
+/// that an earlier leader or another Region served for these keys, but a new PD timestamp is
+/// greater than all of them. Thread-safe.
 public final class NewestReads {
-  /// Regions come and go: now and then all are forgotten, and asked for again.
+  /// Removed Regions leave entries behind, so at this size the map is cleared and Regions resync.
   private static final int KNOWN_MAX = 100_000;
 
   private final MemoryLocks memory;
   private final Supplier<CompletionStage<Long>> timestamps;
   private final Map<Long, Reign> known = new ConcurrentHashMap<>();
 
-  /// Tells `memory`; `timestamps` are PD's.
+  /// `tso` gets a new timestamp from PD on each call.
   public NewestReads(MemoryLocks memory, Supplier<CompletionStage<Long>> timestamps) {
     this.memory = memory;
     this.timestamps = timestamps;
   }
 
-  /// Whether `memory` knows of all that was read of the Region.
+  /// Whether max_ts covers all earlier reads of the Region.
   public boolean areKnown(RegionView view) {
     return Reign.of(view).equals(known.get(view.region().id()));
   }
 
-  /// Asks PD; `done` hears whether it answered, on a thread of its client's.
+  /// Raises max_ts to a new PD timestamp. `done` gets whether it succeeded, on a PD client thread.
   public void learn(RegionView view, Consumer<Boolean> done) {
     var reign = Reign.of(view);
     var _ =

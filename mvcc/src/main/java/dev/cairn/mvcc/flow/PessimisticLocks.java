@@ -14,20 +14,19 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Pessimistic locks that a leader keeps in memory, which spares its Region's log a write for each.
+/// Keeps pessimistic locks in the leader's memory, which saves a Raft write per lock.
 ///
-/// They may be lost: a transaction that finds its lock gone can still be committed if nobody has
-/// changed the key since it began. So they go with the leader, and count only in the term and for
-/// the range in which they were taken. Before a change that is planned, they are written into the
-/// log.
+/// They may be lost: a transaction can still commit if the key was not written since its start ts.
+/// They are therefore valid only for the term and range in which they were acquired. Before a
+/// planned leader or range change they are proposed to the Raft log.
 ///
-/// Where the engine has a lock on a key, that one counts. Whoever changes the lock of a key has its
-/// latch. Thread-safe.
+/// A lock in the engine takes precedence. Callers hold a key's latch to change its lock.
+/// Thread-safe.
 public final class PessimisticLocks {
-  /// What a lock takes beside the bytes of its keys, about.
+  /// Approximate size of a lock, excluding its keys.
   private static final long LOCK_BYTES = 256;
 
-  /// Locks that are taken while a change of the Region is about to happen go into the log.
+  /// How long new locks go to the Raft log after a Region change is announced.
   private static final Duration CLOSED = Duration.ofSeconds(1);
 
   private final Clock clock;
@@ -35,17 +34,17 @@ public final class PessimisticLocks {
   private final Map<Long, Table> tables = new HashMap<>();
   private long bytes;
 
-  /// How much memory they may take, and how the others are written.
+  /// Memory limits, and the write mode of locks that exceed them.
   ///
-  /// @param regionBytes for one Region; 0: none are kept in memory
-  /// @param storeBytes for all
-  /// @param pipelined whether a lock counts as taken once it is on its way into the log
+  /// @param regionBytes per Region; 0 disables in-memory locks
+  /// @param storeBytes for the whole store
+  /// @param pipelined whether a lock counts as acquired once it is proposed
   public record Limits(long regionBytes, long storeBytes, boolean pipelined) {
-    /// As upstream.
+    /// TiKV's defaults.
     public static final Limits DEFAULT = new Limits(512 << 10, 100 << 20, true);
   }
 
-  /// Those of one Region.
+  /// The locks of one Region.
   private static final class Table {
     private final Reign reign;
     private final TreeMap<Key, Lock> locks = new TreeMap<>();
@@ -57,14 +56,13 @@ public final class PessimisticLocks {
     }
   }
 
-  /// There are none yet.
   public PessimisticLocks(Clock clock, Limits limits) {
     this.clock = clock;
     this.limits = limits;
   }
 
-  /// Whether who locks hears of it before a quorum has the lock, if there is no room for it here.
-  /// Not while a change of the Region is about to happen, which could take it away.
+  /// Whether a lock that does not fit in memory is acknowledged before a quorum has it. False
+  /// during a pending Region change, which could drop the proposal.
   public synchronized boolean arePipelined(RegionView view) {
     var table = table(view);
     return limits.pipelined && (table == null || !isClosed(table));
@@ -75,14 +73,14 @@ public final class PessimisticLocks {
     return table != null && table.reign.equals(Reign.of(view)) ? table : null;
   }
 
-  /// The one on `key`, or null.
+  /// The lock on `key`, or null.
   public synchronized @Nullable Lock at(RegionView view, Key key) {
     var table = table(view);
     return table == null ? null : table.locks.get(key);
   }
 
-  /// Those on the keys of a range. To be asked for before the engine is looked at: a lock leaves
-  /// here once it can be seen there.
+  /// The locks in a range. Call this before reading the engine: a lock is removed from memory once
+  /// it is visible there.
   public synchronized NavigableMap<Key, Lock> in(RegionView view, KeyRange range) {
     var table = table(view);
     if (table == null) {
@@ -92,8 +90,8 @@ public final class PessimisticLocks {
     return new TreeMap<>(range.end().isEmpty() ? from : from.headMap(range.end(), false));
   }
 
-  /// From now on `locks` are those of the keys that were `changed`, and the others of these have
-  /// none. False if there is no room for that here; then nothing has changed.
+  /// Sets the locks of the `changed` keys to `locks`, removing those not in the map. Returns false
+  /// and changes nothing if the table cannot accept them.
   public synchronized boolean tryChange(
       RegionView view, Collection<Key> changed, Map<Key, Lock> locks) {
     var table = table(view);
@@ -118,7 +116,7 @@ public final class PessimisticLocks {
     return true;
   }
 
-  /// Null if the Region has another leader or another range by now.
+  /// Returns null if in-memory locks are disabled or the view's term or range is stale.
   private @Nullable Table begin(RegionView view) {
     var reign = Reign.of(view);
     var before = tables.get(view.region().id());
@@ -152,13 +150,13 @@ public final class PessimisticLocks {
     }
   }
 
-  /// What is to be written into the log before a Region changes.
+  /// The locks to propose before a Region change.
   ///
-  /// @param version of the Region's epoch
+  /// @param version the Region epoch's version
   public record Remaining(long version, List<Key> keys) {}
 
-  /// The Region is about to get another leader or another range: takes no more of its locks for a
-  /// while. Tells the keys of those that are here, null if there are none.
+  /// Suspends in-memory locking for a Region that is about to change leader or range. Returns the
+  /// keys locked in memory, or null if there are none.
   public synchronized @Nullable Remaining close(long region) {
     var table = tables.get(region);
     if (table == null) {
@@ -170,7 +168,7 @@ public final class PessimisticLocks {
         : new Remaining(table.reign.version(), List.copyOf(table.locks.keySet()));
   }
 
-  /// Forgets the locks of all Regions but these, and of these what is out of date.
+  /// Drops the locks of Regions not in `leaderViews`, and locks from an earlier term or range.
   public synchronized void keepOnly(List<RegionView> led) {
     if (tables.isEmpty()) {
       return;
@@ -189,7 +187,7 @@ public final class PessimisticLocks {
         });
   }
 
-  /// How much memory they take, about.
+  /// Approximate memory use.
   public synchronized long bytes() {
     return bytes;
   }

@@ -2,8 +2,8 @@ package dev.cairn.mvcc.flow;
 
 import dev.cairn.engine.replicated.RegionView;
 
-/// The time for which one store leads a Region with one range: what only its memory knows of the
-/// Region holds no longer.
+/// A Raft term and Region epoch version. Leader-only memory state is valid while both are
+/// unchanged.
 record Reign(long term, long version) {
   static Reign of(RegionView view) {
     return new Reign(view.term(), view.region().epoch().version());

@@ -12,30 +12,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Which transactions wait for which, and whether one of them would wait for itself, over whatever
-/// others.
+/// The wait-for graph for deadlock detection.
 ///
-/// Nobody waits longer than a short while without saying so again. What was not heard of since is
-/// over, and its end was lost on the way.
+/// Waits are short and are reported again on each retry, so an edge that is not refreshed expires:
+/// its removal message was lost.
 ///
 /// Thread-safe.
 public final class WaitGraph {
   private final Clock clock;
   private final long patienceNanos;
 
-  /// The last that was heard of comes last.
+  /// Ordered from least to most recently reported.
   private final LinkedHashMap<Edge, Long> heardAt = new LinkedHashMap<>();
 
   private final Map<Long, Set<Edge>> byWaiter = new HashMap<>();
 
-  /// Nobody waits. `patience` is the longest that anybody does.
+  /// `ttl` is the longest possible wait.
   public WaitGraph(Clock clock, Duration patience) {
     this.clock = clock;
     this.patienceNanos = patience.toNanos();
   }
 
-  /// Somebody is going to wait. If a circle came of it, that is returned and nothing else happens:
-  /// `edge` is the first of it, and the last is the one that waits for `edge`'s waiter.
+  /// Adds an edge, unless it would close a cycle. In that case returns the cycle, which starts with
+  /// `edge` and ends with the edge that waits for its waiter.
   public synchronized List<Edge> add(Edge edge) {
     long now = clock.monotonicNanos();
     forgetUntil(now - patienceNanos);
@@ -48,14 +47,13 @@ public final class WaitGraph {
     return circle;
   }
 
-  /// That wait is over.
   public synchronized void remove(Edge edge) {
     if (heardAt.remove(edge) != null) {
       forget(edge);
     }
   }
 
-  /// A transaction waits for nobody any more.
+  /// Removes all waits of a transaction.
   public synchronized void removeAll(long waiter) {
     var edges = byWaiter.remove(waiter);
     if (edges != null) {

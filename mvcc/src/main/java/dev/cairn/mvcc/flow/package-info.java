@@ -1,6 +1,6 @@
-/// Who goes first: commands on the same key one after the other ([dev.cairn.mvcc.flow.Latches]);
-/// transactions that lock before they write ([dev.cairn.mvcc.flow.PessimisticLocks]), and those
-/// that wait for somebody's lock ([dev.cairn.mvcc.flow.LockWaits]).
+/// Concurrency control: latches that serialize commands per key ([dev.cairn.mvcc.flow.Latches]),
+/// in-memory pessimistic locks ([dev.cairn.mvcc.flow.PessimisticLocks]), lock waits
+/// ([dev.cairn.mvcc.flow.LockWaits]) and max_ts sync ([dev.cairn.mvcc.flow.NewestReads]).
 @NullMarked
 package dev.cairn.mvcc.flow;
 

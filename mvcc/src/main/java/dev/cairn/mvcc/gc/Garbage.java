@@ -13,22 +13,21 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Says which versions nobody can read who reads at the safe point or later. It is shown the
-/// records of keys in their order in the engine, the newest of a key first:
+/// Selects the versions that no read at or after the safe point can see. It takes write records in
+/// engine order, newest first within a key:
 ///
-/// | committed | record | |
+/// | commit ts | record | action |
 /// |---|---|---|
-/// | after the safe point | any | stays |
-/// | before it | only locked, or a rollback | goes |
-/// | | the newest put | stays, for it is what a reader at the safe point sees |
-/// | | the newest delete | goes, after everything behind it |
-/// | | all behind those two | goes, values too |
+/// | after the safe point | any | keep |
+/// | at or before it | lock or rollback | delete |
+/// | | newest change is a put | keep: a read at the safe point sees it |
+/// | | newest change is a delete | delete, after all older records |
+/// | | anything older | delete, with its value |
 ///
-/// A delete goes last, for without it the version behind it would be there again. The same holds
-/// for a put that readers pass over because of its fence (see [CommitRecord]).
+/// A delete record goes last, or the older version would reappear. So does a put that readers skip
+/// because of its GC fence (see [CommitRecord]).
 ///
-/// Rollbacks go with the rest: whoever comes so late with a request of that transaction finds its
-/// primary key decided.
+/// Rollback records are safe to delete: a request that late finds its primary key already decided.
 final class Garbage {
   private final GcSafePoints safePoints;
   private final List<Mutation> deletions = new ArrayList<>();
@@ -37,13 +36,13 @@ final class Garbage {
   private boolean isBehind;
   private List<Mutation> last = List.of();
 
-  /// A key that was not looked through to its end.
+  /// The state of a partly scanned key.
   ///
-  /// @param isBehind whether all that follows goes
-  /// @param last what must go after it
+  /// @param isBehind whether all its remaining records are deleted
+  /// @param last the deletions deferred until after them
   record Unfinished(Key key, boolean isBehind, List<Mutation> last) {}
 
-  /// Goes on with the key that `before` stopped at, if there is one.
+  /// Resumes the key of `resumeFrom`, if not null.
   Garbage(GcSafePoints safePoints, @Nullable Unfinished before) {
     this.safePoints = safePoints;
     if (before != null) {
@@ -53,17 +52,17 @@ final class Garbage {
     }
   }
 
-  /// What can go, in order.
+  /// The deletions so far, in order.
   List<Mutation> deletions() {
     return deletions;
   }
 
-  /// Where it is to go on.
+  /// The state to resume from, or null.
   @Nullable Unfinished unfinished() {
     return key == null ? null : new Unfinished(key, isBehind, last);
   }
 
-  /// The last key has no more records.
+  /// Ends the current key and emits its deferred deletions.
   void finishKey() {
     deletions.addAll(last);
     last = List.of();
@@ -71,7 +70,7 @@ final class Garbage {
     isBehind = false;
   }
 
-  /// Looks at the next record of the family `write`.
+  /// Processes the next record of the `write` column family.
   void look(byte[] version, Supplier<byte[]> value) {
     var current = key;
     if (current == null || !StoredKeys.isVersionOf(version, current)) {
@@ -81,7 +80,7 @@ final class Garbage {
       }
       current = StoredKeys.key(version);
       if (!MemComparable.isEncoded(current.bytes())) {
-        // Clients that speak of raw pairs may have put it here.
+        // Possibly written by a RawKV client.
         return;
       }
       startKey(current);

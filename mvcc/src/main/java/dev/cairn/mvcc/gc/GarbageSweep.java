@@ -20,29 +20,27 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Deletes the versions that nobody can read any more, once PD's safe point has moved.
+/// Runs MVCC GC: deletes obsolete versions whenever PD's safe point advances.
 ///
-/// A round walks through all Regions that this store leads, [Piece] by piece, and rests whenever it
-/// has looked at as much as one piece may hold. What a round passes by, because its Region was
-/// busy, split or went elsewhere, is left to the next.
+/// A round scans every Region that this store leads, one [Piece] at a time, and pauses after each
+/// full batch of records. A Region that is busy, has split or has moved is left to the next round.
 ///
-/// **Why no latches.** What is garbage stays garbage, whatever transactions do meanwhile: it is so
-/// because of a newer record that is not newer than the safe point, or because it changed nothing;
-/// and before PD moves the safe point, everybody is decided who could still be committed before it.
-/// One command does write there again: a late rollback that is noted in a commit at the same
-/// timestamp. If that commit has gone meanwhile it comes back, with a fence that readers do not
-/// pass, and the next round takes it for what it is.
+/// **No latches are needed.** An obsolete record stays obsolete: either a newer record at or below
+/// the safe point hides it, or it changes nothing. And every transaction that could commit below
+/// the safe point is resolved before PD advances it. Only one command writes there again: a late
+/// rollback that overlaps a commit at the same ts. If GC had deleted that commit, it reappears with
+/// a GC fence that readers respect, and the next round deletes it.
 ///
-/// **Why leave to read.** That a delete hides nothing any more can only be said by who has applied
-/// everything. So a Region where something is found is looked at once more with leave to read, and
-/// deletions are refused if somebody else has led it since.
+/// **Deletions need a consistent read.** Only a peer that has applied everything can tell that a
+/// delete record hides nothing. A Region with obsolete versions is therefore rescanned under a
+/// confirmed read, and the deletions are rejected if the leader has changed since.
 ///
-/// Thread: its loop, except [#start], [#close] and the numbers.
+/// Runs on its loop, except [#start], [#close] and the getters.
 public final class GarbageSweep implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(GarbageSweep.class);
   private static final Duration REST = Duration.ofMillis(50);
 
-  /// What coming to another Region costs, counted in records.
+  /// The cost of starting a batch, counted in records.
   private static final int PLACE_RECORDS = 32;
 
   private final Parts parts;
@@ -51,14 +49,13 @@ public final class GarbageSweep implements AutoCloseable {
   private volatile GcSafePoints safePoints = GcSafePoints.NONE;
   private int recordsSinceRest;
 
-  /// What a sweep works on.
+  /// The runner's dependencies.
   ///
-  /// @param led the Regions that are led here, as they are at each call
-  /// @param kv where deletions go
-  /// @param interval between two requests to PD
-  /// @param safePoints asks PD
-  /// @param loop its own, closed with it
-  /// @param format tells whether deletions may carry the safe points
+  /// @param led returns the Regions that this store currently leads
+  /// @param interval between safe point requests to PD
+  /// @param safePoints gets the safe points from PD
+  /// @param loop owned and closed by the runner
+  /// @param format decides whether deletions may carry the safe points
   public record Parts(
       Supplier<List<RegionView>> led,
       ReplicatedKv kv,
@@ -67,22 +64,21 @@ public final class GarbageSweep implements AutoCloseable {
       Loop loop,
       FormatGate format) {}
 
-  /// Does nothing yet.
   public GarbageSweep(Parts parts) {
     this.parts = parts;
   }
 
-  /// PD is asked for the first time after one interval.
+  /// Schedules the first request to PD after one interval.
   public void start() {
     parts.loop().schedule(parts.interval(), this::ask);
   }
 
-  /// How many records were deleted since the start, values included.
+  /// The number of write records and values deleted since the start.
   public long reclaimed() {
     return reclaimed.get();
   }
 
-  /// The cluster-wide safe point of the last round, or of the one under way.
+  /// The cluster-wide safe point of the current or last round.
   public long safePoint() {
     return safePoints.clusterWide();
   }
@@ -126,7 +122,7 @@ public final class GarbageSweep implements AutoCloseable {
       log.atWarn()
           .addKeyValue("region", place.view().region().id())
           .setCause(unreadable)
-          .log("Old versions stay in this region behind a record that cannot be read");
+          .log("corrupt write record; GC skips the rest of this region until it is repaired");
       rest();
       return;
     }
@@ -184,7 +180,7 @@ public final class GarbageSweep implements AutoCloseable {
     }
   }
 
-  /// The rest of a Region comes before other Regions.
+  /// Finishes the current Region before moving to the next.
   private void finish(Piece piece) {
     var rest = piece.rest();
     if (rest != null) {

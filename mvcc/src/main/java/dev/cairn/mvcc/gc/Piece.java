@@ -6,16 +6,15 @@ import dev.cairn.engine.replicated.Mutation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The next few records of a Region, looked at.
+/// The result of scanning one batch of a Region's write records.
 ///
-/// @param deletions what can go
-/// @param records how many were looked at
-/// @param rest where to go on, null if the Region is done
+/// @param records the number scanned
+/// @param rest where to resume, or null if the Region is finished
 record Piece(List<Mutation> deletions, int records, @Nullable Place rest) {
   static final int RECORDS_MAX = 4_096;
   static final int DELETIONS_MAX = 512;
 
-  /// Looks, until one of the limits is reached.
+  /// Scans until the end of the Region or a batch limit.
   static Piece of(Place place, GcSafePoints safePoints) {
     var garbage = new Garbage(safePoints, place.unfinished());
     int records = 0;

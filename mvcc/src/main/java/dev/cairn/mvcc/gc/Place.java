@@ -5,25 +5,24 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.replicated.RegionView;
 import org.jspecify.annotations.Nullable;
 
-/// Where a sweep has come to in one Region.
+/// The progress of GC within one Region.
 ///
-/// @param view the Region
-/// @param isGranted whether the view was asked for, so that nothing is missing from it
-/// @param left what has not been looked at yet
-/// @param unfinished the key that `left` begins in the middle of, or null
+/// @param isGranted whether the view comes from a confirmed read, and so has all committed writes
+/// @param left the range not yet scanned
+/// @param unfinished the state of a partly scanned key at the start of that range, or null
 record Place(
     RegionView view, boolean isGranted, KeyRange left, Garbage.@Nullable Unfinished unfinished) {
-  /// The beginning of a Region.
+  /// The start of a Region.
   static Place of(RegionView view) {
     return new Place(view, false, view.region().range(), null);
   }
 
-  /// The same, seen with leave to read.
+  /// The same position in a view from a confirmed read.
   Place granted(RegionView other) {
     return new Place(other, true, left, unfinished);
   }
 
-  /// The same behind `last`.
+  /// The position after `last`.
   Place behind(byte[] last, Garbage.@Nullable Unfinished stopped) {
     return new Place(view, isGranted, new KeyRange(Key.of(last).next(), left.end()), stopped);
   }

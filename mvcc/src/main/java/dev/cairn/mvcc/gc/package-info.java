@@ -1,5 +1,5 @@
-/// Takes back the space of versions that nobody can read any more. Start at
-/// [dev.cairn.mvcc.gc.GarbageSweep]; what is garbage is said in [dev.cairn.mvcc.gc.Garbage].
+/// MVCC garbage collection. [dev.cairn.mvcc.gc.GarbageSweep] runs it, and
+/// [dev.cairn.mvcc.gc.Garbage] selects the obsolete versions.
 @NullMarked
 package dev.cairn.mvcc.gc;
 

@@ -9,13 +9,13 @@ import dev.cairn.engine.Reads;
 import java.time.Duration;
 import java.util.Arrays;
 
-/// Tells [NewestRecords], once, of what the engine had before anybody listened: keys that nobody
-/// has written since the store started are then found as soon as others.
+/// Fills [NewestRecords] once at startup from the existing write records, so that keys not written
+/// since then are cached too.
 ///
-/// It looks at each record, and rests whenever it has looked at a few thousand, so it takes a
-/// twentieth of a core for some 75,000 records a second. Until it ends, every key is searched for.
+/// It pauses every few thousand records, using about 5% of a core for 75,000 records a second.
+/// Until it finishes, every lookup goes to the engine.
 ///
-/// Thread: its loop.
+/// Runs on its loop.
 public final class EarlierRecords {
   private static final int RECORDS_AT_ONCE = 4_096;
   private static final Duration REST = Duration.ofMillis(50);
@@ -26,10 +26,7 @@ public final class EarlierRecords {
   private final Loop loop;
   private byte[] last = {};
 
-  /// Does nothing yet.
-  ///
-  /// @param listener what tells `newest` of keys of the engine's, and already hears of all that
-  ///   come
+  /// `listener` adds engine keys to the cache, and must already receive all new writes.
   public EarlierRecords(Reads engine, PutListener listener, NewestRecords newest, Loop loop) {
     this.engine = engine;
     this.listener = listener;
@@ -37,7 +34,7 @@ public final class EarlierRecords {
     this.loop = loop;
   }
 
-  /// Begins. It ends by itself, or with the loop.
+  /// Starts the scan, which ends on completion or when the loop closes.
   public void start() {
     loop.execute(() -> look(KeyRange.ALL));
   }
@@ -58,7 +55,7 @@ public final class EarlierRecords {
     }
   }
 
-  /// The newest of a key comes first.
+  /// Reports only the first record of each key, which is its newest.
   private void look(byte[] version) {
     if (!isOfSameKey(version, last)) {
       listener.comes(version);

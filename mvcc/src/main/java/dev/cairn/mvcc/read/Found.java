@@ -2,21 +2,20 @@ package dev.cairn.mvcc.read;
 
 import dev.cairn.mvcc.record.Lock;
 
-/// What a reader finds at a key.
+/// The result of reading one key.
 public sealed interface Found {
-  /// A value, and when it was committed (0 if the client knows that better).
-  @SuppressWarnings("ArrayRecordComponent") // read once, into an answer
+  /// A value and its commit ts; 0 if it comes from a lock that the client knows is committed.
+  @SuppressWarnings("ArrayRecordComponent") // read once, into a response
   record Value(byte[] bytes, long commitTs) implements Found {}
 
-  /// No value.
+  /// The key does not exist.
   record Nothing() implements Found {
-    /// The only one.
     public static final Nothing INSTANCE = new Nothing();
   }
 
-  /// A transaction that may yet be committed before the reader's moment.
+  /// A lock whose transaction may still commit at or before the read ts.
   record Locked(Lock lock) implements Found {}
 
-  /// A version that is newer than the reader wants there to be, or may yet be.
+  /// A committed or pending version newer than the read ts, under `RcCheckTs` isolation.
   record Newer(Version version) implements Found {}
 }

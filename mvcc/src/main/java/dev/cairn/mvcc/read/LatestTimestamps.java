@@ -4,20 +4,19 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.mvcc.record.Timestamps;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/// The latest timestamp of each of many keys, in little room. Where there are too many keys, those
-/// of long ago are given up first: what is told of them is then a later timestamp than theirs.
+/// A fixed-size table of the latest timestamp of each key. When full it evicts the oldest entries,
+/// and returns an upper bound for their keys.
 ///
-/// A key belongs to a row of eight words, which is to say to one line of the processor's cache:
+/// A key hashes to a row of eight words, one CPU cache line:
 ///
 /// ```
-/// row   := past entry{7}
-/// past  := the latest timestamp that was given up in this row
-/// entry := hash(8) timestamp(56)    0 is free; keys of the same hash share one
+/// row     := evicted entry{7}
+/// evicted := the highest timestamp evicted from this row
+/// entry   := hash(8) timestamp(56)    0 is free; keys with equal hashes share one
 /// ```
 ///
-/// Timestamps count from four years before the table was made, and last for four years after that.
-/// Thread-safe: writers take turns, and readers may meet them, as a timestamp is past before its
-/// entry is taken.
+/// It represents timestamps within four years either side of its creation. Thread-safe: writers are
+/// serialized, and readers need no lock because `evicted` is raised before an entry is replaced.
 final class LatestTimestamps {
   private static final int ROW = 8;
   private static final int ROW_BYTES = 64;
@@ -33,16 +32,16 @@ final class LatestTimestamps {
   private final int rows;
   private final long begin;
 
-  /// Takes `bytesMax` at most, if that is a KiB or more.
+  /// Uses at most `bytesMax`, with a minimum of 1 KiB.
   ///
-  /// @param now PD's timestamp, roughly
+  /// @param now an approximate current PD timestamp
   LatestTimestamps(long bytesMax, long now) {
     this.rows = Math.clamp(bytesMax / ROW_BYTES, ROWS_MIN, ROWS_MAX);
     this.words = new AtomicLongArray(rows * ROW);
     this.begin = Timestamps.isAfter(now, TIME / 2) ? now - TIME / 2 : 0;
   }
 
-  /// The key has a record of that time.
+  /// Records `timestamp` for the key.
   synchronized void add(Key key, long timestamp) {
     long hash = hash(key);
     int row = row(hash);
@@ -65,7 +64,7 @@ final class LatestTimestamps {
     }
   }
 
-  /// The latest timestamp of the key, or a later one; 0 if it has none.
+  /// An upper bound on the key's latest timestamp; 0 if it has none.
   long of(Key key) {
     long hash = hash(key);
     int row = row(hash);
@@ -89,7 +88,7 @@ final class LatestTimestamps {
     return (int) (((hash >>> Integer.SIZE) * rows) >>> Integer.SIZE) * ROW;
   }
 
-  /// Of bits that do not choose the row.
+  /// Uses hash bits that do not select the row.
   private static long tag(long hash) {
     return (hash << (TIME_BITS - 24)) & ~TIME;
   }
@@ -98,7 +97,7 @@ final class LatestTimestamps {
     return entry != 0 && (entry & ~TIME) == tag(hash);
   }
 
-  /// Never too early: what lies outside counts as the next that does not.
+  /// Converts to an offset that never reads back lower; out-of-range values saturate.
   private long time(long timestamp) {
     if (!Timestamps.isAfter(timestamp, begin)) {
       return 1;

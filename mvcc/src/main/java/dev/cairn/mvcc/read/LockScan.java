@@ -11,17 +11,17 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Walks over the locks of a range.
+/// Scans the locks in a range.
 public final class LockScan {
   private LockScan() {}
 
-  /// Takes locks in the order of their keys.
+  /// Receives locks in key order.
   public interface Sink {
-    /// Takes one; false ends the walk.
+    /// Returns false to stop the scan.
     boolean take(Key key, Lock lock);
   }
 
-  /// Gives all locks that `reads` have in `range` to `sink`.
+  /// Passes every lock in `range` to `sink`.
   public static void run(Reads reads, KeyRange range, Sink sink) {
     try (var cursor = TxnCursor.locks(reads, range)) {
       boolean more = cursor.seekToFirst();
@@ -43,9 +43,9 @@ public final class LockScan {
     }
   }
 
-  /// The first `most` locks of a range that are `wanted`, in the order of their keys.
+  /// Returns the first `limit` locks in a range that match `filter`, in key order.
   ///
-  /// @param inMemory those that the engine may lack, taken before `reads` are looked at
+  /// @param inMemory in-memory locks, collected before `reads` is accessed
   public static NavigableMap<Key, Lock> first(
       Reads reads, KeyRange range, Map<Key, Lock> inMemory, Predicate<Lock> wanted, int most) {
     var found = new TreeMap<Key, Lock>();

@@ -8,47 +8,43 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Which keys may have a lock in the engine. Most keys that are read or written have none, and
-/// looking for it there takes longer than all else that a store does for a small commit before it
-/// writes.
+/// Tracks which keys may have a lock in the engine. Most keys have none, and that lookup would cost
+/// more than everything else a small commit does before it writes.
 ///
-/// Time goes in rounds. It is noted in which round a lock last came into the engine, whoever leads
-/// its Region. Now and then somebody looks through all locks ([Look]), and notes those that he
-/// finds as if they had just come. So a key that was noted in no later round than the one before
-/// the look has no lock any more.
+/// Time is divided into rounds. Each key records the round in which a lock on it was last written,
+/// on leaders and followers alike. A periodic scan of all locks ([Look]) records the keys it finds
+/// again. A key last recorded before the scan's round therefore has no lock.
 ///
-/// A lock is noted before it can be read. A round is therefore over only when all that was noted in
-/// it has reached the engine; until then no look counts.
+/// A lock is recorded before it becomes readable, so a round ends only when all its writes have
+/// reached the engine; until then scans are ignored.
 ///
-/// One for each store; thread-safe.
+/// One per store; thread-safe.
 public final class LockedKeys {
   private final long bytesMax;
 
-  /// Puts under way that began in an even round, and in an odd one.
+  /// Counts of in-flight puts that began in even and in odd rounds.
   private final List<AtomicLong> underWay = List.of(new AtomicLong(), new AtomicLong());
 
   private volatile long round = 1;
 
-  /// Keys that were noted in this round or earlier have no lock; 0 if that is not known.
+  /// Keys last recorded in this round or earlier have no lock; 0 if unknown.
   private volatile long cleared;
 
   private volatile boolean hears;
 
-  /// Rounds take the place of timestamps. Made when the first lock comes.
+  /// Stores rounds as its timestamps. Allocated on the first lock.
   private volatile @Nullable LatestTimestamps noted;
 
-  /// Knows nothing yet, and never will if nobody tells it of locks.
+  /// Rules out no key until it has listeners and scans.
   ///
-  /// @param bytesMax what the table may take: eight bytes for each key that was locked lately,
-  ///   roughly
+  /// @param bytesMax table size limit; about eight bytes per recently locked key
   public LockedKeys(long bytesMax) {
     this.bytesMax = bytesMax;
   }
 
-  /// To be told of all that comes into the family `lock` of the engine, from a moment on that comes
-  /// before any question.
+  /// Returns listeners for every put to the `lock` column family. Register them before any query.
   ///
-  /// @param key what the engine's keys mean
+  /// @param key converts an engine key to a stored key
   public Supplier<PutListener> listeners(Function<byte[], Key> key) {
     hears = true;
     return () -> new Puts(key, enter());
@@ -104,10 +100,10 @@ public final class LockedKeys {
     return table;
   }
 
-  /// Whether the engine may have a lock on the key. False: nobody could have read one during this
-  /// call. Says nothing of snapshots that were taken before.
+  /// Whether the engine may have a lock on the key. False means that none was readable during this
+  /// call; it says nothing about earlier snapshots.
   public boolean mayBe(Key key) {
-    // Before the table: a look notes what it finds there, and only then clears the rest.
+    // Read before the table: a scan records its keys first and advances this afterwards.
     long over = cleared;
     if (over == 0) {
       return true;
@@ -116,14 +112,13 @@ public final class LockedKeys {
     return table != null && table.of(key) > over;
   }
 
-  /// A look through all locks in the engine, which must not begin to read before this. One at a
-  /// time.
+  /// Begins a scan of all locks. Call it before reading the engine, and run one scan at a time.
   public Look look() {
     long now = round;
     return new Look(hears && underWay(now - 1).get() == 0 ? now : 0);
   }
 
-  /// A look that has begun.
+  /// A lock scan in progress.
   public final class Look {
     private final long during;
 
@@ -131,14 +126,14 @@ public final class LockedKeys {
       this.during = during;
     }
 
-    /// There is a lock on that key.
+    /// Records a lock found by the scan.
     public void finds(Key key) {
       if (during != 0) {
         note(key);
       }
     }
 
-    /// There are no others.
+    /// Marks the scan complete.
     public void end() {
       if (during != 0) {
         cleared = during - 1;

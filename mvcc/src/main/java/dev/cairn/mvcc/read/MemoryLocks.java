@@ -16,31 +16,31 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// What readers and those who choose their own commit timestamp know of each other.
+/// Holds max_ts and the in-memory lock table, which order reads against async commit and 1PC.
 ///
-/// Who commits without asking PD must commit later than any reader has looked who did not see the
-/// locks. Both sides speak first and look then, so that at least one of them notices the other:
+/// A transaction that commits without asking PD must commit above the ts of every read that missed
+/// its locks. Each side publishes before it checks, so at least one sees the other:
 ///
-/// | a reader | an asynchronous commit |
-/// |---|---|
-/// | raises the newest timestamp that was read | puts its locks here |
-/// | looks at the locks here, then at the engine | takes a later timestamp than any that was read |
+/// | step | read | async commit or 1PC |
+/// |---|---|---|
+/// | 1 | updates max_ts | adds its locks to the table |
+/// | 2 | checks the table, then the engine | picks a min_commit_ts above max_ts |
 ///
-/// Its locks stay here until they can be seen in the engine. One for each store; thread-safe.
+/// Locks stay in the table until the write is visible in the engine. One per store; thread-safe.
 public final class MemoryLocks {
   private static final int FIRST_MAX = 4;
 
   private final LockedKeys inEngine;
   private final AtomicLong newestRead = new AtomicLong();
 
-  /// The first locks of each command: most commands have no more, and a hash table costs them
-  /// least. It never gets smaller, though, and who reads a range walks over all of it.
+  /// The first few locks of each command. Most commands have no more, and a hash table is cheapest
+  /// for them; but it never shrinks, and range reads iterate over all of it.
   private final ConcurrentHashMap<Key, Entry> first = new ConcurrentHashMap<>();
 
-  /// The other locks of large commands.
+  /// The remaining locks of large commands.
   private final ConcurrentSkipListMap<Key, Entry> more = new ConcurrentSkipListMap<>();
 
-  /// A lock that is being made, then is there.
+  /// Holds a lock; readers block while it is being built.
   private static final class Entry {
     private @Nullable Lock lock;
 
@@ -56,50 +56,48 @@ public final class MemoryLocks {
     }
   }
 
-  /// Nothing was read yet, and nobody tells of the engine's locks.
+  /// Without a lock filter: every lock lookup goes to the engine.
   public MemoryLocks() {
     this(new LockedKeys(0));
   }
 
-  /// Nothing was read yet.
   public MemoryLocks(LockedKeys inEngine) {
     this.inEngine = inEngine;
   }
 
-  /// Which keys need not be looked up in the engine.
+  /// The filter that rules out lock lookups in the engine.
   public LockedKeys inEngine() {
     return inEngine;
   }
 
-  /// Somebody reads at `timestamp`, from now on. Who wants the newest, whatever it is, does not
-  /// count: nobody could commit after that.
+  /// Raises max_ts to `timestamp`. A read of the latest version is ignored, since nothing could
+  /// commit above its ts.
   public void raise(long timestamp) {
     if (Timestamps.isMoment(timestamp) && Timestamps.isAfter(timestamp, newestRead.get())) {
       newestRead.accumulateAndGet(timestamp, Timestamps::later);
     }
   }
 
-  /// Somebody is going to read a snapshot at `timestamp`: makes that known, and gives the locks on
-  /// the keys of `range` that the snapshot may lack. To be called before it is taken, for a lock
-  /// leaves here as soon as it is in the engine.
+  /// Updates max_ts and returns the in-memory locks in `range`. Call it before taking the snapshot,
+  /// because a lock leaves the table as soon as it is in the engine.
   public NavigableMap<Key, Lock> before(long timestamp, KeyRange range) {
     raise(timestamp);
     return in(range);
   }
 
-  /// The newest timestamp at which anybody read.
+  /// The highest read timestamp so far.
   public long newestRead() {
     return newestRead.get();
   }
 
-  /// The lock on `key` that is not in the engine yet, or null.
+  /// The in-memory lock on `key`, or null.
   public @Nullable Lock at(Key key) {
     var early = first.get(key);
     var entry = early == null ? more.get(key) : early;
     return entry == null ? null : entry.get();
   }
 
-  /// Those on the keys of a range.
+  /// The in-memory locks in a range.
   public NavigableMap<Key, Lock> in(KeyRange range) {
     var found = new TreeMap<Key, Lock>();
     if (!first.isEmpty()) {
@@ -117,20 +115,19 @@ public final class MemoryLocks {
     return found;
   }
 
-  /// For the locks of one command.
+  /// Creates a guard for the locks of one command.
   public Holding hold() {
     return new Holding();
   }
 
-  /// Locks that one command has put here, until it is closed. For one thread at a time, which has
-  /// the latches of their keys.
+  /// Keeps one command's locks in the table until closed. Used by one thread at a time, which holds
+  /// the keys' latches.
   public final class Holding implements AutoCloseable {
     private final List<Key> keys = new ArrayList<>();
 
     private Holding() {}
 
-    /// Puts a lock here, which `lock` makes of the earliest timestamp at which its transaction may
-    /// be committed: later than any at which the key was read, and than `floor`.
+    /// Adds a lock, which `lock` builds from a min_commit_ts above both max_ts and `floor`.
     public Lock put(Key key, long floor, LongFunction<Lock> lock) {
       var entry = new Entry();
       synchronized (entry) {
@@ -142,7 +139,7 @@ public final class MemoryLocks {
       }
     }
 
-    /// The locks are in the engine, or will never be.
+    /// Removes the locks, once they are in the engine or the write has failed.
     @Override
     public void close() {
       for (int i = 0; i < keys.size(); i++) {
@@ -151,7 +148,7 @@ public final class MemoryLocks {
       keys.clear();
     }
 
-    /// Where the command's lock of that number is.
+    /// The map that holds the command's nth lock.
     private ConcurrentMap<Key, Entry> at(int number) {
       return number < FIRST_MAX ? first : more;
     }

@@ -5,35 +5,34 @@ import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.mvcc.record.Timestamps;
 import org.jspecify.annotations.Nullable;
 
-/// Where the newest commit or rollback of a key is. Who reads the key finds it there, instead of
-/// looking for it in one file after the other, and who writes it need not look for conflicts that
-/// cannot be there.
+/// Caches the ts of each key's latest write record. Reads use it for a point lookup instead of a
+/// seek through every file, and writes use it to skip conflict checks.
 ///
-/// It is told of all records that come into this store's engine, whoever leads their Regions, and
-/// keeps the latest timestamp of each key, or a later one. It answers nothing until
-/// [EarlierRecords] has added the records from before the start, which may have any timestamp.
+/// It is notified of every write record that enters the engine, on leaders and followers alike, and
+/// keeps an upper bound per key. It reports nothing until [EarlierRecords] has loaded the records
+/// from before startup, which may have any timestamp.
 ///
-/// One for each store; thread-safe.
+/// One per store; thread-safe.
 public final class NewestRecords {
   private final long started;
   private final long bytesMax;
 
-  /// Taken when the first record comes: many a store has no transactions.
+  /// Allocated on the first record, since many stores have no transactions.
   private volatile @Nullable LatestTimestamps latest;
 
   private volatile boolean knowsEarlier;
 
-  /// Knows nothing yet.
+  /// Creates an empty cache.
   ///
-  /// @param now PD's timestamp, give or take a year: the machine's clock will do
-  /// @param bytesMax what the table may take: eight bytes for each key, roughly
+  /// @param now PD's timestamp to within a year; the local clock is good enough
+  /// @param bytesMax table size limit; about eight bytes per key
   public NewestRecords(long now, long bytesMax) {
     this.started = now;
     this.bytesMax = bytesMax;
   }
 
-  /// A record at this key of the family `write` is about to be in the engine. To be told of each,
-  /// before anybody can read it, from a moment on that comes before any question.
+  /// Records a key of the `write` column family. Must be called for every put before it becomes
+  /// readable, starting before any query.
   public void comes(byte[] version) {
     if (version.length >= Long.BYTES) {
       long timestamp = StoredKeys.timestamp(version);
@@ -43,7 +42,7 @@ public final class NewestRecords {
     }
   }
 
-  /// All records have been told of that were there before the first one came.
+  /// Marks the records from before startup as loaded.
   void knowsEarlier() {
     knowsEarlier = true;
   }
@@ -62,15 +61,14 @@ public final class NewestRecords {
     return known == null ? 0 : known.of(key);
   }
 
-  /// Where the newest record of a key is if it is anywhere: all that could be read of the key
-  /// before this call are at that timestamp or earlier. 0 if that is not known.
+  /// An upper bound on the ts of the key's records readable before this call, or 0 if unknown.
   public long newest(Key key) {
-    // The flag first: the table is complete only from then on.
+    // Read the flag first: the table is complete only once it is set.
     return knowsEarlier ? latest(key) : 0;
   }
 
-  /// Whether all records of a key that could be read before this call are older than `timestamp`.
-  /// False also if that is not known.
+  /// Whether all records of the key readable before this call are older than `timestamp`; false if
+  /// unknown.
   public boolean areOlder(Key key, long timestamp) {
     return knowsEarlier && Timestamps.isAfter(timestamp, latest(key));
   }

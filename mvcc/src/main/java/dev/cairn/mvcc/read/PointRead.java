@@ -10,11 +10,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Reads single keys. For one thread; to be closed.
+/// Reads single keys at a timestamp. Not thread-safe; must be closed.
 ///
-/// Of one key it needs no snapshot: the lock is looked at before the versions, and what is
-/// committed between the two is committed later than `at`. Of several it does, for it looks at the
-/// versions of all as they were at one moment.
+/// One key needs no snapshot: the lock is checked before the versions, and anything committed in
+/// between has a commit ts above the read ts. Several keys need a snapshot for a consistent view.
 public final class PointRead implements AutoCloseable {
   private static final byte[] NO_BYTES = {};
 
@@ -26,7 +25,7 @@ public final class PointRead implements AutoCloseable {
   private final boolean keysOnly;
   private final boolean isFrozen;
 
-  /// For one key: reads `reads` at `at`; makes that known first.
+  /// For one key, without a snapshot. Updates max_ts first.
   public PointRead(Reads reads, MemoryLocks memory, NewestRecords newest, ReadAt at) {
     memory.raise(at.timestamp());
     this.versions = new Versions(reads);
@@ -38,8 +37,8 @@ public final class PointRead implements AutoCloseable {
     this.isFrozen = false;
   }
 
-  /// For any number of keys. `inMemory` are the locks that [MemoryLocks#before] gave before
-  /// `snapshot` was taken; with `keysOnly` all values are empty.
+  /// For any number of keys. `memoryLocks` comes from [MemoryLocks#before], called before
+  /// `snapshot` was taken. With `keysOnly` all values are empty.
   public PointRead(
       Snapshot snapshot,
       NavigableMap<Key, Lock> inMemory,
@@ -49,14 +48,13 @@ public final class PointRead implements AutoCloseable {
     this.versions = new Versions(snapshot);
     this.newest = newest;
     this.inMemory = inMemory::get;
-    // A lock that has gone since is in the snapshot.
+    // The snapshot may hold a lock that has since been removed.
     this.mayBeInEngine = _ -> true;
     this.at = at;
     this.keysOnly = keysOnly;
     this.isFrozen = true;
   }
 
-  /// What is at `key`.
   public Found get(Key key) {
     if (!isFrozen) {
       versions.lookAnew();
@@ -88,7 +86,7 @@ public final class PointRead implements AutoCloseable {
         : Found.Nothing.INSTANCE;
   }
 
-  /// What the reader sees, if it is the key's newest record and known to be that.
+  /// The visible version, if the cache locates it as the key's latest record; otherwise null.
   private @Nullable Version newestChange(Key key) {
     long place = newest.newest(key);
     if (place == 0 || Timestamps.isAfter(place, at.timestamp())) {
@@ -102,7 +100,7 @@ public final class PointRead implements AutoCloseable {
         : null;
   }
 
-  /// What a lock makes of the answer, null if nothing.
+  /// The result that a lock determines, or null if the read ignores it.
   @Nullable Found locked(Key key, Lock lock) {
     return switch (at.past(key, lock)) {
       case FREE -> null;

@@ -13,14 +13,14 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the keys of a range in order, up or down, from one snapshot. For one thread.
+/// Scans a range of one snapshot, forward or backward. Not thread-safe.
 ///
-/// Upwards it walks over the commit records once and merges the locks in; downwards, where the
-/// newest version of a key comes last, it looks each key up.
+/// A forward scan makes one pass over the write records and merges in the locks. A backward scan
+/// meets a key's newest version last, so it does a point get per key.
 public final class RangeRead {
   private static final byte[] NO_BYTES = {};
 
-  /// So many records of one key are walked over before the next key is looked up.
+  /// The number of one key's records to step over before seeking to the next key.
   private static final int WALKED_MAX = 8;
 
   private final Snapshot snapshot;
@@ -30,14 +30,14 @@ public final class RangeRead {
   private final ReadAt at;
   private final boolean keysOnly;
 
-  /// Takes what is found, in order; false ends the reading. [Found.Nothing] is left out.
+  /// Receives results in order, except [Found.Nothing].
   public interface Sink {
-    /// Takes one key.
+    /// Returns false to stop the scan.
     boolean take(Key key, Found found);
   }
 
-  /// A reader of `range`. `inMemory` are the locks that [MemoryLocks#before] gave before `snapshot`
-  /// was taken; with `keysOnly` all values are empty.
+  /// `memoryLocks` comes from [MemoryLocks#before], called before `snapshot` was taken. With
+  /// `keysOnly` all values are empty.
   public RangeRead(
       Snapshot snapshot,
       KeyRange range,
@@ -53,7 +53,6 @@ public final class RangeRead {
     this.keysOnly = keysOnly;
   }
 
-  /// From the first key on.
   public void up(Sink sink) {
     try (var commits = TxnCursor.commits(snapshot, range);
         var locks = new Locks(new TreeMap<>(inMemory));
@@ -81,7 +80,7 @@ public final class RangeRead {
     }
   }
 
-  /// What a reader sees of the key on whose newest record the cursor is.
+  /// Reads the key; the cursor must be on its newest record.
   private Found newest(Cursor commits, Key key) {
     var version = Versions.version(commits, key);
     if (version != null
@@ -100,7 +99,7 @@ public final class RangeRead {
     return value != null ? value : Versions.longValue(snapshot, key, version.record().startTs());
   }
 
-  /// Goes on to the next key.
+  /// Moves the cursor to the next key.
   private static boolean leave(Cursor commits, Key key) {
     for (int walked = 0; walked < WALKED_MAX; walked++) {
       if (!commits.valid()) {
@@ -116,7 +115,6 @@ public final class RangeRead {
     return commits.seek(Key.of(StoredKeys.version(key, 0)).next().bytes());
   }
 
-  /// From the last key down.
   public void down(Sink sink) {
     try (var commits = TxnCursor.commits(snapshot, range);
         var locks = TxnCursor.locks(snapshot, range);
@@ -151,8 +149,7 @@ public final class RangeRead {
     return one.compareTo(other) > 0 ? one : other;
   }
 
-  /// The locks of the range, those in memory among them: of two on one key the latter, which is
-  /// newer.
+  /// Merges engine and in-memory locks. For the same key the in-memory lock is newer and wins.
   private final class Locks implements AutoCloseable {
     private final NavigableMap<Key, Lock> held;
     private final Cursor stored;
@@ -175,7 +172,7 @@ public final class RangeRead {
       return storedKey == null || first.compareTo(storedKey) < 0 ? first : storedKey;
     }
 
-    /// Its lock; goes on to the one after it.
+    /// Returns the next lock and advances.
     Lock next() {
       Key key = key();
       Map.Entry<Key, Lock> first =
@@ -187,7 +184,7 @@ public final class RangeRead {
         storedKey = more ? Key.of(stored.key()) : null;
       }
       if (lock == null) {
-        throw new IllegalStateException("no lock is left");
+        throw new IllegalStateException("lock cursor is exhausted");
       }
       return lock;
     }

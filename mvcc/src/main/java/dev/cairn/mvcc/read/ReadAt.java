@@ -6,50 +6,49 @@ import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.mvcc.record.Timestamps;
 import java.util.Set;
 
-/// The moment that a request reads, and how it treats transactions that are under way.
+/// A read's timestamp, isolation level and knowledge of other transactions.
 ///
-/// @param timestamp of the moment; [Timestamps#MAX] for whatever is newest
-/// @param resolved start timestamps of transactions that the client knows to be committed later, or
-///   never: their locks are not in its way
-/// @param committed those of transactions that it knows to be committed before: their locks count
-///   as done
+/// @param timestamp the read ts; [Timestamps#MAX] reads the latest version
+/// @param resolved start ts of transactions known to commit later or never; their locks are
+///   bypassed
+/// @param committed start ts of transactions known to be committed by the read ts; their locks are
+///   read as committed
 public record ReadAt(long timestamp, Isolation isolation, Set<Long> resolved, Set<Long> committed) {
   public ReadAt {
     resolved = Set.copyOf(resolved);
     committed = Set.copyOf(committed);
   }
 
-  /// How much of other transactions a reader sees.
+  /// The isolation level.
   public enum Isolation {
-    /// All that was committed until its timestamp; it waits for what may yet be.
+    /// Snapshot isolation: blocked by locks that may commit at or before the read ts.
     SNAPSHOT,
-    /// What is committed; locks do not matter.
+    /// Read committed: ignores locks.
     READ_COMMITTED,
-    /// The same, refused if anything newer than its timestamp is there or may come.
+    /// `RcCheckTs`: fails if a version newer than the read ts exists or is pending.
     READ_COMMITTED_CHECKED
   }
 
-  /// What a lock means to a reader.
+  /// The effect of a lock on a read.
   public enum Passage {
-    /// Nothing.
+    /// The lock is ignored.
     FREE,
-    /// The reader cannot know what to see until the transaction is decided.
+    /// The lock must be resolved first.
     BLOCKED,
-    /// What the transaction wrote is to be seen.
+    /// The lock's write is visible.
     DONE
   }
 
-  /// A reader of snapshots who knows nothing of other transactions.
+  /// A snapshot isolation read with no resolved or committed locks.
   public static ReadAt snapshot(long timestamp) {
     return new ReadAt(timestamp, Isolation.SNAPSHOT, Set.of(), Set.of());
   }
 
-  /// Whether locks matter at all.
   public boolean mindsLocks() {
     return isolation != Isolation.READ_COMMITTED;
   }
 
-  /// What the lock on `key` means.
+  /// Decides how the lock on `key` affects this read.
   public Passage past(Key key, Lock lock) {
     boolean changesNothing = lock.isPessimistic() || lock.kind() == Lock.Kind.LOCK;
     boolean isChecked = isolation == Isolation.READ_COMMITTED_CHECKED;
@@ -68,7 +67,8 @@ public record ReadAt(long timestamp, Isolation isolation, Set<Long> resolved, Se
     return isPassed && !isChecked ? Passage.FREE : Passage.BLOCKED;
   }
 
-  /// Who wants the newest value of the key that decides a transaction sees that it is not decided.
+  /// A read of the latest version may skip a primary lock, which proves that a 2PC transaction is
+  /// uncommitted.
   private boolean isUndecidedPrimary(Key key, Lock lock) {
     return timestamp == Timestamps.MAX
         && !lock.isAsyncCommit()

@@ -23,7 +23,7 @@ public final class TxnCursor implements Cursor {
     return new TxnCursor(reads.cursor(ColumnFamily.LOCK, range), 0);
   }
 
-  /// Over the commit records in `range`.
+  /// Over the write records in `range`.
   public static Cursor commits(Reads reads, KeyRange range) {
     return new TxnCursor(reads.cursor(ColumnFamily.WRITE, range), Long.BYTES);
   }

@@ -3,17 +3,16 @@ package dev.cairn.mvcc.read;
 import dev.cairn.mvcc.record.CommitRecord;
 import dev.cairn.mvcc.record.Lock;
 
-/// A commit record and when it was committed.
+/// A write record with its commit ts.
 ///
-/// @param commitTs 0 if it is about to be
+/// @param commitTs 0 if not yet committed
 public record Version(long commitTs, CommitRecord record) {
-  /// What a lock will leave, without its value.
+  /// The version that a lock would commit, without its value.
   static Version toCome(Lock lock) {
     var kind = lock.kind() == Lock.Kind.DELETE ? CommitRecord.Kind.DELETE : CommitRecord.Kind.PUT;
     return new Version(0, CommitRecord.of(kind, lock.startTs(), null));
   }
 
-  /// Whether it left a value.
   public boolean isPut() {
     return record.kind() == CommitRecord.Kind.PUT;
   }

@@ -14,10 +14,10 @@ import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.mvcc.record.Timestamps;
 import org.jspecify.annotations.Nullable;
 
-/// Locks and versions of single keys, as a view of the engine has them. For one thread; to be
-/// closed. Everything here throws [RecordException] where a record cannot be read.
+/// Reads the locks, write records and values of single keys from the engine. Throws
+/// [RecordException] on a corrupt record. Not thread-safe; must be closed.
 public final class Versions implements AutoCloseable {
-  /// A record further away than this is looked up, a nearer one walked to.
+  /// Seeks to a record further away than this, and steps to a nearer one.
   private static final int WALKED_MAX = 8;
 
   private static final byte[] NO_BYTES = {};
@@ -25,7 +25,7 @@ public final class Versions implements AutoCloseable {
   private final Reads reads;
   private @Nullable Cursor commits;
 
-  /// Over `reads`, which stay the caller's.
+  /// Does not take ownership of `reads`.
   public Versions(Reads reads) {
     this.reads = reads;
   }
@@ -36,14 +36,13 @@ public final class Versions implements AutoCloseable {
     return found == null ? null : Lock.decode(key, found);
   }
 
-  /// The newest commit record of a key that is not newer than `timestamp`, whatever it says; or
-  /// null.
+  /// The key's newest write record of any kind at or before `timestamp`, or null.
   public @Nullable Version newest(Key key, long timestamp) {
     var cursor = commits();
     return cursor.seek(StoredKeys.version(key, timestamp)) ? version(cursor, key) : null;
   }
 
-  /// The commit record of a key at exactly that timestamp, or null.
+  /// The key's write record at exactly `timestamp`, or null.
   @Nullable Version at(Key key, long timestamp) {
     byte[] place = StoredKeys.version(key, timestamp);
     byte[] found = reads.get(ColumnFamily.WRITE, place);
@@ -59,19 +58,19 @@ public final class Versions implements AutoCloseable {
     return cursor;
   }
 
-  /// Sees from now on what has been committed since the first look.
+  /// Drops the cursor, so that later reads see newer commits.
   void lookAnew() {
     close();
     commits = null;
   }
 
-  /// The one behind that which [#newest] or this gave last for the same key, or null.
+  /// The key's next older record after the one last returned by [#newest] or this method, or null.
   public @Nullable Version older(Key key) {
     var cursor = commits;
     return cursor != null && cursor.next() ? version(cursor, key) : null;
   }
 
-  /// What the cursor is on, if it belongs to the key.
+  /// The version under the cursor, or null if it belongs to another key.
   static @Nullable Version version(Cursor cursor, Key key) {
     byte[] place = cursor.key();
     return StoredKeys.isVersionOf(place, key)
@@ -79,16 +78,16 @@ public final class Versions implements AutoCloseable {
         : null;
   }
 
-  /// The newest put or delete of a key that a reader at `timestamp` sees, or null.
+  /// The newest put or delete visible at `timestamp`, or null.
   public @Nullable Version change(Key key, long timestamp) {
     var newest = newest(key, timestamp);
     return newest == null ? null : change(commits(), newest, key, timestamp);
   }
 
-  /// The same, where the cursor is on `from`, which is any version of the key.
+  /// The same, with the cursor on `from`, which may be any version of the key.
   static @Nullable Version change(Cursor cursor, Version from, Key key, long timestamp) {
-    // A record that tells where the last change is forbids to take an older one for it: the right
-    // one was removed then, as garbage.
+    // Never return a change older than a record's last-change ts: if that change is missing, GC has
+    // deleted it.
     long oldest = 0;
     int walked = 0;
     Version version = from;
@@ -116,7 +115,7 @@ public final class Versions implements AutoCloseable {
     return null;
   }
 
-  /// What a record that changes nothing shall say of the last change, if it comes after `newest`.
+  /// The last change to store in a lock-only record written after `newest`.
   public LastChange lastChange(Key key, @Nullable Version newest) {
     if (newest == null) {
       return LastChange.NONE;
@@ -127,19 +126,19 @@ public final class Versions implements AutoCloseable {
     if (!newest.record().lastChange().equals(LastChange.UNKNOWN)) {
       return newest.record().lastChange().further();
     }
-    // Rollbacks do not know.
+    // Rollback records have no last change.
     var change = change(key, newest.commitTs());
     return change == null ? LastChange.NONE : new LastChange(change.commitTs(), 2);
   }
 
-  /// The value that a put left.
+  /// The value of a committed put.
   public byte[] value(Key key, CommitRecord put) {
     byte[] value = put.shortValue();
     return value != null ? value : longValue(reads, key, put.startTs());
   }
 
-  /// What a transaction that is under way has written at a key so far: nothing in it if the key is
-  /// to go, null if the transaction changes nothing there.
+  /// The transaction's own uncommitted write to a key: its value, empty for a delete, or null if
+  /// none.
   public byte @Nullable [] written(Key key, long startTs) {
     var lock = lock(key);
     if (lock == null || lock.startTs() != startTs) {
@@ -152,18 +151,18 @@ public final class Versions implements AutoCloseable {
     };
   }
 
-  /// The value that a transaction which began at `startTs` keeps outside of its records.
+  /// Loads the value written at `startTs` from the `default` column family.
   static byte[] longValue(Reads reads, Key key, long startTs) {
     byte[] value = reads.get(ColumnFamily.DEFAULT, StoredKeys.version(key, startTs));
     if (value == null) {
       throw new RecordException(
-          "key %s has a record of a value written at %s, but no such value"
+          "value of key %s with start_ts %s is missing from the default column family"
               .formatted(Printable.marked(key.bytes()), Long.toUnsignedString(startTs)));
     }
     return value;
   }
 
-  /// The value that a lock is about to put.
+  /// The value of a prewritten put.
   byte[] value(Key key, Lock put) {
     byte[] value = put.shortValue();
     return value != null ? value : longValue(reads, key, put.startTs());

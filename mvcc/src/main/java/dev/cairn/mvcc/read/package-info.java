@@ -1,15 +1,14 @@
-/// What a reader at one timestamp sees. [dev.cairn.mvcc.read.Versions] walks the versions of a key,
-/// [dev.cairn.mvcc.read.ReadAt] says which locks are in the way, [dev.cairn.mvcc.read.PointRead]
-/// and [dev.cairn.mvcc.read.RangeRead] put the two together.
+/// MVCC reads. [dev.cairn.mvcc.read.Versions] reads a key's versions, [dev.cairn.mvcc.read.ReadAt]
+/// decides which locks block a read, and [dev.cairn.mvcc.read.PointRead] and
+/// [dev.cairn.mvcc.read.RangeRead] combine the two.
 ///
-/// [dev.cairn.mvcc.read.NewestRecords] spares them the search for a key's newest version, also for
-/// what was there before the store started once [dev.cairn.mvcc.read.EarlierRecords] is done;
-/// [dev.cairn.mvcc.read.LockedKeys] the look for a lock where there is none.
+/// [dev.cairn.mvcc.read.NewestRecords], loaded by [dev.cairn.mvcc.read.EarlierRecords], avoids the
+/// seek for a key's latest version. [dev.cairn.mvcc.read.LockedKeys] avoids lock lookups for
+/// unlocked keys.
 ///
-/// The order matters. A reader raises the newest timestamp that was read
-/// ([dev.cairn.mvcc.read.MemoryLocks]), looks at the locks in memory, and only then at the engine;
-/// there at the lock of a key before its versions. Whoever commits meanwhile does so at a later
-/// timestamp than the reader's.
+/// Order matters. A read updates max_ts ([dev.cairn.mvcc.read.MemoryLocks]), checks the in-memory
+/// locks, then the engine's lock, and only then the versions. Anything that commits meanwhile gets
+/// a commit ts above the read ts.
 @NullMarked
 package dev.cairn.mvcc.read;
 

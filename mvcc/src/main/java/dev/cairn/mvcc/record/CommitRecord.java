@@ -2,30 +2,28 @@ package dev.cairn.mvcc.record;
 
 import org.jspecify.annotations.Nullable;
 
-/// What became of a transaction at one key: a record of the family `write`, at the timestamp of the
-/// commit, or at the start timestamp if it was rolled back.
+/// A write record: a transaction's outcome on one key. It is stored in the `write` column family at
+/// the commit ts, or at the start ts for a rollback.
 ///
 /// ```
-/// record = kind(1)                        'P' put, 'D' delete, 'L' only locked, 'R' rolled back
+/// record = kind(1)                        'P' put, 'D' delete, 'L' lock only, 'R' rollback
 ///          start timestamp                varint
-///          ['v' length(1) value]          the value, if it is short; 'p' in a rollback: protected
-///          ['R']                          a rollback at the same timestamp has no record of its own
-///          ['F' fence(8)]                 see below
+///          ['v' length(1) value]          short value; 'p' in a rollback: protected
+///          ['R']                          overlapped rollback at the same timestamp
+///          ['F' fence(8)]                 GC fence, see below
 ///          ['l' timestamp(8) varint]      see [LastChange]
-///          ['S' varint]                   where the transaction came from
+///          ['S' varint]                   transaction source
 /// ```
 ///
-/// The fence of a record that was changed after its commit, to note a rollback: the commit of the
-/// next newer version of the key, 0 if there was none. Garbage collection may have removed both
-/// that one and this one on some replica before the change came; a reader of a later moment than
-/// the fence that finds this record in front takes it for removed.
+/// A record rewritten to mark an overlapped rollback gets a GC fence: the commit ts of the key's
+/// next newer version, or 0. On some replica GC may have deleted both versions before the rewrite.
+/// A read at or after the fence that finds this record as the newest treats it as deleted.
 ///
-/// @param startTs when the transaction began
-/// @param shortValue null if it lies in `default`, or if there is none
-/// @param overlapsRollback whether another transaction was rolled back that began at this commit
-/// @param fence null if the record was not changed
-/// @param source set by clients that copy from cluster to cluster
-@SuppressWarnings("ArrayRecordComponent") // read once, from the engine into an answer
+/// @param shortValue null if the value is in `default` or there is none
+/// @param overlapsRollback whether a transaction whose start ts is this commit ts was rolled back
+/// @param fence null if the record was not rewritten
+/// @param source set by cross-cluster replication clients
+@SuppressWarnings("ArrayRecordComponent") // read once, from the engine into a response
 public record CommitRecord(
     Kind kind,
     long startTs,
@@ -34,12 +32,12 @@ public record CommitRecord(
     @Nullable Long fence,
     LastChange lastChange,
     long source) {
-  /// The longest value, in bytes, that lies in locks and commit records.
+  /// The longest value, in bytes, that is inlined in locks and write records.
   public static final int SHORT_VALUE_MAX = 255;
 
   private static final byte[] PROTECTED = {'p'};
 
-  /// What was done.
+  /// The write type.
   public enum Kind {
     PUT('P'),
     DELETE('D'),
@@ -52,23 +50,23 @@ public record CommitRecord(
       this.code = (byte) code;
     }
 
-    /// Whether a reader finds something else than before.
+    /// Whether it changes the key's value.
     public boolean isChange() {
       return this == PUT || this == DELETE;
     }
   }
 
-  /// A commit, or a rollback, of a transaction that began at `startTs`.
+  /// A record without optional fields other than the value.
   public static CommitRecord of(Kind kind, long startTs, byte @Nullable [] shortValue) {
     return new CommitRecord(kind, startTs, shortValue, false, null, LastChange.UNKNOWN, 0);
   }
 
-  /// A rollback. One that is protected stays until it is garbage; others give way to newer ones.
+  /// A rollback record. A protected one stays until GC; others may be collapsed by newer ones.
   public static CommitRecord rollback(long startTs, boolean isProtected) {
     return of(Kind.ROLLBACK, startTs, isProtected ? PROTECTED : null);
   }
 
-  /// Whether this is a rollback that must stay.
+  /// Whether this is a protected rollback.
   public boolean isProtected() {
     return kind == Kind.ROLLBACK
         && shortValue != null
@@ -76,27 +74,24 @@ public record CommitRecord(
         && shortValue[0] == PROTECTED[0];
   }
 
-  /// The same, noting that a transaction that began at this commit was rolled back.
+  /// A copy marked with an overlapped rollback.
   public CommitRecord overlappingRollback(@Nullable Long newFence) {
     return new CommitRecord(kind, startTs, shortValue, true, newFence, lastChange, source);
   }
 
-  /// The same with what is known of the change before.
   public CommitRecord after(LastChange change) {
     return new CommitRecord(kind, startTs, shortValue, overlapsRollback, fence, change, source);
   }
 
-  /// The same from that source.
   public CommitRecord from(long origin) {
     return new CommitRecord(kind, startTs, shortValue, overlapsRollback, fence, lastChange, origin);
   }
 
-  /// Whether a reader at `timestamp`, to whom this is the newest version, may trust it.
+  /// Whether the GC fence lets a read at `timestamp` use this record as the newest version.
   public boolean holdsAt(long timestamp) {
     return fence == null || fence == 0 || Timestamps.isAfter(fence, timestamp);
   }
 
-  /// Encodes it.
   public byte[] encode() {
     var out = new RecordOutput(32 + (shortValue == null ? 0 : shortValue.length));
     out.putByte(kind.code).putVarint(startTs);
@@ -118,9 +113,9 @@ public record CommitRecord(
     return out.toArray();
   }
 
-  /// Reads what stands at `version` in the family `write`. Throws [RecordException].
+  /// Decodes the record stored under the key `version`. Throws [RecordException].
   public static CommitRecord decode(byte[] version, byte[] bytes) {
-    var in = new RecordInput("commit record", version, bytes);
+    var in = new RecordInput("write record", version, bytes);
     var kind = kind(in);
     long startTs = in.varint();
     byte[] shortValue = null;

@@ -1,23 +1,22 @@
 package dev.cairn.mvcc.record;
 
-/// Where the newest put or delete before a record that changes nothing is, so that readers need not
-/// walk over many of those.
+/// Points from a lock-only record to the newest put or delete before it, so that reads can skip
+/// long runs of such records.
 ///
-/// @param timestamp when it was committed; 0 if there is none, or if it is not known
-/// @param versions how many records it lies behind, roughly; 0 if it is not known
+/// @param timestamp its commit ts; 0 if there is none or it is unknown
+/// @param versions the approximate number of records back to it; 0 if unknown
 public record LastChange(long timestamp, long versions) {
-  /// Nobody has looked.
   public static final LastChange UNKNOWN = new LastChange(0, 0);
 
-  /// There is none.
+  /// The key has no earlier put or delete.
   public static final LastChange NONE = new LastChange(0, 1);
 
-  /// Whether it is known that nothing was changed before.
+  /// Whether the key is known to have no earlier put or delete.
   public boolean isNone() {
     return timestamp == 0 && versions > 0;
   }
 
-  /// The same, seen from one record further on.
+  /// The same change, as seen from the next newer record.
   public LastChange further() {
     return timestamp == 0 ? this : new LastChange(timestamp, versions + 1);
   }

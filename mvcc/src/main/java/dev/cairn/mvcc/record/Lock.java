@@ -5,29 +5,28 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a transaction that is under way has put on a key: a record of the family `lock`.
+/// An uncommitted transaction's lock on a key, stored in the `lock` column family.
 ///
 /// ```
 /// record = kind(1)                   'P' put, 'D' delete, 'L' lock only, 'S' pessimistic
 ///          primary                   compact bytes
-///          start timestamp, ttl      varints; the ttl in ms, left out in very old ones
-///          ['v' length(1) value]     the value to come, if it is short
+///          start timestamp, ttl      varints; ttl in ms, absent in very old locks
+///          ['v' length(1) value]     short value
 ///          ['f' timestamp(8)]        for_update_ts: the transaction is pessimistic
-///          ['t' number(8)]           how many keys the transaction has
-///          ['c' timestamp(8)]        min_commit_ts: it will not be committed before that
-///          ['a' count compact{n}]    secondaries: the transaction is committed as soon as all its
-///                                    locks are there (async commit); only the primary names them
-///          ['r' count timestamp(8){n}]  transactions that began then were rolled back here
+///          ['t' number(8)]           the transaction's key count
+///          ['c' timestamp(8)]        min_commit_ts
+///          ['a' count compact{n}]    async commit; only the primary lists the secondaries
+///          ['r' count timestamp(8){n}]  start ts of transactions rolled back on this key
 ///          ['l' timestamp(8) varint] see [LastChange]
-///          ['s' varint]              where the transaction came from
-///          ['F']                     locked although the key had changed
-///          ['g' number(8)]           which of several writes of one large transaction this is
+///          ['s' varint]              transaction source
+///          ['F']                     locked with conflict
+///          ['g' number(8)]           flush generation of a pipelined transaction
 /// compact bytes = length as a signed varint, the bytes
 /// ```
 ///
-/// @param primary the client's form of the key that decides for all others
-/// @param secondaries client's forms; null if the commit is not asynchronous
-@SuppressWarnings("ArrayRecordComponent") // read once, from the engine into an answer
+/// @param primary the primary key, as a client key
+/// @param secondaries client keys; null unless the transaction uses async commit
+@SuppressWarnings("ArrayRecordComponent") // read once, from the engine into a response
 public record Lock(
     Kind kind,
     Key primary,
@@ -49,7 +48,7 @@ public record Lock(
     rollbacks = List.copyOf(rollbacks);
   }
 
-  /// What the transaction means to do.
+  /// The lock type.
   public enum Kind {
     PUT('P'),
     DELETE('D'),
@@ -63,12 +62,11 @@ public record Lock(
     }
   }
 
-  /// A lock to be filled in.
   public static Builder of(Kind kind, Key primary, long startTs) {
     return new Builder(kind, primary, startTs);
   }
 
-  /// Whether it only keeps others away.
+  /// Whether this is a pessimistic lock, which carries no write.
   public boolean isPessimistic() {
     return kind == Kind.PESSIMISTIC;
   }
@@ -78,27 +76,24 @@ public record Lock(
     return forUpdateTs != 0;
   }
 
-  /// Whether the transaction is committed once all its locks are there.
   public boolean isAsyncCommit() {
     return secondaries != null;
   }
 
-  /// Whether the value to come lies in `default`.
+  /// Whether the value is in the `default` column family.
   public boolean hasLongValue() {
     return kind == Kind.PUT && shortValue == null;
   }
 
-  /// Whether nobody has kept it alive until `timestamp`, going by the time of day in both.
+  /// Whether the TTL has expired by the physical time of `timestamp`.
   public boolean hasExpiredBy(long timestamp) {
     return Timestamps.millis(startTs) + ttlMillis < Timestamps.millis(timestamp);
   }
 
-  /// The same, to be changed.
   public Builder toBuilder() {
     return new Builder(this);
   }
 
-  /// Encodes it.
   public byte[] encode() {
     var out = new RecordOutput(64 + (shortValue == null ? 0 : shortValue.length));
     out.putByte(kind.code).putCompact(primary.bytes()).putVarint(startTs).putVarint(ttlMillis);
@@ -135,7 +130,7 @@ public record Lock(
     }
   }
 
-  /// Reads the lock of a stored key. Throws [RecordException].
+  /// Decodes the lock of a stored key. Throws [RecordException].
   public static Lock decode(Key key, byte[] bytes) {
     var in = new RecordInput("lock", key.bytes(), bytes);
     var kind = kind(in);
@@ -186,7 +181,7 @@ public record Lock(
     return timestamps;
   }
 
-  /// A lock that is being made. For one thread.
+  /// Builds a [Lock]. Not thread-safe.
   public static final class Builder {
     private final Kind kind;
     private final Key primary;
@@ -224,73 +219,61 @@ public record Lock(
       generation = lock.generation;
     }
 
-    /// See [Lock].
     public Builder ttlMillis(long millis) {
       ttlMillis = millis;
       return this;
     }
 
-    /// See [Lock].
     public Builder shortValue(byte @Nullable [] value) {
       shortValue = value;
       return this;
     }
 
-    /// See [Lock].
     public Builder forUpdateTs(long timestamp) {
       forUpdateTs = timestamp;
       return this;
     }
 
-    /// See [Lock].
     public Builder txnSize(long keys) {
       txnSize = keys;
       return this;
     }
 
-    /// See [Lock].
     public Builder minCommitTs(long timestamp) {
       minCommitTs = timestamp;
       return this;
     }
 
-    /// See [Lock].
     public Builder secondaries(@Nullable List<Key> keys) {
       secondaries = keys;
       return this;
     }
 
-    /// See [Lock].
     public Builder rollbacks(List<Long> timestamps) {
       rollbacks = timestamps;
       return this;
     }
 
-    /// See [Lock].
     public Builder lastChange(LastChange change) {
       lastChange = change;
       return this;
     }
 
-    /// See [Lock].
     public Builder source(long origin) {
       source = origin;
       return this;
     }
 
-    /// See [Lock].
     public Builder lockedWithConflict(boolean had) {
       lockedWithConflict = had;
       return this;
     }
 
-    /// See [Lock].
     public Builder generation(long number) {
       generation = number;
       return this;
     }
 
-    /// The lock.
     public Lock build() {
       return new Lock(
           kind,

@@ -1,16 +1,15 @@
 package dev.cairn.mvcc.record;
 
-/// A record in the engine cannot be read. The request that met it is refused; the record stays as
-/// it is, because what cannot be read may still be somebody's.
+/// Thrown for a corrupt lock or write record. The request fails and the record is left unchanged,
+/// since it may still belong to a transaction.
 public final class RecordException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /// `message` names the record's place.
+  /// `message` must name the record's key.
   public RecordException(String message) {
     super(message);
   }
 
-  /// The same with its cause.
   public RecordException(String message, Throwable cause) {
     super(message, cause);
   }

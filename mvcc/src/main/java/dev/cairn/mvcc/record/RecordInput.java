@@ -4,7 +4,7 @@ import dev.cairn.base.bytes.Printable;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/// Reads what [RecordOutput] wrote, and names the record if it is not that.
+/// Decodes the output of [RecordOutput]. Errors name the record's key.
 final class RecordInput {
   private final String what;
   private final byte[] place;
@@ -42,7 +42,7 @@ final class RecordInput {
         return value;
       }
     }
-    throw wrong("has a number of more than 64 bits");
+    throw wrong("has a varint of more than 64 bits");
   }
 
   byte[] shortBytes() {
@@ -52,7 +52,7 @@ final class RecordInput {
   byte[] compactBytes() {
     long doubled = varint();
     if ((doubled & 1) != 0 || doubled >>> 1 > bytes.length) {
-      throw wrong("is cut short");
+      throw wrong("is truncated");
     }
     return array((int) (doubled >>> 1));
   }
@@ -65,12 +65,12 @@ final class RecordInput {
 
   private void need(int more) {
     if (bytes.length - at < more) {
-      throw wrong("is cut short");
+      throw wrong("is truncated");
     }
   }
 
   RecordException unknown(byte part) {
-    return wrong("has a part '" + (char) part + "' that this version does not know");
+    return wrong("has an unknown tag '" + (char) part + "'");
   }
 
   private RecordException wrong(String why) {

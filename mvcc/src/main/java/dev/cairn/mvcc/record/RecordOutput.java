@@ -3,8 +3,8 @@ package dev.cairn.mvcc.record;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/// Writes a record: numbers of fixed length are big-endian, varints have seven bits a byte, the
-/// lowest first.
+/// Encodes a record. Fixed-length numbers are big-endian; varints have seven bits per byte, lowest
+/// first.
 final class RecordOutput {
   private static final int VARINT_MAX = 10;
 
@@ -45,12 +45,12 @@ final class RecordOutput {
     return this;
   }
 
-  /// At most 255 bytes, with their number before them.
+  /// Writes up to 255 bytes with a one-byte length prefix.
   RecordOutput putShort(byte[] value) {
     return putByte(value.length).putAll(value);
   }
 
-  /// Any number of bytes, with it before them as a signed varint.
+  /// Writes bytes with a signed varint length prefix.
   RecordOutput putCompact(byte[] value) {
     return putVarint((long) value.length << 1).putAll(value);
   }

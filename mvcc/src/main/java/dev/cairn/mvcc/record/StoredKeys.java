@@ -6,7 +6,7 @@ import dev.cairn.base.bytes.Printable;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/// Keys of transactions as the engine has them.
+/// Encodes and decodes transactional keys for the engine.
 ///
 /// ```
 /// stored key = the client's key, memory-comparable
@@ -20,13 +20,14 @@ public final class StoredKeys {
     return Key.of(MemComparable.encode(clientKey));
   }
 
-  /// The client's key. Throws [RecordException] if `stored` is no stored key.
+  /// Decodes a stored key. Throws [RecordException] if it is malformed.
   public static byte[] clientKey(Key stored) {
     try {
       return MemComparable.decode(stored.bytes());
     } catch (IllegalArgumentException wrong) {
       throw new RecordException(
-          "key " + Printable.marked(stored.bytes()) + " is not one of a transaction", wrong);
+          "key " + Printable.marked(stored.bytes()) + " is not in the transactional encoding",
+          wrong);
     }
   }
 

@@ -1,17 +1,17 @@
 package dev.cairn.mvcc.record;
 
-/// Timestamps as PD gives them out: milliseconds since 1970 in the upper 46 bits, a counter in the
-/// lower 18. They are unsigned: compare them here. 0 is none.
+/// Operations on PD timestamps: Unix milliseconds in the upper 46 bits and a logical counter in the
+/// lower 18. They are unsigned, so compare them with these methods. 0 means none.
 public final class Timestamps {
-  /// Later than all others: who reads at it wants the newest.
+  /// The greatest timestamp; a read at it gets the latest version.
   public static final long MAX = -1L;
 
   private static final int COUNTER_BITS = 18;
 
   private Timestamps() {}
 
-  /// Whether it is a moment. Who wants the newest, whatever it is, says so by the highest number
-  /// that is, or, as clients in Java do, by the highest that has a sign.
+  /// Whether this is a real timestamp, not a request for the latest version: the unsigned maximum,
+  /// or the signed maximum that Java clients send.
   public static boolean isMoment(long timestamp) {
     return timestamp != MAX && timestamp != Long.MAX_VALUE;
   }

@@ -1,15 +1,15 @@
-/// What transactions leave in the engine, and where: the layout of TiKV, so that tools that read
-/// its families read these.
+/// The on-disk format of transactional data. It matches TiKV's, so tools that read TiKV's column
+/// families can read these.
 ///
-/// | family | key | value |
+/// | column family | key | value |
 /// |---|---|---|
 /// | `lock` | stored key | [dev.cairn.mvcc.record.Lock] |
-/// | `write` | stored key, commit timestamp | [dev.cairn.mvcc.record.CommitRecord] |
-/// | `default` | stored key, start timestamp | a value too long for the other two |
+/// | `write` | stored key, commit ts | [dev.cairn.mvcc.record.CommitRecord] |
+/// | `default` | stored key, start ts | a value too long to inline |
 ///
-/// A *stored key* is the client's key in memory-comparable form
-/// ([dev.cairn.mvcc.record.StoredKeys]); Regions are bounded by such keys. Everywhere in this
-/// module a [dev.cairn.base.bytes.Key] is a stored key unless it says otherwise.
+/// A *stored key* is the client's key in memcomparable form ([dev.cairn.mvcc.record.StoredKeys]);
+/// Region boundaries are stored keys. In this module a [dev.cairn.base.bytes.Key] is a stored key
+/// unless stated otherwise.
 @NullMarked
 package dev.cairn.mvcc.record;
 

@@ -13,15 +13,14 @@ import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.LockInfo;
 import org.jspecify.annotations.Nullable;
 
-/// Makes a reader at another replica one of those that a commit without PD reckons with (see
-/// [MemoryLocks]): from now on nobody here commits as early as it reads; and who may be about to,
-/// has a lock in memory, which the reader's replica cannot have.
+/// Checks in-memory locks on the leader for a replica read (see [MemoryLocks]). It updates max_ts,
+/// so that later async commits and 1PC commit above the read ts, and reports any blocking in-memory
+/// lock, which the replica cannot see.
 ///
 /// Thread-safe.
 public final class CommitGuard implements ReadGuard {
   private final MemoryLocks memory;
 
-  /// For the store that keeps its locks in `memory`.
   public CommitGuard(MemoryLocks memory) {
     this.memory = memory;
   }
@@ -54,12 +53,12 @@ public final class CommitGuard implements ReadGuard {
     return new KeyRange(start, isShorter ? one.end() : other.end());
   }
 
-  /// What the reader's client is told of an obstacle.
+  /// Converts the serialized lock from the leader to a key error for the client.
   public static KeyError explain(byte[] obstacle) {
     try {
       return KeyError.newBuilder().setLocked(LockInfo.parseFrom(obstacle)).build();
     } catch (InvalidProtocolBufferException foreign) {
-      throw new IllegalArgumentException("the leader's store names no lock", foreign);
+      throw new IllegalArgumentException("invalid LockInfo in read index response", foreign);
     }
   }
 }

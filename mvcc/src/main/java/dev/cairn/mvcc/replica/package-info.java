@@ -1,5 +1,4 @@
-/// What a leader's store has to say before another replica is read:
-/// [dev.cairn.mvcc.replica.CommitGuard].
+/// The leader's lock check for replica reads: [dev.cairn.mvcc.replica.CommitGuard].
 @NullMarked
 package dev.cairn.mvcc.replica;
 

@@ -28,49 +28,46 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps the *resolved timestamps* of the Regions that a store leads, each the greatest one up to
-/// which nothing will be committed any more there, and the earliest of them, the store's.
+/// Advances the resolved ts of each Region that this store leads: the greatest ts at or below which
+/// nothing more will commit. The store's resolved ts is their minimum.
 ///
-/// That is a fresh timestamp from PD, or the earliest start of a transaction that has left a lock,
-/// for that one may be committed any moment later. The order is that of readers (see
-/// [dev.cairn.mvcc.read]): everybody is told that somebody reads at the fresh timestamp, then the
-/// locks in memory are looked at, then those in the engine. Locks that are put afterwards are those
-/// of later commits.
+/// It is the lower of a new PD timestamp and the smallest start ts of any lock. The order is that
+/// of a read (see [dev.cairn.mvcc.read]): update max_ts to the new timestamp, check the in-memory
+/// locks, then scan the engine's. Locks written afterwards commit later.
 ///
-/// All locks of the store are looked through each time, in one go: there is one for each key that
-/// is being written, and usually none besides. Those of Regions that others lead do not count, but
-/// [dev.cairn.mvcc.read.LockedKeys] hears of them as well.
+/// Each round scans all locks of the store in one pass; usually only keys being written have one.
+/// Locks in Regions led elsewhere do not count, but are reported to
+/// [dev.cairn.mvcc.read.LockedKeys].
 ///
-/// Nobody is asked whether this store still leads a Region, so the numbers can be ahead of one that
-/// has just changed its leader. The store's is there to choose a timestamp by; whether a Region can
-/// be read as of its own, who hears it has to find out.
+/// Leadership is not confirmed here, so the values may be too high just after a leader change. The
+/// store's value is only a hint for choosing a timestamp, and the receiver of a Region's value must
+/// confirm leadership before serving reads at it.
 ///
-/// A store that nobody has used for transactions says nothing.
+/// A store without transactional data reports nothing.
 ///
-/// Thread: its loop, except [#start], [#close] and [#timestamp].
+/// Runs on its loop, except [#start], [#close] and [#timestamp].
 public final class ResolvedWatch implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ResolvedWatch.class);
 
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-  /// Where there are very many locks, it looks for no more than such a part of the time: each look
-  /// keeps a core busy.
+  /// The pause after a scan is at least this multiple of its duration, which limits CPU use when
+  /// there are many locks.
   private static final int REST_FACTOR = 50;
 
   private final Parts parts;
   private final AtomicLong resolved = new AtomicLong();
   private boolean isUnreadable;
 
-  /// What it watches.
+  /// The advancer's dependencies.
   ///
-  /// @param led the Regions that are led here, as they are at each call
-  /// @param memory shared with all who read and write
-  /// @param pessimistic those of Regions that others lead by now are cleared away
-  /// @param timestamps PD's, a new one for each call
-  /// @param regions hears after each look of all Regions that were looked at
-  /// @param report hears of each new timestamp of the store
-  /// @param clock tells how long a look takes
-  /// @param loop its own, closed with it
+  /// @param led returns the Regions that this store currently leads
+  /// @param memory shared with all reads and writes
+  /// @param pessimistic cleared of Regions that this store no longer leads
+  /// @param timestamps gets a new timestamp from PD on each call
+  /// @param regions receives every scanned Region's resolved ts after each round
+  /// @param report receives each new resolved ts of the store
+  /// @param loop owned and closed by the advancer
   public record Parts(
       Supplier<List<RegionView>> led,
       MemoryLocks memory,
@@ -81,17 +78,16 @@ public final class ResolvedWatch implements AutoCloseable {
       Clock clock,
       Loop loop) {}
 
-  /// Does nothing yet.
   public ResolvedWatch(Parts parts) {
     this.parts = parts;
   }
 
-  /// Looks for the first time after a second, and then once a second.
+  /// Schedules a round every second, starting in one second.
   public void start() {
     parts.loop().schedule(INTERVAL, this::ask);
   }
 
-  /// The store's resolved timestamp, 0 before it is known. It only grows.
+  /// The store's resolved ts, or 0 if not yet known. It never decreases.
   public long timestamp() {
     return resolved.get();
   }
@@ -136,13 +132,13 @@ public final class ResolvedWatch implements AutoCloseable {
       if (!isUnreadable) {
         log.atWarn()
             .setCause(unreadable)
-            .log("The resolved timestamp stands still for a lock that cannot be read");
+            .log("corrupt lock record; resolved ts cannot advance until it is repaired");
       }
       isUnreadable = true;
     }
   }
 
-  /// Any view reads the whole store.
+  /// The reads of any view cover the whole store.
   private static boolean hasTransactions(Reads reads) {
     try (var commits = reads.cursor(ColumnFamily.WRITE, KeyRange.ALL);
         var locks = reads.cursor(ColumnFamily.LOCK, KeyRange.ALL)) {
@@ -154,7 +150,7 @@ public final class ResolvedWatch implements AutoCloseable {
     var earliest = new HashMap<RegionView, Long>();
     var byStart = new TreeMap<Key, RegionView>();
     led.forEach(view -> {
-      // Old values of a Region in a flashback come back at a later moment than that.
+      // A flashback in progress commits after its start ts.
       long flashback = view.region().flashback();
       earliest.put(view, flashback == 0 ? fresh : earlier(fresh, flashback));
       byStart.put(view.region().range().start(), view);
@@ -185,8 +181,8 @@ public final class ResolvedWatch implements AutoCloseable {
         : null;
   }
 
-  /// A pessimistic lock says nothing of when the transaction will be committed: that is chosen when
-  /// it is replaced.
+  /// Pessimistic locks do not hold back the resolved ts: the commit ts is chosen after prewrite
+  /// replaces them.
   private static void count(
       Lock lock, @Nullable RegionView holder, Map<RegionView, Long> earliest) {
     if (holder != null && !lock.isPessimistic()) {

@@ -1,4 +1,4 @@
-/// Up to which moment the past is over: [dev.cairn.mvcc.resolved.ResolvedWatch].
+/// Resolved ts tracking: [dev.cairn.mvcc.resolved.ResolvedWatch].
 @NullMarked
 package dev.cairn.mvcc.resolved;
 

@@ -44,7 +44,7 @@ final class WaitGraphTest {
     assertThat(waits(2, 4)).isEmpty();
     assertThat(waits(4, 5)).isEmpty();
     assertThat(waits(5, 1)).isEqualTo("5→1 1→2 2→4 4→5");
-    // It does not wait, so there is no circle.
+    // The rejected edge was not added, so there is no cycle.
     assertThat(waits(3, 5)).isEmpty();
     assertThat(waits(4, 1)).isEqualTo("4→1 1→2 2→4");
   }

@@ -41,7 +41,7 @@ final class GarbageSweepTest {
     region.close();
   }
 
-  /// Lets a round begin and rest until it is over; answers how often it rested.
+  /// Runs one round to its end and returns the number of pauses.
   private int round() {
     assertThat(loop.letTimePass()).isEqualTo(INTERVAL);
     int rests = 0;

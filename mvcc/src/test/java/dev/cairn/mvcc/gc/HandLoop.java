@@ -4,14 +4,13 @@ import dev.cairn.base.env.Loop;
 import java.time.Duration;
 import java.util.ArrayDeque;
 
-/// A loop that a test turns by hand. One task at most waits for time to pass.
+/// A loop that the test advances manually. It holds at most one delayed task.
 public final class HandLoop implements Loop {
   private final ArrayDeque<Runnable> ready = new ArrayDeque<>();
   private final ArrayDeque<Runnable> later = new ArrayDeque<>();
   private Duration delay = Duration.ZERO;
 
-  /// Runs what waits for time to pass, then everything that comes of it but what waits again.
-  /// Answers how long it had waited.
+  /// Runs the delayed task and all tasks that become ready, and returns its delay.
   public Duration letTimePass() {
     var waited = delay;
     ready.add(later.remove());
@@ -19,19 +18,19 @@ public final class HandLoop implements Loop {
     return waited;
   }
 
-  /// Runs everything but what waits for time to pass.
+  /// Runs all tasks except the delayed one.
   public void runReady() {
     while (!ready.isEmpty()) {
       ready.remove().run();
     }
   }
 
-  /// How long the task that waits has to.
+  /// The delay of the scheduled task.
   public Duration delay() {
     return delay;
   }
 
-  /// Whether a task waits for time to pass.
+  /// Whether a delayed task is scheduled.
   public boolean isWaiting() {
     return !later.isEmpty();
   }

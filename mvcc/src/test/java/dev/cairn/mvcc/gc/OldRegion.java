@@ -32,7 +32,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A Region in memory with old versions. Transactions here commit a moment after they began.
+/// An in-memory Region with old versions. Its transactions commit just after their start ts.
 final class OldRegion implements RegionView, ReplicatedKv, AutoCloseable {
   private static final String LONG = "long ".repeat(100);
 
@@ -51,7 +51,7 @@ final class OldRegion implements RegionView, ReplicatedKv, AutoCloseable {
     put(key, commitTs, CommitRecord.of(kind('P'), commitTs - 1, Key.of(value).bytes()));
   }
 
-  /// One whose value lies by itself.
+  /// Puts a value too long to inline.
   void putLong(String key, long commitTs) {
     write(
         ColumnFamily.DEFAULT,
@@ -114,7 +114,7 @@ final class OldRegion implements RegionView, ReplicatedKv, AutoCloseable {
     return count;
   }
 
-  /// What a reader at that time finds, or null.
+  /// The value visible at that timestamp, or null.
   @Nullable String read(String name, long timestamp) {
     var key = stored(name);
     var found = new ArrayList<String>();
@@ -132,12 +132,12 @@ final class OldRegion implements RegionView, ReplicatedKv, AutoCloseable {
     return found.isEmpty() ? null : found.getFirst();
   }
 
-  /// How many changes each write had.
+  /// The number of mutations in each write.
   List<Integer> batches() {
     return batches;
   }
 
-  /// How often somebody asked for leave to read.
+  /// The number of confirmed reads requested.
   int grants() {
     return grants;
   }

@@ -14,7 +14,7 @@ import dev.cairn.mvcc.record.Timestamps;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// A store that starts with what it had before.
+/// Loading the cache when a store starts with existing data.
 final class EarlierRecordsTest {
   private static final long STARTED = Timestamps.ofMillis(1_800_000_000_000L);
   private static final int KEYS = 5_000;
@@ -78,7 +78,7 @@ final class EarlierRecordsTest {
     assertThat(newest.newest(key(8))).isEqualTo(STARTED + 5);
   }
 
-  /// Such as one whose client made up its own small timestamps.
+  /// For example from a client that invents small timestamps.
   @Test
   void afterOneOfLongAgoThoseOfTodayAreKnown() {
     put(0, 5);

@@ -16,8 +16,8 @@ final class LatestTimestampsTest {
     return Key.of("key %06d".formatted(number).getBytes(StandardCharsets.UTF_8));
   }
 
-  /// How many of the keys from `from` to `to`, each of which was last given that many after now,
-  /// are told as they are.
+  /// Counts the keys from `from` to `to` for which the table returns exactly now plus the key's
+  /// number.
   private static int exact(LatestTimestamps table, int from, int to) {
     int exact = 0;
     for (int i = from; i < to; i++) {
@@ -26,7 +26,7 @@ final class LatestTimestampsTest {
     return exact;
   }
 
-  /// In whatever order they come, and however many there are.
+  /// Holds for any order and any number of keys.
   @Test
   void noTimestampIsLaterThanWhatIsTold() {
     var random = new Random(7);

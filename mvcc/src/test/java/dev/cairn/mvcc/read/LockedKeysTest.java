@@ -15,7 +15,7 @@ class LockedKeysTest {
   private final LockedKeys locked = new LockedKeys(1 << 10);
   private final Supplier<PutListener> engine = locked.listeners(Key::of);
 
-  /// Looks through an engine that has these locks.
+  /// Scans an engine that has these locks.
   private void look(Key... there) {
     var look = locked.look();
     List.of(there).forEach(look::finds);

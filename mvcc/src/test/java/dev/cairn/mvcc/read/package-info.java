@@ -1,4 +1,4 @@
-/// Tests of what readers find their versions by.
+/// Tests of the caches and filters that speed up reads.
 @NullMarked
 package dev.cairn.mvcc.read;
 

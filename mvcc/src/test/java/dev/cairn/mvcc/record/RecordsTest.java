@@ -9,7 +9,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Bytes as TiKV writes them, taken from its encoders field by field.
+/// Checks the encodings against TiKV's, derived field by field from its encoders.
 final class RecordsTest {
   private static final Key KEY = StoredKeys.of(text("k"));
 
@@ -94,7 +94,7 @@ final class RecordsTest {
               () -> CommitRecord.decode(StoredKeys.version(KEY, 2), HexFormat.of().parseHex(bytes)))
           .as(bytes)
           .isInstanceOf(RecordException.class)
-          .hasMessageContaining("commit record at ‹k");
+          .hasMessageContaining("write record at ‹k");
     }
     for (String bytes : List.of("", "480100", "50ff", "50047001", "5002700101ff")) {
       assertThatThrownBy(() -> Lock.decode(KEY, HexFormat.of().parseHex(bytes)))

@@ -13,7 +13,7 @@ import dev.cairn.mvcc.record.StoredKeys;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// At the leader of what lies between `b` and `m`.
+/// Runs on the leader of the Region from `b` to `m`.
 final class CommitGuardTest {
   private static final Region REGION =
       new Region(1, new KeyRange(stored("b"), stored("m")), new Epoch(1, 1), List.of());

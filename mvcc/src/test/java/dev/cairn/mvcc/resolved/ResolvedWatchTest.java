@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// On a store that leads what lies below `m`, and `t` and what follows it.
+/// Runs on a store that leads the keys below `m` and from `t` on.
 final class ResolvedWatchTest {
   private final Engine engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.UNWALLED);
   private final MemoryLocks memory = new MemoryLocks();
