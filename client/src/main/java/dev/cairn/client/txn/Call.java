@@ -9,16 +9,14 @@ import kvproto.kvrpcpb.Context;
 import kvproto.tracepb.RemoteParentSpan;
 import kvproto.tracepb.TraceContext;
 
-/// A request as OpenTelemetry sees it: a span, child of the one that the calling thread is in. The
-/// store adds its own below it.
-///
-/// @param span ends with this
+/// The OpenTelemetry span of one RPC, a child of the calling thread's current span. The store adds
+/// its own spans below it.
 record Call(Span span) implements AutoCloseable {
   static Call begin(Tracer tracer, String method) {
     return new Call(tracer.spanBuilder(method).setSpanKind(SpanKind.CLIENT).startSpan());
   }
 
-  /// Tells the store whose child it works for, if anybody will hear of it.
+  /// Adds the trace context to a request if the span is sampled.
   Context.Builder mark(Context.Builder context) {
     var own = span.getSpanContext();
     if (own.isSampled()) {

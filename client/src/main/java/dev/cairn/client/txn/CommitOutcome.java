@@ -1,13 +1,13 @@
 package dev.cairn.client.txn;
 
-/// How a transaction ended.
+/// The outcome of a commit.
 public sealed interface CommitOutcome {
-  /// All that it wrote is there, for whoever reads at `commitTs` or later.
+  /// All writes are visible to reads at or after `commitTs`.
   record Committed(long commitTs) implements CommitOutcome {}
 
-  /// Nothing that it wrote is there or ever will be: it can be tried again from its beginning.
+  /// No write is or will become visible; the transaction can be retried from the start.
   record RolledBack(String why) implements CommitOutcome {}
 
-  /// The cluster did not say in time. All of it will be there, or nothing.
+  /// The outcome could not be determined in time. Either all writes take effect or none do.
   record Unknown(String why) implements CommitOutcome {}
 }

@@ -32,16 +32,16 @@ import kvproto.kvrpcpb.PrewriteRequest.PessimisticAction;
 import kvproto.kvrpcpb.PrewriteResponse;
 import org.jspecify.annotations.Nullable;
 
-/// Commits one transaction.
+/// Commits one transaction. Single use.
 ///
-/// | its keys | how | committed when |
+/// | keys | protocol | commit point |
 /// |---|---|---|
-/// | all in one Region | one phase | the prewrite is applied |
-/// | few | asynchronously | all locks are there |
-/// | many | two phases | the primary key is committed, at a timestamp from PD |
+/// | all in one Region | 1PC | the prewrite is applied |
+/// | few | async commit | all locks are written |
+/// | many | 2PC | the primary key is committed, at a timestamp from PD |
 ///
-/// Every request may be sent again if its answer is lost, so only the end of all patience leaves
-/// the outcome open, and that only where somebody may have carried out what decides. Used once.
+/// Every request is retried if its response is lost. The outcome is unknown only if a request that
+/// could have committed the transaction is unanswered when retries end.
 final class Committer {
   private final Regions regions;
   private final LockResolver locks;
@@ -53,7 +53,7 @@ final class Committer {
   private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
   private final AtomicLong commitTs = new AtomicLong();
 
-  /// How many requests that decide may have been carried out without an answer.
+  /// The number of unanswered requests that may have committed the transaction.
   private final AtomicInteger open = new AtomicInteger();
 
   private final AtomicBoolean isSeenTo = new AtomicBoolean();
@@ -63,10 +63,10 @@ final class Committer {
   private volatile boolean isOnePhase;
   private long earliest;
 
-  /// What came of the prewrites that were sent as soon as there was a timestamp.
+  /// The results of the prewrites sent as soon as the start ts arrived.
   private List<Part<PrewriteResponse>> first = List.of();
 
-  /// Why nobody knows what came of them.
+  /// The error that left those results unknown.
   private @Nullable CairnException broken;
 
   Committer(Regions regions, LockResolver locks, TxnConfig config, Pulse pulse, Draft draft) {
@@ -80,21 +80,23 @@ final class Committer {
     this.earliest = draft.startTs() + 1;
   }
 
-  /// Takes a timestamp and prewrites `keys` right then.
+  /// Gets a start ts and immediately prewrites `keys`.
   ///
-  /// @param beginning what commits them if it begins at that timestamp; waits for nothing
+  /// @param beginning creates the committer for a start ts; must not block
   static Committer open(
       Regions regions,
       Collection<ByteString> keys,
       Function<Long, Committer> beginning,
       Deadline deadline) {
-    // Empty once nobody waits for the timestamp any more: what was given up must not begin.
+    // Set to empty once the caller stops waiting, so that a late timestamp cannot start the
+    // transaction.
     var begun = new AtomicReference<@Nullable Optional<Committer>>();
     Function<Long, Asking<PrewriteRequest>> opening =
         timestamp -> {
           var committer = beginning.apply(timestamp);
           if (!begun.compareAndSet(null, Optional.of(committer))) {
-            throw new CairnException(ErrorCode.REQUEST_FAILED, "the transaction was given up");
+            throw new CairnException(
+                ErrorCode.REQUEST_FAILED, "transaction aborted before it got a start_ts");
           }
           return committer::opening;
         };
@@ -102,7 +104,7 @@ final class Committer {
       Consumer<List<PrewriteResponse>> aside =
           answers -> Objects.requireNonNull(begun.get()).ifPresent(one -> one.settle(answers));
       var first = regions.open(keys, Rpc.PREWRITE, opening, aside, deadline);
-      var committer = Invariant.present(begun.get(), "what was begun").orElseThrow();
+      var committer = Invariant.present(begun.get(), "the started committer").orElseThrow();
       first.forEach(part -> committer.count(part.keys(), part.attempt()));
       committer.first = first;
       return committer;
@@ -110,13 +112,13 @@ final class Committer {
       if (begun.compareAndSet(null, Optional.empty())) {
         throw failed;
       }
-      var committer = Invariant.present(begun.get(), "what was begun").orElseThrow();
+      var committer = Invariant.present(begun.get(), "the started committer").orElseThrow();
       committer.breakOff(failed);
       return committer;
     }
   }
 
-  /// Requests may be on their way, or may yet leave.
+  /// Records a failure after which prewrites may be in flight or may still be sent.
   private void breakOff(CairnException why) {
     broken = why;
     open.addAndGet(isAsync || config.onePhase() ? 1 : 0);
@@ -129,7 +131,8 @@ final class Committer {
 
   CommitOutcome run(Deadline deadline) {
     try {
-      // Where the stores choose, they know when their keys were read, and nothing of other keys.
+      // A store's commit ts reflects only reads of its own keys, so linearizability needs a ts from
+      // PD.
       boolean storesChoose = isAsync || config.onePhase();
       boolean asks = storesChoose && config.inOrderOfTime() && !draft.beginsNow();
       if (asks) {
@@ -157,8 +160,8 @@ final class Committer {
     return new Committed(decided);
   }
 
-  /// Sees to the locks of a transaction that is committed by these answers alone, before the caller
-  /// has heard of them.
+  /// Starts committing the locks if these responses alone commit the transaction, before the caller
+  /// wakes up.
   private void settle(List<PrewriteResponse> answers) {
     long latest = 0;
     for (var answer : answers) {
@@ -170,21 +173,21 @@ final class Committer {
     commitLocks(latest);
   }
 
-  /// Once, by whoever comes first: waking another thread for it takes time that the caller need not
-  /// lose.
+  /// Runs once, on whichever thread gets here first, so that the caller usually avoids the cost of
+  /// waking another thread.
   private void commitLocks(long at) {
     if (isSeenTo.compareAndSet(false, true)) {
       regions.later(() -> commit(keys(), at));
     }
   }
 
-  /// Whether it was rolled back because somebody else has written one of its keys since it began,
-  /// or has taken it for abandoned.
+  /// Whether it failed on a write conflict: another transaction wrote one of its keys after the
+  /// start ts, or rolled it back as expired.
   boolean isOvertaken() {
     return isOvertaken;
   }
 
-  /// Whether no answer has come to something that may have committed it.
+  /// Whether an unanswered request may have committed it.
   boolean hasLostAnswers() {
     return open.get() > 0;
   }
@@ -197,7 +200,7 @@ final class Committer {
     return List.copyOf(draft.mutations().keySet());
   }
 
-  /// The keys that have yet to be prewritten.
+  /// The keys still to prewrite.
   private Collection<ByteString> left(Deadline deadline) {
     if (broken != null) {
       throw broken;
@@ -218,13 +221,13 @@ final class Committer {
     return config.onePhase() && keys.size() == draft.mutations().size();
   }
 
-  /// 1 if the prewrite of these keys may be what commits the transaction.
+  /// Returns 1 if prewriting these keys may commit the transaction, otherwise 0.
   private int decisive(List<ByteString> keys) {
     return isInOnePhase(keys) || isAsync ? 1 : 0;
   }
 
   private Next prewrite(Place place, List<ByteString> keys, Deadline deadline) {
-    // Before it is sent, for asking may also end with an exception.
+    // Count it before sending, because sending may throw.
     open.addAndGet(decisive(keys));
     if (failure.get() != null) {
       open.addAndGet(-decisive(keys));
@@ -237,7 +240,7 @@ final class Committer {
     return received(keys, attempt, deadline);
   }
 
-  /// An attempt of which it is known what came is not open any more.
+  /// Uncounts an attempt whose result is known.
   private void count(List<ByteString> keys, Attempt<PrewriteResponse> attempt) {
     if (!(attempt instanceof Attempt.Open<PrewriteResponse>)) {
       open.addAndGet(-decisive(keys));
@@ -266,8 +269,8 @@ final class Committer {
             .setLockTtl(lockMillis)
             .setTxnSize(keys.size())
             .setMinCommitTs(earliest)
-            // A store that was asked for a moment in the future would commit behind that, where
-            // nobody looks yet.
+            // Bounds the commit ts if a read in the future has pushed the store's max_ts, which
+            // would make the commit invisible.
             .setMaxCommitTs(draft.startTs() + (lockMillis << LockResolver.COUNTER_BITS))
             .setForUpdateTs(draft.forUpdateTs())
             .setTryOnePc(inOnePhase)
@@ -312,7 +315,7 @@ final class Committer {
     return Next.DONE;
   }
 
-  /// The second phase: with the primary key the transaction is committed.
+  /// The second phase of 2PC: committing the primary key commits the transaction.
   private CommitOutcome commitPrimary(Deadline deadline) {
     var stored = StoredKeys.of(draft.primary());
     var backoff = regions.backoff();
@@ -320,14 +323,14 @@ final class Committer {
     try {
       long at = regions.timestamp(deadline);
       while (at < commitTs.get()) {
-        // A store that was ready to choose has promised its readers more than PD has given out.
+        // A store returned a min_commit_ts ahead of PD; wait for PD to pass it.
         regions.pause(backoff.next(), deadline);
         at = regions.timestamp(deadline);
       }
       while (true) {
         var place = regions.locate(stored, deadline);
         boolean wasOpen = mayHaveHappened;
-        // Before it is sent, for asking may also end with an exception.
+        // Set before sending, because sending may throw.
         mayHaveHappened = true;
         var attempt = commit(place, List.of(draft.primary()), at, deadline);
         if (attempt instanceof Attempt.Answered<CommitResponse>(var answer)) {
@@ -342,8 +345,8 @@ final class Committer {
                 ? new Unknown(why)
                 : undone(why);
           }
-          // A reader has been promised that nothing is committed so early: neither is what was
-          // sent before.
+          // A reader pushed min_commit_ts above this commit ts, so earlier attempts cannot succeed
+          // either.
           mayHaveHappened = false;
           at = regions.timestamp(deadline);
           continue;
@@ -372,7 +375,7 @@ final class Committer {
         deadline);
   }
 
-  /// Commits keys of a transaction that is committed: whoever reads them finds no lock.
+  /// Commits the remaining locks of a committed transaction, so that readers need not resolve them.
   private void commit(List<ByteString> keys, long at) {
     var deadline = regions.within(config.patience());
     regions.everywhere(

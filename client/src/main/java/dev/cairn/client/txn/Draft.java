@@ -5,13 +5,11 @@ import java.util.NavigableMap;
 import java.util.Set;
 import kvproto.kvrpcpb.Mutation;
 
-/// What a transaction is about to commit.
+/// The mutations and timestamps that a transaction is about to commit.
 ///
-/// @param beginsNow whether `startTs` was taken after somebody wanted it committed
-/// @param mutations by key
-/// @param primary the one of these keys that decides for all
-/// @param locked keys that it has locked pessimistically
-/// @param forUpdateTs the latest timestamp at which it did so; 0 if it never did
+/// @param beginsNow whether `startTs` was obtained after commit was called
+/// @param locked the keys that it has locked pessimistically
+/// @param forUpdateTs the highest ts of its pessimistic locks, or 0
 record Draft(
     long startTs,
     boolean beginsNow,

@@ -3,18 +3,18 @@ package dev.cairn.client.txn;
 import com.google.protobuf.ByteString;
 import java.util.Map;
 
-/// Whether a transaction got the locks that it wanted.
+/// The outcome of acquiring pessimistic locks.
 public sealed interface LockOutcome {
-  /// It has them until it ends.
+  /// The locks are held until the transaction ends.
   ///
-  /// @param values what the keys hold now, which may be newer than what the transaction reads
-  ///   otherwise; those without a value are left out
+  /// @param values the keys' latest values, which may be newer than the transaction's snapshot;
+  ///   keys that do not exist are omitted
   record Locked(Map<ByteString, ByteString> values) implements LockOutcome {
     public Locked {
       values = Map.copyOf(values);
     }
   }
 
-  /// Others have them, or wait for this one: it is best rolled back, so that they can go on.
+  /// Locking failed, for example on a timeout or deadlock. Roll back so that others can proceed.
   record Refused(String why) implements LockOutcome {}
 }

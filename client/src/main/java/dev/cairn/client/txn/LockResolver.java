@@ -14,20 +14,21 @@ import kvproto.kvrpcpb.Op;
 import kvproto.kvrpcpb.PessimisticRollbackRequest;
 import kvproto.kvrpcpb.ResolveLockRequest;
 
-/// Finds out what became of a transaction whose lock is in the way, and carries that out.
+/// Resolves a blocking lock: checks its transaction's status on the primary key, then commits or
+/// rolls back the lock.
 ///
-/// | the primary key says | then |
+/// | primary key status | action |
 /// |---|---|
-/// | committed, or rolled back | so are all others |
-/// | its lock has expired | that very question has rolled it back |
-/// | it commits asynchronously, and has expired | it is committed if all its locks are there |
-/// | it has a lock that names another primary key | a pessimistic one that sent us here is left over |
-/// | it lives | wait; or, for a reader, read past it: it will be committed later than the reader looks |
+/// | committed or rolled back | do the same to the lock |
+/// | lock expired | the status check has rolled it back |
+/// | expired async commit lock | committed if all secondary locks exist |
+/// | lock with another primary | a pessimistic lock that pointed here is stale; release it |
+/// | alive | wait; a reader may bypass it if min_commit_ts was pushed above the read ts |
 final class LockResolver {
-  /// For how long a transaction without a primary lock is given the benefit of the doubt at once.
+  /// How long to wait before checking again for a primary lock that is not there yet.
   private static final Duration SHORTLY = Duration.ofMillis(20);
 
-  /// The lowest bits of a timestamp count, the others are milliseconds.
+  /// The logical bits of a timestamp; the higher bits are milliseconds.
   static final int COUNTER_BITS = 18;
 
   private final Regions regions;
@@ -36,29 +37,29 @@ final class LockResolver {
     this.regions = regions;
   }
 
-  /// What to do about a lock.
+  /// The status of a lock's transaction.
   sealed interface Way {
-    /// The lock is gone, or goes: try again. A reader need not wait for that.
+    /// The transaction has finished and the lock is being removed. A reader need not wait for that.
     ///
-    /// @param commitTs when its transaction was committed, 0 if it was rolled back
+    /// @param commitTs 0 if it was rolled back
     record Decided(long commitTs) implements Way {}
 
-    /// The transaction lives, but will not be committed before the reader's moment.
+    /// The transaction is alive but will commit after the read ts.
     record Passable() implements Way {}
 
-    /// It lives for so long at least.
+    /// The transaction is alive for at least this long.
     record Alive(Duration left) implements Way {}
   }
 
-  /// Deals with a lock that is in somebody's way. For a reader it is taken away on the side: it can
-  /// go on with what it knows now.
+  /// Resolves a lock. For a reader the lock is removed in the background, since the status is
+  /// enough to continue.
   ///
-  /// @param readerTs at which somebody reads, 0 for a writer, who can pass no lock
+  /// @param readerTs the read ts; 0 for a writer, which cannot bypass locks
   Way settle(LockInfo lock, long readerTs, Deadline deadline) {
     long now = regions.timestamp(deadline);
     var way = ask(lock, new Moment(readerTs, now, false), deadline);
     if (way instanceof Way.Alive) {
-      regions.heard("somebody keeps " + Reasons.key(lock.getKey()) + " locked");
+      regions.heard("key " + Reasons.key(lock.getKey()) + " is locked by a running transaction");
     }
     if (way instanceof Way.Decided(var commitTs)) {
       if (readerTs == 0) {
@@ -70,19 +71,19 @@ final class LockResolver {
     return way;
   }
 
-  /// When a question is asked.
+  /// The parameters of a status check.
   ///
-  /// @param forcesPlain whether what looks like an asynchronous commit is known to be none
+  /// @param forcesPlain whether an async commit is known to have fallen back to 2PC
   private record Moment(long readerTs, long now, boolean forcesPlain) {}
 
   private Way ask(LockInfo lock, Moment moment, Deadline deadline) {
     var status = status(lock, moment, deadline);
     if (status.hasError()) {
       boolean isLeftOver = status.getError().hasPrimaryMismatch() && isPessimistic(lock);
-      // Else the primary lock is still on its way.
+      // Otherwise the primary lock has not been written yet.
       return isLeftOver ? new Way.Decided(0) : new Way.Alive(SHORTLY);
     }
-    // Some put locks without any time to live: those are there all the same.
+    // Some clients write locks with TTL 0, so check the lock info too.
     if (status.getLockTtl() == 0 && !status.hasLockInfo()) {
       return new Way.Decided(status.getCommitVersion());
     }
@@ -120,14 +121,14 @@ final class LockResolver {
     return lock.getLockType() == Op.PessimisticLock;
   }
 
-  /// Zero once the lock may be taken away, by the time of day in PD's timestamps.
+  /// The remaining TTL by the physical time of PD timestamps; zero once expired.
   private static Duration left(long startTs, long ttlMillis, long now) {
     long until = (startTs >>> COUNTER_BITS) + ttlMillis + 1;
     return Duration.ofMillis(Math.max(0, until - (now >>> COUNTER_BITS)));
   }
 
-  /// What became of a transaction that commits asynchronously and that nobody keeps alive: if one
-  /// of its locks is missing, that one can never come after this question.
+  /// Decides an expired async commit transaction. A secondary lock that is missing at this check
+  /// can never be written afterwards.
   private Way decide(LockInfo primary, Moment moment, Deadline deadline) {
     var found = new Secondaries(primary.getMinCommitTs());
     regions.everywhere(
@@ -152,13 +153,13 @@ final class LockResolver {
                   Attempt.Open<CheckSecondaryLocksResponse> _ ->
                   Next.AGAIN;
             });
-    // The client had to fall back to two phases: only the primary key counts.
+    // After a fallback to 2PC only the primary key decides.
     return found.isPlain()
         ? ask(primary, new Moment(moment.readerTs(), moment.now(), true), deadline)
         : new Way.Decided(found.commitTs());
   }
 
-  /// What the secondary keys of one transaction say.
+  /// Accumulates the status of one transaction's secondary keys.
   private static final class Secondaries {
     private long commitTs;
     private boolean decided;

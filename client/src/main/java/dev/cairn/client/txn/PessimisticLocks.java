@@ -22,9 +22,9 @@ import kvproto.kvrpcpb.PessimisticLockResponse;
 import kvproto.kvrpcpb.PessimisticRollbackRequest;
 import org.jspecify.annotations.Nullable;
 
-/// The locks that one transaction holds while it goes on. For the transaction's thread.
+/// Acquires and tracks one transaction's pessimistic locks. Used from the transaction's thread.
 final class PessimisticLocks {
-  /// How long a store lets it wait for somebody before it asks again.
+  /// How long a store waits for a conflicting lock before the client retries.
   private static final long WAIT_MILLIS = 1_000;
 
   private final Regions regions;
@@ -33,7 +33,7 @@ final class PessimisticLocks {
   private final long startTs;
   private final Set<ByteString> held = ConcurrentHashMap.newKeySet();
 
-  /// Those that were asked for, whether or not the answer came.
+  /// All keys requested, including those whose response was lost.
   private final Set<ByteString> wanted = ConcurrentHashMap.newKeySet();
 
   private final AtomicLong forUpdateTs = new AtomicLong();
@@ -50,12 +50,12 @@ final class PessimisticLocks {
     return held;
   }
 
-  /// The latest timestamp at which a key was locked, 0 if none was.
+  /// The highest for_update_ts so far, or 0.
   long forUpdateTs() {
     return forUpdateTs.get();
   }
 
-  /// The key that decides for all, null if none is locked.
+  /// The primary key, or null before the first lock request.
   @Nullable ByteString primary() {
     return primary;
   }
@@ -71,7 +71,7 @@ final class PessimisticLocks {
       Visit visit = (place, part) -> lock(place, part, values, refusal, deadline);
       var rest = new LinkedHashSet<>(keys);
       if (!held.contains(first)) {
-        // Others take the transaction for dead if the key that decides for it is not locked.
+        // Lock the primary first: without its lock, others treat the transaction as dead.
         regions.everywhere(List.of(first), deadline, visit);
         rest.remove(first);
       }
@@ -112,8 +112,8 @@ final class PessimisticLocks {
       if (!error.hasConflict() || deadline.expired()) {
         return refused(error, refusal, deadline);
       }
-      // Somebody has changed the key since the timestamp: what is there now is as good. Whoever
-      // paused now would be overtaken by others again and again.
+      // On a write conflict, retry with a new for_update_ts. Backing off would let other writers
+      // starve this one.
       forUpdateTs.accumulateAndGet(regions.timestamp(deadline), Math::max);
     }
   }
@@ -157,7 +157,7 @@ final class PessimisticLocks {
     }
   }
 
-  /// Gives all back, on the side.
+  /// Releases all locks in the background.
   void release(Deadline deadline) {
     if (primary == null) {
       return;

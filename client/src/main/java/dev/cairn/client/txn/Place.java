@@ -7,10 +7,10 @@ import kvproto.kvrpcpb.Context;
 import kvproto.metapb.Peer;
 import kvproto.metapb.Region;
 
-/// A Region as the client knows it, and the peer to ask.
+/// A cached Region and its leader.
 ///
 /// @param range in stored keys
-/// @param leader without a store if nobody is known to lead
+/// @param leader has store id 0 if the leader is unknown
 record Place(Region region, KeyRange range, Peer leader) {
   static Place of(Region region, Peer leader) {
     return new Place(
@@ -29,7 +29,7 @@ record Place(Region region, KeyRange range, Peer leader) {
     return new Place(region, range, other);
   }
 
-  /// What a request to `peer` begins with.
+  /// The request context for `peer`.
   Context.Builder context(Peer peer) {
     return Context.newBuilder()
         .setRegionId(region.getId())

@@ -6,7 +6,7 @@ import kvproto.errorpb.Error;
 import kvproto.metapb.Peer;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers where Regions are, until a store says otherwise. Thread-safe.
+/// Caches Region locations until a Region error invalidates them. Thread-safe.
 final class Places {
   private final TreeMap<Key, Place> byStart = new TreeMap<>();
 
@@ -24,12 +24,12 @@ final class Places {
     byStart.remove(place.range().start(), place);
   }
 
-  /// Another peer leads the Region; one without a store: nobody knows which.
+  /// Sets the Region's leader; a peer with store id 0 means unknown.
   synchronized void leads(Place place, Peer leader) {
     byStart.replace(place.range().start(), place, place.ledBy(leader));
   }
 
-  /// A store did not serve a request to `asked`.
+  /// Updates the cache after a Region error for `target`.
   void learn(Place asked, Error refusal) {
     if (refusal.hasNotLeader()) {
       leads(asked, refusal.getNotLeader().getLeader());
@@ -44,7 +44,7 @@ final class Places {
     }
   }
 
-  /// Whether the Region is where it was, and only cannot serve now.
+  /// Whether the error is temporary and the cached location is still valid.
   private static boolean isOfTheMoment(Error refusal) {
     return refusal.hasServerIsBusy()
         || refusal.hasStaleCommand()

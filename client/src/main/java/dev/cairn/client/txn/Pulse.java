@@ -6,10 +6,10 @@ import dev.cairn.net.channel.Deadline;
 import java.time.Duration;
 import kvproto.kvrpcpb.TxnHeartBeatRequest;
 
-/// Keeps a transaction's locks from being taken for abandoned. The primary lock's time counts for
-/// all. Thread-safe.
+/// Sends heartbeats that extend the TTL of a transaction's primary lock, which covers all its
+/// locks. Thread-safe.
 final class Pulse {
-  /// A transaction that was forgotten keeps others away for so long, and then no more.
+  /// Heartbeats stop at this age, so that a leaked transaction cannot block others forever.
   private static final Duration AGE_MAX = Duration.ofHours(1);
 
   private final Regions regions;
@@ -28,13 +28,13 @@ final class Pulse {
     this.seenNanos = begunNanos;
   }
 
-  /// What a lock that is put now says of its time, which counts from the transaction's beginning.
+  /// The TTL for a lock written now. TTLs count from the transaction's start.
   long lockMillis() {
     seenNanos = regions.nanos();
     return Duration.ofNanos(seenNanos - begunNanos).plus(lockTime).toMillis();
   }
 
-  /// From now on until [#end] on the side, for a transaction that may think for long.
+  /// Sends heartbeats in the background until [#end], for a long-running transaction.
   synchronized void keepUp(ByteString primary) {
     if (goesOn) {
       return;
@@ -48,20 +48,20 @@ final class Pulse {
             beat(primary, regions.within(lockTime));
           }
         } catch (CairnException _) {
-          // The cluster may come back before anybody takes the locks for abandoned.
+          // Keep trying: the cluster may recover before the locks expire.
         }
       }
     });
   }
 
-  /// Once, if it is time.
+  /// Sends one heartbeat if a third of the TTL has passed since the last.
   void beatIfDue(ByteString primary, Deadline deadline) {
     if (regions.nanos() - seenNanos > lockTime.toNanos() / 3) {
       beat(primary, deadline);
     }
   }
 
-  /// If the lock is gone, the transaction will notice by itself.
+  /// Ignores the response: the transaction detects a missing lock later.
   private void beat(ByteString primary, Deadline deadline) {
     long millis = lockMillis();
     var _ =
@@ -78,7 +78,7 @@ final class Pulse {
             deadline);
   }
 
-  /// The transaction is over.
+  /// Stops the heartbeats.
   void end() {
     ended = true;
   }

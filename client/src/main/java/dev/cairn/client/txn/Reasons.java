@@ -4,25 +4,24 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import kvproto.kvrpcpb.KeyError;
 
-/// Why a store refused, for people.
+/// Formats key errors as readable messages.
 final class Reasons {
   private Reasons() {}
 
   static String text(KeyError error) {
     if (error.hasConflict()) {
-      return "somebody has changed " + key(error.getConflict().getKey()) + " since";
+      return "write conflict on key " + key(error.getConflict().getKey()) + " with a newer commit";
     }
     if (error.hasTxnLockNotFound()) {
-      return "its lock on "
+      return "lock on key "
           + key(error.getTxnLockNotFound().getKey())
-          + " is gone: it took too long, and was rolled back";
+          + " not found: it expired and the transaction was rolled back";
     }
     if (error.hasDeadlock()) {
-      return "it waits for somebody who waits for it, at "
-          + key(error.getDeadlock().getDeadlockKey());
+      return "deadlock on key " + key(error.getDeadlock().getDeadlockKey());
     }
     if (error.hasLocked()) {
-      return "somebody has locked " + key(error.getLocked().getKey());
+      return "another transaction holds the lock on key " + key(error.getLocked().getKey());
     }
     if (!error.getAbort().isEmpty()) {
       return error.getAbort();

@@ -26,13 +26,13 @@ import kvproto.kvrpcpb.Context;
 import kvproto.metapb.Peer;
 import org.jspecify.annotations.Nullable;
 
-/// Sends requests to the Regions of their keys, wherever these are by now. What does not succeed
-/// before its deadline ends with a [CairnException]. Thread-safe.
+/// Routes requests to the Regions of their keys and retries on Region errors. Throws
+/// [CairnException] when the deadline passes. Thread-safe.
 final class Regions {
   private static final Duration ATTEMPT_MAX = Duration.ofSeconds(3);
   private static final Duration BACKOFF_FIRST = Duration.ofMillis(4);
   private static final Duration BACKOFF_MAX = Duration.ofMillis(400);
-  private static final String NO_TIMESTAMP = "PD gives no timestamp";
+  private static final String NO_TIMESTAMP = "cannot get a timestamp from PD";
 
   private final TxnCluster cluster;
   private final Clock clock;
@@ -40,8 +40,8 @@ final class Regions {
   private final Tracer tracer;
   private final Places places = new Places();
 
-  /// What went wrong last, whoever met it: for people whose transaction comes to nothing.
-  private volatile String trouble = "nobody was asked";
+  /// The latest error of any transaction of this client, reported when one times out.
+  private volatile String trouble = "no error was recorded";
 
   Regions(TxnCluster cluster, Clock clock, Dice dice, Tracer tracer) {
     this.cluster = cluster;
@@ -50,29 +50,28 @@ final class Regions {
     this.tracer = tracer;
   }
 
-  /// What came of one attempt.
+  /// The result of one attempt.
   sealed interface Attempt<R> {
-    /// The Region has answered.
+    /// The Region served the request.
     record Answered<R>(R answer) implements Attempt<R> {}
 
-    /// It surely did nothing.
+    /// The request was certainly not executed.
     record Refused<R>() implements Attempt<R> {}
 
-    /// It may have done it, or may yet.
+    /// The request may have been executed, or may still be.
     record Open<R>() implements Attempt<R> {}
   }
 
-  /// What is to be done at some keys of one Region.
+  /// An action on some keys of one Region.
   interface Visit {
-    /// Does it; says how to go on.
     Next at(Place place, List<ByteString> keys);
   }
 
-  /// How to go on with the keys of a visit.
+  /// What to do with the keys after an action.
   enum Next {
-    /// They are done with.
+    /// They are finished.
     DONE,
-    /// Visit them again, in whatever Regions they are by then.
+    /// Regroup them by Region and retry.
     AGAIN
   }
 
@@ -80,12 +79,11 @@ final class Regions {
     return Deadline.in(time, clock);
   }
 
-  /// Time, to measure with.
+  /// Monotonic time.
   long nanos() {
     return clock.monotonicNanos();
   }
 
-  /// Waits.
   void rest(Duration time) {
     cluster.pause(time);
   }
@@ -94,7 +92,7 @@ final class Regions {
     return new Backoff(BACKOFF_FIRST, BACKOFF_MAX, dice);
   }
 
-  /// Waits before another attempt; fails if there is no time for one.
+  /// Sleeps before a retry; throws if the deadline has passed.
   void pause(Duration time, Deadline deadline) {
     check(deadline);
     cluster.pause(deadline.remainingAtMost(time));
@@ -103,22 +101,21 @@ final class Regions {
   private void check(Deadline deadline) {
     if (deadline.expired()) {
       throw new CairnException(
-          ErrorCode.REQUEST_FAILED,
-          "the cluster did not serve the transaction in time: " + trouble);
+          ErrorCode.REQUEST_FAILED, "transaction timed out; last error: " + trouble);
     }
   }
 
-  /// Something is in the way, for which a transaction is going to wait.
+  /// Records the cause of a retry for the timeout message.
   void heard(String obstacle) {
     trouble = obstacle;
   }
 
-  /// A new timestamp.
+  /// Gets a new timestamp from PD.
   long timestamp(Deadline deadline) {
     return ofPd(cluster::timestamp, deadline);
   }
 
-  /// Versions that were overwritten before this timestamp may be gone.
+  /// Gets the GC safe point from PD.
   long safePoint(Deadline deadline) {
     return ofPd(cluster::safePoint, deadline);
   }
@@ -135,7 +132,7 @@ final class Regions {
     }
   }
 
-  /// Where a key is. Whoever asks a Region comes by here first, so nobody goes on for ever.
+  /// Finds a key's Region. Every request starts here, so the deadline check bounds all retry loops.
   Place locate(Key stored, Deadline deadline) {
     check(deadline);
     var known = places.find(stored);
@@ -151,15 +148,15 @@ final class Regions {
       }
       cluster.region(stored).ifPresent(led -> places.keep(Place.of(led.region(), led.leader())));
       if (places.find(stored) == null) {
-        heard("PD does not tell which Region has " + stored);
+        heard("PD returned no Region for key " + stored);
         pause(backoff.next(), deadline);
       }
     }
   }
 
-  /// Asks a Region once.
+  /// Sends a request to a Region once.
   ///
-  /// @param request made of what it has to begin with
+  /// @param request builds the request from its context
   <Q, R> Attempt<R> ask(
       Place place, Rpc<Q, R> rpc, Function<Context.Builder, Q> request, Deadline deadline) {
     var peer = toAsk(place);
@@ -192,33 +189,33 @@ final class Regions {
             : new Attempt.Refused<>();
       }
       case Reply.NotSent<R> _ -> {
-        heard("store " + peer.getStoreId() + " cannot be reached");
+        heard("store " + peer.getStoreId() + " is unreachable");
         elsewhere(place);
         yield new Attempt.Refused<>();
       }
       case Reply.Lost<R> _ -> {
-        heard("store " + peer.getStoreId() + " does not answer");
+        heard("store " + peer.getStoreId() + " did not respond");
         elsewhere(place);
         yield new Attempt.Open<>();
       }
     };
   }
 
-  /// Makes requests, each for keys of one Region.
+  /// Builds a request for keys of one Region.
   interface Asking<Q> {
-    /// Waits for nothing.
+    /// Must not block.
     Q request(Context.Builder context, List<ByteString> keys);
   }
 
-  /// What came of one attempt at some of the keys.
+  /// The result of one attempt for the keys of one Region.
   record Part<R>(List<ByteString> keys, Attempt<R> attempt) {}
 
-  /// Takes a timestamp, and asks each Region that has some of the keys once. That takes less time
-  /// than one after the other: whoever brings the timestamp sends the requests.
+  /// Gets a timestamp and sends one request to each Region of the keys. The thread that receives
+  /// the timestamp sends them, which saves a thread switch.
   ///
-  /// @param beginning is told the timestamp once, maybe on another thread, and waits for nothing
-  /// @param aside hears the answers, if all Regions have answered, while the caller is being woken;
-  ///   maybe on another thread, and waits for nothing
+  /// @param beginning receives the timestamp once; may run on another thread and must not block
+  /// @param aside receives the responses while the caller wakes up, if all Regions served their
+  ///   requests; may run on another thread and must not block
   <Q, R> List<Part<R>> open(
       Collection<ByteString> keys,
       Rpc<Q, R> rpc,
@@ -274,7 +271,7 @@ final class Regions {
     }
   }
 
-  /// Those of Regions that have done what they were asked for.
+  /// The responses that have no Region error.
   private static <R> List<R> answers(Rpc<?, R> rpc, List<Reply<R>> replies) {
     var answers = new ArrayList<R>();
     for (var reply : replies) {
@@ -289,7 +286,7 @@ final class Regions {
     return place.region().getPeers(dice.nextInt(place.region().getPeersCount()));
   }
 
-  /// The peer that was asked does not answer: others may know more, and if not they, PD.
+  /// After a peer fails to respond, the next attempt tries a random peer, and then asks PD.
   private void elsewhere(Place place) {
     if (place.hasLeader()) {
       places.leads(place, Peer.getDefaultInstance());
@@ -298,7 +295,7 @@ final class Regions {
     }
   }
 
-  /// Asks the Region of a key until it answers, for what may be asked twice.
+  /// Sends an idempotent request to a key's Region, retrying until it is served.
   <Q, R> R askAt(
       ByteString key, Rpc<Q, R> rpc, Function<Context.Builder, Q> request, Deadline deadline) {
     var stored = StoredKeys.of(key);
@@ -312,8 +309,7 @@ final class Regions {
     }
   }
 
-  /// Does something that nobody waits for. If it does not succeed, others will do it who come upon
-  /// what is left.
+  /// Runs cleanup in the background. If it fails, other transactions resolve the leftover locks.
   void later(Runnable task) {
     Runnable quietly =
         () -> {
@@ -328,7 +324,7 @@ final class Regions {
     cluster.later(io.opentelemetry.context.Context.current().wrap(quietly));
   }
 
-  /// Visits all keys, those of a Region together, several Regions at the same time.
+  /// Runs an action on all keys, grouped by Region, with the Regions in parallel.
   void everywhere(Collection<ByteString> keys, Deadline deadline, Visit visit) {
     if (keys.isEmpty()) {
       return;
@@ -352,7 +348,7 @@ final class Regions {
         var groups = byPlace(keys, deadline);
         if (groups.size() > 1) {
           var tasks = new ArrayList<Runnable>();
-          // On other threads, but parts of the same span.
+          // Propagate the trace context to the other threads.
           var span = io.opentelemetry.context.Context.current();
           groups
               .values()

@@ -33,10 +33,10 @@ import kvproto.kvrpcpb.TxnHeartBeatResponse;
 import kvproto.tikvpb.TikvGrpc;
 import org.jspecify.annotations.Nullable;
 
-/// One of the calls that transactions make.
+/// A transactional RPC method.
 ///
-/// @param <Q> the request
-/// @param <R> the answer
+/// @param <Q> the request type
+/// @param <R> the response type
 public final class Rpc<Q, R> {
   static final Rpc<GetRequest, GetResponse> GET =
       new Rpc<>(
@@ -110,17 +110,17 @@ public final class Rpc<Q, R> {
     this.refusal = refusal;
   }
 
-  /// Its name, as `KvPrewrite`.
+  /// The method name, such as `KvPrewrite`.
   String name() {
     return String.valueOf(method.getBareMethodName());
   }
 
-  /// The same for gRPC.
+  /// The gRPC method descriptor.
   public MethodDescriptor<Q, R> method() {
     return method;
   }
 
-  /// Why the Region did not serve the request, null if it did.
+  /// The response's Region error, or null.
   @Nullable Error refusal(R answer) {
     return isRefused.test(answer) ? refusal.apply(answer) : null;
   }

@@ -29,19 +29,19 @@ import kvproto.kvrpcpb.ScanRequest;
 import kvproto.kvrpcpb.ScanResponse;
 import org.jspecify.annotations.Nullable;
 
-/// All that was committed up to one timestamp. What cannot be read in time fails with a
-/// [CairnException], and so does what lies so far back that some of it may be gone. For one thread.
+/// A consistent view of everything committed at or before one timestamp. A read throws
+/// [CairnException] if it times out or the timestamp is below the GC safe point. Not thread-safe.
 public final class Snapshot {
-  /// Nobody has versions collected sooner, so until then there is no need to ask.
+  /// The minimum GC life time; a younger snapshot needs no safe point check.
   static final Duration YOUTH = Duration.ofSeconds(10);
 
-  /// So many pairs are asked for at first. An answer that is not large yet doubles the next one.
+  /// The initial scan page size. It doubles after each response that is not yet large.
   private static final int PAGE_FIRST = 256;
 
   private static final int PAGE_MAX = 4096;
   private static final int PAGE_BYTES = 512 << 10;
 
-  /// Where a store refuses, so much less is asked for.
+  /// The factor by which the page shrinks when a store rejects it.
   private static final int PAGE_DIVISOR = 8;
 
   private final Regions regions;
@@ -50,13 +50,13 @@ public final class Snapshot {
   private final long timestamp;
   private final long youngUntilNanos;
 
-  /// Transactions that are committed later than this snapshot, or never.
+  /// Start ts of transactions that commit after this snapshot, or never.
   private final Set<Long> passed = new ConcurrentSkipListSet<>();
 
-  /// Transactions that were committed before it, though their locks may still be there.
+  /// Start ts of transactions committed within this snapshot whose locks may remain.
   private final Set<Long> done = new ConcurrentSkipListSet<>();
 
-  /// As of `timestamp`, after which no version is collected for the time of `youth`.
+  /// `gcSafeFor` is how long `timestamp` is known to stay above the GC safe point.
   Snapshot(Regions regions, LockResolver locks, Duration patience, long timestamp, Duration youth) {
     this.regions = regions;
     this.locks = locks;
@@ -65,12 +65,12 @@ public final class Snapshot {
     this.youngUntilNanos = regions.nanos() + youth.toNanos();
   }
 
-  /// The moment that it shows.
+  /// The read timestamp.
   public long timestamp() {
     return timestamp;
   }
 
-  /// The value of a key, if it has one.
+  /// Returns the value of a key, or empty if it does not exist.
   public Optional<ByteString> get(ByteString key) {
     var deadline = regions.within(patience);
     var backoff = regions.backoff();
@@ -94,7 +94,7 @@ public final class Snapshot {
     }
   }
 
-  /// The values of those of these keys that have one, with a request for each Region.
+  /// Returns the values of the keys that exist, using one request per Region.
   public Map<ByteString, ByteString> getAll(Collection<ByteString> keys) {
     var deadline = regions.within(patience);
     var found = new ConcurrentHashMap<ByteString, ByteString>();
@@ -175,15 +175,16 @@ public final class Snapshot {
     return pairs;
   }
 
-  /// Fails if versions may be gone. To be called after reading, for they may have gone before.
+  /// Throws if the timestamp is below the GC safe point. Call it after reading, since GC may run
+  /// during the read.
   void checkWhole(Deadline deadline) {
     if (regions.nanos() - youngUntilNanos >= 0
         && Long.compareUnsigned(timestamp, regions.safePoint(deadline)) < 0) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED,
-          "the versions of timestamp "
+          "timestamp "
               + Long.toUnsignedString(timestamp)
-              + " are not kept any more; begin anew, or let PD keep them for longer (gc-life-time)");
+              + " is below the GC safe point; start a new transaction, or raise gc-life-time in PD");
     }
   }
 
@@ -207,7 +208,7 @@ public final class Snapshot {
     return Key.of(key.toByteArray()).compareTo(Key.of(end.toByteArray())) < 0;
   }
 
-  /// Whether the answer may have been too large, which no error says by itself.
+  /// Whether the response may have been too large, for which there is no specific error.
   private static boolean isRefused(KeyError error) {
     return !error.getAbort().isEmpty();
   }
@@ -251,7 +252,7 @@ public final class Snapshot {
     }
   }
 
-  /// What a lock's transaction may last is no reason to sleep over its end.
+  /// Used to avoid sleeping past a lock's expiry.
   static Duration shorter(Duration one, Duration other) {
     return one.compareTo(other) < 0 ? one : other;
   }

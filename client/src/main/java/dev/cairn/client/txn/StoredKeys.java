@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.MemComparable;
 
-/// Between the client's keys and the memory-comparable ones that bound Regions.
+/// Converts between client keys and the memcomparable keys of Region boundaries.
 final class StoredKeys {
   private StoredKeys() {}
 
@@ -12,8 +12,8 @@ final class StoredKeys {
     return Key.of(MemComparable.encode(clientKey.toByteArray()));
   }
 
-  /// The first client's key whose stored form is not before `bound`, which need be no stored key
-  /// itself: Regions of a cluster that also holds raw pairs end anywhere.
+  /// The first client key whose stored form is at or after `bound`. The bound need not be a valid
+  /// stored key: with RawKV data a Region can end anywhere.
   static ByteString firstFrom(Key bound) {
     return ByteString.copyFrom(MemComparable.firstKeyFrom(bound.bytes()));
   }

@@ -16,18 +16,18 @@ import kvproto.kvrpcpb.Mutation;
 import kvproto.kvrpcpb.Op;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction with snapshot isolation: it reads what was committed when it began, together with
-/// what it has written itself, and writes all or nothing. If somebody else commits one of the keys
-/// that it writes meanwhile, it is rolled back.
+/// A transaction with snapshot isolation. It reads what was committed at its start, plus its own
+/// writes, and commits atomically. It is rolled back if another transaction commits one of its
+/// written keys first.
 ///
-/// It begins when it first asks the cluster for something, with [#commit] at the latest. What only
-/// writes therefore begins anew where somebody has overtaken it, and need not be repeated.
+/// The start ts is obtained on the first request to the cluster, at the latest in [#commit]. A
+/// write-only transaction therefore retries write conflicts automatically with a new start ts.
 ///
-/// Two transactions that each read what the other one writes may both be committed (write skew).
-/// Where that matters, read with [#lock].
+/// Two transactions that each read what the other writes may both commit (write skew). To prevent
+/// that, read with [#lock].
 ///
-/// Reads that the cluster does not serve in time fail with a [CairnException]. For one thread; ends
-/// with [#commit] or [#rollback].
+/// A read that times out throws [CairnException]. Not thread-safe; end it with [#commit] or
+/// [#rollback].
 public final class Transaction {
   private static final int OPENING_KEYS_MAX = 64;
   private static final long OPENING_BYTES_MAX = 64 << 10;
@@ -40,7 +40,7 @@ public final class Transaction {
   private @Nullable Beginning beginning;
   private boolean ended;
 
-  /// What there is of a transaction once it has begun.
+  /// The state of a transaction that has a start ts.
   private record Beginning(Snapshot snapshot, Pulse pulse, PessimisticLocks locks) {}
 
   Transaction(Regions regions, LockResolver resolver, TxnConfig config) {
@@ -72,18 +72,18 @@ public final class Transaction {
     return begun;
   }
 
-  /// When it began, as PD counts.
+  /// Returns the start ts, getting one from PD if necessary.
   public long startTs() {
     return begun().snapshot().timestamp();
   }
 
-  /// The value of a key, if it has one.
+  /// Returns the value of a key, or empty if it does not exist.
   public Optional<ByteString> get(ByteString key) {
     var own = written.get(key);
     return own == null ? begun().snapshot().get(key) : value(own);
   }
 
-  /// The values of those of these keys that have one: sooner there than one after another.
+  /// Returns the values of the keys that exist; faster than separate gets.
   public Map<ByteString, ByteString> getAll(Collection<ByteString> keys) {
     var others = keys.stream().filter(key -> !written.containsKey(key)).toList();
     var found = new HashMap<>(begun().snapshot().getAll(others));
@@ -107,10 +107,10 @@ public final class Transaction {
       return begun().snapshot().scan(from, to, limit);
     }
     var found = new TreeMap<ByteString, KvPair>(ByteString.unsignedLexicographicalComparator());
-    // Each own write hides one pair at most.
+    // Each buffered write hides at most one pair.
     int wanted = (int) Math.min(Integer.MAX_VALUE, (long) limit + own.size());
     begun().snapshot().scan(from, to, wanted).forEach(pair -> found.put(pair.getKey(), pair));
-    // Behind the last one there may be more that was not read.
+    // If the scan hit its limit, unread pairs may follow, so merge only up to its last key.
     var seen = found.size() < wanted ? own : own.headMap(found.lastKey(), true);
     seen.forEach((key, mutation) -> {
       if (mutation.getOp() == Op.Put) {
@@ -122,12 +122,12 @@ public final class Transaction {
     return found.values().stream().limit(limit).toList();
   }
 
-  /// Writes a value; nobody else sees it before the transaction is committed.
+  /// Buffers a write, which other transactions see only after the commit.
   public void put(ByteString key, ByteString value) {
     write(Mutation.newBuilder().setOp(Op.Put).setKey(key).setValue(value).build());
   }
 
-  /// Removes a key if it is there.
+  /// Deletes a key if it exists.
   public void delete(ByteString key) {
     write(Mutation.newBuilder().setOp(Op.Del).setKey(key).build());
   }
@@ -143,8 +143,8 @@ public final class Transaction {
     }
   }
 
-  /// Keeps others from writing these keys until the transaction ends, and tells what they hold now.
-  /// Waits for whoever has locked them.
+  /// Locks the keys pessimistically until the transaction ends and returns their latest values.
+  /// Waits for conflicting locks.
   public LockOutcome lock(List<ByteString> keys) {
     checkOpen();
     return keys.isEmpty()
@@ -152,8 +152,8 @@ public final class Transaction {
         : begun().locks().lock(List.copyOf(keys), regions.within(config.patience()));
   }
 
-  /// Makes all that was written visible at once, or nothing of it. Also a transaction that has only
-  /// locked keys learns here whether it has kept them from others all the time.
+  /// Commits all writes atomically. For a transaction that only locked keys, this verifies that no
+  /// other transaction wrote them meanwhile.
   public CommitOutcome commit() {
     checkOpen();
     boolean beginsNow = beginning == null;
@@ -161,14 +161,14 @@ public final class Transaction {
     var backoff = regions.backoff();
     var attempt = attempt(beginsNow, deadline);
     while (beginsNow && attempt.isOvertaken() && hasTime(backoff, deadline)) {
-      // Who has looked at nothing may as well begin after the others.
+      // It has read nothing, so it can restart with a new start ts.
       beginning = null;
       attempt = attempt(true, deadline);
     }
     return attempt.outcome();
   }
 
-  /// Whether there is time for another attempt, after a pause.
+  /// Backs off, then returns whether there is time for another attempt.
   private boolean hasTime(Backoff backoff, Deadline deadline) {
     try {
       regions.pause(backoff.next(), deadline);
@@ -178,7 +178,7 @@ public final class Transaction {
     return !deadline.expired();
   }
 
-  /// @param isOvertaken whether it was rolled back, and would not be if it began now
+  /// @param isOvertaken whether it failed on a write conflict that a new start ts would avoid
   private record Attempt(CommitOutcome outcome, boolean isOvertaken) {}
 
   private Attempt attempt(boolean beginsNow, Deadline deadline) {
@@ -194,7 +194,7 @@ public final class Transaction {
           rollback();
           return new Attempt(new CommitOutcome.Committed(startTs()), false);
         }
-        // A deletion since the beginning that is gone by now would be no conflict.
+        // Below the safe point, GC may have removed a conflicting delete.
         begun.snapshot().checkWhole(deadline);
         committer = committer(begun, beginsNow);
       }
@@ -218,7 +218,7 @@ public final class Transaction {
     }
   }
 
-  /// Whether it can be sent from a thread on which others wait for their timestamps.
+  /// Whether it is small enough to prewrite on the thread that delivers timestamps to all callers.
   private boolean isSmall() {
     return !written.isEmpty()
         && written.size() <= OPENING_KEYS_MAX
@@ -230,8 +230,8 @@ public final class Transaction {
     return new Committer(regions, resolver, config, begun.pulse(), draft(begun, beginsNow));
   }
 
-  /// A store that refuses would know of a commit whose answer was lost, unless that is collected by
-  /// now: then nobody can tell. Null if it is not.
+  /// A store would report a commit whose response was lost, unless GC has removed it. Returns an
+  /// unknown outcome in that case, otherwise null.
   private static CommitOutcome.@Nullable Unknown doubt(Snapshot beginning, Deadline deadline) {
     try {
       beginning.checkWhole(deadline);
@@ -249,7 +249,7 @@ public final class Transaction {
       return new Draft(startTs, beginsNow, written, written.firstKey(), Set.of(), 0);
     }
     var mutations = new TreeMap<>(written);
-    // What was only locked stays so until the commit.
+    // Keys that were only locked stay locked until the commit.
     for (var key : locks.held()) {
       mutations.computeIfAbsent(key, Transaction::lockOnly);
     }

@@ -21,42 +21,42 @@ import kvproto.kvrpcpb.DeleteRangeResponse;
 /// switch (transaction.commit()) { ... }
 /// ```
 ///
-/// What the cluster does not do in time fails with a [CairnException].
+/// An operation that times out throws [CairnException].
 public final class TxnClient {
   private final TxnConfig config;
   private final Regions regions;
   private final LockResolver locks;
 
-  /// A client of `cluster`.
+  /// Creates a client without tracing.
   public TxnClient(TxnCluster cluster, Clock clock, Dice dice, TxnConfig config) {
     this(cluster, clock, dice, config, TracerProvider.noop().get(""));
   }
 
-  /// The same, which makes a span for each request, below the one that the caller is in. Stores
-  /// that have a collector tell it of what they do for it.
+  /// Creates a client that records a span for each request, as a child of the caller's span. Stores
+  /// with a trace collector add their own spans.
   public TxnClient(TxnCluster cluster, Clock clock, Dice dice, TxnConfig config, Tracer tracer) {
     this.config = config;
     this.regions = new Regions(cluster, clock, dice, tracer);
     this.locks = new LockResolver(regions);
   }
 
-  /// A transaction, which sees everything that was committed before it first reads.
+  /// Begins a transaction, which sees everything committed before its first read.
   public Transaction begin() {
     return new Transaction(regions, locks, config);
   }
 
-  /// A timestamp from PD, later than everything that was committed before.
+  /// Returns a new PD timestamp, greater than that of every earlier commit.
   public long now() {
     return regions.timestamp(regions.within(config.patience()));
   }
 
-  /// What was committed up to `timestamp`, which may be long ago, but not in the future.
+  /// Returns a snapshot at `timestamp`, which may be in the past but not in the future.
   public Snapshot at(long timestamp) {
     return new Snapshot(regions, locks, config.patience(), timestamp, Duration.ZERO);
   }
 
-  /// Removes all keys from `from` (inclusive) to `to` (exclusive), with all their versions and
-  /// locks, Region after Region: no transaction, and not to be undone. For what nobody uses.
+  /// Deletes all keys from `from` (inclusive) to `to` (exclusive) with their versions and locks,
+  /// Region by Region. Not transactional and irreversible; use it only on ranges no longer in use.
   public void deleteRange(ByteString from, ByteString to) {
     var deadline = regions.within(config.patience());
     var backoff = regions.backoff();

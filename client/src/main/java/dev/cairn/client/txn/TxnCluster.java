@@ -16,34 +16,34 @@ import kvproto.metapb.Peer;
 import kvproto.metapb.Region;
 import org.jspecify.annotations.Nullable;
 
-/// What transactions need of a cluster, and of the threads they run on. Every method may be called
-/// from several threads, and those that ask somebody wait for the answer.
+/// The cluster access and threading that transactions need. Implementations must be thread-safe;
+/// remote calls block until they complete.
 public interface TxnCluster {
-  /// A timestamp from PD, later than all that it gave out before; empty if it does not answer.
+  /// A new timestamp from PD, greater than all earlier ones; empty if PD does not respond.
   OptionalLong timestamp();
 
-  /// Versions that were overwritten before this timestamp may be gone; empty if PD does not answer.
+  /// The GC safe point; empty if PD does not respond.
   OptionalLong safePoint();
 
-  /// The Region that PD believes `stored`, a key in memory-comparable form, to be in; empty if it
-  /// does not answer or does not know.
+  /// The Region that contains the memcomparable key `stored` according to PD; empty if PD does not
+  /// respond or knows none.
   Optional<Led> region(Key stored);
 
-  /// A Region and the peer that leads it.
+  /// A Region and its leader.
   ///
-  /// @param leader without a store if nobody is known to lead
+  /// @param leader has store id 0 if the leader is unknown
   record Led(Region region, Peer leader) {}
 
-  /// Sends a request to the store of `to` and waits for the answer, for `patience` at most.
+  /// Sends a request to the store of `to` and waits up to the timeout for the response.
   <Q, R> Reply<R> send(Peer to, Rpc<Q, R> rpc, Q request, Duration patience);
 
-  /// Takes a timestamp, sends the requests that `requests` makes of it, one to each of `to`, and
-  /// waits for all answers, for `patience` at most. None if PD gives no timestamp: then nothing was
-  /// sent.
+  /// Gets a timestamp, sends one request to each peer in `to`, and waits up to the timeout for all
+  /// replies. Returns an empty list, having sent nothing, if PD returns no timestamp.
   ///
-  /// @param requests waits for nothing, and may run on any thread
-  /// @param aside hears the replies as well, while whoever waits here is being woken; waits for
-  ///   nothing, and may run on any thread
+  /// @param requests builds the requests from the timestamp; may run on any thread and must not
+  ///   block
+  /// @param aside also receives the replies, while the caller wakes up; may run on any thread and
+  ///   must not block
   default <Q, R> List<Reply<R>> open(
       List<Peer> to,
       Rpc<Q, R> rpc,
@@ -78,28 +78,27 @@ public interface TxnCluster {
     return all;
   }
 
-  /// What came of a request.
+  /// The result of sending a request.
   ///
-  /// @param <R> the answer
+  /// @param <R> the response type
   sealed interface Reply<R> {
-    /// The store has answered.
+    /// The store responded.
     record Answered<R>(R answer) implements Reply<R> {}
 
-    /// It never left: nobody can have seen it.
+    /// The request was never sent, so it had no effect.
     record NotSent<R>() implements Reply<R> {}
 
-    /// No answer has come; it may have been carried out, or may yet be.
+    /// No response arrived; the request may have been executed, or may still be.
     record Lost<R>() implements Reply<R> {}
   }
 
-  /// Waits.
+  /// Sleeps.
   void pause(Duration time);
 
-  /// Runs all tasks, if possible at the same time, and returns when all have ended. They throw
-  /// nothing.
+  /// Runs the tasks, in parallel if possible, and returns when all have finished. They do not
+  /// throw.
   void atOnce(List<Runnable> tasks);
 
-  /// Runs a task beside everything else. Nobody waits for it, and nothing is wrong if it never
-  /// runs.
+  /// Runs a task in the background. It is safe to drop the task.
   void later(Runnable task);
 }

@@ -1,18 +1,17 @@
 /// Transactions with snapshot isolation over TiKV's protocol. Start with
 /// [dev.cairn.client.txn.TxnClient], which begins a [dev.cairn.client.txn.Transaction].
 ///
-/// | question | answered in |
+/// | topic | class |
 /// |---|---|
-/// | how does a transaction commit? | `Committer` |
-/// | what if somebody's lock is in the way? | `LockResolver` |
-/// | where is a key, and what if its Region has moved? | `Regions`, `Places` |
+/// | 2PC, async commit and 1PC | `Committer` |
+/// | lock resolution | `LockResolver` |
+/// | routing, retries and the Region cache | `RegionRequestSender`, `RegionLocationCache` |
 ///
-/// The cluster is behind one port, [dev.cairn.client.txn.TxnCluster]: the same code runs over gRPC
-/// and inside the simulator. It waits where it is called; whoever wants many transactions at once
-/// gives each a thread.
+/// All cluster access goes through [dev.cairn.client.txn.TxnCluster], so the same code runs over
+/// gRPC and in the simulator. Calls block; use one thread per concurrent transaction.
 ///
-/// Keys are the client's. Regions are bounded by keys in memory-comparable form; where the two
-/// meet, a variable is named `stored` for the latter, as in the module `mvcc`.
+/// Keys are client keys. Region boundaries are memcomparable keys, and variables that hold one are
+/// named `stored`, as in the `mvcc` module.
 @NullMarked
 package dev.cairn.client.txn;
 

@@ -17,8 +17,8 @@ import kvproto.metapb.Peer;
 import kvproto.metapb.Region;
 import kvproto.metapb.RegionEpoch;
 
-/// A cluster of two Regions, divided at the key `m`, that answers what a test says. Time passes
-/// when somebody waits. For one thread.
+/// A fake cluster of two Regions, split at key `m`, with scripted responses. Time advances only
+/// when a caller sleeps. Not thread-safe.
 final class ScriptedCluster implements TxnCluster, Clock {
   private static final int COUNTER_BITS = 18;
   private static final long BEGUN_MILLIS = 1_000_000;
@@ -29,25 +29,25 @@ final class ScriptedCluster implements TxnCluster, Clock {
   private long nanos;
   private long counter;
 
-  /// PD's.
+  /// PD's GC safe point.
   long safePoint;
 
-  /// Whoever wants to begin with a timestamp is interrupted before it is there.
+  /// Whether `open` is interrupted before its timestamp arrives.
   boolean isInterrupted;
 
-  /// What such a one would have sent.
+  /// The requests that the interrupted call would have sent.
   Function<Long, ?> givenUp = _ -> List.of();
 
   private static ByteString stored(String key) {
     return ByteString.copyFrom(StoredKeys.of(ByteString.copyFromUtf8(key)).bytes());
   }
 
-  /// What comes of each request from now on.
+  /// Sets the reply to each later request.
   void answers(Function<Object, Reply<?>> newScript) {
     script = newScript;
   }
 
-  /// All requests of that kind so far.
+  /// All requests of that type so far.
   <Q> List<Q> asked(Class<Q> kind) {
     return requests.stream().filter(kind::isInstance).map(kind::cast).toList();
   }
@@ -118,7 +118,7 @@ final class ScriptedCluster implements TxnCluster, Clock {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // the test answers with the message that belongs to the request
+  @SuppressWarnings("unchecked") // the script returns the request's response type
   public <Q, R> Reply<R> send(Peer to, Rpc<Q, R> rpc, Q request, Duration patience) {
     requests.add(request);
     var reply = (Reply<R>) script.apply(request);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class StoredKeysTest {
   private static final int BYTES_MAX = 20;
 
-  /// Few different bytes, so that keys and bounds often meet.
+  /// Uses few distinct bytes, so that keys and bounds often collide.
   private static final byte[] BYTES = {0, 1, 'a', (byte) 0xF7, (byte) 0xF9, (byte) 0xFE, -1};
 
   private final Random random = new Random(7);
@@ -47,7 +47,7 @@ final class StoredKeysTest {
     }
   }
 
-  /// A key that shares its beginning.
+  /// A key with a common prefix.
   private byte[] near(ByteString key) {
     byte[] head = Arrays.copyOf(key.toByteArray(), random.nextInt(key.size() + 1));
     byte[] tail = some(3);

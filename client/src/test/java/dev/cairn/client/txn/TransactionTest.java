@@ -133,7 +133,7 @@ final class TransactionTest {
     var transaction = writing(CONFIG, "a", "x");
     transaction.get(bytes("b"));
     assertThat(transaction.commit())
-        .isEqualTo(new CommitOutcome.RolledBack("somebody has changed x since"));
+        .isEqualTo(new CommitOutcome.RolledBack("write conflict on key x with a newer commit"));
     assertThat(cluster.asked(BatchRollbackRequest.class)).hasSize(2);
   }
 
@@ -154,7 +154,7 @@ final class TransactionTest {
         .endsWith(transaction.startTs());
   }
 
-  /// It may have been committed by the first request, overwritten, and collected since.
+  /// The first request may have committed, and GC may have removed that version since.
   @Test
   void aConflictSaysNothingOnceTheVersionsOfThatTimeMayBeGone() {
     var conflict =
@@ -183,7 +183,7 @@ final class TransactionTest {
             ? answer(PrewriteResponse.newBuilder().addErrors(conflict).build())
             : good(request));
     assertThat(writing(CONFIG, "a").commit())
-        .isEqualTo(new CommitOutcome.RolledBack("somebody has changed a since"));
+        .isEqualTo(new CommitOutcome.RolledBack("write conflict on key a with a newer commit"));
   }
 
   @Test
@@ -225,7 +225,7 @@ final class TransactionTest {
     assertThat(writing(CONFIG.inTwoPhases(), "a").commit())
         .isInstanceOfSatisfying(
             CommitOutcome.RolledBack.class,
-            outcome -> assertThat(outcome.why()).contains("store 1 cannot be reached"));
+            outcome -> assertThat(outcome.why()).contains("store 1 is unreachable"));
   }
 
   @Test

@@ -1,4 +1,4 @@
-/// Tests of transactions against a cluster that says what a test wants.
+/// Tests of the transaction client against a scripted cluster.
 @NullMarked
 package dev.cairn.client.txn;
 
