@@ -1,7 +1,7 @@
 package dev.cairn.raft;
 
-/// The only chance in the algorithm, injected: spreads election timeouts so that peers do not
-/// campaign in step.
+/// Randomizes election timeouts so that peers do not campaign at the same time. It is the
+/// algorithm's only source of randomness.
 @FunctionalInterface
 public interface ElectionJitter {
   /// A number in `[fromTicks, toTicks)`, `fromTicks < toTicks`.

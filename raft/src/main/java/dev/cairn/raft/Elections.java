@@ -19,11 +19,11 @@ import dev.cairn.raft.role.Leader;
 import dev.cairn.raft.role.PreCandidate;
 import dev.cairn.raft.role.UncommittedWindow;
 
-/// Terms, campaigns and votes (the Raft paper, 5.2 and 5.4.1; thesis 4.2.3 and 9.6).
+/// Handles terms, pre-votes, elections and votes (Raft paper 5.2 and 5.4.1; thesis 4.2.3 and 9.6).
 ///
-/// A vote needs: a term at least ours, no other vote of ours in it, a log at least as complete as
-/// ours, and, unless the leader itself asked for the election, that we have not heard a leader
-/// within the shortest election timeout.
+/// A peer grants its vote if the candidate's term is at least its own, it has not voted for another
+/// peer in that term, and the candidate's log is at least as up to date. Except in a leader
+/// transfer, it must also not have heard from a leader within the minimum election timeout.
 final class Elections {
   /// A peer that avoids leadership may have the only complete log, so it cannot wait forever.
   private static final int DEFERRED_ELECTION_TIMEOUTS = 6;
@@ -41,7 +41,7 @@ final class Elections {
 
   // Terms.
 
-  /// Compares terms and follows the higher one; whether the message is to be looked at.
+  /// Compares terms and adopts a higher one. Returns whether to process the message.
   boolean admit(Message message) {
     if (message.term() == state.term()) {
       return true;
@@ -69,8 +69,8 @@ final class Elections {
         || message instanceof InstallSnapshot;
   }
 
-  /// Who is left behind in an old term is told, for nobody else may: a leader whose followers have
-  /// moved on because one of them could not be reached for a while; a candidate.
+  /// Replies to a stale leader or candidate with the current term, which it might otherwise never
+  /// learn: for example when a follower raised its term during a partition.
   private boolean answerOlder(Message message) {
     if (isFromLeader(message)) {
       state.sendOncePromised(
@@ -94,13 +94,13 @@ final class Elections {
     if (state.role() instanceof Follower follower) {
       follower.reads().tick(state.config().electionTicks(), state.out()::dropRead);
     }
-    // As a candidate it waits for its own vote to be durable: to stand again would make that void.
+    // A candidate waits for its own vote to be persisted; campaigning again would void it.
     boolean atOnce = state.role() instanceof Follower && state.leader() == 0 && decidesAlone();
     leaderlessTicks = state.leader() == 0 ? leaderlessTicks + 1 : 0;
     if ((atOnce || state.electionTimedOut()) && mayStand() && !defersCampaign()) {
       campaign();
     } else if (state.electionTimedOut() && state.leader() != 0) {
-      // Who cannot stand must not believe for ever in a leader that has gone, or has removed it.
+      // A peer that cannot campaign must still forget a leader that has failed or removed it.
       state.become(new Follower(0), Cause.LEADER_SILENT);
     }
   }
@@ -110,7 +110,7 @@ final class Elections {
         && leaderlessTicks < (long) DEFERRED_ELECTION_TIMEOUTS * state.config().electionTicks();
   }
 
-  /// Campaigns at once, unless a vote for itself would break a promise.
+  /// Campaigns immediately, unless voting for itself would violate a leader's lease.
   boolean campaignNow() {
     if (state.role() instanceof Leader || !mayStand() || (state.isPromised() && !decidesAlone())) {
       return false;
@@ -119,8 +119,8 @@ final class Elections {
     return true;
   }
 
-  /// The leader has been silent for longer than any promise to it lasts, by the clock: ticks do not
-  /// count while the group rests.
+  /// The leader has been silent for longer than its lease, measured by the clock because ticks stop
+  /// during hibernation.
   void onLeaderSilent() {
     if (state.role() instanceof Follower follower && follower.leader() != 0) {
       state.forgetPromise();
@@ -128,7 +128,7 @@ final class Elections {
     }
   }
 
-  /// Nobody else can be elected, nor could have been since the last change of members was appended.
+  /// Whether this is the only voter and no pending conf change could have added another.
   private boolean decidesAlone() {
     return state.configuration().isSoleVoter(state.self()) && !log.hasPendingChange();
   }
@@ -197,14 +197,14 @@ final class Elections {
     }
   }
 
-  /// A change of members that was in the way may have taken effect.
+  /// Retries a deferred TimeoutNow, since the conf change that blocked it may now be applied.
   void onApplied() {
     if (state.role() instanceof Follower follower && follower.isSummoned() && mayStand()) {
       stand(true);
     }
   }
 
-  /// Storage has confirmed something: perhaps our vote for ourselves.
+  /// Counts the candidate's own vote once it is persisted.
   void onPersisted() {
     if (state.role() instanceof Candidate candidate && state.isPromiseDurable()) {
       candidate.ballots().record(state.self(), true);
@@ -218,7 +218,8 @@ final class Elections {
     if (isGuarded(request)) {
       return;
     }
-    // What it says was committed in its term may contradict what a leader of ours still sends.
+    // Enter the candidate's term before using its commit index, which may conflict with entries
+    // that our leader still sends.
     long candidates = request.pre() ? request.term() - 1 : request.term();
     if (candidates > state.term()) {
       state.enterTerm(candidates, 0);
@@ -239,7 +240,7 @@ final class Elections {
   }
 
   private VoteReply replyTo(long candidate, long term, boolean pre, boolean rejected) {
-    // A poll's grant does not take the candidate into our term, so it must not learn from it.
+    // Granting a pre-vote does not move the candidate to our term, so withhold our commit index.
     long commit = pre && !rejected && term <= state.term() ? 0 : state.toldCommit();
     return new VoteReply(state.self(), candidate, term, pre, rejected, commit, log.term(commit));
   }
@@ -250,7 +251,7 @@ final class Elections {
     }
     switch (state.role()) {
       case PreCandidate poll when reply.pre() -> {
-        // A grant carries the term that we asked about; one for an earlier poll says nothing.
+        // A grant carries the requested term; ignore one from an earlier pre-vote.
         if (reply.rejected() || reply.term() == state.term() + 1) {
           poll.ballots().record(reply.from(), !reply.rejected());
           count();
@@ -260,8 +261,8 @@ final class Elections {
         candidate.ballots().record(reply.from(), !reply.rejected());
         count();
         if (reply.rejected() && state.role() instanceof Candidate && state.config().preVote()) {
-          // Its log was good enough a moment ago: another has stood at the same time. (Without that
-          // poll, one whose log is too short would keep all others from being elected.)
+          // It just won the pre-vote, so this is a split vote: retry soon. Without pre-vote, fast
+          // retries by a peer with a short log would block every election.
           state.electSoon();
         }
       }
@@ -269,9 +270,9 @@ final class Elections {
     }
   }
 
-  /// That an entry is committed is true for ever, whoever says it and in whatever term. If it shows
-  /// that our configuration is an old one, a campaign ends: it may hang on votes of peers that were
-  /// removed since. Whether it does.
+  /// Adopts a commit index from a vote message, which is valid from any sender in any term. If that
+  /// commits a pending conf change, ends the campaign, which may depend on removed voters, and
+  /// returns true.
   private boolean learnsOfChange(long commit, long commitTerm) {
     if (state.role() instanceof Leader
         || !log.matches(commit, commitTerm)

@@ -14,8 +14,8 @@ import dev.cairn.raft.role.Follower;
 import dev.cairn.raft.role.Leader;
 import java.util.List;
 
-/// The follower's side of the log (the Raft paper, 5.3 and 7): makes its own agree with the
-/// leader's.
+/// The follower's side of log replication: handles appends, heartbeats and snapshots (Raft paper
+/// 5.3 and 7).
 final class Following {
   private final PeerState state;
   private final RaftLog log;
@@ -31,11 +31,12 @@ final class Following {
   private void hear(long leader) {
     Invariant.check(
         !(state.role() instanceof Leader),
-        "two leaders in one term: other, term",
+        "two leaders in one term: other leader, term",
         leader,
         state.term());
     if (state.leader() != leader) {
-      Invariant.check(state.leader() == 0, "a second leader in one term", state.leader(), leader);
+      Invariant.check(
+          state.leader() == 0, "two leaders in one term: known, sender", state.leader(), leader);
       state.become(new Follower(leader), Cause.LEADER_HEARD);
     }
     state.heardLeader();
@@ -50,7 +51,7 @@ final class Following {
             state.self(), message.from(), state.term(), message.round(), state.toldCommit()));
   }
 
-  /// How far a leader has said the log to be committed, whether this peer has that much or not.
+  /// The highest commit index received from a leader, which may be past the end of this log.
   long heardCommit() {
     return heardCommit;
   }
@@ -72,17 +73,17 @@ final class Following {
     if (prevIndex >= log.commit()) {
       return log.merge(prevIndex, prevTerm, entries);
     }
-    // Whoever sends entries has everything that is committed, so up to there the logs agree, even
-    // where ours is compacted.
+    // The sender has every committed entry, so the logs match up to the commit index, even where
+    // ours is compacted.
     long known = Math.min(log.commit() - prevIndex, entries.size());
     long commit = log.commit();
     return log.merge(
         commit, log.term(commit), entries.subList(Math.toIntExact(known), entries.size()));
   }
 
-  /// Entries that are committed, as the embedding knows without a leader's word. A log holds
-  /// committed entries at their places or nothing there or something that gives way, whatever its
-  /// peer's role. False if there is a gap before them.
+  /// Appends entries that the application knows are committed, without a leader. This is safe in
+  /// any role, because any conflicting entry is uncommitted. Returns false if there is a gap before
+  /// them.
   boolean learn(long prevIndex, long prevTerm, List<Entry> entries) {
     checkOrder(prevIndex, entries);
     if (merge(prevIndex, prevTerm, entries) < 0) {
@@ -97,7 +98,10 @@ final class Following {
     for (Entry entry : entries) {
       index++;
       Invariant.check(
-          entry.index() == index, "an append out of order: entry, expected", entry.index(), index);
+          entry.index() == index,
+          "appended entries are not contiguous: index, expected",
+          entry.index(),
+          index);
     }
   }
 
@@ -107,8 +111,8 @@ final class Following {
         index);
   }
 
-  /// The leader acts on a change of members only once a quorum knows of it, so it hears of that as
-  /// soon as it is so here, not with the next heartbeat.
+  /// Reports an applied conf change immediately instead of on the next heartbeat, because the
+  /// leader waits for a quorum to know of it.
   void tellOfChange() {
     long change = log.lastDecidedChange();
     if (change > toldOfChange && change <= log.applied()) {

@@ -9,8 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Collects what the next [Output] will say, and knows which promises (term and vote) storage has
-/// confirmed.
+/// Accumulates the next [Output], and tracks whether the current term and vote are persisted.
 final class Outbox {
   private List<Message> messages = new ArrayList<>();
   private List<Message> afterPersisted = new ArrayList<>();
@@ -53,7 +52,7 @@ final class Outbox {
     transitions.add(transition);
   }
 
-  /// Whether this term and vote would survive a crash now.
+  /// Whether this term and vote are durable.
   boolean isPromiseDurable(HardState now) {
     return now.samePromise(handed) && persistedNumber >= promiseNumber;
   }
@@ -61,7 +60,7 @@ final class Outbox {
   void onPersisted(long outputNumber) {
     Invariant.check(
         outputNumber <= number,
-        "persisted what was not given out: output, given",
+        "persisted an output that was never taken: output, last taken",
         outputNumber,
         number);
     persistedNumber = Math.max(persistedNumber, outputNumber);

@@ -6,29 +6,29 @@ import dev.cairn.raft.log.SnapshotMeta;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a node wants done. [RaftNode] says in which order, and what may leave when.
+/// A batch of work for the application, like etcd's `Ready`. [RaftNode] specifies the order of
+/// processing.
 ///
-/// Thread-safe: immutable.
+/// Immutable.
 ///
-/// @param number counts the outputs of a node from 1; named in [RaftNode#onPersisted]
-/// @param hardState to persist, if it changed
-/// @param entries to append; what the log has at or behind the first of them is replaced
-/// @param snapshot to install: the log is reset to it, before `entries` are appended
-/// @param mustSync whether a promise is in it (entries, snapshot, term or vote), so that it must be
-///   durable before `afterPersisted` leaves. A `hardState` that only tells a higher commit need not
-///   be, unless a change of members is committed by it
-/// @param messages may leave at once
-/// @param afterPersisted may leave once this output and all before it are durable
-/// @param committed to apply, in order, without gap; durable here already
-/// @param reads that may be served once their index is applied
-/// @param droppedReads reads that will not be answered; ask again or answer "not leader"
-/// @param snapshotsWanted peers that need a snapshot, each told once until
+/// @param number the sequence number, from 1, to pass to [RaftNode#onPersisted]
+/// @param hardState to persist; null if unchanged
+/// @param entries to append, replacing any existing entries from the first one's index on
+/// @param snapshot to install; it resets the log before `entries` are appended
+/// @param mustSync whether the output must be durable before `afterPersisted` is sent: it has
+///   entries, a snapshot, a new term or vote, or a commit index that commits a conf change
+/// @param messages may be sent immediately
+/// @param afterPersisted may be sent once this and all earlier outputs are durable
+/// @param committed contiguous entries to apply in order; already durable on this peer
+/// @param reads may be served once their index is applied
+/// @param droppedReads ids of reads that will get no read index; retry them or reply "not leader"
+/// @param snapshotsWanted peers that need a snapshot, each listed once until
 ///   [RaftNode#reportSnapshot]
-/// @param roundStarted the highest round of heartbeats begun in the node's life; those begun since
-///   the last output are in `messages`
-/// @param roundConfirmed the highest round that a quorum has answered in this term; 0 if none, or
-///   if not the leader
-/// @param transitions what changed in role, term and leader, in order
+/// @param roundStarted the node's latest heartbeat round; rounds started since the last output are
+///   in `messages`
+/// @param roundConfirmed the latest round that a quorum acknowledged in this term; 0 if none or not
+///   the leader
+/// @param transitions changes of role, term and leader, in order
 public record Output(
     long number,
     @Nullable HardState hardState,
@@ -44,7 +44,7 @@ public record Output(
     long roundStarted,
     long roundConfirmed,
     List<Transition> transitions) {
-  /// Whether there is anything for storage in it.
+  /// Whether there is anything to persist.
   public boolean persists() {
     return hardState != null || !entries.isEmpty() || snapshot != null;
   }

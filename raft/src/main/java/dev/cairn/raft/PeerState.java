@@ -11,8 +11,9 @@ import dev.cairn.raft.role.Leader;
 import dev.cairn.raft.role.PreCandidate;
 import dev.cairn.raft.role.Role;
 
-/// What all concerns of a peer share: term, vote, role, configuration, log, timers, outbox.
-/// `become` is the only gate between roles; [dev.cairn.raft.role.RoleKind] has the table.
+/// The state shared by all handlers of a peer: term, vote, role, configuration, log, timers and
+/// outbox. Every role change goes through `become`; [dev.cairn.raft.role.RoleKind] lists the legal
+/// ones.
 final class PeerState {
   private final RaftConfig config;
   private final long self;
@@ -38,7 +39,7 @@ final class PeerState {
       Configuration configuration,
       RaftLog log,
       ElectionJitter jitter) {
-    Invariant.check(self != 0, "peer id 0 means nobody");
+    Invariant.check(self != 0, "peer id must not be 0");
     this.config = config;
     this.self = self;
     this.log = log;
@@ -48,9 +49,8 @@ final class PeerState {
     this.vote = stored.vote();
     this.configuration = configuration;
     this.deciding = configuration;
-    // What it promised to a leader before a crash is not stored: it must have been within this
-    // timeout. A peer that never
-    // saw an election has promised nothing.
+    // The last contact with a leader is not persisted, so after a restart assume that its lease is
+    // live. A peer that never saw an election has no lease to respect.
     this.ticksWithoutLeader = stored.term() <= RaftConfig.INITIAL_TERM ? config.electionTicks() : 0;
     restartElectionTimer();
   }
@@ -100,13 +100,13 @@ final class PeerState {
     decide();
   }
 
-  /// Who elects and commits: the configuration, but for peers that are lost for good where the
-  /// others could decide nothing for want of them.
+  /// The configuration used for elections and commits. In unsafe recovery (force leader) it
+  /// excludes the failed peers if the others have no quorum without them.
   Configuration deciding() {
     return deciding;
   }
 
-  /// Those peers are lost for good, and only they; whether that changes who decides.
+  /// Sets the permanently failed peers. Returns whether the effective configuration changed.
   boolean lose(PeerSet peers) {
     var before = deciding;
     lost = peers;
@@ -123,7 +123,7 @@ final class PeerState {
     return new HardState(term, vote, log.commit());
   }
 
-  /// The leader of this term as far as known; 0 for none.
+  /// The known leader of this term, or 0.
   long leader() {
     return switch (role) {
       case Follower follower -> follower.leader();
@@ -137,7 +137,7 @@ final class PeerState {
   void become(Role next, Transition.Cause cause) {
     Invariant.check(
         role.kind().mayBecome(next.kind()),
-        "no way from " + role.kind() + " to " + next.kind() + " in term " + term);
+        "illegal role transition from " + role.kind() + " to " + next.kind() + " in term " + term);
     switch (role) {
       case Follower follower -> follower.reads().drain(out::dropRead);
       case Leader leader ->
@@ -155,19 +155,19 @@ final class PeerState {
     out.transition(new Transition(next.kind(), term, leader(), cause));
   }
 
-  /// A new term, in which it has voted for nobody (0) or for this peer.
+  /// Enters a higher term with a vote for `votedFor`, or 0 for none.
   void enterTerm(long next, long votedFor) {
-    Invariant.check(next > term, "terms only rise: next, present", next, term);
+    Invariant.check(next > term, "term must increase: new, current", next, term);
     term = next;
     vote = votedFor;
   }
 
   void voteFor(long peer) {
-    Invariant.check(vote == 0 || vote == peer, "a second vote in one term", vote, peer);
+    Invariant.check(vote == 0 || vote == peer, "two votes in one term: first, second", vote, peer);
     vote = peer;
   }
 
-  // Time.
+  // Timers.
 
   void tickTimers() {
     ticksWithoutContact++;
@@ -185,14 +185,14 @@ final class PeerState {
     electionTimeout = jitter.pick(config.electionTicks(), 2 * config.electionTicks());
   }
 
-  /// An election is due soon, though not in step with others'.
+  /// Sets a short, randomized election timeout.
   void electSoon() {
     ticksWithoutContact = 0;
     int soonest = config.heartbeatTicks();
     electionTimeout = jitter.pick(soonest, soonest + Math.max(1, config.electionTicks() / 2));
   }
 
-  /// What was promised to the leader holds no more.
+  /// Stops respecting the leader's lease.
   void forgetPromise() {
     ticksWithoutLeader = config.electionTicks();
   }
@@ -205,13 +205,13 @@ final class PeerState {
     }
   }
 
-  /// Whether it has let a leader believe, within the shortest election timeout, that nobody else is
-  /// elected with its help. That promise outlives the term: a leader's lease does.
+  /// Whether it heard from a leader within the minimum election timeout, and so must not help elect
+  /// another. This holds across term changes, as the leader's lease does.
   boolean isPromised() {
     return config.guardsLeader() && ticksWithoutLeader < config.electionTicks();
   }
 
-  // Rounds of heartbeats, counted over the node's life.
+  // Heartbeat rounds, numbered over the node's lifetime.
 
   long roundStarted() {
     return roundStarted;
@@ -225,13 +225,13 @@ final class PeerState {
     return role instanceof Leader leader ? leader.confirmedRound() : 0;
   }
 
-  // Answers.
+  // Responses.
 
   boolean isPromiseDurable() {
     return out.isPromiseDurable(hardState());
   }
 
-  /// Sends what depends on term and vote only.
+  /// Sends a message once the term and vote are durable.
   void sendOncePromised(Message message) {
     if (isPromiseDurable()) {
       out.send(message);
@@ -240,7 +240,7 @@ final class PeerState {
     }
   }
 
-  /// Sends what depends on the log up to `index` as well.
+  /// Sends a message once the log up to `index` is durable too.
   void sendOnceDurable(Message message, long index) {
     if (index <= log.persisted()) {
       sendOncePromised(message);
@@ -249,14 +249,14 @@ final class PeerState {
     }
   }
 
-  /// Whether what this leader knows to be committed is all that is.
+  /// Whether the leader has committed an entry of its term, so that its commit index is current.
   boolean hasCommittedInTerm(Leader leader) {
     return log.commit() >= leader.termStart();
   }
 
-  /// How far it tells others that the log is committed: no further than it has applied. So no
-  /// follower has applied, and let anybody read, what the leader's own reads under a lease do not
-  /// show yet; and whoever says that it knows of a change of members does so after a crash too.
+  /// The commit index reported to other peers, capped at the applied index. Followers therefore
+  /// never serve data that the leader's lease reads cannot see yet, and a peer that reports a conf
+  /// change still knows it after a crash.
   long toldCommit() {
     return Math.min(log.commit(), log.applied());
   }

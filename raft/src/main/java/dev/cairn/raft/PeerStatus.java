@@ -1,14 +1,11 @@
 package dev.cairn.raft;
 
-/// How far one peer is, as its leader knows.
+/// A peer's replication progress, as the leader sees it.
 ///
-/// @param peer who
-/// @param state how entries are sent to it
-/// @param match up to where its log is known to agree with the leader's
-/// @param next what is sent to it next
-/// @param committed how far it said it knew the log to be committed
-/// @param active whether it was heard since the last check of the quorum
-/// @param learner whether it does not count
+/// @param match the highest index known to match the leader's log
+/// @param next the next index to send
+/// @param committed the commit index that the peer reported
+/// @param active whether it responded since the last quorum check
 public record PeerStatus(
     long peer,
     State state,
@@ -17,13 +14,13 @@ public record PeerStatus(
     long committed,
     boolean active,
     boolean learner) {
-  /// How entries are sent.
+  /// The replication state.
   public enum State {
-    /// One message at a time, to find where the logs part.
+    /// One append at a time, to find where the logs diverge.
     PROBING,
-    /// Many at a time.
+    /// Pipelined appends.
     REPLICATING,
-    /// None: it needs a snapshot first.
+    /// No appends until it has a snapshot.
     AWAITING_SNAPSHOT
   }
 }

@@ -18,14 +18,13 @@ import dev.cairn.raft.role.Leader;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a leader lets into its log: data, and one membership change at a time, from the proposal to
-/// its taking effect.
+/// Appends proposals to the leader's log: data, and one conf change at a time. A conf change takes
+/// these steps:
 ///
-/// 1. propose: legal in the present configuration, and everything before it is applied
-/// 2. committed by the quorum of the present configuration
-/// 3. `apply`: the next configuration is in force, here as on every other peer that applies the
-///    entry
-/// 4. joint and auto-leave: the leader proposes the end, which goes through 2 and 3 as well
+/// 1. It is proposed if it is valid in the current configuration and earlier changes are applied.
+/// 2. A quorum of the current configuration commits it.
+/// 3. It takes effect on each peer when that peer applies the entry.
+/// 4. For a joint change with auto-leave, the leader proposes leaving, which repeats 2 and 3.
 final class Proposals {
   private static final byte[] LEAVE = new byte[0];
 
@@ -41,7 +40,7 @@ final class Proposals {
 
   ProposeResult propose(List<byte[]> data) {
     if (data.isEmpty()) {
-      throw new IllegalArgumentException("a proposal of nothing");
+      throw new IllegalArgumentException("a proposal needs at least one entry");
     }
     if (!(state.role() instanceof Leader leader)) {
       return new NotLeader(state.leader());
@@ -66,16 +65,15 @@ final class Proposals {
   private @Nullable Dropped whyNot(Leader leader, long weight) {
     if (leader.transfer().isActive()) {
       return new Dropped(
-          Reason.TRANSFERRING, "leadership goes to peer " + leader.transfer().target());
+          Reason.TRANSFERRING, "leader transfer in progress to peer " + leader.transfer().target());
     }
     if (!state.deciding().isVoter(state.self())) {
-      return new Dropped(
-          Reason.RETIRING, "peer %d is not a voter any more".formatted(state.self()));
+      return new Dropped(Reason.RETIRING, "peer %d is no longer a voter".formatted(state.self()));
     }
     if (!leader.uncommitted().admits(weight)) {
       return new Dropped(
           Reason.UNCOMMITTED_FULL,
-          "%d bytes wait to be committed, %d more are over the limit of %d"
+          "%d bytes are uncommitted; %d more would exceed the limit of %d"
               .formatted(leader.uncommitted().bytes(), weight, leader.uncommitted().max()));
     }
     return null;
@@ -93,15 +91,16 @@ final class Proposals {
     if (log.hasPendingChange()) {
       return new Dropped(
           Reason.CHANGE_PENDING,
-          "the change at index %d is not applied yet".formatted(log.lastPendingChange()));
+          "the conf change at index %d is not applied yet".formatted(log.lastPendingChange()));
     }
     if (!state.hasCommittedInTerm(leader)) {
       return new Dropped(
-          Reason.CHANGE_PENDING, "nothing of term %d is committed yet".formatted(state.term()));
+          Reason.CHANGE_PENDING, "no entry of term %d is committed yet".formatted(state.term()));
     }
     if (data.length == 0 && !change.leavesJoint()) {
       throw new IllegalArgumentException(
-          "a change entry without data means the end of a joint change, not " + change);
+          "a conf change entry without data means leaving the joint configuration, but the change is "
+              + change);
     }
     return switch (ChangeCalculator.apply(state.configuration(), change)) {
       case Refused refused -> new Dropped(Reason.CHANGE_REFUSED, refused.reason());
@@ -125,14 +124,14 @@ final class Proposals {
 
   Configuration apply(MembershipChange change) {
     if (log.isInstalling()) {
-      // Given out before the snapshot came, whose configuration already contains it.
+      // The entry was handed out before a snapshot whose configuration already includes it.
       return state.configuration();
     }
     ChangeOutcome outcome = ChangeCalculator.apply(state.configuration(), change);
     if (outcome instanceof Refused refused) {
       Invariant.check(
           false,
-          "a committed change cannot be applied to "
+          "cannot apply a committed conf change to "
               + state.configuration()
               + ": "
               + refused.reason());
@@ -156,7 +155,7 @@ final class Proposals {
     }
   }
 
-  /// Proposes the end of a joint change that shall end by itself, as soon as that may be proposed.
+  /// Proposes leaving an auto-leave joint configuration as soon as that is allowed.
   void leaveJointIfDue(Leader leader) {
     if (state.configuration().autoLeave()
         && !log.hasPendingChange()

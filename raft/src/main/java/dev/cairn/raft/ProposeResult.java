@@ -1,38 +1,35 @@
 package dev.cairn.raft;
 
-/// What became of a proposal.
+/// The result of a proposal.
 public sealed interface ProposeResult {
-  /// It is in this leader's log. Whether it will be committed shows when the entry at that index is
-  /// handed out to be applied: with this term it is the proposal, with another the proposal was
-  /// lost.
+  /// The proposal is in the leader's log. It is committed if the entry later applied at that index
+  /// has this term; with another term it was lost.
   ///
-  /// @param index of the first entry; those of a batch follow without gap
-  /// @param term of all of them
+  /// @param index of the first entry; a batch is contiguous
   record Accepted(long index, long term) implements ProposeResult {}
 
-  /// This peer does not lead; nothing was done.
+  /// This peer is not the leader; nothing was appended.
   ///
-  /// @param leader who does, 0 if unknown
+  /// @param leader the known leader, or 0
   record NotLeader(long leader) implements ProposeResult {}
 
-  /// This peer leads and refuses; nothing was done.
+  /// The leader dropped the proposal; nothing was appended.
   ///
-  /// @param reason why
-  /// @param detail the reason in words, for an operator
+  /// @param detail a message for operators
   record Dropped(Reason reason, String detail) implements ProposeResult {}
 
-  /// Why a leader refuses.
+  /// Why a leader drops a proposal.
   enum Reason {
-    /// Leadership is being handed over: come back, or ask the next leader.
+    /// A leader transfer is in progress; retry later or on the new leader.
     TRANSFERRING,
-    /// The leader is no voter any more and only sees to it that the others know: come back, or ask
-    /// the next leader.
+    /// The leader is no longer a voter and leads only until the others know that; retry on the new
+    /// leader.
     RETIRING,
-    /// Too many bytes wait to be committed: come back later.
+    /// Too many bytes are uncommitted; retry later.
     UNCOMMITTED_FULL,
-    /// Another membership change is not applied yet, or nothing of this term is: come back later.
+    /// Another conf change is unapplied, or no entry of this term is committed; retry later.
     CHANGE_PENDING,
-    /// The change is not legal in the present configuration.
+    /// The conf change is invalid in the current configuration.
     CHANGE_REFUSED
   }
 }

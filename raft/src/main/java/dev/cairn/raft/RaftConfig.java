@@ -1,20 +1,20 @@
 package dev.cairn.raft;
 
-/// How a node behaves. Times are in ticks, sizes in bytes as [dev.cairn.raft.log.Entry#weight]
-/// counts them.
+/// The settings of a node. Times are in ticks; sizes are in bytes as counted by
+/// [dev.cairn.raft.log.Entry#weight].
 ///
-/// @param electionTicks the shortest election timeout; the longest is one tick short of twice that
-/// @param heartbeatTicks between two heartbeats of a leader; less than `electionTicks`
-/// @param maxBytesPerMessage of entries in one append; a single larger entry goes alone
-/// @param maxInflight appends to one follower that were not answered yet
-/// @param maxUncommittedBytes of proposals that are not committed yet; one proposal is always let
-///   in
-/// @param maxCommittedBytesPerOutput of entries to apply in one output; a single larger entry goes
+/// @param electionTicks the minimum election timeout; the maximum is twice that minus one
+/// @param heartbeatTicks the heartbeat interval; less than `electionTicks`
+/// @param maxBytesPerMessage limit on the entries in one append; a larger entry is sent alone
+/// @param maxInflight limit on unacknowledged appends per follower
+/// @param maxUncommittedBytes limit on uncommitted proposals; one proposal is always accepted
+/// @param maxCommittedBytesPerOutput limit on entries to apply per output; a larger entry comes
 ///   alone
-/// @param preVote ask before campaigning (thesis 9.6)
-/// @param checkQuorum a leader that hears no quorum for an election timeout steps down (thesis 6.2)
-/// @param broadcastCommit tell followers at once that the commit index rose, rather than with the
-///   next append or heartbeat
+/// @param preVote whether to run a pre-vote before each election (thesis 9.6)
+/// @param checkQuorum whether a leader steps down after an election timeout without a quorum
+///   (thesis 6.2)
+/// @param broadcastCommit whether to send a new commit index immediately instead of with the next
+///   append or heartbeat
 public record RaftConfig(
     int electionTicks,
     int heartbeatTicks,
@@ -25,19 +25,18 @@ public record RaftConfig(
     boolean preVote,
     boolean checkQuorum,
     boolean broadcastCommit) {
-  /// The index (and term) before the first entry of a group that was bootstrapped: 0 to 4 can so
-  /// mean "nothing yet".
+  /// The index before the first entry of a bootstrapped group. Lower values mean uninitialized.
   public static final long INITIAL_INDEX = 5;
 
-  /// The term in which every bootstrapped group begins. No leader ever has it: the first election
-  /// leads to the next one.
+  /// The term of a bootstrapped group. It never has a leader: the first election is for the next
+  /// term.
   public static final long INITIAL_TERM = 5;
 
   /// Timeouts for ticks of 250 ms: heartbeats every 500 ms, elections after 2.5 to 5 s.
   public static final RaftConfig DEFAULT =
       new RaftConfig(10, 2, 1 << 20, 256, 64L << 20, 8L << 20, true, true, false);
 
-  /// Refuses numbers that cannot work together.
+  /// Validates the settings.
   public RaftConfig {
     atLeastOne("heartbeatTicks", heartbeatTicks);
     atLeastOne("maxBytesPerMessage", maxBytesPerMessage);
@@ -57,7 +56,7 @@ public record RaftConfig(
     }
   }
 
-  /// Whether voters keep their vote to themselves while they hear a leader; leases rest on it.
+  /// Whether voters ignore vote requests while they hear from a leader, which leases require.
   boolean guardsLeader() {
     return preVote || checkQuorum;
   }

@@ -17,8 +17,8 @@ import dev.cairn.raft.role.PreCandidate;
 import dev.cairn.raft.role.RoleKind;
 import java.util.List;
 
-/// One peer of one Raft group: calls in, an [Output] out. The door of this module; it dispatches
-/// and holds no algorithm.
+/// One peer of a Raft group, like etcd's `RawNode`: the application calls it and processes its
+/// [Output]. This is the module's entry point and only dispatches.
 ///
 /// ## The loop
 ///
@@ -26,54 +26,53 @@ import java.util.List;
 /// any of: tick, step, propose..., readIndex, transferLeader, campaign, report..., onPersisted, onApplied
 /// if hasOutput:
 ///   out = takeOutput()
-///   note the time if out.roundStarted rose                     (leases count from before the sending)
-///   send out.messages                                          (at once)
-///   storage, in the order of outputs:  out.snapshot, out.entries, out.hardState, atomically
-///     then, durable (if mustSync):     send out.afterPersisted, onPersisted(out.number)
-///   apply, in the order of outputs:    out.snapshot, then out.committed
-///     then                             onApplied(index of the last); of a CHANGE entry: applyChange or refuseChange
+///   record the time if out.roundStarted rose                   (leases start before the send)
+///   send out.messages                                          (immediately)
+///   persist, in output order:          out.snapshot, out.entries, out.hardState, atomically
+///     when durable (if mustSync):      send out.afterPersisted, onPersisted(out.number)
+///   apply, in output order:            out.snapshot, then out.committed
+///     then                             onApplied(last index); for a CHANGE entry: applyChange or refuseChange
 /// ```
 ///
-/// Nothing is done inside a call beyond changing the state: what it leads to is in the next output,
-/// and many calls may share one output. Storage and applying may each run behind, with several
-/// outputs under way; only their own order counts.
+/// A call only changes state. Its effects appear in the next output, which may cover many calls.
+/// Persisting and applying may each lag by several outputs, as long as each keeps output order.
 ///
-/// ## What may leave when
+/// ## Sending messages
 ///
-/// - `messages` at once, before anything of their output is durable: a leader replicates while its
-///   own disk works, and counts itself only after [#onPersisted].
-/// - `afterPersisted` when this output AND all earlier ones are durable; with `!mustSync`, when all
-///   earlier ones are.
-/// - A crash may lose outputs that are not durable, always a tail of them: never a later one but
-///   not an earlier one.
+/// - Send `messages` immediately, before their output is durable. A leader replicates in parallel
+///   with its own disk write, and counts itself only after [#onPersisted].
+/// - Send `afterPersisted` once this output and all earlier ones are durable; with `!mustSync`,
+///   once all earlier ones are.
+/// - A crash may lose only a suffix of the outputs: a later output must never survive an earlier
+///   one.
 ///
 /// ## Applying
 ///
-/// - `committed` is given out once. For each entry of kind CHANGE, in their order: decode its data
-///   (none means [MembershipChange#LEAVE_JOINT]) and call [#applyChange] with it, or
-///   [#refuseChange] if the state machine refuses it, as every peer's then must. Until then the
-///   change is pending: no other is let in, and this peer does not campaign.
-/// - A snapshot is reported with [#onApplied] before the first CHANGE entry behind it is applied.
-/// - What was applied, the configuration, and a snapshot's being installed must survive a crash
-///   together: `create` is given the configuration as of `applied`. `applied` may be older after a
-///   crash, as long as the log from there on is kept.
+/// - Each committed entry is returned once. For each CHANGE entry (conf change), in order, decode
+///   its data (empty means [MembershipChange#LEAVE_JOINT]) and call [#applyChange]; or call
+///   [#refuseChange] if the state machine rejects it, which all peers must then do. Until then the
+///   change is pending: no other is accepted, and this peer does not campaign.
+/// - Report a snapshot with [#onApplied] before applying the first CHANGE entry after it.
+/// - The applied state, the configuration and an installed snapshot must be persisted consistently:
+///   `create` takes the configuration as of `applied`. `applied` may move back in a crash if the
+///   log from there on is kept.
 ///
 /// ## Leases
 ///
-/// The node has no clock. The embedding keeps for each round the time before it was sent; when
-/// `roundConfirmed` rises to r, the lease runs until time(r) + duration; it holds only while
-/// [#leaseAllowed]. A voter keeps its vote for at least `electionTicks - 1` whole ticks after it
-/// has answered a round (the first tick may fall right behind the answer), so that is what the
-/// duration, with the drift of clocks, must stay below.
+/// The node has no clock. The application records the time before each heartbeat round is sent.
+/// When `roundConfirmed` reaches r, the lease runs until time(r) + duration, and is valid only
+/// while [#leaseAllowed]. After acknowledging a round, a voter withholds its vote for at least
+/// `electionTicks - 1` whole ticks (the first tick may come immediately), so the duration plus
+/// clock drift must stay below that.
 ///
-/// ## A group's beginning
+/// ## Bootstrapping
 ///
-/// Bootstrapped: term and index [RaftConfig#INITIAL_TERM], [RaftConfig#INITIAL_INDEX], an empty log
-/// from 6 on, the configuration given to all. A peer added later: [HardState#NEW], index 0,
-/// [Configuration#EMPTY]; it accepts everything from a leader and never campaigns before it is
-/// given a snapshot.
+/// The initial peers start at [RaftConfig#INITIAL_TERM] and [RaftConfig#INITIAL_INDEX], with an
+/// empty log from index 6 and the same configuration. A peer added later starts with
+/// [HardState#NEW], index 0 and [Configuration#EMPTY]; it follows any leader and never campaigns
+/// before it has a snapshot.
 ///
-/// Thread: one at a time, its poller. Violated obligations throw and leave the node unusable.
+/// Not thread-safe. Violating this contract throws and leaves the node unusable.
 public final class RaftNode {
   private final PeerState state;
   private final RaftLog log;
@@ -95,8 +94,8 @@ public final class RaftNode {
     this.reads = new Reads(state);
   }
 
-  /// A node as of what storage has. The log must hold everything from `applied` on, `applied`
-  /// included by its term.
+  /// Creates a node from persisted state. The log must hold the term at `applied` and all later
+  /// entries.
   ///
   /// @param configuration as of `applied`
   public static RaftNode create(
@@ -111,7 +110,7 @@ public final class RaftNode {
     return new RaftNode(new PeerState(config, self, hardState, configuration, raftLog, jitter));
   }
 
-  /// One tick of time has passed.
+  /// Advances the logical clock by one tick.
   public void tick() {
     state.tickTimers();
     if (state.role() instanceof Leader leader) {
@@ -121,11 +120,11 @@ public final class RaftNode {
     }
   }
 
-  /// A message of another peer of the group has arrived.
+  /// Processes a message from another peer.
   public void step(Message message) {
     Invariant.check(
         message.to() == state.self(),
-        "a message for another peer: to, self",
+        "message delivered to the wrong peer: to, self",
         message.to(),
         state.self());
     if (elections.admit(message)) {
@@ -133,36 +132,36 @@ public final class RaftNode {
     }
   }
 
-  /// Appends one entry, if this peer leads.
+  /// Proposes one entry.
   public ProposeResult propose(byte[] data) {
     return propose(List.of(data));
   }
 
-  /// Appends all of them or none, if this peer leads.
+  /// Proposes a batch of entries, all or none.
   public ProposeResult propose(List<byte[]> data) {
     return proposals.propose(data);
   }
 
-  /// Appends a CHANGE entry with this data, which the embedding will decode to `change` when it
-  /// applies it.
+  /// Proposes a conf change. The application must decode `data` to `change` when it applies the
+  /// entry.
   public ProposeResult proposeChange(byte[] data, MembershipChange change) {
     return proposals.proposeChange(data, change);
   }
 
-  /// The committed change takes effect; the configuration from now on. While a snapshot is given
-  /// out and not applied, nothing changes: its configuration is in force already.
+  /// Applies a committed conf change and returns the new configuration. Does nothing while a
+  /// snapshot is being installed, since its configuration is already in effect.
   public Configuration applyChange(MembershipChange change) {
     return proposals.apply(change);
   }
 
-  /// The committed change takes no effect: every peer's state machine refuses it.
+  /// Skips a committed conf change that every peer's state machine rejects.
   public void refuseChange() {
     proposals.refuse();
   }
 
-  /// Takes over entries behind `prevIndex` that are known to be committed although no leader has
-  /// said so: another group's log carries them (regions-and-raft, merge). Term and role stay. False
-  /// if the log does not reach up to `prevIndex`.
+  /// Appends entries after `prevIndex` that are known to be committed without a leader, as when a
+  /// Region merge carries them in another group's log. Term and role are unchanged. Returns false
+  /// if the log has no matching entry at `prevIndex`.
   public boolean learnCommitted(long prevIndex, long prevTerm, List<Entry> entries) {
     boolean learnt = following.learn(prevIndex, prevTerm, entries);
     if (state.role() instanceof Leader leader) {
@@ -171,21 +170,21 @@ public final class RaftNode {
     return learnt;
   }
 
-  /// The log's entries from `from` to its end until they weigh `maxBytes`; at least one if there is
-  /// one.
+  /// Returns entries from index `from`, up to `maxBytes` but at least one if any exist.
   public List<Entry> entries(long from, long maxBytes) {
     return log.entries(from, maxBytes);
   }
 
-  /// What is committed now is told to all others as soon as it is applied here, not with the next
-  /// entries or heartbeat. Only of a leader.
+  /// On a leader, sends the current commit index to all peers as soon as it is applied, without
+  /// waiting for the next append or heartbeat.
   public void spreadCommit() {
     if (state.role() instanceof Leader leader) {
       leader.spread(state.log().commit());
     }
   }
 
-  /// Begins to hand over to this voter. False if this peer does not lead, or the target may not.
+  /// Starts a leader transfer. Returns false if this is not the leader or the target is not another
+  /// voter.
   public boolean transferLeader(long target) {
     return transfers.transfer(target);
   }
@@ -201,7 +200,7 @@ public final class RaftNode {
     return log.hasPendingChange();
   }
 
-  /// Replaces [RaftPolicy#NONE].
+  /// Sets the policy; the default is [RaftPolicy#NONE].
   public void setPolicy(RaftPolicy policy) {
     state.setPolicy(policy);
   }
@@ -213,21 +212,22 @@ public final class RaftNode {
     }
   }
 
-  /// Asks from where on a read sees everything that was acknowledged before this call. The answer
-  /// is in an output: a [ReadReady], or the id among the dropped ones.
+  /// Requests a read index: a read served after applying it sees every write acknowledged before
+  /// this call. An output later holds a [ReadReady], or lists the id as dropped.
   ///
-  /// @param id never used by this peer before, not even before a restart: a late answer to an old
-  ///   read must not look like one to a new read
+  /// @param id must be unique for this peer, even across restarts, so that a late response cannot
+  ///   match a new read
   public void readIndex(long id) {
     reads.readIndex(id);
   }
 
-  /// Those peers are lost for good: where the others have no quorum without them, they decide alone
-  /// from now on, until the members are changed so that they have. Whether that is so.
+  /// Forces a quorum without permanently failed peers, for unsafe recovery (force leader). If the
+  /// survivors have no quorum, they elect and commit alone until a conf change gives them one.
+  /// Returns whether that mode is in effect.
   ///
-  /// What the lost ones alone knew to be committed is given up by this. So somebody must have seen
-  /// to it that they never come back, that this peer's log is the longest of those that are left,
-  /// and that no other peer is told the same. Not remembered over a restart.
+  /// Committed entries that only the failed peers had are lost. The caller must ensure that those
+  /// peers never return, that this peer has the longest surviving log, and that no other peer is
+  /// forced too. Not persisted.
   public boolean decideWithout(PeerSet lost) {
     if (state.lose(lost) && state.role() instanceof Leader leader) {
       replication.reconfigured(leader);
@@ -235,25 +235,25 @@ public final class RaftNode {
     return !state.deciding().equals(state.configuration());
   }
 
-  /// Stands for election now, if a vote for itself breaks no promise to a leader; whether it does.
+  /// Campaigns immediately unless that would violate a leader's lease. Returns whether it did.
   public boolean campaign() {
     return elections.campaignNow();
   }
 
-  /// Begins a round of heartbeats now, if this peer leads: renews its lease, wakes followers.
+  /// On a leader, starts a heartbeat round, which renews the lease and wakes up followers.
   public void broadcastHeartbeat() {
     if (state.role() instanceof Leader leader) {
       replication.startRound(leader);
     }
   }
 
-  /// Whether [#takeOutput] would give anything to do.
+  /// Whether [#takeOutput] would return any work.
   public boolean hasOutput() {
     sendDue();
     return state.out().hasAny(state.hardState(), log, state.roundStarted(), state.roundConfirmed());
   }
 
-  /// What is to be done since the last one.
+  /// Returns the work accumulated since the last output.
   public Output takeOutput() {
     sendDue();
     return state
@@ -266,7 +266,7 @@ public final class RaftNode {
             state.roundConfirmed());
   }
 
-  /// The outputs up to this number are durable.
+  /// Reports that the outputs up to this number are durable.
   public void onPersisted(long outputNumber) {
     state.out().onPersisted(outputNumber);
     log.onPersisted(outputNumber);
@@ -277,7 +277,7 @@ public final class RaftNode {
     }
   }
 
-  /// Everything up to this index is applied; of a snapshot: it is installed.
+  /// Reports that entries up to this index are applied, or that the snapshot at it is installed.
   public void onApplied(long index) {
     log.onApplied(index);
     if (state.role() instanceof Leader leader) {
@@ -287,24 +287,22 @@ public final class RaftNode {
     }
   }
 
-  /// Whether this leader knows that a quorum knows, also after a crash, of the last change of
-  /// members. Before that, nobody may be let go because of it: those who know might be lost, and
-  /// the others could elect nobody.
+  /// Whether this leader knows that a quorum has durably learned that the last conf change is
+  /// committed. Do not destroy a removed peer before that: if the peers that know fail, the rest
+  /// may be unable to elect a leader.
   public boolean isChangeKnown() {
     return state.role() instanceof Leader leader
         && leader.progress().knownCommit() >= leader.lastChange();
   }
 
-  /// Whether somebody waits for [#onApplied] to be called soon: a follower that has asked for a
-  /// read, or that may not act before it is told.
+  /// Whether a follower is waiting for the leader's next [#onApplied], for a read or for a new
+  /// commit index.
   public boolean awaitsApplied() {
     return state.role() instanceof Leader leader && replication.awaitsApplied(leader);
   }
 
-  /// Whether, as far as this peer can tell, nobody in the group has anything left to do: everything
-  /// is committed, applied and durable, and known to be, on every peer (as the leader sees it) or
-  /// here (as a follower of one does). Such a group may let time stand still until somebody wants
-  /// something of it.
+  /// Whether the group is idle and may hibernate: every entry is durable, committed and applied. A
+  /// leader checks this for all peers; a follower checks itself and must know a leader.
   public boolean isSettled() {
     long last = log.lastIndex();
     boolean done =
@@ -320,9 +318,8 @@ public final class RaftNode {
         };
   }
 
-  /// Time goes on after it has stood still: a leader makes itself heard, others begin to count anew
-  /// how long they have heard nothing. How long a promise to a leader holds is counted on from
-  /// where it was.
+  /// Wakes up from hibernation: a leader sends heartbeats, and other peers restart their election
+  /// timers. The time for which a leader's lease is respected resumes where it stopped.
   public void wake() {
     if (state.role() instanceof Leader leader) {
       replication.wake(leader);
@@ -331,74 +328,73 @@ public final class RaftNode {
     }
   }
 
-  /// Nothing at all has come from the machine of the leader that this peer follows for longer than
-  /// an election timeout.
+  /// Reports that the leader's machine has sent nothing for longer than an election timeout.
   public void leaderSilent() {
     elections.onLeaderSilent();
   }
 
-  /// Messages to this peer are being lost.
+  /// Reports that messages to a peer are being lost.
   public void reportUnreachable(long peer) {
     replication.onUnreachable(peer);
   }
 
-  /// Nobody will ever answer for this peer. Nothing is sent to it any more for as long as this node
-  /// leads; it still counts in quorums until the members are changed.
+  /// Reports that a peer is permanently gone. This leader stops sending to it, but it counts in
+  /// quorums until a conf change removes it.
   public void reportGone(long peer) {
     replication.onGone(peer);
   }
 
-  /// How the sending of a snapshot ended that an output wanted.
+  /// Reports the result of sending a snapshot that an output requested.
   public void reportSnapshot(long peer, SnapshotStatus status) {
     replication.onSnapshotStatus(peer, status);
   }
 
-  /// Whether this leader may serve reads under a lease at all.
+  /// Whether this peer is a leader that may serve lease reads.
   public boolean leaseAllowed() {
     return reads.leaseAllowed();
   }
 
-  /// What this peer is.
+  /// The current role.
   public RoleKind role() {
     return state.role().kind();
   }
 
-  /// Its term.
+  /// The current term.
   public long term() {
     return state.term();
   }
 
-  /// The leader that it knows of in its term (itself, if it leads); 0 for none.
+  /// The known leader of this term, possibly itself; 0 if none.
   public long leader() {
     return state.leader();
   }
 
-  /// The end of its log.
+  /// The last log index.
   public long lastIndex() {
     return log.lastIndex();
   }
 
-  /// How far anybody has told it that the log is committed, whether it has that much or not.
+  /// The highest commit index seen, which may be past the end of this log.
   public long heardCommit() {
     return Math.max(log.commit(), following.heardCommit());
   }
 
-  /// Whether several entries are neither durable here nor committed.
+  /// Whether more than one entry is neither durable here nor committed.
   public boolean isAppending() {
     return log.lastIndex() > Math.max(log.persisted(), log.commit()) + 1;
   }
 
-  /// How far it knows the log to be committed.
+  /// The commit index.
   public long commit() {
     return log.commit();
   }
 
-  /// Who takes part.
+  /// The current membership.
   public Configuration configuration() {
     return state.configuration();
   }
 
-  /// All of it, at this moment.
+  /// A snapshot of the node's state.
   public Status status() {
     long target = state.role() instanceof Leader leader ? leader.transfer().target() : 0;
     return new Status(

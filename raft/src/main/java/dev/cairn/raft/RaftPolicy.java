@@ -2,8 +2,8 @@ package dev.cairn.raft;
 
 import java.util.function.LongUnaryOperator;
 
-/// Preferences of the embedding. They can delay elections and commits; safety does not depend on
-/// them. Called on the node's thread.
+/// Application preferences that can delay elections and commits but never affect safety. Called on
+/// the node's thread.
 public interface RaftPolicy {
   /// Plain Raft.
   RaftPolicy NONE = new RaftPolicy() {};
@@ -14,7 +14,7 @@ public interface RaftPolicy {
     return false;
   }
 
-  /// The highest index that the leader may commit. Asked on every acknowledgement and tick.
+  /// The highest index that the leader may commit. Called on every acknowledgement and tick.
   ///
   /// @param quorumIndex the highest index that is durable on a quorum
   /// @param match the match index of a peer, 0 for an unknown one

@@ -1,7 +1,6 @@
 package dev.cairn.raft;
 
-/// A read that may be served once this peer has applied up to `index`.
+/// A read that may be served once this peer has applied `index`.
 ///
-/// @param id as given to [RaftNode#readIndex]
-/// @param index what must be applied first
+/// @param id as passed to [RaftNode#readIndex]
 public record ReadReady(long id, long index) {}

@@ -8,11 +8,11 @@ import dev.cairn.raft.role.Follower;
 import dev.cairn.raft.role.Leader;
 import dev.cairn.raft.role.PreCandidate;
 
-/// Reads that see everything acknowledged before them, without an entry in the log (thesis 6.4).
+/// Handles read index requests, which give linearizable reads without a log entry (thesis 6.4).
 ///
-/// At the leader they wait until an entry of its term is committed and for a round of heartbeats
-/// that begins after them; a follower asks the leader. [Replication] begins and confirms the
-/// rounds.
+/// On the leader a read waits for an entry of the current term to commit, and for a heartbeat round
+/// that starts after it. A follower forwards it to the leader. [Replication] starts and confirms
+/// the rounds.
 final class Reads {
   private final PeerState state;
 
@@ -57,9 +57,8 @@ final class Reads {
     }
   }
 
-  /// A lease is worth something only while voters keep their votes to themselves, and only until
-  /// this leader invites an election that does not wait. A change of members is such an invitation
-  /// too: it may make somebody the only voter, who asks nobody.
+  /// A lease is safe only if voters respect it and this leader has not enabled an election that
+  /// ignores it. A leader transfer does that, and so can a conf change that leaves a single voter.
   boolean leaseAllowed() {
     return state.role() instanceof Leader leader
         && state.config().guardsLeader()

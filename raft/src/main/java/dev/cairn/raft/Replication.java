@@ -17,14 +17,13 @@ import dev.cairn.raft.role.Follower;
 import dev.cairn.raft.role.Leader;
 import java.util.List;
 
-/// The leader's side of the log (the Raft paper, 5.3 and 5.4): sends entries and heartbeats, hears
-/// how far the others are, commits.
+/// The leader's side of log replication: sends appends and heartbeats, tracks progress and commits
+/// (Raft paper 5.3 and 5.4).
 ///
-/// Nothing is sent in the event: an event marks the leader, and when the output is taken, each peer
-/// is sent what it lacks in as few messages as possible. So many proposals between two outputs
-/// travel as one append.
+/// Events only mark the leader as having work. Messages are built when the output is taken, so all
+/// proposals between two outputs share as few appends as possible.
 ///
-/// What others are told to be committed ends where the leader has applied, see
+/// The commit index sent to followers is capped at the applied index; see
 /// [PeerState#announcedCommit].
 final class Replication {
   private final PeerState state;
@@ -37,7 +36,7 @@ final class Replication {
     this.transfers = transfers;
   }
 
-  /// A new leader: its peers hear of it at once.
+  /// Starts a new leader's term with an immediate heartbeat round.
   void begin(Leader leader) {
     applied(leader, log.applied());
     ownLogDurable(leader);
@@ -70,7 +69,7 @@ final class Replication {
                     || (peer.isActive() && peer.match() == last && peer.committed() == last));
   }
 
-  /// Nobody was asked to answer while time stood still.
+  /// Restarts the quorum check, since no heartbeats were sent during hibernation.
   void wake(Leader leader) {
     leader.restartQuorumCheck();
     startTimerRound(leader);
@@ -78,7 +77,7 @@ final class Replication {
 
   // Sending.
 
-  /// Makes every message that is due.
+  /// Builds all pending messages.
   void sendDue(Leader leader) {
     if (!leader.mayHaveToSend()) {
       return;
@@ -127,9 +126,8 @@ final class Replication {
     if (progress.sentCommit() >= Math.min(state.announcedCommit(), progress.next() - 1)) {
       return false;
     }
-    // A change of members and a transfer hang on what the others know to be committed: until it is
-    // applied, an old configuration is in force there, and a candidate may not stand. So does a
-    // read.
+    // Conf changes, leader transfers and follower reads all wait for the follower's commit index:
+    // until it applies, it keeps the old configuration and may be unable to campaign.
     return state.config().broadcastCommit()
         || leader.transfer().isActive()
         || progress.sentCommit() < progress.readIndex()
@@ -182,9 +180,9 @@ final class Replication {
     }
   }
 
-  // Rounds of heartbeats.
+  // Heartbeat rounds.
 
-  /// Begins a round that all waiting reads may join.
+  /// Starts a heartbeat round that covers all waiting reads.
   void startRound(Leader leader) {
     long round = state.nextRound();
     if (state.hasCommittedInTerm(leader)) {
@@ -236,7 +234,7 @@ final class Replication {
     }
   }
 
-  /// More is applied: more may be told.
+  /// The applied index advanced, so a higher commit index can be sent.
   void applied(Leader leader, long index) {
     PeerProgress own = leader.progress().get(state.self());
     if (own != null) {
@@ -245,7 +243,7 @@ final class Replication {
     leader.poke();
   }
 
-  /// Whether somebody waits to be told of what this leader has yet to apply.
+  /// Whether a follower is waiting for a commit index that the leader has yet to apply.
   boolean awaitsApplied(Leader leader) {
     if (log.applied() < log.commit()
         && (state.config().broadcastCommit() || leader.transfer().isActive())) {
@@ -259,7 +257,7 @@ final class Replication {
     return false;
   }
 
-  // Hearing.
+  // Responses.
 
   void onHeartbeatReply(HeartbeatReply message) {
     if (state.role() instanceof Leader leader) {
@@ -294,8 +292,8 @@ final class Replication {
     }
   }
 
-  /// The follower has skipped what has a greater term than ours at the place; we skip what has a
-  /// greater one than its.
+  /// The follower's hint skips its entries with terms above ours; this skips our entries with terms
+  /// above the hint's.
   private long lastPossibleMatch(AppendReply rejection) {
     return rejection.hintTerm() == 0
         ? rejection.hintIndex()
@@ -333,7 +331,7 @@ final class Replication {
 
   // Committing.
 
-  /// The leader counts itself, now that storage has confirmed.
+  /// Updates the leader's own match index after its log is persisted.
   void ownLogDurable(Leader leader) {
     PeerProgress own = leader.progress().get(state.self());
     if (own != null) {
@@ -342,9 +340,9 @@ final class Replication {
     commitWhatAQuorumHas(leader);
   }
 
-  /// A leader that is not a voter any more goes on until a quorum of those who are knows that the
-  /// change is committed: before that, they may be unable to elect anybody without it. It hands
-  /// over to the one among these whose log is longest.
+  /// A removed or demoted leader keeps leading until a quorum of the new voters knows that the
+  /// change is committed; before that they may be unable to elect a leader without it. It then
+  /// transfers to the one of them with the longest log.
   private void retireIfKnown(Leader leader) {
     if (state.deciding().isVoter(state.self())
         || leader.progress().knownCommit() < leader.lastChange()) {
@@ -365,7 +363,7 @@ final class Replication {
     state.become(new Follower(0), Transition.Cause.REMOVED);
   }
 
-  /// The configuration has changed: other quorums decide from now on.
+  /// Switches to the quorum of a new configuration.
   void reconfigured(Leader leader) {
     leader.progress().reconfigure(state.deciding(), log.lastIndex());
     transfers.reconfigured(leader);
@@ -375,8 +373,8 @@ final class Replication {
     retireIfKnown(leader);
   }
 
-  /// Only entries of this term are committed by counting, the ones before them with them (the Raft
-  /// paper, 5.4.2).
+  /// Commits by counting replicas only for entries of the current term; earlier ones commit with
+  /// them (Raft paper 5.4.2).
   private void commitWhatAQuorumHas(Leader leader) {
     long quorumIndex = leader.progress().committed();
     long index =

@@ -1,9 +1,9 @@
 package dev.cairn.raft;
 
-/// How the sending of a snapshot ended.
+/// The result of sending a snapshot.
 public enum SnapshotStatus {
-  /// The receiver has all of it, and its node was given the message.
+  /// The receiver has the whole snapshot and has passed the message to its node.
   DELIVERED,
-  /// It did not arrive, or was refused; it will be asked for again.
+  /// It was lost or rejected, and will be requested again.
   FAILED
 }

@@ -4,20 +4,18 @@ import dev.cairn.raft.membership.Configuration;
 import dev.cairn.raft.role.RoleKind;
 import java.util.List;
 
-/// A node at one moment, for status pages and decisions that are not on the main path.
+/// A snapshot of a node's state, for status pages and decisions off the hot path.
 ///
-/// @param self whose node it is
-/// @param role what it is
-/// @param term its term
-/// @param vote for whom it voted in that term; 0 for nobody
-/// @param leader the leader it knows of; 0 for none
-/// @param commit how far it knows the log to be committed
-/// @param applied how far it was told that entries are applied
-/// @param persisted how far it was told that its own log is durable
-/// @param lastIndex the last entry of its log, durable or not
-/// @param configuration who takes part, as of `applied`
-/// @param transferTarget to whom this leader is handing over; 0 for nobody
-/// @param peers how far each peer is, in order of ids; empty unless it leads
+/// @param self this peer's id
+/// @param vote the peer it voted for in this term, or 0
+/// @param leader the known leader, or 0
+/// @param commit the commit index
+/// @param applied the highest index reported as applied
+/// @param persisted the highest index reported as durable
+/// @param lastIndex the last log index, durable or not
+/// @param configuration the membership as of `applied`
+/// @param transferTarget the target of a leader transfer, or 0
+/// @param peers each peer's progress, ordered by id; empty unless this is the leader
 public record Status(
     long self,
     RoleKind role,

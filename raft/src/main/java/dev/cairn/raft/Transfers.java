@@ -20,7 +20,7 @@ final class Transfers {
     this.state = state;
   }
 
-  /// Whether this peer leads and the target is another voter.
+  /// Starts a transfer. Returns false unless this peer leads and the target is another voter.
   boolean transfer(long target) {
     return state.role() instanceof Leader leader && begin(leader, target);
   }
@@ -68,7 +68,7 @@ final class Transfers {
     state.out().send(new TimeoutNow(state.self(), leader.transfer().target(), state.term()));
   }
 
-  /// What the target was told may be lost, and nothing is proposed until it leads.
+  /// Aborts on timeout. Otherwise resends TimeoutNow, since proposals are blocked if it was lost.
   void tick(Leader leader) {
     if (leader.transfer().tickExpires(state.config().electionTicks())) {
       leader.transfer().abort();
@@ -80,7 +80,7 @@ final class Transfers {
     }
   }
 
-  /// The configuration has changed.
+  /// Aborts the transfer if its target is no longer a voter.
   void reconfigured(Leader leader) {
     if (!state.configuration().voters().contains(leader.transfer().target())) {
       leader.transfer().abort();

@@ -2,33 +2,30 @@ package dev.cairn.raft;
 
 import dev.cairn.raft.role.RoleKind;
 
-/// A change of role, term or leader, for the log of the embedding.
+/// A change of role, term or leader, for the application to log. It holds the new values.
 ///
-/// @param role what the peer is now
-/// @param term its term now
-/// @param leader the leader it now knows of; 0 for none
-/// @param cause why
+/// @param leader the known leader, or 0
 public record Transition(RoleKind role, long term, long leader, Cause cause) {
-  /// Why a peer changed.
+  /// The cause of a transition.
   public enum Cause {
-    /// A message of a higher term arrived.
+    /// A message with a higher term arrived.
     HIGHER_TERM,
-    /// The leader of this term was heard for the first time.
+    /// The first message from this term's leader arrived.
     LEADER_HEARD,
-    /// No leader was heard for an election timeout, or the embedding asked for it.
+    /// The election timeout expired, or the application requested a campaign.
     CAMPAIGN,
-    /// No leader was heard for an election timeout, by a peer that may not stand: a learner, or one
-    /// that has yet to apply a change of members or a snapshot.
+    /// The election timeout expired on a peer that cannot campaign: a learner, or one with an
+    /// unapplied conf change or snapshot.
     LEADER_SILENT,
-    /// The leader handed over.
+    /// The leader transferred leadership to this peer.
     TRANSFER,
-    /// A quorum said yes.
+    /// A quorum granted its vote.
     WON,
-    /// A quorum can no longer say yes.
+    /// The election can no longer be won.
     LOST,
-    /// The leader has not heard from a quorum for an election timeout.
+    /// The leader heard from no quorum for an election timeout.
     QUORUM_SILENT,
-    /// The leader is not a voter any more.
+    /// The leader is no longer a voter.
     REMOVED
   }
 }

@@ -1,17 +1,17 @@
-/// The consensus algorithm as a pure state machine: java.base alone; no thread, clock, I/O, chance,
-/// logger or protobuf.
+/// The Raft consensus algorithm as a pure state machine. It depends only on java.base, and has no
+/// threads, clock, I/O, randomness, logging or protobuf.
 ///
-/// Start at [dev.cairn.raft.RaftNode], whose comment is the contract. Behind it, one class per
-/// concern, each in this package because each speaks in [dev.cairn.raft.Message]s: campaigns and
-/// votes, replication, following, proposals, reads, transfers, membership. They share one state,
-/// and arrows between packages go one way only:
+/// Start at [dev.cairn.raft.RaftNode], whose comment is the contract. It dispatches
+/// [dev.cairn.raft.Message]s to one class per concern: elections, leader replication, follower
+/// replication, proposals and conf changes, read index, and leader transfer. They share one state
+/// object. Package dependencies go one way:
 ///
 /// ```
 /// raft -> role -> progress, read -> log -> membership -> quorum
 /// ```
 ///
-/// A new message is a record in `Message`, a case in `RaftNode.dispatch`, a method in the concern
-/// that it belongs to.
+/// To add a message, add a record in `Message`, a case in `RaftNode.dispatch` and a method in its
+/// handler.
 ///
 /// Sources: the Raft paper (Ongaro and Ousterhout, extended version), Ongaro's thesis ("Consensus:
 /// bridging theory and practice"), and the documented behaviour of etcd-io/raft and tikv/raft-rs.

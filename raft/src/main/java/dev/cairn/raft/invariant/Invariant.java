@@ -1,14 +1,13 @@
 package dev.cairn.raft.invariant;
 
-/// Checks that are always on. A violated one is a bug (here, in the embedding, or bytes that
-/// changed on disk): the state machine must not be used any more, and the process that holds it
-/// should stop.
+/// Assertions that are always enabled. A violation means a bug in this module or the application,
+/// or disk corruption: the node must not be used again, and the process should stop.
 ///
-/// Thread-safe: it holds nothing.
+/// Stateless.
 public final class Invariant {
   private Invariant() {}
 
-  /// What is thrown when a check does not hold.
+  /// Thrown when a check fails.
   public static final class Violation extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 
@@ -24,7 +23,7 @@ public final class Invariant {
     }
   }
 
-  /// Throws if `holds` is false; the two numbers are written behind the message.
+  /// Throws if `holds` is false, appending the two numbers to the message.
   public static void check(boolean holds, String message, long left, long right) {
     if (!holds) {
       throw new Violation(message + " (" + left + ", " + right + ")");

@@ -1,5 +1,5 @@
-/// The one way in which this module reports a bug: [dev.cairn.raft.invariant.Invariant]. Its own,
-/// because `raft` stands on java.base alone.
+/// This module's assertions: [dev.cairn.raft.invariant.Invariant]. It has its own because `raft`
+/// depends only on java.base.
 @NullMarked
 package dev.cairn.raft.invariant;
 

@@ -2,13 +2,12 @@ package dev.cairn.raft.log;
 
 import java.util.Arrays;
 
-/// One place in the log. Two entries with the same index and term are the same entry (log
-/// matching).
+/// A log entry. Two entries with the same index and term are identical (the log matching property).
 ///
-/// Thread-safe: immutable, on one condition: `data` is neither copied nor ever changed after
-/// construction, neither by who made the entry nor by who reads it.
+/// Immutable, provided that no caller modifies `data`, which is never copied. construction, neither
+/// by who made the entry nor by who reads it.
 public final class Entry {
-  /// What an entry is taken to weigh beyond its data, in bytes.
+  /// The bytes added to the data length when an entry is counted against limits.
   public static final int OVERHEAD = 24;
 
   private static final byte[] NOTHING = new byte[0];
@@ -18,7 +17,7 @@ public final class Entry {
   private final EntryKind kind;
   private final byte[] data;
 
-  /// An entry that takes over `data`.
+  /// Takes ownership of `data`.
   public Entry(long term, long index, EntryKind kind, byte[] data) {
     this.term = term;
     this.index = index;
@@ -26,7 +25,7 @@ public final class Entry {
     this.data = data;
   }
 
-  /// The entry with which a leader begins its term.
+  /// The no-op entry that a leader appends at the start of its term.
   public static Entry empty(long term, long index) {
     return new Entry(term, index, EntryKind.NORMAL, NOTHING);
   }
@@ -36,17 +35,17 @@ public final class Entry {
     return term;
   }
 
-  /// Its place.
+  /// The log index.
   public long index() {
     return index;
   }
 
-  /// What it is for.
+  /// The entry type.
   public EntryKind kind() {
     return kind;
   }
 
-  /// The data itself, not a copy: not to be changed.
+  /// The payload, not a copy; do not modify it.
   public byte[] data() {
     return data;
   }
@@ -56,7 +55,7 @@ public final class Entry {
     return data.length == 0;
   }
 
-  /// What it weighs against limits of bytes: data and a flat overhead.
+  /// The size counted against byte limits: the data plus a fixed overhead.
   public long weight() {
     return (long) data.length + OVERHEAD;
   }

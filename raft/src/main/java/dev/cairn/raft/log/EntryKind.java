@@ -1,9 +1,9 @@
 package dev.cairn.raft.log;
 
-/// What an entry is for.
+/// The type of a log entry.
 public enum EntryKind {
-  /// Data of the state machine; without data, the first entry of a term.
+  /// State machine data; if empty, a new leader's no-op entry.
   NORMAL,
-  /// A membership change; without data, the end of a joint change.
+  /// A conf change; if empty, it leaves the joint configuration.
   CHANGE
 }

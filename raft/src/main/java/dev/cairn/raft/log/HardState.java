@@ -1,15 +1,15 @@
 package dev.cairn.raft.log;
 
-/// What a peer must not forget over a crash.
+/// The state that a peer must persist.
 ///
-/// @param term the highest term it has seen
-/// @param vote for whom it voted in that term; 0 for nobody
-/// @param commit how far it knew the log to be committed; may be older than the truth
+/// @param term the highest term seen
+/// @param vote the peer it voted for in that term, or 0
+/// @param commit the commit index; may lag behind the real one
 public record HardState(long term, long vote, long commit) {
-  /// A peer that has seen nothing.
+  /// The state of an uninitialized peer.
   public static final HardState NEW = new HardState(0, 0, 0);
 
-  /// Whether term and vote are the same, so that losing the newer one would break no promise.
+  /// Whether term and vote are equal, so that losing the newer state in a crash is safe.
   public boolean samePromise(HardState other) {
     return term == other.term && vote == other.vote;
   }

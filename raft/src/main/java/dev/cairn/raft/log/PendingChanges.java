@@ -2,17 +2,17 @@ package dev.cairn.raft.log;
 
 import java.util.Arrays;
 
-/// Where in the log the membership changes are that have not taken effect yet (nor were refused).
+/// Tracks the indexes of conf changes that are neither applied nor rejected yet.
 ///
-/// A configuration takes effect when its entry is applied, not (as in the thesis, 4.1) when it is
-/// appended. That is safe only if nobody elects or commits by a configuration two changes older
-/// than the newest in use, for only the quorums of neighbours overlap. Two rules see to it:
-/// - a leader proposes a change only when none in its log is unapplied. So whoever finds change k+1
-///   in its log knows that change k is committed, even if no message ever told it ([#proven]);
-/// - nobody campaigns while a change known to be committed is unapplied ([#anyUpTo]).
+/// A configuration takes effect when its entry is applied, not when it is appended as in the thesis
+/// (4.1). Only the quorums of consecutive configurations overlap, so no peer may elect or commit
+/// with a configuration two changes behind the newest in use. Two rules ensure that:
+/// - A leader proposes a change only when its log has no unapplied one. So change k+1 in a log
+///   proves that change k is committed ([#proven]).
+/// - No peer campaigns while a change known to be committed is unapplied ([#anyUpTo]).
 ///
-/// Whoever wins an election holds all committed entries, so its configuration is the newest one or
-/// its neighbour.
+/// An election winner has all committed entries, so its configuration is the newest or the one
+/// before it.
 final class PendingChanges {
   private long[] indexes = new long[0];
   private int count;
@@ -30,7 +30,7 @@ final class PendingChanges {
     }
   }
 
-  /// The first one took effect, or was refused: which one that was.
+  /// Removes the first change, now applied or rejected, and returns its index.
   long removeFirst() {
     long first = indexes[0];
     count--;
@@ -42,17 +42,17 @@ final class PendingChanges {
     return count == 0;
   }
 
-  /// Whether one is at or before this index.
+  /// Whether a change is at or before this index.
   boolean anyUpTo(long index) {
     return count > 0 && indexes[0] <= index;
   }
 
-  /// The last one that is proven to be committed, by another behind it; 0 if none is.
+  /// The last change that a later one proves committed, or 0.
   long proven() {
     return count > 1 ? indexes[count - 2] : 0;
   }
 
-  /// The first one behind this index; 0 if there is none.
+  /// The first change after this index, or 0.
   long firstAfter(long index) {
     for (int i = 0; i < count; i++) {
       if (indexes[i] > index) {
@@ -62,7 +62,7 @@ final class PendingChanges {
     return 0;
   }
 
-  /// The last one; 0 if there is none.
+  /// The last change, or 0.
   long last() {
     return count > 0 ? indexes[count - 1] : 0;
   }

@@ -5,15 +5,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The whole log of a peer: what storage shows, the unconfirmed tail in front of it, and four marks
-/// on it:
+/// A peer's whole log: the persisted entries, followed by the unstable tail. Its indexes satisfy:
 ///
 /// `applied <= applying <= commit <= lastIndex`, `applying <= persisted <= lastIndex`
 ///
-/// where `applying` is what was handed out to be applied. `commit` may be ahead of `persisted`: a
-/// quorum of others suffices.
+/// `applying` is the last index handed out for applying. `commit` may exceed `persisted`, because
+/// other peers can form the quorum.
 ///
-/// Thread: that of its node.
+/// Used only on the node's thread.
 public final class RaftLog {
   private static final long SCAN_BYTES = 1 << 20;
 
@@ -29,15 +28,19 @@ public final class RaftLog {
   private long restored;
   private long lastDecided;
 
-  /// The log as storage has it.
+  /// Opens the persisted log.
   public RaftLog(LogView view, long commit, long applied) {
     long last = view.lastIndex();
     Invariant.check(
         view.firstIndex() - 1 <= applied && applied <= last,
-        "applied index outside the log: applied, last index",
+        "applied index is outside the log: applied, last index",
         applied,
         last);
-    Invariant.check(commit <= last, "commit index behind the log: commit, last", commit, last);
+    Invariant.check(
+        commit <= last,
+        "commit index is past the end of the log: commit, last index",
+        commit,
+        last);
     this.view = view;
     this.tail = new UnstableTail(last);
     this.commit = Math.max(commit, applied);
@@ -67,13 +70,13 @@ public final class RaftLog {
     commit = Math.max(commit, changes.proven());
   }
 
-  /// The first entry that can be read; the term of the one before it can be asked as well.
+  /// The first readable index. The term of the index before it is also available.
   public long firstIndex() {
     SnapshotMeta snapshot = tail.snapshot();
     return snapshot == null ? view.firstIndex() : snapshot.index() + 1;
   }
 
-  /// The last entry.
+  /// The last index.
   public long lastIndex() {
     return tail.lastIndex();
   }
@@ -83,7 +86,7 @@ public final class RaftLog {
     return term(lastIndex());
   }
 
-  /// The term at this index, 0 where that is not known (compacted, or not there yet).
+  /// The term at this index; 0 if it is compacted or past the end.
   public long term(long index) {
     if (index > lastIndex()) {
       return 0;
@@ -103,14 +106,14 @@ public final class RaftLog {
     return index >= firstIndex() - 1 && index <= lastIndex() && term(index) == term;
   }
 
-  /// Whether a log that ends like this is at least as complete as ours (the Raft paper, 5.4.1).
+  /// Whether a log with this last entry is at least as up to date as ours (Raft paper 5.4.1).
   public boolean isUpToDate(long otherLastIndex, long otherLastTerm) {
     long ourTerm = lastTerm();
     return otherLastTerm > ourTerm || (otherLastTerm == ourTerm && otherLastIndex >= lastIndex());
   }
 
-  /// The last index at or before `index` whose term is not greater than `term`: where two logs can
-  /// agree at most, if the other one has `term` at `index`. Stops in front of what is compacted.
+  /// The last index at or before `index` whose term is at most `term`: the highest possible match
+  /// with a log that has `term` at `index`. Stops at the compacted prefix.
   public long lastPossibleMatch(long index, long term) {
     long candidate = Math.min(index, lastIndex());
     while (candidate >= firstIndex() - 1 && term(candidate) > term) {
@@ -119,11 +122,11 @@ public final class RaftLog {
     return candidate;
   }
 
-  /// Adds an entry of the leader's own.
+  /// Appends one entry at the end.
   public void append(Entry entry) {
     Invariant.check(
         entry.index() == lastIndex() + 1,
-        "a gap in the log: entry, last index",
+        "appended entry is not contiguous: index, last index",
         entry.index(),
         lastIndex());
     tail.append(entry);
@@ -131,8 +134,8 @@ public final class RaftLog {
     learnCommitFromChanges();
   }
 
-  /// Makes the log agree with a leader's entries behind `prevIndex`; -1 if it lacks that, otherwise
-  /// up to where it agrees.
+  /// Appends a leader's entries after `prevIndex`, truncating any conflict. Returns the last
+  /// matching index, or -1 if `prevIndex` does not match.
   public long merge(long prevIndex, long prevTerm, List<Entry> entries) {
     if (!matches(prevIndex, prevTerm)) {
       return -1;
@@ -143,7 +146,8 @@ public final class RaftLog {
     }
     if (known < entries.size()) {
       long from = prevIndex + 1 + known;
-      Invariant.check(from > commit, "a committed entry replaced: entry, commit", from, commit);
+      Invariant.check(
+          from > commit, "append conflicts with a committed entry: index, commit", from, commit);
       if (from <= lastIndex()) {
         tail.truncateFrom(from);
         changes.truncateFrom(from);
@@ -155,10 +159,13 @@ public final class RaftLog {
     return prevIndex + entries.size();
   }
 
-  /// Replaces the whole log by a snapshot that is ahead of everything committed here.
+  /// Replaces the whole log with a snapshot that is past the commit index.
   public void restore(SnapshotMeta meta) {
     Invariant.check(
-        meta.index() > commit, "a snapshot of the past: snapshot, commit", meta.index(), commit);
+        meta.index() > commit,
+        "snapshot is not past the commit index: snapshot, commit",
+        meta.index(),
+        commit);
     tail.restore(meta, commit);
     changes.truncateFrom(0);
     commit = meta.index();
@@ -167,21 +174,21 @@ public final class RaftLog {
     lastDecided = meta.index();
   }
 
-  /// Raises the commit index; whether it rose.
+  /// Advances the commit index. Returns whether it changed.
   public boolean commitTo(long index) {
     if (index <= commit) {
       return false;
     }
     Invariant.check(
         index <= lastIndex(),
-        "committed entries are missing here, the log was cut: commit, last index",
+        "commit index is past the end of the log, which may have lost entries: commit, last index",
         index,
         lastIndex());
     commit = index;
     return true;
   }
 
-  /// The entries from `from` to the end until they weigh `maxBytes`; at least one if there is one.
+  /// Returns entries from index `from`, up to `maxBytes` but at least one if any exist.
   public List<Entry> entries(long from, long maxBytes) {
     return slice(from, lastIndex() + 1, maxBytes);
   }
@@ -202,7 +209,7 @@ public final class RaftLog {
     List<Entry> front = view.entries(from, stored, maxBytes);
     Invariant.check(
         !front.isEmpty() && front.getFirst().index() == from,
-        "storage does not give the entry: wanted, entries given",
+        "log storage did not return the requested entry: index, entries returned",
         from,
         front.size());
     long weight = 0;
@@ -223,32 +230,32 @@ public final class RaftLog {
     return all;
   }
 
-  /// Whether [#takeCommitted] would give something.
+  /// Whether [#takeCommitted] would return entries.
   public boolean hasCommitted() {
     return applying < applicable();
   }
 
-  /// A change of members is given out only once it is durable here that it is committed. Otherwise
-  /// a crash could leave this peer with the old configuration, and nobody who knows better.
+  /// A conf change is handed out only after a commit index that covers it is durable. Otherwise a
+  /// crash could revert this peer to the old configuration with no other peer to correct it.
   private long applicable() {
     long end = Math.min(commit, tail.persisted());
     long unsaved = changes.firstAfter(savedCommit);
     return unsaved == 0 ? end : Math.min(end, unsaved - 1);
   }
 
-  /// Whether the commit index must be made durable, because a change of members waits for that.
+  /// Whether a conf change is waiting for the commit index to be persisted.
   public boolean wantsCommitSaved() {
     long unsaved = changes.firstAfter(Math.max(savedCommit, savingCommit));
     return unsaved != 0 && unsaved <= commit;
   }
 
-  /// The commit index goes to storage with the output of that number.
+  /// Records that the output with this number persists the commit index.
   public void saveCommit(long number) {
     savingCommit = commit;
     savingNumber = number;
   }
 
-  /// The next entries to apply: committed, durable here, given once.
+  /// Returns the next committed and durable entries to apply, each only once.
   public List<Entry> takeCommitted(long maxBytes) {
     if (!hasCommitted()) {
       return List.of();
@@ -258,21 +265,24 @@ public final class RaftLog {
     return next;
   }
 
-  /// Everything up to this index is applied.
+  /// Records the applied index.
   public void onApplied(long index) {
     Invariant.check(
-        index <= applying, "applied what was not given out: applied, given", index, applying);
+        index <= applying,
+        "applied index is past the entries handed out: applied, handed out",
+        index,
+        applying);
     applied = Math.max(applied, index);
   }
 
-  /// The first membership change that has not taken effect does so now, or never.
+  /// Records that the first pending conf change was applied or rejected.
   public void onChangeDecided() {
     Invariant.check(
-        changes.anyUpTo(applying), "a membership change is decided that was not given out");
+        changes.anyUpTo(applying), "applied or rejected a conf change that was not handed out");
     lastDecided = changes.removeFirst();
   }
 
-  /// Whether something waits to be put into an output.
+  /// Whether entries or a snapshot are waiting for the next output.
   public boolean hasUnhanded() {
     return tail.hasUnhanded();
   }
@@ -282,12 +292,12 @@ public final class RaftLog {
     return tail.unhandedSnapshot();
   }
 
-  /// The entries to put into the output of this number.
+  /// Returns the entries to persist in the output with this number.
   public List<Entry> handOut(long number) {
     return tail.handOut(number);
   }
 
-  /// The outputs up to this number are durable.
+  /// Records that the outputs up to this number are durable.
   public void onPersisted(long number) {
     tail.onPersisted(number);
     if (number >= savingNumber) {
@@ -300,43 +310,43 @@ public final class RaftLog {
     return tail.snapshot() != null;
   }
 
-  /// Whether a snapshot is not applied yet: what is applied until then is from before it.
+  /// Whether a snapshot is not applied yet; entries applied until then precede it.
   public boolean isInstalling() {
     return applied < restored;
   }
 
-  /// How far the log is known to be committed.
+  /// The commit index.
   public long commit() {
     return commit;
   }
 
-  /// How far it is applied.
+  /// The applied index.
   public long applied() {
     return applied;
   }
 
-  /// How far it is durable.
+  /// The last durable index.
   public long persisted() {
     return tail.persisted();
   }
 
-  /// Whether the log holds a membership change that has not taken effect, committed or not.
+  /// Whether the log has an unapplied conf change, committed or not.
   public boolean hasPendingChange() {
     return !changes.isEmpty();
   }
 
-  /// Whether a membership change is known to be committed and has not taken effect.
+  /// Whether the log has a committed but unapplied conf change.
   public boolean hasCommittedPendingChange() {
     return changes.anyUpTo(commit);
   }
 
-  /// The last membership change that has not taken effect; 0 if there is none.
+  /// The index of the last unapplied conf change, or 0.
   public long lastPendingChange() {
     return changes.last();
   }
 
-  /// The last membership change that took effect or was refused, as far as that is remembered:
-  /// behind a restart or a snapshot, where that left off.
+  /// The index of the last conf change applied or rejected. After a restart or snapshot, the
+  /// applied index at that point.
   public long lastDecidedChange() {
     return lastDecided;
   }

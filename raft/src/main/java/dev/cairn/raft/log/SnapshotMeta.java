@@ -2,9 +2,9 @@ package dev.cairn.raft.log;
 
 import dev.cairn.raft.membership.Configuration;
 
-/// What Raft must know of a snapshot; the data travels outside.
+/// A snapshot's metadata; its data is transferred outside Raft.
 ///
-/// @param index the last entry that the snapshot contains
+/// @param index the last entry included in the snapshot
 /// @param term that entry's term
-/// @param configuration who takes part as of that entry
+/// @param configuration the membership as of that entry
 public record SnapshotMeta(long index, long term, Configuration configuration) {}

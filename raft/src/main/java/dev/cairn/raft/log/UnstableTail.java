@@ -6,18 +6,16 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The end of the log that storage has not confirmed, and what storage was asked to write, in
-/// order.
+/// The log entries that are not yet durable, and the writes in flight for them, in order.
 ///
-/// Several writes may be under way, and a later one may replace what an earlier one wrote. That is
-/// why a confirmation names an output, not an entry: the same entry may have been written, replaced
-/// and written again, and only the last of these counts. Each write remembers up to where it still
-/// vouches for the log; a replacement cuts that back.
+/// A later write may replace entries of an earlier one, so persistence is acknowledged by output
+/// number, not by index: an entry may be written, replaced and written again, and only the last
+/// write counts. Each write tracks the highest index that it still covers; truncation lowers that.
 final class UnstableTail {
   private final List<Entry> entries = new ArrayList<>();
   private final Deque<Write> writes = new ArrayDeque<>();
 
-  /// The index of the first of `entries`, or the one behind the log's end.
+  /// The index of the first of `entries`, or the last index plus one if there are none.
   private long offset;
 
   private long handed;
@@ -51,12 +49,12 @@ final class UnstableTail {
     return offset + entries.size() - 1;
   }
 
-  /// Up to where the log as it is now is durable.
+  /// The last durable index of the current log.
   long persisted() {
     return persisted;
   }
 
-  /// The snapshot that storage has not confirmed yet.
+  /// The snapshot that is not yet durable, or null.
   @Nullable SnapshotMeta snapshot() {
     return snapshot;
   }
@@ -69,7 +67,7 @@ final class UnstableTail {
     entries.add(entry);
   }
 
-  /// Everything from this index on is gone.
+  /// Removes all entries from this index on.
   void truncateFrom(long index) {
     if (index <= offset) {
       entries.clear();
@@ -80,7 +78,8 @@ final class UnstableTail {
     vouchBelow(index);
   }
 
-  /// The log begins anew behind this snapshot. What was durable stays so only up to `agreed`.
+  /// Restarts the log after this snapshot. Earlier entries count as durable only up to
+  /// `matchIndex`.
   void restore(SnapshotMeta meta, long agreed) {
     entries.clear();
     vouchBelow(agreed + 1);
@@ -102,12 +101,12 @@ final class UnstableTail {
     return handed < lastIndex() || (snapshot != null && !snapshotHanded);
   }
 
-  /// The snapshot to put into the next output, if it was not put into one.
+  /// The snapshot for the next output, unless an earlier output had it.
   @Nullable SnapshotMeta unhandedSnapshot() {
     return snapshotHanded ? null : snapshot;
   }
 
-  /// The entries to put into the output of this number; it is taken as put.
+  /// Returns the entries for the output with this number and records the write.
   List<Entry> handOut(long number) {
     if (!hasUnhanded()) {
       return List.of();
@@ -119,7 +118,7 @@ final class UnstableTail {
     return fresh;
   }
 
-  /// The writes of all outputs up to this number are durable.
+  /// Records that the outputs up to this number are durable.
   void onPersisted(long number) {
     while (!writes.isEmpty() && writes.getFirst().number <= number) {
       Write write = writes.removeFirst();
@@ -134,7 +133,7 @@ final class UnstableTail {
     }
   }
 
-  /// The entries of `[from, to)`, all of them here, until they weigh `maxBytes`; at least one.
+  /// The entries of `[from, to)`, which must all be in the tail; up to `maxBytes` but at least one.
   List<Entry> slice(long from, long to, long maxBytes) {
     int first = Math.toIntExact(from - offset);
     int limit = Math.toIntExact(to - offset);

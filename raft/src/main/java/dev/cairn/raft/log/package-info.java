@@ -1,8 +1,8 @@
-/// The log as the algorithm sees it: what storage already has ([dev.cairn.raft.log.LogView]) and,
-/// in front of it, what storage was asked to keep and has not confirmed yet.
+/// The Raft log: persisted entries ([dev.cairn.raft.log.LogView]), followed by an unstable tail
+/// that is still being written.
 ///
-/// Invariants: indexes are without gap; terms never fall with rising index; what is at or below the
-/// commit index is never replaced; an entry counts as ours only once storage has confirmed it.
+/// Invariants: indexes are contiguous; terms never decrease along the log; entries at or below the
+/// commit index are never replaced; a peer acknowledges an entry only once it is durable.
 @NullMarked
 package dev.cairn.raft.log;
 

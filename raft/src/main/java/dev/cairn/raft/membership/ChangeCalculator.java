@@ -6,17 +6,18 @@ import dev.cairn.raft.membership.MembershipChange.Change;
 import dev.cairn.raft.quorum.PeerSet;
 import java.util.List;
 
-/// Configuration in, configuration out (Ongaro's thesis, chapter 4; the Raft paper, section 6).
+/// Computes the configuration that results from a conf change (thesis chapter 4; Raft paper section
+/// 6).
 ///
-/// A simple change alters one voter at most, so that the majorities before and after overlap;
-/// several voters are altered by entering a joint configuration and leaving it later. Changes are
-/// idempotent: to remove an absent peer changes nothing.
+/// A simple change alters at most one voter, so that the old and new majorities overlap. Changing
+/// several voters enters a joint configuration, which is left later. Changes are idempotent:
+/// removing an absent peer does nothing.
 ///
-/// Thread-safe: pure functions.
+/// Stateless.
 public final class ChangeCalculator {
   private ChangeCalculator() {}
 
-  /// The change by the road that it asks for.
+  /// Applies a change as simple, enter-joint or leave-joint, according to its transition.
   public static ChangeOutcome apply(Configuration now, MembershipChange change) {
     if (change.leavesJoint()) {
       return leaveJoint(now);
@@ -26,10 +27,11 @@ public final class ChangeCalculator {
         : simple(now, change.changes());
   }
 
-  /// One voter altered at most.
+  /// Applies changes that alter at most one voter.
   public static ChangeOutcome simple(Configuration now, List<Change> changes) {
     if (now.isJoint()) {
-      return new Refused("a simple change inside a joint change: leave that first");
+      return new Refused(
+          "cannot make a simple conf change in a joint configuration; leave it first");
     }
     Draft draft = new Draft(now.voters(), PeerSet.EMPTY, now.learners(), PeerSet.EMPTY);
     changes.forEach(draft::change);
@@ -38,20 +40,20 @@ public final class ChangeCalculator {
     }
     int altered = draft.voters.minus(now.voters()).size() + now.voters().minus(draft.voters).size();
     if (altered > 1) {
-      return new Refused("a simple change of " + altered + " voters: take the joint road");
+      return new Refused(
+          "a simple conf change cannot alter " + altered + " voters; use joint consensus");
     }
     return new Changed(draft.configuration(false));
   }
 
-  /// Any number of voters altered; both the old and the new ones count until the joint change is
-  /// left.
+  /// Enters a joint configuration, in which both the old and the new voters count until it is left.
   public static ChangeOutcome enterJoint(
       Configuration now, List<Change> changes, boolean autoLeave) {
     if (now.isJoint()) {
-      return new Refused("already inside a joint change: leave that first");
+      return new Refused("already in a joint configuration; leave it first");
     }
     if (now.voters().isEmpty()) {
-      return new Refused("a joint change of a group without voters");
+      return new Refused("cannot enter a joint configuration without voters");
     }
     Draft draft = new Draft(now.voters(), now.voters(), now.learners(), PeerSet.EMPTY);
     changes.forEach(draft::change);
@@ -61,15 +63,16 @@ public final class ChangeCalculator {
     return new Changed(draft.configuration(autoLeave));
   }
 
-  /// Only the incoming voters count from now on, and those who were to become learners do.
+  /// Leaves the joint configuration: only the incoming voters count, and demoted voters become
+  /// learners.
   public static ChangeOutcome leaveJoint(Configuration now) {
     if (!now.isJoint()) {
-      return new Refused("no joint change to leave");
+      return new Refused("not in a joint configuration");
     }
     return new Changed(Configuration.of(now.voters(), now.learners().union(now.learnersNext())));
   }
 
-  /// The configuration while its parts are being changed one after the other.
+  /// A mutable configuration to which changes are applied in turn.
   private static final class Draft {
     private PeerSet voters;
     private final PeerSet outgoing;

@@ -1,14 +1,12 @@
 package dev.cairn.raft.membership;
 
-/// The answer of [ChangeCalculator].
+/// The result of a [ChangeCalculator] call.
 public sealed interface ChangeOutcome {
-  /// The change is legal and leads here.
-  ///
-  /// @param configuration the next configuration
+  /// The change is valid and produces this configuration.
   record Changed(Configuration configuration) implements ChangeOutcome {}
 
-  /// The change is not legal in this configuration.
+  /// The change is invalid in the current configuration.
   ///
-  /// @param reason why, in words for an operator
+  /// @param reason a message for operators
   record Refused(String reason) implements ChangeOutcome {}
 }

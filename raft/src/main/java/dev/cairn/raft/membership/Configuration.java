@@ -3,32 +3,32 @@ package dev.cairn.raft.membership;
 import dev.cairn.raft.quorum.Joint;
 import dev.cairn.raft.quorum.PeerSet;
 
-/// Who takes part in a group, as of some applied index.
+/// A group's membership as of some applied index, like etcd's `ConfState`.
 ///
-/// Outside a joint change `outgoing` and `learnersNext` are empty. Inside one, decisions need a
-/// majority of `voters` and one of `outgoing`; a voter of `outgoing` that shall become a learner
-/// waits in `learnersNext`, because it has to vote until the joint change is left.
+/// In a joint configuration, decisions need a majority of both `voters` and `outgoing`. An outgoing
+/// voter that is being demoted stays in `learnersNext`, because it must vote until the joint
+/// configuration is left. Otherwise `outgoing` and `learnersNext` are empty.
 ///
-/// Thread-safe: immutable.
+/// Immutable.
 ///
 /// @param voters the incoming (or only) voters
-/// @param outgoing the voters before the joint change that is under way, or none
-/// @param learners receive the log, do not count
-/// @param learnersNext will be learners once the joint change is left
-/// @param autoLeave whether the leader leaves the joint change by itself
+/// @param outgoing the voters from before the joint configuration
+/// @param learners peers that receive the log but do not count in quorums
+/// @param learnersNext peers that become learners when the joint configuration is left
+/// @param autoLeave whether the leader leaves the joint configuration automatically
 public record Configuration(
     PeerSet voters, PeerSet outgoing, PeerSet learners, PeerSet learnersNext, boolean autoLeave) {
-  /// Nobody: a peer that waits for its first snapshot.
+  /// The configuration of a peer that awaits its first snapshot.
   public static final Configuration EMPTY =
       new Configuration(PeerSet.EMPTY, PeerSet.EMPTY, PeerSet.EMPTY, PeerSet.EMPTY, false);
 
-  /// Refuses what no sequence of changes can lead to.
+  /// Rejects configurations that no sequence of changes can produce.
   public Configuration {
     if (voters.intersects(learners)
         || outgoing.intersects(learners)
         || voters.intersects(learnersNext)) {
       throw new IllegalArgumentException(
-          "a peer both votes and learns: voters "
+          "a peer is both voter and learner: voters "
               + voters
               + " outgoing "
               + outgoing
@@ -42,22 +42,22 @@ public record Configuration(
           "learnersNext " + learnersNext + " is not part of outgoing " + outgoing);
     }
     if (outgoing.isEmpty() && autoLeave) {
-      throw new IllegalArgumentException("autoLeave outside a joint change");
+      throw new IllegalArgumentException("autoLeave requires a joint configuration");
     }
   }
 
-  /// A configuration of voters alone.
+  /// A configuration without learners.
   public static Configuration ofVoters(long... voters) {
     return of(PeerSet.of(voters), PeerSet.EMPTY);
   }
 
-  /// A configuration outside a joint change.
+  /// A non-joint configuration.
   public static Configuration of(PeerSet voters, PeerSet learners) {
     return new Configuration(voters, PeerSet.EMPTY, learners, PeerSet.EMPTY, false);
   }
 
-  /// Who is left to decide once those peers are lost for good: the other voters; if there is none,
-  /// `last` alone, even if it only learned.
+  /// The configuration without permanently failed peers. If no voter survives, `last` becomes the
+  /// only voter, even if it was a learner.
   public Configuration without(PeerSet lost, long last) {
     var others = voters.minus(lost);
     var outgoingOthers = outgoing.minus(lost);
@@ -73,37 +73,37 @@ public record Configuration(
         autoLeave && !outgoingOthers.isEmpty());
   }
 
-  /// Whether a joint change is under way.
+  /// Whether this is a joint configuration.
   public boolean isJoint() {
     return !outgoing.isEmpty();
   }
 
-  /// Whether the peer counts in any quorum: in either half.
+  /// Whether the peer is an incoming or outgoing voter.
   public boolean isVoter(long peer) {
     return voters.contains(peer) || outgoing.contains(peer);
   }
 
-  /// Whether the peer takes part at all.
+  /// Whether the peer is a voter or learner.
   public boolean contains(long peer) {
     return isVoter(peer) || learners.contains(peer);
   }
 
-  /// Whether this peer decides alone.
+  /// Whether the peer is the only voter.
   public boolean isSoleVoter(long peer) {
     return voters.isOnly(peer) && (outgoing.isEmpty() || outgoing.isOnly(peer));
   }
 
-  /// The voters of both halves.
+  /// The incoming and outgoing voters.
   public PeerSet allVoters() {
     return voters.union(outgoing);
   }
 
-  /// Everybody.
+  /// All voters and learners.
   public PeerSet peers() {
     return allVoters().union(learners);
   }
 
-  /// What decides in this configuration.
+  /// The quorum of this configuration.
   public Joint quorum() {
     return Joint.of(voters, outgoing);
   }

@@ -2,34 +2,34 @@ package dev.cairn.raft.membership;
 
 import java.util.List;
 
-/// A wish to change who takes part: what a CHANGE entry means. Raft never encodes or decodes it;
-/// the embedding does.
+/// A conf change, like etcd's `ConfChangeV2`: the content of a CHANGE entry. The application
+/// encodes and decodes it.
 ///
-/// Thread-safe: immutable.
+/// Immutable.
 ///
-/// @param changes done in this order, as one; empty means: leave the joint change
-/// @param transition by which road
+/// @param changes applied atomically, in order; empty means leave the joint configuration
+/// @param transition whether to use joint consensus
 public record MembershipChange(List<Change> changes, Transition transition) {
-  /// Ends a joint change; what a CHANGE entry without data means.
+  /// Leaves the joint configuration; the meaning of a CHANGE entry without data.
   public static final MembershipChange LEAVE_JOINT =
       new MembershipChange(List.of(), Transition.AUTO);
 
-  /// Takes a copy of the list.
+  /// Copies the list.
   public MembershipChange {
     changes = List.copyOf(changes);
   }
 
-  /// One change by the simple road.
+  /// A single change without joint consensus.
   public static MembershipChange simple(Kind kind, long peer) {
     return new MembershipChange(List.of(new Change(kind, peer)), Transition.AUTO);
   }
 
-  /// Whether this ends a joint change.
+  /// Whether this leaves a joint configuration.
   public boolean leavesJoint() {
     return changes.isEmpty();
   }
 
-  /// Whether this begins a joint change.
+  /// Whether this enters a joint configuration.
   public boolean entersJoint() {
     return switch (transition) {
       case AUTO -> changes.size() > 1;
@@ -37,34 +37,33 @@ public record MembershipChange(List<Change> changes, Transition transition) {
     };
   }
 
-  /// Whether the leader leaves the joint change, once entered, by itself.
+  /// Whether the leader leaves the resulting joint configuration automatically.
   public boolean autoLeaves() {
     return transition != Transition.EXPLICIT_JOINT;
   }
 
-  /// What happens to one peer.
+  /// A change to one peer.
   ///
-  /// @param kind what
-  /// @param peer to whom; 0 is ignored
+  /// @param peer the peer's id; 0 is ignored
   public record Change(Kind kind, long peer) {}
 
-  /// What may happen to a peer.
+  /// The type of change.
   public enum Kind {
-    /// It votes from now on.
+    /// Adds a voter or promotes a learner.
     ADD_VOTER,
-    /// It receives the log and does not vote; a voter is demoted.
+    /// Adds a learner or demotes a voter.
     ADD_LEARNER,
-    /// It takes no part any more.
+    /// Removes the peer.
     REMOVE
   }
 
-  /// By which road the change goes.
+  /// How a change uses joint consensus.
   public enum Transition {
     /// Simple for one change, joint with automatic leave for several.
     AUTO,
-    /// Joint; the leader leaves by itself.
+    /// Joint, with automatic leave.
     IMPLICIT_JOINT,
-    /// Joint; stays so until [#LEAVE_JOINT] is proposed.
+    /// Joint until [#LEAVE_JOINT] is proposed.
     EXPLICIT_JOINT
   }
 }

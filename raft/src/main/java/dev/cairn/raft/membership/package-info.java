@@ -1,6 +1,6 @@
-/// Who takes part in a group, and how that may change: [dev.cairn.raft.membership.ChangeCalculator]
-/// takes a configuration and a change and answers with the next configuration or a reason to
-/// refuse. Pure; when a change is proposed and applied is decided above.
+/// Group membership and conf changes. [dev.cairn.raft.membership.ChangeCalculator] is a pure
+/// function from a configuration and a change to the next configuration or a rejection. The parent
+/// package decides when changes are proposed and applied.
 @NullMarked
 package dev.cairn.raft.membership;
 

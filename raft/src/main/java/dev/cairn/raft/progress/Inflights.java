@@ -30,7 +30,7 @@ final class Inflights {
     totalBytes += bytes;
   }
 
-  /// Everything up to this index was acknowledged.
+  /// Frees the appends acknowledged up to this index.
   void freeUpTo(long index) {
     while (!appends.isEmpty() && appends.getFirst().lastIndex() <= index) {
       totalBytes -= appends.removeFirst().bytes();

@@ -4,7 +4,7 @@ import dev.cairn.raft.progress.Progress.AwaitingSnapshot;
 import dev.cairn.raft.progress.Progress.Probing;
 import dev.cairn.raft.progress.Progress.Replicating;
 
-/// What a leader knows of one peer. [Progress] has the table of its states.
+/// The leader's replication progress for one peer. [Progress] lists its states.
 public final class PeerProgress {
   private final long peer;
   private final int maxInflight;
@@ -29,57 +29,57 @@ public final class PeerProgress {
     this.maxInflight = maxInflight;
   }
 
-  /// Whose progress it is.
+  /// The peer's id.
   public long peer() {
     return peer;
   }
 
-  /// Up to where the peer's durable log is known to agree with the leader's.
+  /// The highest index at which the peer's durable log is known to match the leader's.
   public long match() {
     return match;
   }
 
-  /// The first entry of the next append.
+  /// The first index of the next append.
   public long next() {
     return next;
   }
 
-  /// How far the peer said it knew the log to be committed.
+  /// The commit index that the peer reported.
   public long committed() {
     return committed;
   }
 
-  /// How far the peer was told that its log is committed, if nothing was lost.
+  /// The highest commit index sent to the peer.
   public long sentCommit() {
     return sentCommit;
   }
 
-  /// The highest index up to which the peer has to apply for the sake of its reads.
+  /// The highest read index given to the peer.
   public long readIndex() {
     return readIndex;
   }
 
-  /// The peer was told to apply up to there before it reads.
+  /// Records a read index given to the peer.
   public void readsAt(long index) {
     readIndex = Math.max(readIndex, index);
   }
 
-  /// The highest round of heartbeats that the peer has answered.
+  /// The highest heartbeat round that the peer acknowledged.
   public long answeredRound() {
     return answeredRound;
   }
 
-  /// Whether the peer was heard since [#forgetActivity].
+  /// Whether the peer responded since [#forgetActivity].
   public boolean isActive() {
     return active;
   }
 
-  /// Whether the peer does not count.
+  /// Whether the peer is a learner.
   public boolean isLearner() {
     return learner;
   }
 
-  /// The state.
+  /// The replication state.
   public Progress progress() {
     return progress;
   }
@@ -88,19 +88,18 @@ public final class PeerProgress {
     this.learner = learner;
   }
 
-  /// The peer was heard.
+  /// Marks the peer as recently active.
   public void heard() {
     active = true;
   }
 
-  /// A new period in which the peer must be heard begins.
+  /// Clears the active flag for a new quorum check period.
   public void forgetActivity() {
     active = false;
   }
 
-  /// The peer said how far it knows the log to be committed. Up to there it agrees with the leader,
-  /// whatever it was thought to lack: entries are sent from there on, if they are here, and no
-  /// snapshot.
+  /// Records the peer's commit index. Its log matches the leader's up to there, so replication
+  /// resumes after it, without a snapshot if those entries are still in the log.
   public void heardCommit(long index, long firstIndex) {
     committed = Math.max(committed, index);
     boolean knowsMore =
@@ -114,15 +113,14 @@ public final class PeerProgress {
     }
   }
 
-  /// The leader's own log is durable up to here.
+  /// Sets the leader's own match index to its persisted index.
   public void ownLogDurable(long persisted) {
     match = Math.max(match, persisted);
     next = Math.max(next, match + 1);
   }
 
-  /// The peer has answered a round. If that began after the last append was sent, and the append is
-  /// not answered, one more is due that finds out whether a message was lost; at most once for each
-  /// round that the timer began.
+  /// Records a heartbeat response. If the round started after the last append and that append is
+  /// unacknowledged, schedules another to detect a lost message, at most once per timer round.
   public void answered(long round, long timerRound, long lastIndex) {
     answeredRound = Math.max(answeredRound, round);
     if (round > sentRound && nudgedRound < timerRound) {
@@ -144,18 +142,17 @@ public final class PeerProgress {
     };
   }
 
-  /// Whether an append without entries is due: it is rejected if anything before it was lost.
+  /// Whether an empty append is due, which the peer rejects if an earlier one was lost.
   public boolean mustNudge() {
     return nudge;
   }
 
-  /// Whether an append without entries can tell the peer the commit index.
+  /// Whether an empty append can carry the commit index to the peer.
   public boolean mayTellCommit() {
     return progress instanceof Replicating;
   }
 
-  /// An append that reaches to `last` (without entries, if that is before `next`) was sent with
-  /// this commit index.
+  /// Records an append sent up to index `last`; it was empty if `last` is before `next`.
   public void sent(long last, long commit, long round) {
     sent(last, commit, round, 0);
   }
@@ -174,12 +171,13 @@ public final class PeerProgress {
         }
       }
       case AwaitingSnapshot _ ->
-          throw new IllegalStateException("appended to peer " + peer + ", which needs a snapshot");
+          throw new IllegalStateException(
+              "sent an append to peer " + peer + ", which awaits a snapshot");
     }
   }
 
-  /// The peer's log agrees up to `index`, and entries from `firstIndex` on can be sent; whether
-  /// that is news.
+  /// Records that the peer's log matches up to `index`; `firstIndex` is the leader's first index.
+  /// Returns whether the match index advanced.
   public boolean accepted(long index, long firstIndex) {
     boolean news = index > match;
     match = Math.max(match, index);
@@ -201,7 +199,8 @@ public final class PeerProgress {
     return news;
   }
 
-  /// The peer lacks the entry at `rejected` and may agree up to `hint`; whether that is news.
+  /// Records a rejected append at index `rejected`, with a possible match at `hint`. Returns false
+  /// if the rejection is stale.
   public boolean rejected(long rejected, long hint) {
     return switch (progress) {
       case AwaitingSnapshot _ -> false;
@@ -222,31 +221,31 @@ public final class PeerProgress {
     };
   }
 
-  /// Messages to the peer are being lost.
+  /// Falls back to probing because messages to the peer are being lost.
   public void unreachable() {
     if (progress instanceof Replicating) {
       probeFrom(match + 1);
     }
   }
 
-  /// Nobody will ever answer for the peer: it gets nothing any more, and counts as silent.
+  /// Marks the peer as permanently gone: it gets no more messages and counts as inactive.
   public void giveUp() {
     gone = true;
   }
 
-  /// Whether nobody will ever answer for the peer.
+  /// Whether the peer is permanently gone.
   public boolean isGone() {
     return gone;
   }
 
-  /// What the peer needs next is compacted. The snapshot will contain `applied`.
+  /// Waits for a snapshot that includes `applied`, because the next entry is compacted.
   public void awaitSnapshot(long applied) {
     nudge = false;
     progress = new AwaitingSnapshot(applied);
   }
 
-  /// The sending of the snapshot has ended; appends begin again, with the next heartbeat that the
-  /// peer answers.
+  /// Records the end of a snapshot transfer. Appends resume after the peer's next heartbeat
+  /// response.
   public void snapshotEnded(boolean delivered) {
     if (progress instanceof AwaitingSnapshot awaiting) {
       probeFrom(delivered ? Math.max(match, awaiting.atLeast()) + 1 : match + 1);
@@ -254,7 +253,7 @@ public final class PeerProgress {
     }
   }
 
-  /// No append before the peer is heard again.
+  /// Sends no more probes until the peer responds.
   public void pauseProbing() {
     if (progress instanceof Probing probing) {
       probing.waitForAnswer();

@@ -1,14 +1,14 @@
 package dev.cairn.raft.progress;
 
-/// How entries are sent to one peer at the moment; each state has only its own data.
+/// The replication state of one peer. Transitions:
 ///
 /// | from \ to | Probing | Replicating | AwaitingSnapshot |
 /// |---|---|---|---|
-/// | Probing | rejected: further back; it knows more committed: further on | accepted | what it needs is compacted |
-/// | Replicating | rejected, or unreachable | – | what it needs is compacted |
-/// | AwaitingSnapshot | delivered, or failed, or it knows enough committed | accepted by other ways | – |
+/// | Probing | rejected: move back; higher commit index reported: move forward | accepted | next entry compacted |
+/// | Replicating | rejected or unreachable | – | next entry compacted |
+/// | AwaitingSnapshot | delivered, failed, or a high enough commit index reported | caught up by other means | – |
 public sealed interface Progress {
-  /// One message at a time, to find where the logs part.
+  /// One append at a time, to find where the logs diverge.
   final class Probing implements Progress {
     private boolean waiting;
 
@@ -25,7 +25,7 @@ public sealed interface Progress {
     }
   }
 
-  /// Many messages at a time, each as if those before it had arrived.
+  /// Pipelined appends, sent without waiting for acknowledgements.
   final class Replicating implements Progress {
     private final Inflights inflights;
 
@@ -38,9 +38,8 @@ public sealed interface Progress {
     }
   }
 
-  /// No entries: a snapshot is being made or sent.
+  /// No appends while a snapshot is being generated or sent.
   ///
-  /// @param atLeast the snapshot contains this index, because it was applied when the snapshot was
-  ///   asked for
+  /// @param atLeast the applied index when the snapshot was requested, which it must include
   record AwaitingSnapshot(long atLeast) implements Progress {}
 }

@@ -8,19 +8,18 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The progress of every peer of a configuration, in order of ids.
+/// The progress of every peer in a configuration, ordered by id.
 public final class ProgressTable {
   private final int maxInflight;
   private final List<PeerProgress> peers = new ArrayList<>();
   private Joint quorum = Configuration.EMPTY.quorum();
 
-  /// Nobody, until [#reconfigure].
+  /// Empty until [#reconfigure].
   public ProgressTable(int maxInflight) {
     this.maxInflight = maxInflight;
   }
 
-  /// Takes over a configuration: new peers are probed from the end of the log, those that left are
-  /// forgotten.
+  /// Switches to a configuration: probes new peers from the end of the log and drops removed ones.
   public void reconfigure(Configuration next, long lastIndex) {
     quorum = next.quorum();
     PeerSet members = next.peers();
@@ -36,7 +35,7 @@ public final class ProgressTable {
     }
   }
 
-  /// The peer's progress, or null if it takes no part.
+  /// The peer's progress, or null if it is not a member.
   public @Nullable PeerProgress get(long peer) {
     for (PeerProgress progress : peers) {
       if (progress.peer() == peer) {
@@ -46,12 +45,12 @@ public final class ProgressTable {
     return null;
   }
 
-  /// All, in order of ids.
+  /// All peers, ordered by id.
   public List<PeerProgress> all() {
     return Collections.unmodifiableList(peers);
   }
 
-  /// Up to where a quorum's durable logs agree with the leader's.
+  /// The highest index that is durable on a quorum.
   public long committed() {
     return quorum.committed(this::match);
   }
@@ -62,7 +61,7 @@ public final class ProgressTable {
     return progress == null ? 0 : progress.match();
   }
 
-  /// Up to where a quorum has said that it knows the log to be committed.
+  /// The highest commit index that a quorum has reported.
   public long knownCommit() {
     return quorum.committed(peer -> {
       PeerProgress progress = get(peer);
@@ -70,7 +69,7 @@ public final class ProgressTable {
     });
   }
 
-  /// The highest round that a quorum has answered, where `self` has answered `started`.
+  /// The highest heartbeat round that a quorum acknowledged, counting `self` at round `started`.
   public long confirmedRound(long self, long started) {
     return quorum.committed(peer -> {
       PeerProgress progress = get(peer);
@@ -78,7 +77,7 @@ public final class ProgressTable {
     });
   }
 
-  /// Whether a quorum was heard in this period, `self` included; a new period begins.
+  /// Whether a quorum, including `self`, was active in this period. Starts a new period.
   public boolean checkQuorum(long self) {
     boolean heard =
         quorum.has(peer -> {

@@ -1,6 +1,6 @@
-/// What a leader knows of each peer, and how it sends to it: a type per state
-/// ([dev.cairn.raft.progress.Progress]), held by [dev.cairn.raft.progress.PeerProgress], all of
-/// them in [dev.cairn.raft.progress.ProgressTable]. Nothing is sent here.
+/// The leader's replication progress: a [dev.cairn.raft.progress.ProgressTable] of one
+/// [dev.cairn.raft.progress.PeerProgress] per peer, each in a [dev.cairn.raft.progress.Progress]
+/// state. This package sends no messages.
 @NullMarked
 package dev.cairn.raft.progress;
 

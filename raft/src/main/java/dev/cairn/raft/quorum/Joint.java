@@ -4,24 +4,22 @@ import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 
-/// The quorum of a configuration: a majority of the incoming voters and, while a joint change is
-/// under way, also one of the outgoing voters (the Raft paper, section 6). Neither half has
-/// precedence.
+/// A joint quorum: a majority of the incoming voters and, in a joint configuration, also a majority
+/// of the outgoing voters (Raft paper section 6).
 ///
-/// @param incoming the voters to be
-/// @param outgoing the voters that were; empty outside a joint change
+/// @param outgoing empty outside a joint configuration
 public record Joint(Majority incoming, Majority outgoing) {
   /// The quorum of these two sets.
   public static Joint of(PeerSet incoming, PeerSet outgoing) {
     return new Joint(new Majority(incoming), new Majority(outgoing));
   }
 
-  /// The highest number that both halves have reached.
+  /// The highest index that both majorities have reached.
   public long committed(LongUnaryOperator reached) {
     return Math.min(incoming.committed(reached), outgoing.committed(reached));
   }
 
-  /// Won if both halves are won, lost as soon as one is.
+  /// Won if both majorities are won; lost as soon as either is lost.
   public VoteResult result(LongFunction<Vote> vote) {
     VoteResult first = incoming.result(vote);
     VoteResult second = outgoing.result(vote);

@@ -5,16 +5,14 @@ import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 
-/// More than half of a set of voters. The majority of no voters agrees to everything, so that an
-/// empty second half of a [Joint] changes nothing.
-///
-/// @param voters who counts
+/// A majority quorum of a set of voters. An empty set agrees to everything, so that an empty half
+/// of a [Joint] has no effect.
 public record Majority(PeerSet voters) {
-  /// What [#committed] gives for no voters.
+  /// The result of [#committed] for an empty set.
   public static final long EVERYTHING = Long.MAX_VALUE;
 
-  /// The highest number that more than half of the voters have reached; `reached` gives 0 for a
-  /// voter not heard of.
+  /// The highest index that a majority has reached; `reached` returns 0 for a voter without
+  /// progress.
   public long committed(LongUnaryOperator reached) {
     int n = voters.size();
     if (n == 0) {
@@ -31,7 +29,7 @@ public record Majority(PeerSet voters) {
     return sorted[(n - 1) / 2];
   }
 
-  /// Where the election stands among these voters.
+  /// Tallies the votes.
   public VoteResult result(LongFunction<Vote> vote) {
     if (voters.isEmpty()) {
       return VoteResult.WON;

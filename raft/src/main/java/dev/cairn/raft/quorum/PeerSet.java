@@ -5,12 +5,10 @@ import java.util.StringJoiner;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 
-/// An immutable set of peer ids, kept as a sorted array: small, cheap to ask, and always walked in
-/// the same order.
-///
-/// Thread-safe: immutable.
+/// An immutable set of peer ids, stored as a sorted array for cheap lookups and a deterministic
+/// order.
 public final class PeerSet {
-  /// The set without peers.
+  /// The empty set.
   public static final PeerSet EMPTY = new PeerSet(new long[0]);
 
   private final long[] ids;
@@ -19,7 +17,7 @@ public final class PeerSet {
     this.ids = sortedDistinct;
   }
 
-  /// The set of these ids, in any order, repetitions ignored.
+  /// The set of these ids; order and duplicates are ignored.
   public static PeerSet of(long... ids) {
     if (ids.length == 0) {
       return EMPTY;
@@ -32,22 +30,22 @@ public final class PeerSet {
     return Arrays.binarySearch(ids, id) >= 0;
   }
 
-  /// How many peers there are.
+  /// The number of peers.
   public int size() {
     return ids.length;
   }
 
-  /// Whether there is none.
+  /// Whether the set is empty.
   public boolean isEmpty() {
     return ids.length == 0;
   }
 
-  /// The peer at this position, counted from 0 in rising order of ids.
+  /// The peer at this zero-based position in ascending order.
   public long get(int position) {
     return ids[position];
   }
 
-  /// This set and the peer.
+  /// This set plus the peer.
   public PeerSet with(long id) {
     if (contains(id)) {
       return this;
@@ -88,19 +86,19 @@ public final class PeerSet {
     return false;
   }
 
-  /// Whether this is the set of that one peer.
+  /// Whether the set contains exactly this peer.
   public boolean isOnly(long id) {
     return ids.length == 1 && ids[0] == id;
   }
 
-  /// Calls the action for each peer in rising order.
+  /// Calls the action for each peer in ascending order.
   public void forEach(LongConsumer action) {
     for (long id : ids) {
       action.accept(id);
     }
   }
 
-  /// The ids in rising order, as an array of the caller's own.
+  /// A copy of the ids in ascending order.
   public long[] toArray() {
     return ids.clone();
   }

@@ -1,11 +1,11 @@
 package dev.cairn.raft.quorum;
 
-/// What one voter has answered so far.
+/// One voter's response.
 public enum Vote {
-  /// Nothing yet.
+  /// No response yet.
   MISSING,
-  /// Against.
+  /// The vote was rejected.
   REJECTED,
-  /// For.
+  /// The vote was granted.
   GRANTED
 }

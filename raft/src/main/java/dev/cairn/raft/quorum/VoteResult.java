@@ -1,11 +1,11 @@
 package dev.cairn.raft.quorum;
 
-/// Where an election stands.
+/// The state of an election.
 public enum VoteResult {
-  /// Neither a majority for nor one against yet.
+  /// Not decided yet.
   PENDING,
-  /// Too many against for a majority to be possible.
+  /// Too many rejections for a majority to be possible.
   LOST,
-  /// A majority is for it.
+  /// A majority granted its vote.
   WON
 }

@@ -1,8 +1,7 @@
-/// Quorum arithmetic: pure functions from sets of peers and what they acknowledged to what is
-/// decided.
+/// Quorum arithmetic: pure functions that compute commit indexes and vote results.
 ///
-/// Everything is told through [dev.cairn.raft.quorum.Joint], whose second half is usually empty;
-/// start there. Depends on nothing else in the module.
+/// Start at [dev.cairn.raft.quorum.Joint], whose outgoing half is usually empty. This package has
+/// no dependencies within the module.
 @NullMarked
 package dev.cairn.raft.quorum;
 

@@ -4,27 +4,27 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.LongConsumer;
 
-/// The reads that a follower has asked its leader about. Messages get lost, so a read that is old
-/// is dropped: it lives for one to two periods.
+/// The read index requests that a follower has forwarded to its leader. Messages can be lost, so a
+/// request expires after one to two periods.
 public final class ForwardedReads {
-  /// How many reads may wait.
+  /// The maximum number of pending reads.
   public static final int MAX = 16_384;
 
   private Set<Long> young = new LinkedHashSet<>();
   private Set<Long> old = new LinkedHashSet<>();
   private int ticks;
 
-  /// Lets a read wait; false if too many do.
+  /// Adds a read. Returns false if the limit is reached or the id is already pending.
   public boolean add(long id) {
     return young.size() + old.size() < MAX && !old.contains(id) && young.add(id);
   }
 
-  /// Whether the read was waiting; it is not any more.
+  /// Removes a read. Returns whether it was pending.
   public boolean remove(long id) {
     return young.remove(id) || old.remove(id);
   }
 
-  /// One tick; at the end of a period, what was there when it began is dropped.
+  /// Advances one tick. At the end of a period, drops the reads that were pending at its start.
   public void tick(int period, LongConsumer dropped) {
     if (young.isEmpty() && old.isEmpty()) {
       ticks = 0;
@@ -36,7 +36,7 @@ public final class ForwardedReads {
     }
   }
 
-  /// Everything that waits is dropped.
+  /// Drops all pending reads.
   public void drain(LongConsumer dropped) {
     old.forEach(dropped::accept);
     young.forEach(dropped::accept);

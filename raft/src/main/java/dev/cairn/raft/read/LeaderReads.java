@@ -6,36 +6,35 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The reads that wait at a leader: first for a round to begin, then, with all that joined that
-/// round, for its confirmation. The index of a read is the leader's commit index when its round
-/// began: not before the read arrived.
+/// The read index requests pending on a leader. Each waits for a heartbeat round to start, then for
+/// a quorum to confirm it. Its read index is the commit index at the start of that round, which is
+/// after the request arrived.
 public final class LeaderReads {
-  /// How many reads may wait.
+  /// The maximum number of pending reads.
   public static final int MAX = 16_384;
 
-  /// How many rounds may be under way for the sake of reads alone; more reads wait for one of them,
-  /// or for the timer.
+  /// The maximum number of rounds in flight for reads. Further reads wait for one to finish, or for
+  /// the heartbeat timer.
   public static final int MAX_ROUNDS = 4;
 
   private List<Read> waiting = new ArrayList<>();
   private final Deque<Round> rounds = new ArrayDeque<>();
   private int count;
 
-  /// A read.
+  /// A read index request.
   ///
-  /// @param from who asked: the leader itself or a follower
-  /// @param id the asker's name for it
+  /// @param from the requesting peer: the leader itself or a follower
+  /// @param id that peer's id for the read
   public record Read(long from, long id) {}
 
   /// A read whose round was confirmed.
   ///
-  /// @param read which
-  /// @param index what must be applied before it
+  /// @param index the index to apply before serving it
   public record Confirmed(Read read, long index) {}
 
   private record Round(long number, long index, List<Read> reads) {}
 
-  /// Lets a read wait; false if too many do.
+  /// Adds a read. Returns false if the limit is reached.
   public boolean add(Read read) {
     if (count == MAX) {
       return false;
@@ -45,12 +44,12 @@ public final class LeaderReads {
     return true;
   }
 
-  /// Whether a round should begin for the reads that wait for one.
+  /// Whether to start a round for the waiting reads.
   public boolean wantsRound() {
     return !waiting.isEmpty() && rounds.size() < MAX_ROUNDS;
   }
 
-  /// A round begins: everything that waits joins it.
+  /// Assigns all waiting reads to a new round.
   public void roundBegins(long number, long commit) {
     if (!waiting.isEmpty()) {
       rounds.add(new Round(number, commit, waiting));
@@ -58,7 +57,7 @@ public final class LeaderReads {
     }
   }
 
-  /// All rounds up to this one are confirmed; gives their reads in order of arrival.
+  /// Confirms all rounds up to this one and passes on their reads in arrival order.
   public void confirm(long number, Consumer<Confirmed> ready) {
     while (!rounds.isEmpty() && rounds.getFirst().number <= number) {
       Round round = rounds.removeFirst();
@@ -67,7 +66,7 @@ public final class LeaderReads {
     }
   }
 
-  /// Everything that waits, for a leader that leads no more.
+  /// Drops all pending reads, when the leader steps down.
   public void drain(Consumer<Read> dropped) {
     rounds.forEach(round -> round.reads.forEach(dropped));
     waiting.forEach(dropped);

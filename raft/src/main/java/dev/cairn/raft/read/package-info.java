@@ -1,6 +1,6 @@
-/// Bookkeeping of reads that wait (thesis 6.4): at the leader for a round of heartbeats that proves
-/// that it still leads, at a follower for the leader's answer. Both are bounded; what does not fit
-/// is dropped, and its owner told.
+/// Pending read index requests (thesis 6.4). On the leader they wait for a heartbeat round that
+/// confirms leadership; on a follower, for the leader's response. Both queues are bounded, and drop
+/// requests that do not fit.
 @NullMarked
 package dev.cairn.raft.read;
 

@@ -6,16 +6,16 @@ import dev.cairn.raft.quorum.VoteResult;
 import java.util.HashMap;
 import java.util.Map;
 
-/// The answers to one poll. The first answer of a peer counts.
+/// The votes of one election or pre-vote. Only a peer's first response counts.
 public final class Ballots {
   private final Map<Long, Vote> votes = new HashMap<>();
 
-  /// A peer's answer.
+  /// Records a peer's vote.
   public void record(long peer, boolean granted) {
     votes.putIfAbsent(peer, granted ? Vote.GRANTED : Vote.REJECTED);
   }
 
-  /// Where the poll stands.
+  /// Tallies the votes.
   public VoteResult result(Joint quorum) {
     return quorum.result(peer -> votes.getOrDefault(peer, Vote.MISSING));
   }

@@ -1,9 +1,7 @@
 package dev.cairn.raft.role;
 
-/// Asks for votes in its term. Its own vote is among the ballots only once it is durable: alone it
-/// might be all it needs.
-///
-/// @param ballots the answers
+/// The candidate role. Its own vote counts only once it is durable, since that vote alone might win
+/// the election.
 public record Candidate(Ballots ballots) implements Role {
   @Override
   public RoleKind kind() {

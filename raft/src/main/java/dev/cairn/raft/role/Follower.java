@@ -2,33 +2,33 @@ package dev.cairn.raft.role;
 
 import dev.cairn.raft.read.ForwardedReads;
 
-/// Follows a leader, or waits for one to show up. A new object for each leader.
+/// The follower role. Each change of leader creates a new instance.
 public final class Follower implements Role {
   private final long leader;
   private final ForwardedReads reads = new ForwardedReads();
   private boolean summoned;
 
-  /// Follows this leader; 0 for none.
+  /// Follows this leader, or none if 0.
   public Follower(long leader) {
     this.leader = leader;
   }
 
-  /// Whom it follows; 0 for nobody.
+  /// The leader's id, or 0.
   public long leader() {
     return leader;
   }
 
-  /// What it asked that leader.
+  /// The read index requests forwarded to the leader.
   public ForwardedReads reads() {
     return reads;
   }
 
-  /// The leader wants to hand over to this peer, which may not stand yet.
+  /// Records a TimeoutNow that arrived while this peer could not campaign.
   public void summon() {
     summoned = true;
   }
 
-  /// Whether it does.
+  /// Whether a TimeoutNow is pending.
   public boolean isSummoned() {
     return summoned;
   }

@@ -3,7 +3,7 @@ package dev.cairn.raft.role;
 import dev.cairn.raft.progress.ProgressTable;
 import dev.cairn.raft.read.LeaderReads;
 
-/// Leads its term: knows how far each peer is, which reads wait, to whom it hands over.
+/// The leader role: replication progress, pending reads and leader transfer state.
 public final class Leader implements Role {
   private final long termStart;
   private final ProgressTable progress;
@@ -18,8 +18,8 @@ public final class Leader implements Role {
   private long spread;
   private boolean mayHaveToSend = true;
 
-  /// A leader whose term begins with the entry at `termStart`, and in whose log the last membership
-  /// change is at or before `lastChange`.
+  /// Creates a leader whose term starts at index `termStart` and whose last conf change is at or
+  /// before `lastChange`.
   public Leader(
       long termStart, long lastChange, ProgressTable progress, UncommittedWindow uncommitted) {
     this.termStart = termStart;
@@ -33,54 +33,54 @@ public final class Leader implements Role {
     return RoleKind.LEADER;
   }
 
-  /// Others shall know at once that the log is committed up to here.
+  /// Requests that this commit index be broadcast immediately.
   public void spread(long commit) {
     spread = commit;
     mayHaveToSend = true;
   }
 
-  /// Up to where others shall know at once.
+  /// The commit index to broadcast immediately.
   public long spread() {
     return spread;
   }
 
-  /// The first entry of this leader's own.
+  /// The index of the first entry of this term.
   public long termStart() {
     return termStart;
   }
 
-  /// How far each peer is.
+  /// The replication progress of all peers.
   public ProgressTable progress() {
     return progress;
   }
 
-  /// What is proposed and not committed.
+  /// The size of the uncommitted proposals.
   public UncommittedWindow uncommitted() {
     return uncommitted;
   }
 
-  /// What waits for a round.
+  /// The pending read index requests.
   public LeaderReads reads() {
     return reads;
   }
 
-  /// The handing over.
+  /// The leader transfer state.
   public Transfer transfer() {
     return transfer;
   }
 
-  /// Where the last membership change is that peers may not know to be committed; after a restart
-  /// of this one, somewhere behind it.
+  /// The index of the last conf change that peers may not know is committed; after a restart, an
+  /// upper bound on it.
   public long lastChange() {
     return lastChange;
   }
 
-  /// A membership change was appended.
+  /// Records an appended conf change.
   public void changeAppended(long index) {
     lastChange = index;
   }
 
-  /// One tick; whether a heartbeat is due.
+  /// Advances one tick. Returns whether a heartbeat is due.
   public boolean tickHeartbeat(int every) {
     if (++ticksSinceHeartbeat < every) {
       return false;
@@ -89,7 +89,7 @@ public final class Leader implements Role {
     return true;
   }
 
-  /// One tick; whether the quorum is to be checked.
+  /// Advances one tick. Returns whether a quorum check is due.
   public boolean tickQuorumCheck(int every) {
     if (++ticksSinceQuorumCheck < every) {
       return false;
@@ -98,42 +98,42 @@ public final class Leader implements Role {
     return true;
   }
 
-  /// The quorum is checked a whole interval from now.
+  /// Restarts the quorum check interval.
   public void restartQuorumCheck() {
     ticksSinceQuorumCheck = 0;
   }
 
-  /// The last round that the timer began.
+  /// The last round started by the heartbeat timer.
   public long timerRound() {
     return timerRound;
   }
 
-  /// The timer begins this round.
+  /// Records a round started by the heartbeat timer.
   public void timerBegan(long round) {
     timerRound = round;
   }
 
-  /// The highest round that a quorum has answered; 0 for none.
+  /// The highest round that a quorum acknowledged, or 0.
   public long confirmedRound() {
     return confirmedRound;
   }
 
-  /// A quorum has answered this round.
+  /// Records that a quorum acknowledged this round.
   public void confirmed(long round) {
     confirmedRound = round;
   }
 
-  /// Whether something happened since [#sentAll] that may call for messages.
+  /// Whether an event since [#sentAll] may require sending messages.
   public boolean mayHaveToSend() {
     return mayHaveToSend;
   }
 
-  /// Something happened that may call for messages.
+  /// Marks that messages may need to be sent.
   public void poke() {
     mayHaveToSend = true;
   }
 
-  /// Every message that was called for is made.
+  /// Marks all pending messages as built.
   public void sentAll() {
     mayHaveToSend = false;
   }

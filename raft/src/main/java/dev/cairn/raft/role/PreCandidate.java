@@ -1,8 +1,6 @@
 package dev.cairn.raft.role;
 
-/// Asks whether it would win, without entering a new term.
-///
-/// @param ballots the answers
+/// The pre-candidate role: checks whether it could win an election, without entering a new term.
 public record PreCandidate(Ballots ballots) implements Role {
   @Override
   public RoleKind kind() {

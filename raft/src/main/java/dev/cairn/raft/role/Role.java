@@ -1,8 +1,7 @@
 package dev.cairn.raft.role;
 
-/// What a peer is, with what it must remember only while it is that. [RoleKind] has the table of
-/// transitions.
+/// A peer's role, with the state that exists only in that role. [RoleKind] lists the transitions.
 public sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
-  /// Which one.
+  /// The kind of role.
   RoleKind kind();
 }

@@ -1,24 +1,24 @@
 package dev.cairn.raft.role;
 
-/// The four roles, and who may become what (the Raft paper, figure 4; thesis 9.6):
+/// The four roles and their legal transitions (Raft paper figure 4; thesis 9.6):
 ///
-/// | from \ to    | FOLLOWER                      | PRE_CANDIDATE    | CANDIDATE              | LEADER       |
-/// |--------------|-------------------------------|------------------|------------------------|--------------|
-/// | FOLLOWER     | other leader or term          | timeout          | timeout, told to       | no           |
-/// | PRE_CANDIDATE| leader heard, term seen, lost | timeout          | polled a quorum        | no           |
-/// | CANDIDATE    | leader heard, term seen, lost | timeout          | timeout                | quorum voted |
-/// | LEADER       | term seen, quorum lost, removed | no             | no                     | no           |
+/// | from \ to | FOLLOWER | PRE_CANDIDATE | CANDIDATE | LEADER |
+/// |---|---|---|---|---|
+/// | FOLLOWER | new leader or term | timeout | timeout, TimeoutNow | no |
+/// | PRE_CANDIDATE | leader found, higher term, lost | timeout | won the pre-vote | no |
+/// | CANDIDATE | leader found, higher term, lost | timeout | timeout | won the election |
+/// | LEADER | higher term, quorum lost, removed | no | no | no |
 public enum RoleKind {
-  /// Takes entries from a leader, or waits for one.
+  /// Accepts entries from a leader, or waits for one.
   FOLLOWER,
-  /// Asks whether it would be elected, in a term that nobody has to enter for it.
+  /// Requests pre-votes, without changing any peer's term.
   PRE_CANDIDATE,
-  /// Asks for votes in its new term.
+  /// Requests votes in a new term.
   CANDIDATE,
-  /// Replicates.
+  /// Replicates its log to the other peers.
   LEADER;
 
-  /// Whether the table has this transition.
+  /// Whether the transition is legal.
   public boolean mayBecome(RoleKind next) {
     return switch (this) {
       case FOLLOWER -> next != LEADER;

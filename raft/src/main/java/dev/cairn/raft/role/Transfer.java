@@ -1,7 +1,6 @@
 package dev.cairn.raft.role;
 
-/// A leader's wish to hand over (thesis 3.10), and what it may not forget of earlier ones in its
-/// term.
+/// The state of a leader transfer (thesis 3.10), and whether any TimeoutNow was sent in this term.
 public final class Transfer {
   private long target;
   private int elapsed;
@@ -9,17 +8,17 @@ public final class Transfer {
   private long round;
   private boolean targetTold;
 
-  /// To whom; 0 while there is no wish.
+  /// The target peer, or 0 if no transfer is in progress.
   public long target() {
     return target;
   }
 
-  /// Whether it is under way.
+  /// Whether a transfer is in progress.
   public boolean isActive() {
     return target != 0;
   }
 
-  /// Begins, in place of any other.
+  /// Starts a transfer, replacing any other.
   public void begin(long peer) {
     begin(peer, 0);
   }
@@ -42,24 +41,24 @@ public final class Transfer {
     return targetTold;
   }
 
-  /// Gives up.
+  /// Aborts the transfer.
   public void abort() {
     target = 0;
   }
 
-  /// One tick; whether it has taken as long as it may.
+  /// Advances one tick. Returns whether the transfer has timed out.
   public boolean tickExpires(int limit) {
     return isActive() && ++elapsed >= limit;
   }
 
-  /// Somebody was told to stand for election.
+  /// Records that TimeoutNow was sent to the target.
   public void told() {
     told = true;
     targetTold = true;
   }
 
-  /// Whether somebody was told in this term. That message may arrive at any time later, and the
-  /// election it starts does not respect leases.
+  /// Whether TimeoutNow was sent in this term. It may arrive arbitrarily late, and the election it
+  /// starts ignores leases.
   public boolean anybodyTold() {
     return told;
   }

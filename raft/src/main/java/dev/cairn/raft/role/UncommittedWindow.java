@@ -3,8 +3,7 @@ package dev.cairn.raft.role;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/// How many bytes a leader has let in that are not committed: bounds what a leader without a quorum
-/// piles up.
+/// Tracks the bytes of uncommitted proposals, to bound the log growth of a leader without a quorum.
 public final class UncommittedWindow {
   private final long max;
   private final Deque<Proposal> proposals = new ArrayDeque<>();
@@ -12,35 +11,35 @@ public final class UncommittedWindow {
 
   private record Proposal(long lastIndex, long bytes) {}
 
-  /// A window of so many bytes.
+  /// Creates a window with a limit of `max` bytes.
   public UncommittedWindow(long max) {
     this.max = max;
   }
 
-  /// Whether a proposal of this weight may enter; into an empty window any may.
+  /// Whether a proposal of this size fits; an empty window accepts any size.
   public boolean admits(long weight) {
     return bytes == 0 || bytes + weight <= max;
   }
 
-  /// A proposal enters.
+  /// Adds a proposal.
   public void add(long lastIndex, long weight) {
     proposals.add(new Proposal(lastIndex, weight));
     bytes += weight;
   }
 
-  /// Everything up to this index is committed.
+  /// Releases the proposals committed up to this index.
   public void committed(long index) {
     while (!proposals.isEmpty() && proposals.getFirst().lastIndex <= index) {
       bytes -= proposals.removeFirst().bytes;
     }
   }
 
-  /// How many bytes are in it.
+  /// The uncommitted bytes.
   public long bytes() {
     return bytes;
   }
 
-  /// How many may be.
+  /// The limit in bytes.
   public long max() {
     return max;
   }

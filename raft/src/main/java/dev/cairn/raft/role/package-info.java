@@ -1,6 +1,5 @@
-/// What a peer is at the moment: one class per role with that role's data and nothing else. What a
-/// peer does in its role is in the package above; the table of transitions is in
-/// [dev.cairn.raft.role.RoleKind].
+/// The Raft roles: one class per role, holding only that role's state. Their behaviour is in the
+/// parent package, and [dev.cairn.raft.role.RoleKind] lists the transitions.
 @NullMarked
 package dev.cairn.raft.role;
 

@@ -3,8 +3,7 @@ package dev.cairn.raft.simulation;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/// How often what happens in one world; chosen per world, so that each has its own plagues (swarm
-/// testing).
+/// The event and fault probabilities of one run. Each run draws its own (swarm testing).
 final class Chances {
   static final int TIME = 0;
   static final int DELIVER = 1;
@@ -21,15 +20,15 @@ final class Chances {
   static final int OTHER = 12;
   private static final List<Theme> THEMES = List.of(Theme.values());
 
-  /// What a world is about.
+  /// The focus of a run.
   enum Theme {
-    /// Everything.
+    /// All faults.
     MIXED,
-    /// Leaders that others try to replace before their lease is over.
+    /// Elections during a leader's lease.
     LEASES,
-    /// Leaders that do not last.
+    /// Frequent leader changes.
     CHURN,
-    /// Members that come and go.
+    /// Frequent conf changes.
     MEMBERS
   }
 
@@ -42,7 +41,7 @@ final class Chances {
   final boolean inStep;
   private final int[] upTo = new int[OTHER + 1];
 
-  /// @param mutation gets the plagues that bring it to light
+  /// @param mutation selects the faults that expose it
   Chances(SplittableRandom random, Mutation mutation) {
     theme =
         switch (mutation) {

@@ -1,20 +1,20 @@
 package dev.cairn.raft.simulation;
 
-/// Known mistakes of an embedding, switched on to prove that the oracle sees them.
+/// Deliberate application bugs (mutants), enabled to prove that the checker detects them.
 enum Mutation {
   /// None.
   NONE,
-  /// The vote is not stored.
+  /// The vote is not persisted.
   FORGETS_VOTES,
-  /// What must wait for storage does not.
+  /// Messages are sent before the state they depend on is durable.
   ANSWERS_BEFORE_STORING,
-  /// Leases run longer than voters keep their promise.
+  /// Leases last longer than voters respect them.
   LEASE_TOO_LONG,
-  /// Leases run although the node says that they may not.
+  /// Leases are used even when the node disallows them.
   LEASE_NOT_ALLOWED,
-  /// A leader serves reads at its commit index without asking.
+  /// A leader serves reads without confirming its leadership.
   READS_WITHOUT_ASKING,
-  /// Membership changes are applied or not, as it happens.
+  /// Conf changes are applied or skipped at random.
   SKIPS_CHANGES,
   /// Entries are applied as soon as they are in the log.
   APPLIES_UNCOMMITTED

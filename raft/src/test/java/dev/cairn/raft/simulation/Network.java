@@ -6,8 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/// Messages under way. Loses, doubles and reorders them, and cuts peers off from each other, as
-/// told.
+/// A simulated network that drops, duplicates and reorders messages and partitions peers.
 final class Network {
   private static final int MAX_UNDER_WAY = 400;
 
@@ -34,7 +33,7 @@ final class Network {
     lateness = chances.lateness;
   }
 
-  /// From now on everything arrives at once and in order.
+  /// Delivers all further messages immediately and in order.
   void calm() {
     loss = 0;
     doubling = 0;
@@ -44,7 +43,7 @@ final class Network {
     late.clear();
   }
 
-  /// What was held up for long may arrive now.
+  /// Releases delayed messages that are due.
   void passTime(long time) {
     now = time;
     for (int i = late.size() - 1; i >= 0; i--) {
@@ -54,7 +53,7 @@ final class Network {
     }
   }
 
-  /// From now on nothing goes from one to the other.
+  /// Drops all messages in one direction.
   void cut(long from, long to) {
     cut[(int) from] |= 1L << to;
   }

@@ -14,9 +14,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Sees everything, and compares it with what Raft promises (the Raft paper, figure 3). Logs are
-/// compared by a hash over all entries up to an index, so that each check looks only at what
-/// changed.
+/// Checks every observed event against Raft's safety properties (Raft paper figure 3). Logs are
+/// compared by prefix hashes, so each check covers only what changed.
 final class Oracle {
   private record Place(long index, long term) {}
 
@@ -32,8 +31,8 @@ final class Oracle {
 
   private final boolean trustsDisks;
 
-  /// @param trustsDisks whether to compare what leaves with what the disk has; not if it is the
-  ///   disk that is broken
+  /// @param trustsDisks whether to check sent messages against the disk; false if the mutant breaks
+  ///   the disk
   Oracle(long initialIndex, boolean trustsDisks) {
     this.maxCommitted = initialIndex;
     this.trustsDisks = trustsDisks;
@@ -45,14 +44,14 @@ final class Oracle {
     return hash ^ (hash >>> 29);
   }
 
-  /// The highest index that anybody knew to be committed.
+  /// The highest commit index of any peer so far.
   long maxCommitted() {
     return maxCommitted;
   }
 
   /// The hash of the committed log up to this index.
   long committedPrefix(long index) {
-    require(index <= maxCommitted, "nobody committed " + index);
+    require(index <= maxCommitted, "no peer committed " + index);
     return committed[Math.toIntExact(index)];
   }
 
@@ -62,7 +61,7 @@ final class Oracle {
     }
   }
 
-  /// An output was taken; the peer's log already has its entries.
+  /// Checks an output, whose entries are already in the peer's log.
   void sawOutput(SimPeer peer, Output output) {
     for (Entry entry : output.entries()) {
       Long before =
@@ -122,7 +121,7 @@ final class Oracle {
         "leader completeness: " + peer + " leads term " + term + " without committed " + must);
   }
 
-  /// What leaves at once must be durable already.
+  /// The state behind a message sent immediately must already be durable.
   private static void sawPromise(SimPeer peer, Message message) {
     HardState durable = peer.disk().hardState();
     switch (message) {
@@ -147,7 +146,7 @@ final class Oracle {
     }
   }
 
-  /// An entry is applied; the peer's state machine has become this hash.
+  /// Checks the state machine's hash after an entry is applied.
   void sawApplied(SimPeer peer, Entry entry, long state) {
     require(
         state == committedPrefix(entry.index()),
@@ -159,14 +158,14 @@ final class Oracle {
     }
   }
 
-  /// A read that began when `committedBefore` was committed may be served.
+  /// Checks a read that started when the commit index was `committedBefore`.
   void sawRead(SimPeer peer, ReadReady ready, long committedBefore) {
     require(
         ready.index() >= committedBefore,
         "stale read at " + peer + ": " + ready + " though " + committedBefore + " was committed");
   }
 
-  /// The peer believes that it may serve reads under its lease now.
+  /// Checks a peer that considers its lease valid.
   void sawLease(SimPeer peer) {
     require(
         peer.node().commit() >= maxCommitted,

@@ -11,9 +11,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A million steps of small clusters under every fault, checked after each.
+/// Runs small clusters under all faults for a million steps, checking safety after each.
 ///
-/// Replay one world with `-Draft.seed=N`; change the amount with `-Draft.steps=N`.
+/// Replay one run with `-Draft.seed=N`; set the step count with `-Draft.steps=N`.
 class RaftSimulation {
   private static final int STEPS_OF_A_WORLD = 5_000;
   private static final int WORLDS_TO_SEE_A_MISTAKE = 500;
@@ -43,8 +43,7 @@ class RaftSimulation {
         .containsKeys("LEADER", "PRE_CANDIDATE", "snapshots", "changes", "reads", "leases");
   }
 
-  /// A checker that never failed is not trusted: each known mistake is caught within so many
-  /// worlds, always the same ones.
+  /// Tests the checker: each mutant must be caught within a fixed set of seeds.
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
   void knownMistakesAreSeen(Mutation mutation) {
@@ -68,7 +67,7 @@ class RaftSimulation {
     System.out.println(line);
   }
 
-  /// Seeds that have found something once.
+  /// Seeds that once found a bug.
   @ParameterizedTest
   @ValueSource(longs = {1, -7858840971702528909L})
   void whatWasFoundOnceStaysFixed(long seed) {

@@ -1,6 +1,6 @@
 package dev.cairn.raft.simulation;
 
-/// Something happened that Raft promises will not.
+/// A violation of a Raft safety property.
 final class SafetyViolation extends AssertionError {
   private static final long serialVersionUID = 1L;
 

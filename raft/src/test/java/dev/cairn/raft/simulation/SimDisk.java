@@ -9,8 +9,7 @@ import dev.cairn.raft.membership.Configuration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What of a peer survives a crash: its log, its hard state, and the state machine as of its last
-/// flush.
+/// A peer's durable state: its log, its hard state, and its state machine as of the last flush.
 public final class SimDisk implements LogView {
   private final List<Entry> entries = new ArrayList<>();
   private long beforeFirst;
@@ -39,7 +38,7 @@ public final class SimDisk implements LogView {
     return applied;
   }
 
-  /// Writes an output as a whole.
+  /// Writes an output atomically.
   public void write(Output output, boolean forgetVote) {
     SnapshotMeta snapshot = output.snapshot();
     if (snapshot != null) {
@@ -60,7 +59,7 @@ public final class SimDisk implements LogView {
     }
   }
 
-  /// The state machine is flushed as of this index.
+  /// Flushes the state machine at this index.
   public void flush(long index, Configuration asOf) {
     if (index > applied) {
       applied = index;
@@ -68,7 +67,7 @@ public final class SimDisk implements LogView {
     }
   }
 
-  /// Drops the front of the log up to this index.
+  /// Compacts the log up to this index.
   public void compact(long index) {
     if (index > beforeFirst && index <= applied) {
       termBeforeFirst = term(index);

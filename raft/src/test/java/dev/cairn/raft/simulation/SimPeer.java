@@ -23,8 +23,8 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/// A peer with its embedding: a disk that lags, a state machine that lags behind that, reads, a
-/// lease. The state machine is a hash over what it applied.
+/// A node with a simulated application: asynchronous disk writes and applies, reads and a lease.
+/// The state machine is a hash of the applied entries.
 final class SimPeer {
   private final long id;
   private final World world;
@@ -117,7 +117,7 @@ final class SimPeer {
     setPrefix(entry.index(), Oracle.mix(prefix(entry.index() - 1), entry));
   }
 
-  // Life and death.
+  // Start and crash.
 
   void start() {
     beginPrefixes(disk.firstIndex() - 1);
@@ -131,7 +131,7 @@ final class SimPeer {
         RaftNode.create(config, id, disk.hardState(), configuration, applied, disk, world::jitter);
   }
 
-  /// Dies; of what was not confirmed, a first part is on disk all the same.
+  /// Crashes; a prefix of the unacknowledged writes still reaches the disk.
   void crash() {
     int survives = random.nextInt(unwritten.size() + 1);
     for (int i = 0; i < survives; i++) {
@@ -148,7 +148,7 @@ final class SimPeer {
 
   // The loop.
 
-  /// Takes an output, if there is one, and lets go of what may leave at once.
+  /// Takes an output, if any, and sends its immediate messages.
   void pump() {
     if (!node().hasOutput()) {
       return;
@@ -197,7 +197,7 @@ final class SimPeer {
     }
   }
 
-  /// Storage writes up to so many outputs and confirms them.
+  /// Persists and acknowledges up to `limit` outputs.
   void write(int most) {
     Output last = null;
     for (int i = 0; i < most && !unwritten.isEmpty(); i++) {
@@ -224,7 +224,7 @@ final class SimPeer {
     return unapplied.size();
   }
 
-  /// The state machine applies up to so many entries.
+  /// Applies up to `limit` entries.
   void apply(int most) {
     for (int i = 0; i < most && !unapplied.isEmpty(); i++) {
       switch (unapplied.removeFirst()) {
@@ -257,7 +257,7 @@ final class SimPeer {
     if (random.nextBoolean()) {
       node().onApplied(applied);
     }
-    // Every state machine must come to the same verdict; this one dislikes certain indexes.
+    // Rejects the conf changes at certain indexes, identically on every peer.
     boolean refused = !change.leavesJoint() && applied % 7 == 0;
     if (refused || (world.mutation() == Mutation.SKIPS_CHANGES && random.nextBoolean())) {
       node().refuseChange();
@@ -282,7 +282,7 @@ final class SimPeer {
     disk.compact(disk.applied() - keep);
   }
 
-  // Asking.
+  // Reads.
 
   void read(long readId) {
     long committed = world.oracle().maxCommitted();

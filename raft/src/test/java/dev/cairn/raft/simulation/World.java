@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/// One cluster and everything that befalls it, chosen by one seed: how many peers, how they are
-/// configured, which faults happen how often, and what happens at each step.
+/// One simulated cluster. Its seed determines the peers, their settings, the fault rates and every
+/// step.
 final class World {
   private static final int TICK = 4;
   private static final int MAX_PEERS = 7;
@@ -73,7 +73,7 @@ final class World {
   private RaftConfig randomConfig() {
     int election = 3 + random.nextInt(6);
     int heartbeat = 1 + random.nextInt(2);
-    // Mostly as in production; each of the two guards alone, and rarely none.
+    // Usually the production settings; sometimes only pre-vote or check-quorum, rarely neither.
     int guards =
         switch (mutation) {
           case FORGETS_VOTES -> 0;
@@ -92,7 +92,7 @@ final class World {
         random.nextBoolean());
   }
 
-  /// Election timeouts: well spread, or so little that peers campaign in step.
+  /// Election timeouts are either well spread or so close that peers campaign together.
   int jitter(int from, int to) {
     return random.nextInt(from, chances.inStep ? from + 2 : to);
   }
@@ -109,7 +109,7 @@ final class World {
     return now;
   }
 
-  /// Voters keep their promise for one tick less than an election timeout.
+  /// Voters respect a lease for one tick less than the election timeout.
   long leaseDuration() {
     long lease = (config.electionTicks() - 1L) * TICK;
     return mutation == Mutation.LEASE_TOO_LONG ? lease * 10 : lease;
@@ -124,12 +124,12 @@ final class World {
     network.send(message);
   }
 
-  /// The sender of a snapshot hears later how it went.
+  /// Schedules the snapshot status report to its sender.
   void laterReport(long from, long to) {
     reports.add(new Report(from, to, now + random.nextInt(40)));
   }
 
-  // What happens.
+  // Steps.
 
   void run(int steps) {
     try {
@@ -164,7 +164,7 @@ final class World {
     checkLeases();
   }
 
-  /// One with something to do, if there is one.
+  /// Prefers a peer that has pending work.
   private SimPeer choosePeer(int choice) {
     int first = random.nextInt(peers.size());
     boolean anybody = random.nextInt(3) == 0;
@@ -252,7 +252,7 @@ final class World {
     }
   }
 
-  /// Any peer from any other, one way or both.
+  /// Cuts random links, in one or both directions.
   private void cutSome() {
     for (int a = 1; a <= MAX_PEERS; a++) {
       for (int b = 1; b <= MAX_PEERS; b++) {
@@ -263,7 +263,7 @@ final class World {
     }
   }
 
-  /// Some peers, or the leader alone, from all others.
+  /// Partitions some peers, or only the leader, from the rest.
   private void cutApart() {
     SimPeer leader = leader();
     long side = random.nextLong();
@@ -343,7 +343,7 @@ final class World {
     return new MembershipChange(changes, ROADS.get(random.nextInt(ROADS.size())));
   }
 
-  // The end: once faults stop, everything completes.
+  // Liveness: once faults stop, everything completes.
 
   private void recover() {
     network.heal();

@@ -1,6 +1,6 @@
-/// Small clusters of [dev.cairn.raft.RaftNode]s in one thread from one seed: `World` chooses what
-/// happens next, `SimPeer` is what an embedding would be, `Oracle` checks after every step.
-/// `RaftSimulation` is the test.
+/// A seeded, single-threaded simulation of small [dev.cairn.raft.RaftNode] clusters.
+/// `SimulatedGroup` chooses each step, `SimPeer` plays the application, and `SafetyChecker` checks
+/// after every step. `RaftSimulation` is the test.
 @NullMarked
 package dev.cairn.raft.simulation;
 

@@ -24,11 +24,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/// A small group whose fate a test tells step by step. Nothing happens by itself but what `settle`
-/// does: it carries out outputs and delivers messages until nothing is left to do. Election
-/// timeouts are `electionTicks` plus the peer's id.
+/// A small group that a test drives step by step. `settle` processes outputs and delivers messages
+/// until the group is idle; nothing else runs by itself. Each election timeout is `electionTicks`
+/// plus the peer's id.
 final class Cluster {
-  /// Elections after 10 ticks, heartbeats every 2, small limits nowhere.
+  /// Elections after 10 ticks, heartbeats every 2, and generous limits.
   static final RaftConfig CONFIG = RaftConfig.DEFAULT;
 
   private final Map<Long, Member> members = new TreeMap<>();
@@ -59,7 +59,7 @@ final class Cluster {
     members.put(id, new Member(this, id, config, disk, (from, _) -> from + (int) id));
   }
 
-  /// A peer that knows nothing and waits for a leader.
+  /// Adds an uninitialized peer.
   Cluster withBlank(long id) {
     SimDisk disk = new SimDisk(0, 0, Configuration.EMPTY);
     members.put(id, new Member(this, id, CONFIG, disk, (from, _) -> from + (int) id));
@@ -78,7 +78,7 @@ final class Cluster {
     return member(id).node();
   }
 
-  // What passes by itself.
+  // Message delivery.
 
   void settle() {
     for (int i = 0; i < 10_000; i++) {
@@ -138,7 +138,7 @@ final class Cluster {
 
   // Time.
 
-  /// Time passes for all who are up; everything settles after each tick.
+  /// Ticks all running peers, settling after each tick.
   void ticks(int count) {
     for (int i = 0; i < count; i++) {
       members.values().stream().filter(m -> !m.isDown()).forEach(m -> m.node().tick());
@@ -146,7 +146,7 @@ final class Cluster {
     }
   }
 
-  /// Time passes for one only.
+  /// Ticks one peer only.
   void ticksOf(long id, int count) {
     for (int i = 0; i < count; i++) {
       node(id).tick();
@@ -164,19 +164,19 @@ final class Cluster {
     lost = _ -> false;
   }
 
-  /// Nothing comes or goes.
+  /// Drops all messages to and from these peers.
   void isolate(long... ids) {
     PeerSet cut = PeerSet.of(ids);
     lost = message -> cut.contains(message.from()) || cut.contains(message.to());
   }
 
-  /// Only those talk with each other.
+  /// Delivers messages only between these peers.
   void onlyBetween(long... ids) {
     PeerSet together = PeerSet.of(ids);
     lost = message -> !together.contains(message.from()) || !together.contains(message.to());
   }
 
-  /// Messages of this kind are under way until released.
+  /// Holds matching messages until released.
   void hold(Predicate<Message> which) {
     holds = which;
   }
@@ -205,16 +205,16 @@ final class Cluster {
     settle();
   }
 
-  // Deeds.
+  // Actions.
 
-  /// This peer stands for election and wins.
+  /// Makes this peer campaign and win.
   void elect(long id) {
     assertThat(node(id).campaign()).as("peer %d may stand", id).isTrue();
     settle();
     assertLeader(id);
   }
 
-  /// The others have not heard of a leader for long enough to vote again; then this peer stands.
+  /// Lets the old leader's lease expire on the others, then makes this peer campaign.
   void electLater(long id) {
     ticksOf(id, CONFIG.electionTicks() + (int) id);
     settle();
@@ -246,9 +246,9 @@ final class Cluster {
     return change(id, MembershipChange.simple(kind, peer));
   }
 
-  // What to see.
+  // Inspection.
 
-  /// Everything that was said since [#forgetSent].
+  /// All messages sent since [#forgetSent].
   List<Message> sent() {
     return sent;
   }

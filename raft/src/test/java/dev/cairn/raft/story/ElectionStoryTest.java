@@ -135,8 +135,7 @@ class ElectionStoryTest {
     long away = cluster.node(3).term();
     assertThat(away).isGreaterThan(6);
     cluster.loseNothing();
-    // The candidate's requests are ignored; but it tells the old leader of its term, and then takes
-    // part again.
+    // The candidate's requests are ignored, but its term reaches the old leader and it rejoins.
     cluster.ticks(30);
     assertThat(cluster.node(2).term()).isGreaterThanOrEqualTo(away);
     assertThat(cluster.node(2).leader()).isNotZero();

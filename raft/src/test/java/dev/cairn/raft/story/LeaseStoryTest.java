@@ -9,7 +9,7 @@ import dev.cairn.raft.membership.MembershipChange.Kind;
 import dev.cairn.raft.role.RoleKind;
 import org.junit.jupiter.api.Test;
 
-/// Thesis 6.4.1, and what it leaves open: restarts, transfers, changes of members.
+/// Leader leases (thesis 6.4.1), including restarts, leader transfers and conf changes.
 class LeaseStoryTest {
   private static Cluster led() {
     Cluster cluster = Cluster.of(1, 2, 3);
@@ -75,7 +75,7 @@ class LeaseStoryTest {
   void thePromiseOutlivesTheTermInWhichItWasMade() {
     Cluster cluster = led();
     cluster.isolate(1);
-    // Something tells it of a higher term; that is no reason to forget the leader's lease.
+    // A higher term does not end the old leader's lease.
     cluster.node(2).step(new Message.VoteReply(3, 2, 9, true, true, 5, 5));
     assertThat(cluster.node(2).term()).isEqualTo(9);
     cluster.forgetSent();
@@ -102,8 +102,8 @@ class LeaseStoryTest {
     cluster.change(1, Kind.ADD_VOTER, 2);
     cluster.ticks(4);
     assertThat(cluster.node(1).configuration()).hasToString("voters=(1 2)");
-    // Its state machine was not flushed since: it starts as the sole voter, and its log knows
-    // better.
+    // The state machine was not flushed, so it restarts as the sole voter with the change still in
+    // its log.
     cluster.crash(1, 2);
     cluster.restart(1);
     assertThat(cluster.node(1).campaign()).isFalse();

@@ -14,7 +14,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Most voters are lost for good, and somebody tells one of those left to decide without them.
+/// Unsafe recovery: most voters have failed permanently, and a survivor is forced to lead without
+/// them.
 class LostQuorumStoryTest {
   private static MembershipChange demoting(long... lost) {
     var changes = Arrays.stream(lost).mapToObj(id -> new Change(Kind.ADD_LEARNER, id)).toList();
@@ -38,13 +39,13 @@ class LostQuorumStoryTest {
     cluster.ticks(3);
     assertThat(cluster.node(1).configuration()).hasToString("voters=(1) learners=(2 3)");
     assertThat(cluster.node(1).decideWithout(PeerSet.of(2, 3)))
-        .as("it needs nobody's word any more")
+        .as("forcing is no longer needed")
         .isFalse();
     cluster.propose(1, "b");
     assertThat(cluster.member(1).applied()).containsExactly("a", "b");
   }
 
-  /// Peer 1 has an entry that only the lost ones had besides, who were a quorum with it.
+  /// Peer 1 has an entry that it committed with the failed peers only.
   @Test
   void amongSeveralLeftTheShorterLogCannotWin() {
     Cluster cluster = Cluster.of(1, 2, 3, 4, 5);
@@ -79,7 +80,7 @@ class LostQuorumStoryTest {
     assertThat(cluster.node(1).role()).isNotEqualTo(RoleKind.LEADER);
   }
 
-  /// All voters to be are lost; who is left was to become a learner.
+  /// All incoming voters have failed; the survivor was being demoted.
   @Test
   void aJointChangeIsLeftFirst() {
     Cluster cluster = Cluster.of(1, 2, 3).withBlank(4).withBlank(5).withBlank(6);

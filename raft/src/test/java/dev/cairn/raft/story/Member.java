@@ -19,8 +19,7 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One peer of a [Cluster]: its node, its disk, and a state machine that is the list of what it
-/// applied.
+/// One peer of a [Cluster]: its node, its disk, and a state machine that lists the applied data.
 final class Member {
   private final Cluster cluster;
   private final long id;
@@ -70,7 +69,7 @@ final class Member {
     return down;
   }
 
-  /// What is in the log that survives a crash, like `6@6:a`.
+  /// The durable log entries, like `6@6:a`.
   List<String> durableLog() {
     List<String> log = new ArrayList<>();
     for (long index = disk.firstIndex(); index <= disk.lastIndex(); index++) {
@@ -84,7 +83,7 @@ final class Member {
     return entry.index() + "@" + entry.term() + ":" + data;
   }
 
-  /// The data that was applied, in order; neither changes nor empty entries.
+  /// The applied data in order, without conf changes and empty entries.
   List<String> applied() {
     return applied.stream()
         .filter(entry -> entry.kind() == EntryKind.NORMAL && !entry.isEmpty())
@@ -104,7 +103,7 @@ final class Member {
     return transitions;
   }
 
-  /// The committed entries as they were given out, output by output.
+  /// The committed entries of each output.
   List<List<Entry>> batches() {
     return batches;
   }
@@ -121,7 +120,7 @@ final class Member {
     return installed;
   }
 
-  /// Carries out one output; false if there was none.
+  /// Processes one output; false if there was none.
   boolean turn() {
     if (down || !node.hasOutput()) {
       return write();
@@ -193,7 +192,7 @@ final class Member {
     applyWhatMay();
   }
 
-  /// Loses everything that is not on disk.
+  /// Discards all state that is not on disk.
   void crash() {
     down = true;
     unwritten.clear();
@@ -208,7 +207,7 @@ final class Member {
     node = start();
   }
 
-  /// The state machine is flushed, and the log dropped up to what is applied.
+  /// Flushes the state machine and compacts the log up to the applied index.
   SnapshotMeta compact() {
     Configuration now = node.configuration();
     disk.flush(lastApplied, now);

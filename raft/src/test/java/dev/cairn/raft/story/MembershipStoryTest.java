@@ -173,8 +173,8 @@ class MembershipStoryTest {
     cluster.assertFollower(1);
   }
 
-  /// The new voter alone may not know that the joint change is over, and needs the vote of a
-  /// removed peer whose log is longer.
+  /// The new sole voter may not know that the joint configuration has ended, and so needs the vote
+  /// of a removed peer with a longer log.
   @Test
   void aCandidateWithAnOldConfigurationLearnsOfTheChangeFromWhoRefusesIt() {
     Cluster cluster = Cluster.of(1, 2);
@@ -195,7 +195,7 @@ class MembershipStoryTest {
     assertThat(two.configuration()).hasToString("voters=(2)");
   }
 
-  /// The new voter has the longer log, so nobody else can win, but it does not know that it is one.
+  /// Only the new voter's log is long enough to win, but it does not know that it is a voter.
   @Test
   void aVoterLearnsFromTheCandidateThatItMayStandItself() {
     Cluster cluster = Cluster.of(1).withBlank(2);
@@ -223,7 +223,7 @@ class MembershipStoryTest {
     cluster.assertLeader(2);
   }
 
-  /// What is committed in a later term may contradict what the leader of this one still sends.
+  /// Entries committed in a later term may conflict with those that this term's leader still sends.
   @Test
   void whoLearnsFromALaterTermEntersItFirst() {
     Cluster cluster = Cluster.of(1, 2, 3).withBlank(4);
@@ -231,7 +231,7 @@ class MembershipStoryTest {
     cluster.ticks(2);
     RaftNode three = cluster.node(3);
     long term = three.term();
-    // 3 has the change and does not know that it is committed.
+    // Peer 3 has the change but does not know that it is committed.
     cluster.lose(message -> message.to() == 3 && told(message));
     cluster.change(1, Kind.ADD_LEARNER, 4);
     assertThat(three.configuration()).hasToString("voters=(1 2 3)");
@@ -247,14 +247,14 @@ class MembershipStoryTest {
     assertThat(three.leader()).isZero();
   }
 
-  /// Two changes in a log prove that the first is committed: who knows must not stand by the
+  /// Two conf changes in a log prove the first committed, so the peer must not campaign with the
   /// configuration before it.
   @Test
   void nobodyStandsByAConfigurationTwoChangesOld() {
     Cluster cluster = Cluster.of(1, 2, 3).withBlank(4).withBlank(5);
     cluster.elect(1);
     cluster.ticks(2);
-    // 3 gets the entries of both changes and never hears that anything is committed.
+    // Peer 3 gets both entries but never a commit index.
     cluster.lose(message -> message.to() == 3 && told(message));
     cluster.change(1, Kind.ADD_VOTER, 4);
     cluster.change(1, Kind.ADD_VOTER, 5);
@@ -300,7 +300,7 @@ class MembershipStoryTest {
   void aNewLeaderIsNotSureOfAChangeThatItAppliedBefore() {
     Cluster cluster = Cluster.of(1, 2, 3).withBlank(4);
     cluster.elect(1);
-    // 3 does not hear that the change is committed.
+    // Peer 3 does not learn that the change is committed.
     cluster.lose(message -> message.to() == 3 && told(message));
     cluster.change(1, Kind.ADD_LEARNER, 4);
     assertThat(cluster.node(2).configuration()).hasToString("voters=(1 2 3) learners=(4)");

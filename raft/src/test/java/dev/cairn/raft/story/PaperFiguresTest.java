@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Figures 7 and 8 of the Raft paper (extended version). Indexes and terms of the figures are moved
-/// by 5, as a bootstrapped group begins there.
+/// Figures 7 and 8 of the Raft paper (extended version). Indexes and terms are offset by 5, where a
+/// bootstrapped group starts.
 class PaperFiguresTest {
   private static final int SHIFT = 5;
   private static final RaftConfig PLAIN =
@@ -57,8 +57,8 @@ class PaperFiguresTest {
     return disk;
   }
 
-  /// The leader of term 8 and one follower; the other voters are not needed to see the logs become
-  /// equal.
+  /// Runs the leader of term 8 with one follower; the other voters are not needed for the logs to
+  /// converge.
   @ParameterizedTest(name = "follower {0} with {1}")
   @CsvSource({
     "a, 111445566",
@@ -74,7 +74,7 @@ class PaperFiguresTest {
     SimDisk followerDisk = diskWith(followerTerms, 7);
     RaftNode leader = node(1, leaderDisk, 1);
     RaftNode follower = node(2, followerDisk, 2);
-    // Its voters are 1 and 2, and 2 may have the longer log: so the vote of 2 is given by hand.
+    // Voter 2 may have the longer log, so its vote is injected.
     for (int i = 0; i < 10 || leader.role() == RoleKind.FOLLOWER; i++) {
       leader.tick();
     }
@@ -135,15 +135,15 @@ class PaperFiguresTest {
     cluster.onlyBetween(1, 2);
     long contested = cluster.propose(1, "two");
     cluster.crash(1);
-    // (b) S5 is elected by S3 and S4 and takes another entry at that index.
+    // (b) S5 is elected by S3 and S4 and appends another entry at that index.
     cluster.lose(message -> message instanceof Append || message.from() < 3 || message.to() < 3);
     cluster.electLater(5);
     cluster.assertLeader(5);
     long rival = cluster.propose(5, "three");
     cluster.crash(5);
     assertThat(cluster.node(5).commit()).isLessThan(contested);
-    // (c) S1 is back, is elected, and has "two" on a majority; its own term's entry is nowhere else
-    // yet.
+    // (c) S1 returns, is elected and has "two" on a majority; its own term's entry is not
+    // replicated yet.
     cluster.restart(1);
     cluster.lose(message ->
         message.from() > 3

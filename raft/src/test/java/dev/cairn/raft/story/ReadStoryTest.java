@@ -6,7 +6,7 @@ import dev.cairn.raft.Message;
 import dev.cairn.raft.ReadReady;
 import org.junit.jupiter.api.Test;
 
-/// Thesis 6.4.
+/// Read index (thesis 6.4).
 class ReadStoryTest {
   @Test
   void aReadAtTheLeaderWaitsForARoundThatBeginsAfterIt() {

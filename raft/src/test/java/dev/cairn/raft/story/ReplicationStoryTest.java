@@ -16,7 +16,7 @@ import dev.cairn.raft.membership.Configuration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// The Raft paper, 5.3; thesis 10.2 (a leader's own write beside replication).
+/// Log replication (Raft paper 5.3), with the leader's disk write in parallel (thesis 10.2).
 class ReplicationStoryTest {
   private static final int WEIGHT = 24 + 1;
 
@@ -263,7 +263,7 @@ class ReplicationStoryTest {
     cluster.assertApplied("a");
   }
 
-  /// The same entry written, replaced and written again: only the last writing counts.
+  /// An entry is written, replaced and written again; only the last write counts.
   @Test
   void aLateConfirmationDoesNotVouchForWhatWasWrittenAfterIt() {
     Cluster cluster = Cluster.of(1, 2, 3);

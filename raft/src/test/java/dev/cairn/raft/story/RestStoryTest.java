@@ -6,7 +6,7 @@ import dev.cairn.raft.log.Entry;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// A group that lets time stand still, and entries that come by another way than from a leader.
+/// Hibernation, and committed entries that arrive without a leader.
 class RestStoryTest {
   private static Cluster quiet() {
     Cluster cluster = Cluster.of(1, 2, 3);

@@ -9,7 +9,7 @@ import dev.cairn.raft.log.SnapshotMeta;
 import dev.cairn.raft.membership.Configuration;
 import org.junit.jupiter.api.Test;
 
-/// The Raft paper, section 7.
+/// Snapshots (Raft paper section 7).
 class SnapshotStoryTest {
   private static Cluster withAFollowerLeftBehind() {
     Cluster cluster = Cluster.of(1, 2, 3);

@@ -8,7 +8,7 @@ import dev.cairn.raft.membership.MembershipChange.Kind;
 import java.util.function.LongUnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/// Leader transfer away from a hung disk, and the embedding's [RaftPolicy].
+/// Leader transfer away from a hung disk, and the application's [RaftPolicy].
 class StalledLeaderStoryTest {
   private static final RaftPolicy AVOIDS_LEADERSHIP =
       new RaftPolicy() {

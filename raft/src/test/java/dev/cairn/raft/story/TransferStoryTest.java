@@ -11,7 +11,7 @@ import dev.cairn.raft.membership.MembershipChange.Kind;
 import dev.cairn.raft.quorum.PeerSet;
 import org.junit.jupiter.api.Test;
 
-/// Thesis 3.10.
+/// Leader transfer (thesis 3.10).
 class TransferStoryTest {
   @Test
   void theTargetLeadsAtOnceAndWithoutWaitingForTimeouts() {
@@ -74,7 +74,7 @@ class TransferStoryTest {
   void onlyAnotherVoterCanBeTheTarget() {
     Cluster cluster =
         Cluster.with(Cluster.CONFIG, Configuration.of(PeerSet.of(1, 2), PeerSet.of(3)));
-    assertThat(cluster.node(1).transferLeader(2)).as("nobody leads").isFalse();
+    assertThat(cluster.node(1).transferLeader(2)).as("there is no leader").isFalse();
     cluster.elect(1);
     assertThat(cluster.node(1).transferLeader(1)).isFalse();
     assertThat(cluster.node(1).transferLeader(3)).isFalse();

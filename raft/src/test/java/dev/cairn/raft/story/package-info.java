@@ -1,5 +1,4 @@
-/// What Raft does, told as stories: `Cluster` has the verbs, each test is one story. For what
-/// nobody thought of, see the simulation.
+/// Scenario tests of Raft, each scripted on a `Cluster`. The simulation covers unscripted cases.
 @NullMarked
 package dev.cairn.raft.story;
 

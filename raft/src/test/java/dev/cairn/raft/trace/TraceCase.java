@@ -13,9 +13,9 @@ import java.util.Map;
 ///
 /// @param place file and line, for messages
 /// @param command its first word
-/// @param arguments `name=value` behind it; the value in brackets or a word
+/// @param arguments the `name=value` pairs after it; a value is one word or a list in parentheses
 /// @param input the words of the lines between the command and `----`
-/// @param expected the lines behind `----`
+/// @param expected the lines after `----`
 record TraceCase(
     String place,
     String command,
