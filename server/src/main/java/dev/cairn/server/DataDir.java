@@ -14,27 +14,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 
-/// A store's directory, held for this process. The file `CAIRN` in it says whose it is:
+/// A store's data directory, locked for this process. Its marker file `CAIRN` records the owner:
 ///
 /// ```
 /// kind=store
 /// version=1 | 2           see MarkerFormat
 /// format-level=<decimal>  from level 2 on
-/// raw=V1 | V1TTL | V2     how raw pairs are kept; V1 where it is missing
+/// raw=V1 | V1TTL | V2     raw data format; V1 if missing
 /// cluster=<decimal>       once they are known
 /// store=<decimal>
 /// ```
 ///
-/// A directory with a file `CAIRN` of another kind, or with files but without one, is not a store's
-/// and is refused untouched.
+/// A directory with a marker of another kind, or with files but no marker, is rejected and left
+/// untouched.
 final class DataDir implements MarkedDirectory, AutoCloseable {
   private static final String MARKER = "CAIRN";
   private static final String KIND = "store";
   private static final int FIRST_VERSION = 1;
   private static final String RAW = "raw";
 
-  /// What an empty directory may hold: the lock, a marker that was being written, and the mount
-  /// point's own directory.
+  /// Entries that an empty directory may contain: the lock, a half-written marker and a mount
+  /// point's `lost+found`.
   private static final List<String> HARMLESS = List.of("LOCK.cairn", MARKER + ".new", "lost+found");
 
   private final Disk disk;
@@ -52,8 +52,8 @@ final class DataDir implements MarkedDirectory, AutoCloseable {
     this.format = new MarkerFormat(path, FIRST_VERSION);
   }
 
-  /// Takes the directory, which is made if it is missing. Throws [CairnException]: DATA_DIR_IN_USE,
-  /// DATA_DIR_FOREIGN, DATA_VERSION_UNKNOWN, DISK_FAILED.
+  /// Locks the directory, creating it if it is missing. Throws [CairnException] with
+  /// DATA_DIR_IN_USE, DATA_DIR_FOREIGN, DATA_VERSION_UNKNOWN or DISK_FAILED.
   static DataDir open(Disk disk, Path path) {
     try {
       disk.createDirectories(path);
@@ -79,7 +79,11 @@ final class DataDir implements MarkedDirectory, AutoCloseable {
         if (!HARMLESS.contains(name)) {
           throw new CairnException(
               ErrorCode.DATA_DIR_FOREIGN,
-              "data directory " + path + " holds '" + name + "' and is not marked as a store's");
+              "data directory "
+                  + path
+                  + " contains '"
+                  + name
+                  + "' but no CAIRN marker file; use an empty directory");
         }
       }
       marker.write(Map.of("kind", KIND, "version", Integer.toString(FIRST_VERSION)));
@@ -89,13 +93,16 @@ final class DataDir implements MarkedDirectory, AutoCloseable {
     if (!KIND.equals(lines.get("kind"))) {
       throw new CairnException(
           ErrorCode.DATA_DIR_FOREIGN,
-          "data directory " + path + " is not a store's: its file CAIRN says " + lines);
+          "data directory "
+              + path
+              + " does not belong to a store: its CAIRN file contains "
+              + lines);
     }
     markedLevel = format.parse(lines);
   }
 
-  /// Notes how raw pairs are kept here. Refuses if that is another way than those that are here
-  /// already (as `holdsData` says, which is asked only then) were written in.
+  /// Records the raw format. Rejects a change of format if there is data; `holdsData` is called
+  /// only on a change.
   synchronized void checkRawFormat(RawFormat wanted, BooleanSupplier holdsData) {
     try {
       String made = marker.read().getOrDefault(RAW, RawFormat.V1.toString());
@@ -107,11 +114,11 @@ final class DataDir implements MarkedDirectory, AutoCloseable {
             ErrorCode.CONFIG_INVALID,
             "data directory "
                 + path
-                + " holds pairs kept as "
+                + " contains data in format "
                 + settings(made)
-                + ", storage is set to "
+                + ", but [storage] is set to "
                 + settings(wanted.toString())
-                + "; set it back, or load the data into a new cluster");
+                + "; restore the setting, or load the data into a new cluster");
       }
       marker.amend(Map.of(RAW, wanted.toString()));
     } catch (IOException e) {
@@ -128,7 +135,7 @@ final class DataDir implements MarkedDirectory, AutoCloseable {
     };
   }
 
-  /// Refuses the directory if it is marked as another cluster's.
+  /// Rejects a directory that belongs to another cluster.
   void checkCluster(long cluster) {
     try {
       String marked = marker.read().get("cluster");
@@ -139,7 +146,7 @@ final class DataDir implements MarkedDirectory, AutoCloseable {
                 + path
                 + " belongs to cluster "
                 + marked
-                + ", PD serves cluster "
+                + ", but PD serves cluster "
                 + Long.toUnsignedString(cluster));
       }
     } catch (IOException e) {
@@ -147,7 +154,7 @@ final class DataDir implements MarkedDirectory, AutoCloseable {
     }
   }
 
-  /// Notes whose data this is. Refuses if it is marked as another store's.
+  /// Records the cluster id and store id. Rejects a directory that is marked for another store.
   synchronized void claim(long cluster, long store) {
     checkCluster(cluster);
     try {
@@ -157,9 +164,9 @@ final class DataDir implements MarkedDirectory, AutoCloseable {
             ErrorCode.DATA_DIR_FOREIGN,
             "data directory "
                 + path
-                + " is marked as store "
+                + " is marked for store "
                 + marked
-                + "'s, but holds the data of store "
+                + ", but contains the data of store "
                 + Long.toUnsignedString(store));
       }
       if (marked == null) {

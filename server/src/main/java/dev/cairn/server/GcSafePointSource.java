@@ -19,7 +19,8 @@ record GcSafePointSource(PdClient pd) implements Supplier<CompletableFuture<GcSa
         .thenCompose(states -> pd.timestamp().thenApply(now -> safePoints(states, now)));
   }
 
-  /// PD accepts a safe point in the future, which would refuse every transaction until then.
+  /// Caps the safe point at `now`. PD accepts one in the future, which would reject every
+  /// transaction until then.
   private static long atMost(long now, GCState state) {
     return Long.compareUnsigned(state.getGcSafePoint(), now) < 0 ? state.getGcSafePoint() : now;
   }

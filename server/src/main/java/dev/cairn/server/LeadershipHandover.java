@@ -7,10 +7,10 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// Gives a store's leaderships away before it stops, so that clients find a leader at once.
+/// Transfers a store's leaders away before it stops, so that clients need not wait for elections.
 ///
-/// Ends when the store leads nothing, when nothing has changed for [#STANDSTILL] (nobody is there
-/// to take over), or when the time is over.
+/// Ends when no leader is left, when the count has not changed for [#STANDSTILL] (no peer can take
+/// over), or at the timeout.
 final class LeadershipHandover {
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(20);
   private static final Duration STANDSTILL = Duration.ofMillis(700);
@@ -26,7 +26,7 @@ final class LeadershipHandover {
     this.env = env;
   }
 
-  /// Runs on the caller's thread, for at most `most`. Returns how many leaderships are left.
+  /// Blocks for at most `most` and returns the number of leaders left.
   static int run(Store store, Env env, Duration most) {
     var handover = new LeadershipHandover(store, env);
     handover.await(most);

@@ -14,8 +14,8 @@ import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 
-/// What a store tells Prometheus about itself, under upstream's names where upstream has them. Read
-/// when asked; costs nothing otherwise.
+/// Registers a store's Prometheus metrics, under TiKV's names where TiKV has them. Values are
+/// computed only on a scrape.
 final class StoreMetrics {
   private static final double NANOS_PER_SECOND = 1e9;
 
@@ -25,7 +25,7 @@ final class StoreMetrics {
       PrometheusRegistry registry, Store store, Engine engine, RaftLog log, Admission admission) {
     GaugeWithCallback.builder()
         .name("tikv_raftstore_region_count")
-        .help("Regions with a peer on this store, and Regions that it leads")
+        .help("Number of Regions and of leaders on this store")
         .labelNames("type")
         .callback(gauge -> {
           gauge.call(store.regionCount(), "region");
@@ -34,7 +34,7 @@ final class StoreMetrics {
         .register(registry);
     GaugeWithCallback.builder()
         .name("tikv_raftstore_hibernated_peer_state")
-        .help("Peers on this store that rest until somebody wants something, and those that do not")
+        .help("Number of hibernated and awake peers on this store")
         .labelNames("state")
         .callback(gauge -> {
           int resting = store.restingCount();
@@ -44,7 +44,7 @@ final class StoreMetrics {
         .register(registry);
     GaugeWithCallback.builder()
         .name("cairn_engine_statistics")
-        .help("The engine's own numbers, by name")
+        .help("RocksDB statistics by name")
         .labelNames("name")
         .callback(gauge -> {
           // They take RocksDB's mutex, and a scrape must not wait for a hung disk.
@@ -55,12 +55,12 @@ final class StoreMetrics {
         .register(registry);
     GaugeWithCallback.builder()
         .name("cairn_raft_log_bytes")
-        .help("Bytes that the Raft log takes on disk")
+        .help("Size of the Raft log on disk in bytes")
         .callback(gauge -> gauge.call((double) log.diskBytes()))
         .register(registry);
     GaugeWithCallback.builder()
         .name("cairn_writes_in_flight_bytes")
-        .help("Bytes of writes that are under way")
+        .help("Memory reserved for requests in flight, in bytes")
         .callback(gauge -> gauge.call((double) admission.inFlightBytes()))
         .register(registry);
   }
@@ -77,7 +77,7 @@ final class StoreMetrics {
         .register(registry);
     CounterWithCallback.builder()
         .name("cairn_leader_evictions_total")
-        .help("Leaders that this store began to hand over because of a slow or hung disk")
+        .help("Leader transfers that this store started because of a slow or hung disk")
         .labelNames("pending_conf_change")
         .callback(counter -> {
           counter.call((double) health.evictions(false), "false");
@@ -94,12 +94,12 @@ final class StoreMetrics {
   static void register(PrometheusRegistry registry, Disk disk) {
     CounterWithCallback.builder()
         .name("cairn_disk_syncs_total")
-        .help("Times that a file was made durable (fdatasync), the engine's own not among them")
+        .help("Number of fdatasync calls, excluding those of RocksDB")
         .callback(counter -> counter.call((double) disk.syncs().count()))
         .register(registry);
     CounterWithCallback.builder()
         .name("cairn_disk_sync_seconds_total")
-        .help("What that took, all together")
+        .help("Total time spent in fdatasync calls, excluding those of RocksDB")
         .callback(counter -> counter.call(disk.syncs().nanos() / NANOS_PER_SECOND))
         .register(registry);
   }
@@ -107,7 +107,7 @@ final class StoreMetrics {
   static void register(PrometheusRegistry registry, Transactions transactions) {
     GaugeWithCallback.builder()
         .name("cairn_lock_waits")
-        .help("Transactions that wait for a lock of another on this store")
+        .help("Number of transactions waiting for a lock on this store")
         .callback(gauge -> gauge.call(transactions.waiting().size()))
         .register(registry);
   }
@@ -115,7 +115,7 @@ final class StoreMetrics {
   static void register(PrometheusRegistry registry, ExpirySweep sweep) {
     CounterWithCallback.builder()
         .name("cairn_expired_pairs_deleted_total")
-        .help("Raw pairs that had ended and were deleted by this store's sweep")
+        .help("Expired raw pairs deleted by this store's TTL checker")
         .callback(counter -> counter.call((double) sweep.reclaimed()))
         .register(registry);
   }
@@ -123,12 +123,12 @@ final class StoreMetrics {
   static void register(PrometheusRegistry registry, GarbageSweep sweep) {
     CounterWithCallback.builder()
         .name("cairn_garbage_records_deleted_total")
-        .help("Old versions, and what belongs to them, that this store's sweep has deleted")
+        .help("MVCC records deleted by GC on this store")
         .callback(counter -> counter.call((double) sweep.reclaimed()))
         .register(registry);
     GaugeWithCallback.builder()
         .name("tikv_gcworker_autogc_safe_point")
-        .help("Up to which timestamp this store sweeps, or has swept")
+        .help("Safe point of this store's current or last GC round")
         .callback(gauge -> gauge.call((double) sweep.safePoint()))
         .register(registry);
   }

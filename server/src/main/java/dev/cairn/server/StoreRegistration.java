@@ -11,7 +11,7 @@ import kvproto.metapb.StoreLabel;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The start-up steps by which a store presents itself to PD.
+/// The startup steps that register a store with PD.
 final class StoreRegistration {
   private static final Logger LOG = LoggerFactory.getLogger(StoreRegistration.class);
 
@@ -42,9 +42,9 @@ final class StoreRegistration {
           ErrorCode.CONFIG_INVALID,
           "the store listens on "
               + listening
-              + ", which others cannot connect to; set "
+              + ", which clients cannot connect to; set "
               + flag
-              + " to an address that they can");
+              + " to a reachable address");
     }
     return listening.toString();
   }
@@ -55,14 +55,15 @@ final class StoreRegistration {
           ErrorCode.DATA_DIR_FOREIGN,
           "data directory "
               + config.storage().dataDir()
-              + " is that of store "
+              + " belongs to store "
               + id
               + ", which was removed from the cluster");
     }
   }
 
-  /// Before clients come: those of API V2 are at a loss with a Region that reaches beyond their
-  /// keyspace, and more so when it is divided there later.
+  /// Loads the default keyspace, which makes PD split Regions at its bounds. Must run before
+  /// clients connect: API V2 clients cannot handle a Region that extends beyond their keyspace,
+  /// least of all if it is split there later.
   static void divideKeyspaces(PdClient pd) {
     var _ =
         pd.keyspace("DEFAULT")
@@ -70,7 +71,8 @@ final class StoreRegistration {
               if (failed != null) {
                 LOG.atWarn()
                     .addKeyValue("reason", failed)
-                    .log("PD does not tell of keyspaces; some clients of API V2 need to know them");
+                    .log(
+                        "Cannot load the default keyspace from PD; starting anyway, but some API V2 clients may fail");
               }
               return true;
             })

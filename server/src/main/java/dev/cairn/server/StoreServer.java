@@ -175,7 +175,7 @@ public final class StoreServer implements AutoCloseable {
     teardown.push("status", statusPort::close);
     status = statusPort;
 
-    LOG.atInfo().addKeyValue("pd", config.pd().endpoints()).log("Store looks for its cluster");
+    LOG.atInfo().addKeyValue("pd", config.pd().endpoints()).log("Store is connecting to PD");
     long clusterId = PdClient.await(cluster.pd().clusterId());
     dataDir.checkCluster(clusterId);
     return new Membership(dataDir, format, cluster, clusterId, pdContact, statusPort.address());
@@ -321,7 +321,7 @@ public final class StoreServer implements AutoCloseable {
     } else {
       LOG.atError()
           .setCause(thrown)
-          .log("A request failed because of a bug; the store goes on. Report this");
+          .log("A request failed because of a bug; the store keeps running. Please report this");
     }
   }
 
@@ -388,7 +388,7 @@ public final class StoreServer implements AutoCloseable {
       LOG.atInfo()
           .addKeyValue("store", started.store.id())
           .addKeyValue("leadershipsLeft", left)
-          .log("Store stops");
+          .log("Store is stopping");
     }
     started.grpc.closePort(CALLS_GRACE);
     teardown.close();

@@ -6,11 +6,11 @@ import java.util.Deque;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What was opened, to be closed in reverse order. For one thread at a time.
+/// Closes resources in the reverse order of their opening. Not thread-safe.
 final class Teardown implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Teardown.class);
 
-  /// One thing to close.
+  /// Closes one resource.
   interface Step {
     void run() throws IOException;
   }
@@ -19,7 +19,7 @@ final class Teardown implements AutoCloseable {
 
   private final Deque<Named> steps = new ArrayDeque<>();
 
-  /// Remembers how to close what was opened last.
+  /// Registers the resource that was opened last.
   void push(String name, Step step) {
     steps.push(new Named(name, step));
   }
@@ -33,7 +33,7 @@ final class Teardown implements AutoCloseable {
     return owner;
   }
 
-  /// Closes everything; a step that fails is logged, and the others follow.
+  /// Closes all resources. A failure is logged and does not stop the remaining steps.
   @Override
   public void close() {
     while (!steps.isEmpty()) {
@@ -44,7 +44,7 @@ final class Teardown implements AutoCloseable {
         LOG.atWarn()
             .addKeyValue("what", next.name)
             .setCause(failed)
-            .log("Closing failed; the rest is closed all the same");
+            .log("Failed to close a resource; closing the remaining ones");
       }
     }
   }

@@ -13,7 +13,7 @@ final class FaultyDisk implements Disk {
   volatile boolean isFull;
   volatile boolean isBroken;
 
-  /// Syncs wait for it.
+  /// Syncs block until it completes.
   volatile CompletableFuture<Boolean> responds = CompletableFuture.completedFuture(true);
 
   FaultyDisk(Disk real) {

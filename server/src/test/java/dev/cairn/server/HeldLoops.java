@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 
-/// Real threads, each of which a test can make stand still.
+/// Real threads that a test can block individually.
 final class HeldLoops implements Loops {
   private final Loops real;
   private final Map<String, Loop> open = new ConcurrentHashMap<>();
@@ -16,7 +16,7 @@ final class HeldLoops implements Loops {
     this.real = real;
   }
 
-  /// The loops whose names end so do nothing more until the latch is counted down.
+  /// Blocks the loops whose names end in `ending` until the returned latch is counted down.
   CountDownLatch hold(String ending) {
     var release = new CountDownLatch(1);
     open.forEach((name, loop) -> {

@@ -44,7 +44,7 @@ import kvproto.pdpb.TsoRequest;
 import kvproto.pdpb.TsoResponse;
 import org.jspecify.annotations.Nullable;
 
-/// As much of a PD as one store needs, on a real port, in memory.
+/// A minimal in-memory PD for one store, on a real port.
 final class OnePd extends PDGrpc.PDImplBase implements AutoCloseable {
   private final Server server;
   private final String address;

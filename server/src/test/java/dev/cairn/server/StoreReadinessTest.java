@@ -37,8 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/// Each of a store's checks, turned to 503 by its real fault, and back. Those that take more than
-/// one process are in `it`.
+/// Drives each readiness check to 503 with its real fault, and back. Checks that need several
+/// processes are tested in `it`.
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("full")
 final class StoreReadinessTest {
@@ -81,7 +81,7 @@ final class StoreReadinessTest {
     eventLoops.close();
   }
 
-  /// Time that passes at once if the test wants it to.
+  /// A clock that the test can move forward.
   private static final class JumpingClock implements Clock {
     private final Clock real;
     private final AtomicLong ahead = new AtomicLong();
@@ -123,13 +123,13 @@ final class StoreReadinessTest {
         });
   }
 
-  /// Something real that is wrong.
+  /// A real fault.
   private interface Fault {
-    /// Begins; what is returned ends it.
+    /// Injects the fault and returns the action that ends it.
     Runnable begin();
   }
 
-  /// The store is not ready for that reason, and then is again.
+  /// Asserts that the check fails with `reason` during the fault and passes afterwards.
   private void assertTurns(String check, String reason, Fault fault) {
     awaitStatus("/ready/" + check, 200);
     var remedy = fault.begin();
@@ -188,11 +188,11 @@ final class StoreReadinessTest {
   void aPdThatTakesNoHeartbeats() {
     assertTurns(
         "pd",
-        "PD has taken no heartbeat",
+        "PD has accepted no heartbeat",
         () -> {
           pd.isDeaf = true;
           clock.pass(Duration.ofSeconds(40));
-          // What is about starting does not fall back, unless one asks for the view of this moment.
+          // Startup checks stay passed, unless the request asks for the current state.
           awaitStatus("/ready?live", 503);
           assertThat(ask("/ready").statusCode()).isEqualTo(200);
           return () -> pd.isDeaf = false;
@@ -223,14 +223,14 @@ final class StoreReadinessTest {
 
   @Test
   void aDiskUnderTheLogThatDoesNotAnswer() {
-    assertTurns("raft-log", "has not answered", () -> loops.hold("-log")::countDown);
+    assertTurns("raft-log", "has not responded", () -> loops.hold("-log")::countDown);
   }
 
   @Test
   void whatIsCommittedButNotApplied() {
     assertTurns(
         "raft-apply",
-        "have yet to apply",
+        "lag in applying",
         () -> {
           var held = loops.hold("-apply-0");
           for (int i = 0; i < 200; i++) {
@@ -247,7 +247,7 @@ final class StoreReadinessTest {
         "-expiry for ",
         () -> {
           var held = loops.hold("-expiry");
-          // It is asked for a sign of life first.
+          // The watchdog must first send the thread a probe task.
           awaitStatus("/ready/threads", 200);
           clock.pass(Duration.ofSeconds(20));
           return held::countDown;
@@ -258,7 +258,7 @@ final class StoreReadinessTest {
   void anEngineThatIsBehind() {
     store.close();
     store = start();
-    // What the last run has left is one file of that level.
+    // The previous run left one file at that level.
     assertTurns(
         "compaction",
         "files to merge first",
@@ -289,12 +289,12 @@ final class StoreReadinessTest {
     store = start();
     awaitStatus("/ready/storage-engine", 200);
     assertThat(ask("/ready").statusCode()).isEqualTo(503);
-    assertThat(ask("/ready").body()).contains("connected-to-pd: PD has not taken a heartbeat");
+    assertThat(ask("/ready").body()).contains("connected-to-pd: PD has not accepted a heartbeat");
     pd.isDeaf = false;
     awaitStatus("/ready", 200);
   }
 
-  /// Waits for nothing. Such a request has an entry of the log to itself.
+  /// Sends a write that gets a Raft entry of its own, without waiting for it.
   private void writeEntry() {
     var _ =
         TikvGrpc.newFutureStub(channels.channel(store.address().toString()))

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A whole store, alone in its cluster.
+/// Tests a complete store in a single-store cluster.
 final class StoreServerTest {
   private static final HostPort ANY_PORT = new HostPort("127.0.0.1", 0);
   private static final ByteString KEY = ByteString.copyFromUtf8("key");
@@ -102,7 +102,7 @@ final class StoreServerTest {
         .build();
   }
 
-  /// Writes as a client does: until the one peer has elected itself.
+  /// Writes with retries, as a client does, until the only peer has become leader.
   private void put(StoreServer server) {
     RawPutResponse answer;
     do {

@@ -4,20 +4,20 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.engine.replicated.RegionError;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Bounds the memory that a store's requests take: writes from their arrival to their answer, and
-/// what reads have found until it is on its way.
+/// Limits the memory of a store's requests: a write from arrival to response, a read's results
+/// until they are sent.
 ///
-/// A request that is not let in hears how long what is in front of it will take, from how fast
-/// requests were worked off lately. One that is larger than the whole bound is let in when nothing
-/// else is under way, so that it meets the check that names its size.
+/// A rejected request gets a wait estimate based on the recent completion rate. A request larger
+/// than the whole limit is admitted when nothing else is in flight, so that it reaches the check
+/// that reports its size.
 ///
 /// Thread-safe.
 public final class Admission {
-  /// What a request takes beside its keys and values, in bytes.
+  /// The memory of a request besides its keys and values.
   public static final int OVERHEAD_BYTES = 512;
 
-  /// How often the bytes of a write are in memory while it is under way: as they arrived, in the
-  /// log entry, in the log's batch, in the messages to the other replicas.
+  /// Copies of a write's bytes in memory while it is in flight: among the request, the log entry,
+  /// the log batch and the messages to followers.
   public static final int WRITE_COPIES = 3;
 
   private static final long BACKOFF_MILLIS_DEFAULT = 100;
@@ -29,7 +29,7 @@ public final class Admission {
   private final AtomicLong inFlightBytes = new AtomicLong();
   private final ServiceRate rate;
 
-  /// Lets in up to `bytesMax` of `what`, which refusals name.
+  /// Admits up to `bytesMax` bytes. `what` names the use in rejections.
   public Admission(String what, long bytesMax, Clock clock) {
     this.what = what;
     this.bytesMax = bytesMax;
@@ -40,22 +40,22 @@ public final class Admission {
     return bytes * WRITE_COPIES + OVERHEAD_BYTES;
   }
 
-  /// Takes a write of `bytes` in; true obliges to call [#leave] with the same number.
+  /// Admits a write of `bytes`. After true, the caller must call [#leave] with the same number.
   public boolean tryEnter(long bytes) {
     return tryTake(charge(bytes));
   }
 
-  /// The write has been answered.
+  /// Releases the memory of a finished write.
   public void leave(long bytes) {
     give(charge(bytes));
   }
 
-  /// Takes memory for something else; true obliges to [#give] it back.
+  /// Reserves memory for another use. After true, the caller must [#give] it back.
   public boolean tryTake(long bytes) {
     return tryTakeMore(0, bytes);
   }
 
-  /// Takes `more` for something that holds `held` already.
+  /// Reserves `more` for a caller that already holds `held`.
   public boolean tryTakeMore(long held, long more) {
     long now = inFlightBytes.addAndGet(more);
     if (now > bytesMax && now != held + more) {
@@ -65,18 +65,17 @@ public final class Admission {
     return true;
   }
 
-  /// Gives back what was taken.
   public void give(long bytes) {
     inFlightBytes.addAndGet(-bytes);
     rate.done(bytes);
   }
 
-  /// Memory for one read, to be closed when its answer is on its way.
+  /// Returns an empty permit for one read. Close it once the response is sent.
   public Hold hold() {
     return new Hold(this);
   }
 
-  /// What a request that is not let in is told.
+  /// The ServerIsBusy error for a rejected request.
   public RegionError busy() {
     long wait = rate.millisFor(inFlightBytes.get());
     long backoff =
@@ -84,15 +83,14 @@ public final class Admission {
             ? BACKOFF_MILLIS_DEFAULT
             : Math.clamp(wait, BACKOFF_MILLIS_MIN, BACKOFF_MILLIS_MAX);
     return new RegionError.ServerBusy(
-        what + " may take " + bytesMax + " bytes of memory, and they do", backoff, wait);
+        what + " have reached their memory limit of " + bytesMax + " bytes", backoff, wait);
   }
 
-  /// Bytes under way.
   public long inFlightBytes() {
     return inFlightBytes.get();
   }
 
-  /// How much of the bound is in use, 0 to 100.
+  /// The used share of the limit, 0 to 100.
   public int loadPercent() {
     return (int) Math.min(100, inFlightBytes.get() * 100 / bytesMax);
   }

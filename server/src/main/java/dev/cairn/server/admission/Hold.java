@@ -2,8 +2,8 @@ package dev.cairn.server.admission;
 
 import dev.cairn.engine.replicated.RegionError;
 
-/// The memory that one read takes for what it asks and what it has found. Taken in pieces that
-/// grow, so that single pairs cost little. For one thread at a time.
+/// The memory that one read reserves for its request and results. It reserves in growing chunks, so
+/// that adding a pair is cheap. Not thread-safe.
 public final class Hold implements AutoCloseable {
   private static final long PIECE_BYTES = 64 << 10;
 
@@ -15,7 +15,7 @@ public final class Hold implements AutoCloseable {
     this.admission = admission;
   }
 
-  /// Takes memory for `bytes` more; false if there is none, and then nothing was taken.
+  /// Reserves `bytes` more. Returns false, and reserves nothing, if the quota is exhausted.
   public boolean tryAdd(long bytes) {
     long wanted = used + bytes;
     if (wanted > taken) {
@@ -29,7 +29,7 @@ public final class Hold implements AutoCloseable {
     return true;
   }
 
-  /// What the read is told if there is none.
+  /// The error for a read that found the quota exhausted.
   public RegionError busy() {
     return admission.busy();
   }

@@ -3,7 +3,7 @@ package dev.cairn.server.admission;
 import dev.cairn.base.env.Clock;
 import java.util.concurrent.atomic.LongAdder;
 
-/// How fast something is worked off, measured only while somebody asks. Thread-safe.
+/// Estimates the rate at which work completes. The rate is updated only when queried. Thread-safe.
 final class ServiceRate {
   private static final long WINDOW_NANOS = 100_000_000;
   private static final double NANOS_PER_MILLI = 1e6;
@@ -19,12 +19,11 @@ final class ServiceRate {
     this.since = clock.monotonicNanos();
   }
 
-  /// So much more has been done.
   void done(long amount) {
     done.add(amount);
   }
 
-  /// How many milliseconds `amount` will take, from how long it took lately; 0 if that is not known
+  /// Estimates the milliseconds that `amount` takes at the recent rate; 0 if the rate is not known
   /// yet.
   synchronized long millisFor(long amount) {
     long now = clock.monotonicNanos();
@@ -32,7 +31,7 @@ final class ServiceRate {
     if (passed >= WINDOW_NANOS) {
       long sum = done.sum();
       double latest = (sum - doneBefore) / (passed / NANOS_PER_MILLI);
-      // What is older counts less the longer nobody has asked.
+      // After a long gap between queries the old rate is discarded.
       perMilli = perMilli == 0 || passed > 10 * WINDOW_NANOS ? latest : (perMilli + latest) / 2;
       doneBefore = sum;
       since = now;

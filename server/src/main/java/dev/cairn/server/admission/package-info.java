@@ -1,4 +1,4 @@
-/// How much a store takes on at once: [dev.cairn.server.admission.Admission] bounds memory.
+/// Admission control: [dev.cairn.server.admission.Admission] limits the memory of requests.
 @NullMarked
 package dev.cairn.server.admission;
 

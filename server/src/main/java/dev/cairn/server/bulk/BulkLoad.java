@@ -24,12 +24,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Takes files of pairs over into their Regions, one write after the other through the Region's
-/// log. So no replica depends on having got the file, and what was taken over before a failure may
-/// be taken over again.
+/// Ingests staged files into their Regions as a series of ordinary Raft writes. No follower needs
+/// to have received the file, and an ingest can be repeated after a failure.
 ///
-/// Clients send the pairs of a Region to all stores that have it, and ask its leader alone: the
-/// others forget their files after a while. A start forgets all.
+/// Clients send a Region's pairs to all of its stores but ask only the leader to ingest. The other
+/// stores delete their files after [#KEPT]. A restart deletes all files.
 ///
 /// Thread-safe.
 public final class BulkLoad {
@@ -39,14 +38,12 @@ public final class BulkLoad {
   private final Parts parts;
   private final Map<String, Staged> files = new ConcurrentHashMap<>();
 
-  /// What it works with.
+  /// What the importer uses.
   ///
-  /// @param kv the Regions
-  /// @param pool reads the files
-  /// @param loop writes them
-  /// @param admission for the memory that a load takes
-  /// @param hasRoom whether the disk has more left than its reserve
-  /// @param directory its own
+  /// @param pool reads staged files
+  /// @param loop writes staged files
+  /// @param hasRoom whether free disk space is above the reserve
+  /// @param directory owned by the importer
   public record Parts(
       ReplicatedKv kv,
       Loops.Pool pool,
@@ -56,12 +53,12 @@ public final class BulkLoad {
       Env env,
       Path directory) {}
 
-  /// Where something may be kept for a while; whoever asks for it deletes it.
+  /// The location of a temporary file. The caller deletes the file.
   public record Scratch(Disk disk, Path path) {}
 
-  /// A file that is complete.
+  /// A completely received file.
   private static final class Staged {
-    /// Up to here it is in the Region.
+    /// The file offset up to which it has been ingested.
     private volatile long taken;
   }
 
@@ -69,7 +66,7 @@ public final class BulkLoad {
     this.parts = parts;
   }
 
-  /// Begins with an empty directory.
+  /// Empties the import directory and opens the importer.
   public static BulkLoad open(Parts parts) throws IOException {
     parts.env().disk().deleteRecursively(parts.directory());
     parts.env().disk().createDirectories(parts.directory());
@@ -80,27 +77,27 @@ public final class BulkLoad {
     return parts.directory().resolve(file);
   }
 
-  /// Where files are written, so that whoever reads from the store does not wait for that.
+  /// The thread that writes files, so that request threads do not wait for the disk.
   public Loop loop() {
     return parts.loop();
   }
 
-  /// Whether files are taken, or the disk is too full.
+  /// Whether the disk has space for files.
   public boolean hasRoom() {
     return parts.hasRoom().getAsBoolean();
   }
 
-  /// Begins a file of that name, which must be new.
+  /// Creates a staged file. The name must be new.
   public StagedFile begin(String name) throws IOException {
     return new StagedFile(parts.env().disk().openForWrite(path(name)));
   }
 
-  /// A file of its own beside the one of that name, for as long as the latter is written.
+  /// A temporary file for use while the staged file `name` is written.
   public Scratch scratch(String name) {
     return new Scratch(parts.env().disk(), path(name + ".scratch"));
   }
 
-  /// All pairs of the file have come.
+  /// Completes a file and makes it available to [#ingest].
   public void finish(String name, StagedFile file) throws IOException {
     file.finish();
     file.close();
@@ -109,13 +106,13 @@ public final class BulkLoad {
     parts.loop().schedule(KEPT, () -> forget(name, staged));
   }
 
-  /// The client has given up while it wrote.
+  /// Deletes a file whose upload was aborted.
   public void abandon(String name, StagedFile file) throws IOException {
     file.close();
     parts.env().disk().delete(path(name));
   }
 
-  /// Unless another one has its name by now.
+  /// Deletes the file, unless a newer one has taken its name.
   private void forget(String name, Staged staged) {
     if (files.remove(name, staged)) {
       try {
@@ -124,13 +121,12 @@ public final class BulkLoad {
         LOG.atWarn()
             .addKeyValue("file", path(name))
             .addKeyValue("reason", failed)
-            .log(
-                "A file that was to be loaded is not needed any more, but stays until the next start");
+            .log("Cannot delete an unused import file; it will be deleted at the next start");
       }
     }
   }
 
-  /// Takes files over; `done` hears null once all of them are, else why not.
+  /// Ingests the files. `done` receives null on success, or the error.
   public void ingest(
       RegionContext context, Collection<String> names, Consumer<@Nullable Error> done) {
     if (!parts.admission().tryEnter(StagedFile.PIECE_BYTES)) {
@@ -147,7 +143,7 @@ public final class BulkLoad {
         .goOn();
   }
 
-  /// One request's files on their way.
+  /// Ingests the files of one request, one write at a time.
   private final class Ingestion implements Runnable {
     private final RegionContext context;
     private final ArrayDeque<String> left;
@@ -174,7 +170,7 @@ public final class BulkLoad {
       }
       var staged = files.get(name);
       if (staged == null) {
-        fail("file " + name + " is not here (any more): write it again");
+        fail("import file " + name + " not found or expired; upload it again");
         return;
       }
       try (Disk.File file = parts.env().disk().openForRead(path(name))) {
@@ -192,7 +188,7 @@ public final class BulkLoad {
                   outcome -> hear(outcome, staged, piece.next()));
         }
       } catch (IOException broken) {
-        fail("file " + name + " cannot be read: " + broken);
+        fail("cannot read import file " + name + ": " + broken);
       }
     }
 

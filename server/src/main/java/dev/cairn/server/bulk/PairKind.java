@@ -4,22 +4,22 @@ import java.io.IOException;
 import kvproto.kvrpcpb.Context;
 import org.jspecify.annotations.Nullable;
 
-/// What is loaded: raw pairs, or versions as transactions leave them.
+/// Converts the batches of one import stream, raw pairs or MVCC versions, into staged mutations.
 ///
-/// @param <B> a batch of them as clients send it
+/// @param <B> a batch as clients send it
 public interface PairKind<B> extends AutoCloseable {
-  /// Why a batch cannot be loaded, or null.
+  /// Returns why the batch cannot be imported, or null.
   @Nullable String refuse(Context context, B batch);
 
-  /// Puts what a batch changes into a file.
+  /// Appends the batch's mutations to `file`.
   void stage(B batch, StagedFile file) throws IOException;
 
-  /// All batches have come. Tells why they cannot be loaded after all, or null.
+  /// Called after the last batch. Returns why the file cannot be imported, or null.
   default @Nullable String end(Context context, StagedFile file) throws IOException {
     return null;
   }
 
-  /// The stream is over, whatever became of it.
+  /// Called when the stream ends, successfully or not.
   @Override
   default void close() throws IOException {}
 }

@@ -11,20 +11,20 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Changes that wait to be made, in a file that need not survive a crash.
+/// A file of mutations waiting to be ingested. It need not survive a crash.
 ///
 /// ```
-/// file   = piece*                                  what goes into one write, about
-/// piece  = length(4) change*                       length: of all changes
+/// file   = batch*                                  one batch becomes one write
+/// batch  = length(4) change*                       length: of all changes
 /// change = 0x01 family(1) bytes bytes              put: key, value
 ///        | 0x02 family(1) bytes                    delete: key
 /// bytes  = length(4) byte{length}
 /// family = 0 default, 1 write
 /// ```
 ///
-/// For one thread at a time.
+/// Not thread-safe.
 public final class StagedFile implements AutoCloseable {
-  /// How large pieces become.
+  /// A batch ends once it reaches this size.
   static final int PIECE_BYTES = 1 << 20;
 
   private static final List<ColumnFamily> FAMILIES =
@@ -41,7 +41,7 @@ public final class StagedFile implements AutoCloseable {
     this.file = file;
   }
 
-  /// Adds changes that are to be made together.
+  /// Appends mutations that must go into the same write.
   public void add(List<Mutation> changes) throws IOException {
     for (var change : changes) {
       switch (change) {
@@ -51,7 +51,8 @@ public final class StagedFile implements AutoCloseable {
           out.write(value);
         }
         case Mutation.Delete(var family, var key) -> begin(DELETE, family, key);
-        case Mutation.DeleteRange _ -> throw new IllegalArgumentException("no ranges are loaded");
+        case Mutation.DeleteRange _ ->
+            throw new IllegalArgumentException("range deletions cannot be imported");
       }
     }
     if (piece.size() >= PIECE_BYTES) {
@@ -74,7 +75,7 @@ public final class StagedFile implements AutoCloseable {
     piece.reset();
   }
 
-  /// All is in the file.
+  /// Writes the last batch.
   void finish() throws IOException {
     if (piece.size() > 0) {
       endPiece();
@@ -86,10 +87,10 @@ public final class StagedFile implements AutoCloseable {
     file.close();
   }
 
-  /// Changes that go into one write, and where the next piece begins.
+  /// The mutations of one write, and the offset of the next batch.
   record Piece(List<Mutation> changes, long next) {}
 
-  /// The piece that begins at `position`, null at the end.
+  /// Reads the batch at `position`; null at the end of the file.
   static @Nullable Piece read(Disk.File file, long position) throws IOException {
     var header = ByteBuffer.allocate(Integer.BYTES);
     if (file.read(header, position) < Integer.BYTES) {

@@ -1,7 +1,7 @@
-/// Pairs that clients load in bulk: each Region's come in a stream and are kept in a file
-/// ([dev.cairn.server.bulk.StagedFile]) until the client asks the Region's leader to take them over
-/// ([dev.cairn.server.bulk.BulkLoad]). What a pair becomes is up to those who know its kind
-/// ([dev.cairn.server.bulk.PairKind]).
+/// Bulk import (ImportSST). A client streams a Region's pairs into a
+/// [dev.cairn.server.bulk.StagedFile], then asks the leader to ingest it
+/// ([dev.cairn.server.bulk.BulkLoad]). A [dev.cairn.server.bulk.PairKind] converts pairs to
+/// mutations.
 @NullMarked
 package dev.cairn.server.bulk;
 

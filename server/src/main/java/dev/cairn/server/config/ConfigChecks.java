@@ -24,7 +24,7 @@ final class ConfigChecks {
 
   static void requireRatio(String key, double value) {
     if (!(value >= 0 && value <= 1)) {
-      throw new IllegalArgumentException(key + " must lie between 0 and 1, not " + value);
+      throw new IllegalArgumentException(key + " must be between 0 and 1, not " + value);
     }
   }
 
@@ -46,8 +46,7 @@ final class ConfigChecks {
       throw new IllegalArgumentException("api-version must be 1 or 2, not " + apiVersion);
     }
     if (apiVersion == 2 && !enableTtl) {
-      throw new IllegalArgumentException(
-          "api-version 2 keeps an expiry with every pair: set enable-ttl to true");
+      throw new IllegalArgumentException("api-version 2 requires TTL: set enable-ttl to true");
     }
   }
 
@@ -92,14 +91,14 @@ final class ConfigChecks {
       Duration raftStoreMaxLeaderLease,
       Duration raftBaseTickInterval,
       int raftElectionTimeoutTicks) {
-    // The first tick may fall right behind the message that a voter heard.
-    // Not by multiplying durations, which costs a store 40 ms of its start.
+    // One tick less, because a voter's first tick may come right after the leader's message.
+    // Uses nanoseconds because multiplying a Duration adds 40 ms to a store's start.
     long ofOneTick = raftStoreMaxLeaderLease.toNanos() / (raftElectionTimeoutTicks - 1);
     if (ofOneTick >= raftBaseTickInterval.toNanos()) {
       throw new IllegalArgumentException(
           "raft-store-max-leader-lease must be shorter than an election timeout ("
               + raftBaseTickInterval.multipliedBy(raftElectionTimeoutTicks).toMillis()
-              + " ms less one tick), or two leaders could answer reads");
+              + " ms less one tick), or two leaders could serve reads");
     }
   }
 
@@ -138,14 +137,14 @@ final class ConfigChecks {
   static void checkLogLevel(String level) {
     if (!LEVELS.contains(level)) {
       throw new IllegalArgumentException(
-          "level is one of debug, info, warn and error, not \"" + level + '"');
+          "level must be debug, info, warn or error, not \"" + level + '"');
     }
   }
 
   static void checkOtlpEndpoint(String otlpEndpoint) {
     if (!otlpEndpoint.isEmpty() && !otlpEndpoint.matches("https?://.+")) {
       throw new IllegalArgumentException(
-          "otlp-endpoint must be like http://host:4318, not \"" + otlpEndpoint + '"');
+          "otlp-endpoint must be a URL such as http://host:4318, not \"" + otlpEndpoint + '"');
     }
   }
 }

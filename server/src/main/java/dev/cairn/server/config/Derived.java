@@ -25,18 +25,18 @@ import dev.cairn.store.peer.SplitLimits;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 
-/// What the settings mean to each room.
+/// Derives the configuration of each lower module from [StoreServerConfig] and the memory plan.
 public final class Derived {
   private static final long UNCOMMITTED_BYTES_MAX = 64L << 20;
   private static final long OUTPUT_BYTES_MAX = 8L << 20;
 
-  /// Memtables are charged to the block cache and may take up to this part of it.
+  /// Memtables are charged to the block cache and may use at most its size divided by this.
   private static final int MEMTABLES_SHARE = 2;
 
   private Derived() {}
 
-  /// Refuses settings with which a store would not start: what they mean has limits of its own.
-  /// Throws [CairnException], CONFIG_INVALID.
+  /// Rejects settings that would keep a store from starting, by running the lower modules' own
+  /// validation. Throws [CairnException] with CONFIG_INVALID.
   static void check(StoreServerConfig config, MemoryPlan memory) {
     try {
       var store = store(() -> config, memory);
@@ -54,25 +54,21 @@ public final class Derived {
     }
   }
 
-  /// Where the Raft log is.
   public static Path raftLogDirectory(StoreServerConfig config) {
     String dir = config.raftEngine().dir();
     return dir.isEmpty() ? config.storage().dataDir().resolve("raft") : Path.of(dir);
   }
 
-  /// Where the data is.
   public static Path engineDirectory(StoreServerConfig config) {
     return config.storage().dataDir().resolve("db");
   }
 
-  /// For the Raft log.
   public static SegmentRaftLogConfig raftLog(StoreServerConfig config, MemoryPlan memory) {
     return SegmentRaftLogConfig.defaults()
         .withSegmentBytes(config.raftEngine().targetFileSize().bytes())
         .withCacheBytes(Math.min(config.raftEngine().memoryLimit().bytes(), memory.raftEntries()));
   }
 
-  /// For the data's engine.
   public static RocksOptions engine(StoreServerConfig config, MemoryPlan memory) {
     long wanted = config.storage().blockCache().capacity().bytes();
     long cache = wanted == 0 ? memory.blockCache() : Math.min(wanted, memory.blockCache());
@@ -84,7 +80,7 @@ public final class Derived {
         config.rocksdb().maxBackgroundJobs());
   }
 
-  /// For the store, which goes by what is in use now and later.
+  /// The Raft store's configuration. Its suppliers follow online changes.
   public static StoreConfig store(Supplier<StoreServerConfig> settings, MemoryPlan memory) {
     var config = settings.get();
     var raftstore = config.raftstore();
@@ -109,7 +105,7 @@ public final class Derived {
         () -> settings.get().replication().semiSync(config.server().labels()));
   }
 
-  /// For the links to other stores.
+  /// The configuration of connections to other stores.
   public static LinkConfig links(Supplier<StoreServerConfig> settings) {
     var replication = settings.get().replication();
     return new LinkConfig(
@@ -118,14 +114,12 @@ public final class Derived {
         replication.maxRetryInterval());
   }
 
-  /// For snapshots on the wire.
   public static SnapshotLimits snapshots(Supplier<StoreServerConfig> settings) {
     return new SnapshotLimits(
         new Pacer(() -> settings.get().server().snapIoMaxBytesPerSec().bytes()),
         settings.get().server().concurrentRecvSnapLimit());
   }
 
-  /// For raw requests.
   public static RawRules rawRules(StoreServerConfig config, MemoryPlan memory, Clock clock) {
     var storage = config.storage();
     return new RawRules(
@@ -135,14 +129,13 @@ public final class Derived {
         clock);
   }
 
-  /// For requests of transactions.
   public static TxnRules txnRules(StoreServerConfig config, MemoryPlan memory) {
     var storage = config.storage();
     return new TxnRules(
         storage.rawFormat(), Math.toIntExact(storage.maxKeySize().bytes()), memory.messageMax());
   }
 
-  /// For locks that may be lost.
+  /// The limits of in-memory and pipelined pessimistic locks.
   public static PessimisticLocks.Limits pessimisticLocks(
       StoreServerConfig config, MemoryPlan memory) {
     var locks = config.pessimisticTxn();
@@ -152,10 +145,10 @@ public final class Derived {
         locks.pipelined());
   }
 
-  /// For requests under way.
+  /// The memory quota of requests in flight.
   public static Admission admission(StoreServerConfig config, MemoryPlan memory, Clock clock) {
     long bytes = Math.min(config.server().inFlightMax().bytes(), memory.requests());
-    return new Admission("requests under way on this store", bytes, clock);
+    return new Admission("requests in flight on this store", bytes, clock);
   }
 
   private static FlowLimits flow(StoreServerConfig.Storage.FlowControl flow) {

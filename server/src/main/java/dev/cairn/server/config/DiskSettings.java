@@ -3,17 +3,19 @@ package dev.cairn.server.config;
 import dev.cairn.store.health.DiskThresholds;
 import java.time.Duration;
 
-/// The `[disk]` section: how a store deals with slow and hung disks.
+/// The `[disk]` section: detection and handling of slow and hung disks.
 ///
-/// @param slowThreshold the sustained latency at which a disk is slow
-/// @param hangThreshold how long one operation may block before the disk is hung
-/// @param evictLeaders whether a degraded store hands its leaders over by itself
-/// @param readThreads threads for point reads and transaction commands that miss the cache
+/// @param slowThreshold Sustained latency at which a disk counts as slow. At least 10ms.
+/// @param hangThreshold How long one operation may block before the disk counts as hung. At least
+///   1s, and greater than `slow-threshold`.
+/// @param evictLeaders Whether a store with a slow or hung disk transfers its leaders away.
+/// @param readThreads Number of threads for point reads and transaction commands that miss the
+///   block cache, 1 to 1024.
 public record DiskSettings(
     Duration slowThreshold, Duration hangThreshold, boolean evictLeaders, int readThreads) {
   private static final int READ_THREADS_MAX = 1024;
 
-  /// For SSDs and cloud volumes.
+  /// Suits SSDs and cloud volumes.
   public static final DiskSettings DEFAULT = StoreDefaults.disk();
 
   public DiskSettings {

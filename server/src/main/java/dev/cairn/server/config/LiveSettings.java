@@ -17,17 +17,17 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The settings of a store that runs: what it was started with, and over that what people have
-/// changed since, which is kept in the file `SETTINGS` of its data directory and holds whatever the
-/// store is started with later.
+/// The configuration of a running store: the startup configuration plus online changes. The changes
+/// are kept in the file `SETTINGS` of the data directory and override the configuration of later
+/// starts.
 ///
-/// Some settings hold as soon as they are changed, most after the next start. Where a store is, and
-/// what its data is like, is set only where it is started: a slip there could keep it from starting
-/// again. Thread-safe.
+/// Some changes take effect at once, most at the next start. Addresses, directories and the data
+/// format cannot be changed online, because a mistake there could keep the store from starting.
+/// Thread-safe.
 public final class LiveSettings {
   private static final String FILE = "SETTINGS";
 
-  /// Whatever begins like this holds at once: whoever goes by it asks [#get] each time.
+  /// Prefixes of the keys that take effect at once. Their users call [#get] each time.
   private static final List<String> AT_ONCE =
       List.of(
           "slow-log-threshold",
@@ -86,10 +86,8 @@ public final class LiveSettings {
     Derived.check(inUse, memory);
   }
 
-  /// What a store that is started with `started` shall go by. Throws [CairnException]:
-  /// CONFIG_INVALID if that does not fit, or what was changed earlier, DISK_FAILED.
-  ///
-  /// @param memory what the store may take
+  /// Applies the stored changes to `started`. Throws [CairnException] with CONFIG_INVALID if the
+  /// result is invalid, or with DISK_FAILED.
   public static LiveSettings open(Disk disk, StoreServerConfig started, MemoryPlan memory) {
     var file = new LineFile(disk, started.storage().dataDir(), FILE);
     try {
@@ -109,7 +107,7 @@ public final class LiveSettings {
   private static String text(StoreServerConfig config, String key) {
     var value = ConfigText.toMap(config).get(key);
     if (value == null) {
-      throw new CairnException(ErrorCode.CONFIG_INVALID, "there is no setting '" + key + "'");
+      throw new CairnException(ErrorCode.CONFIG_INVALID, "unknown setting '" + key + "'");
     }
     return ConfigText.toFlag(value);
   }
@@ -118,17 +116,17 @@ public final class LiveSettings {
     return beginnings.stream().anyMatch(key::startsWith);
   }
 
-  /// What is in use.
+  /// The configuration in effect.
   public StoreServerConfig get() {
     return inUse;
   }
 
-  /// What was changed, and is in use or will be after the next start.
+  /// The online changes, including those that wait for a restart.
   public synchronized SortedMap<String, String> changed() {
     return new TreeMap<>(changed);
   }
 
-  /// Calls `follower` now and with every change, one after the other; it must not wait.
+  /// Calls `follower` now and after every change, in order. It must not block.
   public synchronized void follow(Consumer<StoreServerConfig> follower) {
     followers.add(follower);
     follower.accept(inUse);
@@ -138,16 +136,16 @@ public final class LiveSettings {
     if (isAny(NOT_HERE, key)) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID,
-          key + " is set where the store is started, by its file or flags");
+          key + " cannot be changed online; set it in the configuration file or by a flag");
     }
     if (value.indexOf('\n') >= 0) {
       throw new CairnException(ErrorCode.CONFIG_INVALID, key + " must be one line");
     }
   }
 
-  /// Changes settings, all or none, for good. A null stands for what the store was started with.
-  /// Returns those that hold after the next start only. Throws [CairnException], CONFIG_INVALID,
-  /// for what is not known, not possible, or not to be changed here.
+  /// Applies and persists all changes or none. A null value restores the startup value. Returns the
+  /// keys that take effect only after a restart. Throws [CairnException] with CONFIG_INVALID for an
+  /// unknown key, an invalid value, or a key that cannot be changed online.
   public synchronized List<String> change(Map<String, @Nullable String> changes) {
     var next = new TreeMap<>(changed);
     var now = new TreeMap<String, String>();
@@ -166,7 +164,7 @@ public final class LiveSettings {
         later.add(key);
       }
     });
-    // Refuses what does not fit together, after the next start as well as now.
+    // Both the configuration after a restart and the one in effect now must be valid.
     Derived.check(over(started, next), memory);
     var soon = over(inUse, now);
     Derived.check(soon, memory);

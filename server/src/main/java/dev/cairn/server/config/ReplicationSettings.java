@@ -5,16 +5,19 @@ import dev.cairn.store.replication.SemiSyncConfig;
 import java.time.Duration;
 import java.util.Map;
 
-/// The `[replication]` section: traffic to other stores, and when a write is committed.
+/// The `[replication]` section: traffic to other stores and the commit rule.
 ///
-/// @param maxBandwidth bytes a second to each other store, 0 for no limit
-/// @param maxBandwidthByStore other limits for some stores, by store id
-/// @param retryInterval the first delay before reconnecting to a store; it doubles with each
-///   failure
-/// @param maxRetryInterval the longest such delay
-/// @param mode what a commit needs
-/// @param labelKey the store label that names the zone
-/// @param semiSyncTimeout how long a write waits for a second zone
+/// @param maxBandwidth Bytes per second sent to each other store. 0 for no limit, otherwise at
+///   least 64KiB.
+/// @param maxBandwidthByStore Overrides of `max-bandwidth`, keyed by the receiving store's id.
+/// @param retryInterval First delay before reconnecting to a store; doubles with each failure. At
+///   least 1ms.
+/// @param maxRetryInterval Longest delay before reconnecting. At least `retry-interval`.
+/// @param mode Commit rule: `majority` for plain Raft, or `semi-sync` to also wait for a second
+///   zone.
+/// @param labelKey The store label that names the zone. `semi-sync` requires the store to have it.
+/// @param semiSyncTimeout How long a write waits for a second zone before its Region falls back to
+///   a plain majority. At least 1s.
 public record ReplicationSettings(
     ByteSize maxBandwidth,
     Map<String, String> maxBandwidthByStore,
@@ -28,7 +31,7 @@ public record ReplicationSettings(
   /// No limit, and plain Raft.
   public static final ReplicationSettings DEFAULT = StoreDefaults.replication();
 
-  /// What a commit needs.
+  /// The commit rule.
   public enum Mode {
     /// A majority of the voters.
     MAJORITY,

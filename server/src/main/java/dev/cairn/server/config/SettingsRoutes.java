@@ -13,24 +13,23 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A store's settings over HTTP.
+/// The HTTP routes that read and change a store's configuration.
 ///
-/// | request | answer |
+/// | request | response |
 /// |---|---|
-/// | `GET /config` | what is in use |
-/// | `GET /config/changed` | what was changed while the store ran |
-/// | `POST /config` with `{"log.level": "debug"}` | which of them hold after the next start only |
+/// | `GET /config` | the configuration in effect |
+/// | `GET /config/changed` | the online changes |
+/// | `POST /config` with `{"log.level": "debug"}` | the changed keys that need a restart |
 ///
-/// A null stands for what the store was started with.
+/// A null value restores the startup value.
 public final class SettingsRoutes {
-  /// Made when somebody asks first: a store is ready sooner without.
+  /// Loaded on first use, to keep Jackson out of the store's start.
   private static final class Json {
     static final ObjectMapper MAPPER = new ObjectMapper();
   }
 
   private SettingsRoutes() {}
 
-  /// Both paths.
   public static List<StatusRoute> of(LiveSettings settings) {
     return List.of(
         StatusRoutes.config(() -> ConfigText.toJson(settings.get()))
@@ -61,7 +60,7 @@ public final class SettingsRoutes {
         if (one.getValue().isContainerNode()) {
           throw new CairnException(
               ErrorCode.CONFIG_INVALID,
-              one.getKey() + " must be text, a number, true, false or null");
+              one.getKey() + " must be a string, a number, true, false or null");
         }
         changes.put(one.getKey(), one.getValue().isNull() ? null : one.getValue().asText());
       }
@@ -70,9 +69,12 @@ public final class SettingsRoutes {
       }
     } catch (JsonProcessingException broken) {
       throw new CairnException(
-          ErrorCode.CONFIG_INVALID, "this is not JSON: " + broken.getOriginalMessage(), broken);
+          ErrorCode.CONFIG_INVALID,
+          "the request body is not JSON: " + broken.getOriginalMessage(),
+          broken);
     }
     throw new CairnException(
-        ErrorCode.CONFIG_INVALID, "send the settings to change, as {\"log.level\": \"debug\"}");
+        ErrorCode.CONFIG_INVALID,
+        "no settings given; send a JSON object such as {\"log.level\": \"debug\"}");
   }
 }

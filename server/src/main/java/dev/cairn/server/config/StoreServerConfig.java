@@ -9,13 +9,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/// Everything that can be set about a store. The names of the components, in kebab-case, are the
-/// keys of its TOML file: `[server] addr`, `[storage.block-cache] capacity`.
+/// A store's configuration. Component names in kebab-case are the keys of its TOML file, for
+/// example `[server] addr` and `[storage.block-cache] capacity`.
 ///
-/// @param memoryUsageLimit what the process may take of memory all in all, 0 for three quarters of
-///   the machine; see [dev.cairn.server.memory.MemoryPlan]
-/// @param slowLogThreshold requests that take longer are logged, with what took the time; 0 for
-///   none
+/// Defaults are in `StoreDefaults`, validation is in `ConfigChecks`, and [Derived] builds the
+/// configurations of the lower modules.
+///
+/// @param memoryUsageLimit Total memory that the process may use. 0 means 75% of the machine's
+///   memory.
+/// @param slowLogThreshold Requests that take at least this long are logged with the time of each
+///   stage. 0 disables the slow log.
 public record StoreServerConfig(
     ByteSize memoryUsageLimit,
     Duration slowLogThreshold,
@@ -35,11 +38,10 @@ public record StoreServerConfig(
     DiskSettings disk,
     ReplicationSettings replication) {
 
-  /// A store on 127.0.0.1:20160 with its data below `data`, in the cluster of a PD on
-  /// 127.0.0.1:2379.
+  /// A store on 127.0.0.1:20160 with its data in `data` and its PD on 127.0.0.1:2379.
   public static final StoreServerConfig DEFAULT = StoreDefaults.store();
 
-  /// With the default `[disk]` and `[replication]` sections.
+  /// Uses the default `[disk]` and `[replication]` sections.
   public StoreServerConfig(
       ByteSize memoryUsageLimit,
       Duration slowLogThreshold,
@@ -76,22 +78,18 @@ public record StoreServerConfig(
         ReplicationSettings.DEFAULT);
   }
 
-  /// The same with other addresses.
   public StoreServerConfig withServer(Server other) {
     return with(other, storage, pd);
   }
 
-  /// The same with its data elsewhere.
   public StoreServerConfig withDataDir(Path dir) {
     return withStorage(storage.withDataDir(dir));
   }
 
-  /// The same with its data kept otherwise.
   public StoreServerConfig withStorage(Storage other) {
     return with(server, other, pd);
   }
 
-  /// The same in the cluster of another PD.
   public StoreServerConfig withPdEndpoints(List<String> endpoints) {
     return with(server, storage, new Pd(endpoints, pd.callTimeout));
   }
@@ -117,21 +115,27 @@ public record StoreServerConfig(
         replication);
   }
 
-  /// Where the store listens, and what it is called.
+  /// The `[server]` section: addresses, labels and network limits.
   ///
-  /// @param addr where clients and other stores reach it; port 0 takes any free one
-  /// @param advertiseAddr what PD and clients are told instead, empty for `addr`
-  /// @param statusAddr where people and Prometheus reach it over HTTP
-  /// @param advertiseStatusAddr what PD is told instead, empty for `statusAddr`
-  /// @param labels where it stands (zone, rack, host), for PD
-  /// @param grpcConcurrency event loops, the threads that serve requests
-  /// @param grpcConcurrentStream calls that one connection may have under way
-  /// @param inFlightMax memory for requests under way, all in all, before more are told to come
-  ///   back; the plan of the process's memory may give less
-  /// @param snapIoMaxBytesPerSec snapshots sent and received, all in all, 0 for no limit
-  /// @param concurrentSendSnapLimit snapshots that are made and sent at once
-  /// @param concurrentRecvSnapLimit snapshots that arrive at once
-  /// @param shutdownWait how long a graceful stop waits for leaderships to be handed over
+  /// @param addr `host:port` on which to serve gRPC to clients and other stores. Port 0 picks a
+  ///   free port.
+  /// @param advertiseAddr gRPC address that PD gives to clients and other stores. Empty means
+  ///   `addr`; required if that is a wildcard address.
+  /// @param statusAddr `host:port` on which to serve HTTP: status, readiness, metrics and
+  ///   configuration.
+  /// @param advertiseStatusAddr Status address reported to PD. Empty means `status-addr`; required
+  ///   if that is a wildcard address.
+  /// @param labels Location labels such as zone, rack and host, which PD uses to place replicas.
+  /// @param grpcConcurrency Number of event loop threads that serve gRPC requests. At least 1.
+  /// @param grpcConcurrentStream Maximum number of concurrent calls on one connection. At least 1.
+  /// @param inFlightMax Memory for all requests in flight, above which new ones get ServerIsBusy.
+  ///   Capped at 40% of the heap; not 0.
+  /// @param snapIoMaxBytesPerSec Bytes per second for all snapshots sent and received. 0 means no
+  ///   limit.
+  /// @param concurrentSendSnapLimit Maximum number of snapshots generated and sent at once. At
+  ///   least 1.
+  /// @param concurrentRecvSnapLimit Maximum number of snapshots received at once. At least 1.
+  /// @param shutdownWait How long a graceful stop waits for its leader transfers.
   public record Server(
       String addr,
       String advertiseAddr,
@@ -145,7 +149,7 @@ public record StoreServerConfig(
       int concurrentSendSnapLimit,
       int concurrentRecvSnapLimit,
       Duration shutdownWait) {
-    /// As tikv-server listens.
+    /// Uses the ports of tikv-server.
     public static final Server DEFAULT = StoreDefaults.server();
 
     public Server {
@@ -157,7 +161,7 @@ public record StoreServerConfig(
       ConfigChecks.requireAtLeastOne("concurrent-recv-snap-limit", concurrentRecvSnapLimit);
     }
 
-    /// The same at other addresses.
+    /// Returns a copy with other listen addresses.
     public Server at(HostPort address, HostPort statusAddress) {
       return new Server(
           address.toString(),
@@ -175,17 +179,20 @@ public record StoreServerConfig(
     }
   }
 
-  /// What is kept, and where.
+  /// The `[storage]` section: data directory, data format and write limits.
   ///
-  /// @param dataDir a directory of its own
-  /// @param apiVersion how keys are laid out, 1 or 2; the same in the whole cluster, for ever
-  /// @param enableTtl whether raw pairs can end by themselves, which 2 asks for; as lasting
-  /// @param ttlCheckPollInterval between two rounds that take back the space of ended pairs
-  /// @param maxKeySize the longest raw key that is written
-  /// @param reserveSpace below this much free disk, what adds data is refused, and below half of it
-  ///   everything; at most a tenth of the disk counts
-  /// @param blockCache memory for blocks of the data's files
-  /// @param flowControl when writes are refused because the engine is behind
+  /// @param dataDir Directory for this store's data. It must be empty or belong to this store.
+  /// @param apiVersion Key layout, 1 or 2. Must be the same on all stores, and cannot change once
+  ///   there is data.
+  /// @param enableTtl Whether raw pairs can have a TTL. Required by API version 2; with version 1
+  ///   it disables transactions. Cannot change once there is data.
+  /// @param ttlCheckPollInterval Pause between the background scans that delete expired pairs. Not
+  ///   0.
+  /// @param maxKeySize Longest key that can be written. At most 1MiB; not 0.
+  /// @param reserveSpace Free disk space below which writes that add data are rejected; below half
+  ///   of it, all writes are. Capped at 10% of the disk.
+  /// @param blockCache The RocksDB block cache.
+  /// @param flowControl Rejection of writes while compaction is behind.
   public record Storage(
       Path dataDir,
       int apiVersion,
@@ -195,7 +202,6 @@ public record StoreServerConfig(
       ByteSize reserveSpace,
       BlockCache blockCache,
       FlowControl flowControl) {
-    /// Below `data` in the working directory.
     public static final Storage DEFAULT = StoreDefaults.storage();
 
     public Storage {
@@ -204,7 +210,6 @@ public record StoreServerConfig(
       ConfigChecks.checkMaxKeySize(maxKeySize);
     }
 
-    /// The same with its data elsewhere.
     public Storage withDataDir(Path dir) {
       return new Storage(
           dir,
@@ -217,7 +222,7 @@ public record StoreServerConfig(
           flowControl);
     }
 
-    /// The same for another kind of raw pairs.
+    /// Returns a copy with the API version and TTL setting of `format`.
     public Storage withRawFormat(RawFormat format) {
       return new Storage(
           dataDir,
@@ -230,7 +235,6 @@ public record StoreServerConfig(
           flowControl);
     }
 
-    /// The same with other pauses between rounds.
     public Storage withTtlCheckPollInterval(Duration interval) {
       return new Storage(
           dataDir,
@@ -243,7 +247,7 @@ public record StoreServerConfig(
           flowControl);
     }
 
-    /// What version and TTL come to.
+    /// The raw format that the API version and TTL setting select.
     public RawFormat rawFormat() {
       if (apiVersion == 2) {
         return RawFormat.V2;
@@ -251,24 +255,28 @@ public record StoreServerConfig(
       return enableTtl ? RawFormat.V1TTL : RawFormat.V1;
     }
 
-    /// Memory for blocks of the data's files, and for what is not in files yet.
+    /// The `[storage.block-cache]` section: the RocksDB block cache, to which memtables are also
+    /// charged.
     ///
-    /// @param capacity at most so much, 0 for what the plan of the process's memory gives, which
-    ///   may also be less than this
+    /// @param capacity Maximum size of the block cache. Capped at what `memory-usage-limit` leaves
+    ///   for it; 0 means that amount.
     public record BlockCache(ByteSize capacity) {}
 
-    /// Whether, and when, writes are refused because the engine is behind.
+    /// The `[storage.flow-control]` section: rejection of writes while compaction is behind.
     ///
-    /// @param enable whether they ever are
-    /// @param l0FilesThreshold so many files of a family wait to be merged: all are
-    /// @param softPendingCompactionBytesLimit so much waits to be rewritten: some are
-    /// @param hardPendingCompactionBytesLimit so much: all are
+    /// @param enable Whether to reject writes while compaction is behind.
+    /// @param l0FilesThreshold Number of level-0 files in one column family at which all writes are
+    ///   rejected. At least 1.
+    /// @param softPendingCompactionBytesLimit Pending compaction bytes at which some writes are
+    ///   rejected. Not 0.
+    /// @param hardPendingCompactionBytesLimit Pending compaction bytes at which all writes are
+    ///   rejected. At least the soft limit.
     public record FlowControl(
         boolean enable,
         int l0FilesThreshold,
         ByteSize softPendingCompactionBytesLimit,
         ByteSize hardPendingCompactionBytesLimit) {
-      /// As upstream.
+      /// TiKV's defaults.
       public static final FlowControl DEFAULT = StoreDefaults.flowControl();
 
       public FlowControl {
@@ -279,12 +287,11 @@ public record StoreServerConfig(
     }
   }
 
-  /// How PD is reached.
+  /// The `[pd]` section: the connection to PD.
   ///
-  /// @param endpoints its members' client addresses
-  /// @param callTimeout how long a call is repeated while PD is away, at the start too
+  /// @param endpoints Client addresses (`host:port`) of the PD members. At least one.
+  /// @param callTimeout How long a call is retried while PD is unavailable, also at startup.
   public record Pd(List<String> endpoints, Duration callTimeout) {
-    /// On this machine.
     public static final Pd DEFAULT = StoreDefaults.pd();
 
     public Pd {
@@ -293,34 +300,42 @@ public record StoreServerConfig(
     }
   }
 
-  /// How Regions are replicated.
+  /// The `[raftstore]` section: Raft timing, log GC, heartbeats and threads.
   ///
-  /// @param raftBaseTickInterval one tick
-  /// @param raftHeartbeatTicks ticks between a leader's heartbeats
-  /// @param raftElectionTimeoutTicks ticks of silence before an election, up to twice as many
-  /// @param raftStoreMaxLeaderLease how long a leader reads alone after a quorum answered it; less
-  ///   than the shortest election timeout
-  /// @param raftMaxSizePerMsg entries in one message
-  /// @param raftMaxInflightMsgs messages to one follower that it has not answered
-  /// @param raftEntryMaxSize the largest write
-  /// @param raftLogGcTickInterval how often the log is looked at for entries to drop
-  /// @param raftLogGcThreshold how many must be droppable before they are
-  /// @param raftLogGcSizeLimit above this a slow follower's entries are dropped too
-  /// @param pdHeartbeatTickInterval between two reports of a Region that does not change
-  /// @param pdStoreHeartbeatTickInterval between two reports of the store
-  /// @param maxLeaderMissingDuration without a leader for so long, a peer asks PD whether it still
-  ///   belongs
-  /// @param maxPeerDownDuration silent for so long, a peer is reported as down
-  /// @param readTimeout after which a read that no quorum confirmed is refused
-  /// @param storePoolSize threads that turn Regions
-  /// @param applyPoolSize threads that apply what was committed
-  /// @param notifyCapacity requests that may wait for one Region
-  /// @param rightDeriveWhenSplit whether the last part of a divided Region keeps its id
-  /// @param splitRegionCheckTickInterval how often a Region is looked at whether it is too large
-  /// @param regionSizeRefreshInterval after how long its size is measured again though little was
-  ///   written
-  /// @param flushInterval after how long at most what was written is flushed
-  /// @param hibernateRegions whether a Region of which nobody wants anything rests
+  /// @param raftBaseTickInterval Length of one Raft tick.
+  /// @param raftHeartbeatTicks Ticks between a leader's heartbeats. At least 1.
+  /// @param raftElectionTimeoutTicks Ticks without a leader before an election starts, randomized
+  ///   up to twice this. Greater than `raft-heartbeat-ticks`.
+  /// @param raftStoreMaxLeaderLease How long a leader serves reads locally after a quorum
+  ///   acknowledged it. Shorter than the election timeout less one tick.
+  /// @param raftMaxSizePerMsg Maximum size of the entries in one append message.
+  /// @param raftMaxInflightMsgs Maximum number of unacknowledged append messages to one follower.
+  /// @param raftEntryMaxSize Maximum size of one Raft entry, and so of one write. Not 0.
+  /// @param raftLogGcTickInterval Interval between checks for Raft log entries to truncate.
+  /// @param raftLogGcThreshold Minimum number of entries that one truncation removes.
+  /// @param raftLogGcSizeLimit Size of a Region's Raft log above which it is truncated even if a
+  ///   slow follower then needs a snapshot.
+  /// @param pdHeartbeatTickInterval Interval between the heartbeats that an unchanged Region sends
+  ///   to PD.
+  /// @param pdStoreHeartbeatTickInterval Interval between store heartbeats to PD.
+  /// @param maxLeaderMissingDuration Time without a leader after which a peer asks PD whether it is
+  ///   stale.
+  /// @param maxPeerDownDuration Time without a response after which the leader reports a peer to PD
+  ///   as down.
+  /// @param readTimeout Time after which a read that no quorum has confirmed is rejected.
+  /// @param storePoolSize Number of threads that drive the Raft groups. At least 1.
+  /// @param applyPoolSize Number of threads that apply committed entries. At least 1.
+  /// @param notifyCapacity Maximum number of requests queued for one Region. At least 1.
+  /// @param rightDeriveWhenSplit Whether the rightmost Region of a split keeps the original id; if
+  ///   false, the leftmost does.
+  /// @param splitRegionCheckTickInterval Interval between checks whether a Region is large enough
+  ///   to split.
+  /// @param regionSizeRefreshInterval Time after which a Region's size is measured again even if
+  ///   little was written.
+  /// @param flushInterval Maximum time before written data is flushed from the memtables, which
+  ///   lets the Raft log be truncated.
+  /// @param hibernateRegions Whether idle Regions hibernate, which stops their Raft ticks and
+  ///   heartbeats.
   public record Raftstore(
       Duration raftBaseTickInterval,
       int raftHeartbeatTicks,
@@ -345,7 +360,7 @@ public record StoreServerConfig(
       Duration regionSizeRefreshInterval,
       Duration flushInterval,
       boolean hibernateRegions) {
-    /// A crashed leader is replaced within seconds.
+    /// Replaces a crashed leader within seconds.
     public static final Raftstore DEFAULT = StoreDefaults.raftstore();
 
     public Raftstore {
@@ -360,17 +375,19 @@ public record StoreServerConfig(
     }
   }
 
-  /// When Regions are divided. (The section is named as upstream names it.)
+  /// The `[coprocessor]` section: size-based Region splits and buckets. The name is TiKV's.
   ///
-  /// @param regionSplitSize how large the parts of a divided Region shall be
-  /// @param regionMaxSize from how large on a Region is divided; 0 for one and a half times
-  ///   `region-split-size`
-  /// @param regionSplitKeys how many pairs the parts shall have
-  /// @param regionMaxKeys from how many pairs on a Region is divided; 0 for one and a half times
-  ///   `region-split-keys`
-  /// @param batchSplitLimit how many times a Region is cut at once
-  /// @param enableRegionBucket whether PD and clients are told how to cut Regions into pieces
-  /// @param regionBucketSize how large those pieces are
+  /// @param regionSplitSize Target size of the Regions that a split produces. Not 0.
+  /// @param regionMaxSize Size at which a Region is split. At least `region-split-size`, or 0 for
+  ///   1.5 times that.
+  /// @param regionSplitKeys Target number of keys in the Regions that a split produces. At least 1.
+  /// @param regionMaxKeys Number of keys at which a Region is split. At least `region-split-keys`,
+  ///   or 0 for 1.5 times that.
+  /// @param batchSplitLimit Maximum number of split keys in one split. At least 1.
+  /// @param enableRegionBucket Whether to report buckets, the sub-ranges of a Region, to PD for
+  ///   clients.
+  /// @param regionBucketSize Target size of a bucket. Not 0, and at most `region-split-size` if
+  ///   buckets are enabled.
   public record Coprocessor(
       ByteSize regionSplitSize,
       ByteSize regionMaxSize,
@@ -379,7 +396,6 @@ public record StoreServerConfig(
       int batchSplitLimit,
       boolean enableRegionBucket,
       ByteSize regionBucketSize) {
-    /// As upstream.
     public static final Coprocessor DEFAULT = StoreDefaults.coprocessor();
 
     public Coprocessor {
@@ -392,15 +408,17 @@ public record StoreServerConfig(
     }
   }
 
-  /// When Regions are divided because they are read too much.
+  /// The `[split]` section: load-based splits of Regions with many reads.
   ///
-  /// @param qpsThreshold reads a second from which on a Region is hot
-  /// @param byteThreshold bytes read a second from which on it is
-  /// @param detectTimes how many seconds it must be hot
-  /// @param sampleNum reads remembered in each of them
-  /// @param sampleThreshold reads that must be remembered in the end
-  /// @param splitBalanceScore how much the reads on both sides of a key may differ, 0 to 1
-  /// @param splitContainedScore how many of the reads may go across a key, 0 to 1
+  /// @param qpsThreshold Reads per second at which a Region counts as hot. At least 1.
+  /// @param byteThreshold Bytes read per second at which a Region counts as hot. Not 0.
+  /// @param detectTimes Consecutive seconds for which a Region must be hot before it is split. At
+  ///   least 1.
+  /// @param sampleNum Number of reads sampled per second to choose the split key. At least 1.
+  /// @param sampleThreshold Minimum total number of samples needed for a split. At least 1.
+  /// @param splitBalanceScore Limit on the difference between the reads on the two sides of a split
+  ///   key, as a share of their sum, 0 to 1.
+  /// @param splitContainedScore Limit on the share of reads that span the split key, 0 to 1.
   public record Split(
       long qpsThreshold,
       ByteSize byteThreshold,
@@ -409,7 +427,6 @@ public record StoreServerConfig(
       int sampleThreshold,
       double splitBalanceScore,
       double splitContainedScore) {
-    /// As upstream.
     public static final Split DEFAULT = StoreDefaults.split();
 
     public Split {
@@ -423,35 +440,37 @@ public record StoreServerConfig(
     }
   }
 
-  /// The Raft log.
+  /// The `[raft-engine]` section: storage of the Raft log.
   ///
-  /// @param dir where it is kept, empty for `raft` in the data directory
-  /// @param targetFileSize of one segment
-  /// @param memoryLimit for entries kept in memory
-  /// @param purgeThreshold while all logs together are larger, the Regions that hold the oldest
-  ///   part of them back are flushed and drop what they can
+  /// @param dir Directory of the Raft log. Empty means `raft` in the data directory.
+  /// @param targetFileSize Size of one log segment file.
+  /// @param memoryLimit Memory for cached Raft entries. Capped at an eighth of the heap.
+  /// @param purgeThreshold Total Raft log size above which the Regions with the oldest entries are
+  ///   flushed and their logs truncated.
   public record RaftEngine(
       String dir, ByteSize targetFileSize, ByteSize memoryLimit, ByteSize purgeThreshold) {
-    /// In the data directory.
     public static final RaftEngine DEFAULT = StoreDefaults.raftEngine();
   }
 
-  /// The data's engine.
+  /// The `[rocksdb]` section: the storage engine.
   ///
-  /// @param writeBufferLimit writes kept in memory before they are flushed
-  /// @param maxOpenFiles files kept open
-  /// @param maxBackgroundJobs flushes and compactions at once
+  /// @param writeBufferLimit Memory for all memtables, above which they are flushed. Capped at half
+  ///   of the block cache.
+  /// @param maxOpenFiles Maximum number of files that RocksDB keeps open.
+  /// @param maxBackgroundJobs Maximum number of concurrent flushes and compactions.
   public record Rocksdb(ByteSize writeBufferLimit, int maxOpenFiles, int maxBackgroundJobs) {
-    /// For a small machine.
+    /// Suits a small machine.
     public static final Rocksdb DEFAULT = StoreDefaults.rocksdb();
   }
 
-  /// Reads of more than one key, and reads that wait.
+  /// The `[readpool]` section. It sizes two pools: one for scans and batch reads, and one for reads
+  /// that must wait for Raft.
   ///
-  /// @param maxThreadCount threads
-  /// @param maxTasks reads that may wait for a thread
+  /// @param maxThreadCount Number of threads in each of the two read pools. At least 1.
+  /// @param maxTasks Queue length of each read pool and of the transaction pool, above which
+  ///   requests get ServerIsBusy. At least 1.
   public record Readpool(int maxThreadCount, int maxTasks) {
-    /// For a small machine.
+    /// Suits a small machine.
     public static final Readpool DEFAULT = StoreDefaults.readpool();
 
     public Readpool {
@@ -460,29 +479,29 @@ public record StoreServerConfig(
     }
   }
 
-  /// Locks of transactions that lock before they write.
+  /// The `[pessimistic-txn]` section: how pessimistic locks are stored.
   ///
-  /// @param pipelined whether a lock that is written into the Region's log counts as taken before a
-  ///   quorum has it; it may be lost as those in memory may
-  /// @param inMemory whether a leader keeps them in memory, where there is room, instead of writing
-  ///   them into the Region's log; a transaction whose locks are lost with the leader may have to
-  ///   be repeated
-  /// @param inMemoryPeerSizeLimit for those of one Region
-  /// @param inMemoryInstanceSizeLimit for all; the plan of the process's memory may give less
+  /// @param pipelined Whether a lock written through Raft is reported as acquired before it is
+  ///   committed. Like an in-memory lock, it can be lost.
+  /// @param inMemory Whether the leader keeps locks in memory, within the limits, instead of
+  ///   writing them through Raft. A transaction whose locks are lost with the leader may have to
+  ///   retry.
+  /// @param inMemoryPeerSizeLimit Memory for the in-memory locks of one Region.
+  /// @param inMemoryInstanceSizeLimit Memory for all in-memory locks of the store. Capped at a
+  ///   sixteenth of the heap.
   public record PessimisticTxn(
       boolean pipelined,
       boolean inMemory,
       ByteSize inMemoryPeerSizeLimit,
       ByteSize inMemoryInstanceSizeLimit) {
-    /// As upstream.
+    /// TiKV's defaults.
     public static final PessimisticTxn DEFAULT = StoreDefaults.pessimisticTxn();
   }
 
-  /// What is logged.
+  /// The `[log]` section.
   ///
-  /// @param level the least important lines that are: debug, info, warn or error
+  /// @param level Lowest level that is logged: `debug`, `info`, `warn` or `error`.
   public record Log(String level) {
-    /// One line for each event that an operator cares about.
     public static final Log DEFAULT = StoreDefaults.log();
 
     public Log {
@@ -490,40 +509,44 @@ public record StoreServerConfig(
     }
   }
 
-  /// Who gets in, and what is told. With certificates all ports and connections are encrypted; see
-  /// [TlsConfig].
+  /// The `[security]` section: TLS and log redaction. With certificates, all ports and connections
+  /// use TLS; see [TlsConfig].
   ///
-  /// @param caPath authorities that are trusted, PEM
-  /// @param certPath this store's certificate, PEM
-  /// @param keyPath its private key, PEM
-  /// @param certAllowedCn common names of the clients that are let in, empty for all
-  /// @param redactInfoLog whether users' keys are left out of the log
+  /// @param caPath PEM file with the trusted CA certificates. Empty, like the other two paths,
+  ///   disables TLS.
+  /// @param certPath PEM file with this store's certificate.
+  /// @param keyPath PEM file with the certificate's private key.
+  /// @param certAllowedCn Common names of the client certificates that are accepted. Empty accepts
+  ///   any trusted certificate.
+  /// @param redactInfoLog Whether to hide user keys in the log.
   public record Security(
       String caPath,
       String certPath,
       String keyPath,
       List<String> certAllowedCn,
       boolean redactInfoLog) {
-    /// Nothing is encrypted, and keys are logged.
+    /// No TLS and no redaction.
     public static final Security DEFAULT = StoreDefaults.security();
 
     public Security {
       certAllowedCn = List.copyOf(certAllowedCn);
     }
 
-    /// For a server. Throws [dev.cairn.base.error.CairnException] if something is missing.
+    /// The server's TLS configuration. Throws [dev.cairn.base.error.CairnException] if it is
+    /// incomplete.
     public TlsConfig tls() {
       return new TlsConfig(caPath, certPath, keyPath, certAllowedCn).forServer();
     }
   }
 
-  /// Where the course of requests is told.
+  /// The `[tracing]` section: export of request traces.
   ///
-  /// @param otlpEndpoint an OpenTelemetry collector, as `http://host:4318`; empty for none
-  /// @param sampleRatio which part of requests is told, 0 to 1, beside the slow ones and those
-  ///   whose client wants it
+  /// @param otlpEndpoint URL of an OpenTelemetry collector, such as `http://host:4318`. Empty
+  ///   disables tracing.
+  /// @param sampleRatio Share of requests to trace, 0 to 1. Slow requests and those that the client
+  ///   traces are always traced.
   public record Tracing(String otlpEndpoint, double sampleRatio) {
-    /// Nowhere.
+    /// Tracing is disabled.
     public static final Tracing DEFAULT = StoreDefaults.tracing();
 
     public Tracing {

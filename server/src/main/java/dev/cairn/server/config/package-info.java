@@ -1,5 +1,5 @@
-/// A store's settings, one record for each table of its TOML file; keys are tikv-server's where
-/// tikv-server has them.
+/// A store's configuration, with one record per TOML table. Keys match tikv-server's where it has
+/// them.
 @NullMarked
 package dev.cairn.server.config;
 

@@ -22,13 +22,13 @@ import kvproto.errorpb.StaleCommand;
 import kvproto.errorpb.StoreNotMatch;
 import kvproto.errorpb.UndeterminedResult;
 
-/// Makes region errors. Every message is filled in, because clients look for words in it.
+/// Converts Region errors to `errorpb`. The message is always set, because clients match words in
+/// it.
 public final class ErrorMapper {
   private static final int DEADLINE_BACKOFF_MILLIS = 100;
 
   private ErrorMapper() {}
 
-  /// What a client is told about `error`.
   public static Error regionError(RegionError error) {
     var message = Error.newBuilder().setMessage(error.message());
     switch (error) {
@@ -41,8 +41,8 @@ public final class ErrorMapper {
           message.setMismatchPeerId(
               MismatchPeerId.newBuilder().setRequestPeerId(requested).setStorePeerId(actual));
       case RegionError.NotLeader notLeader -> message.setNotLeader(notLeader(notLeader));
-      // Clients back off, ask PD again, and try the other peers: right, for this store may be the
-      // one that is cut off.
+      // On NotLeader without a hint, clients back off, ask PD and try the other peers. That is
+      // right here, because this store may be the one that is partitioned.
       case RegionError.NoQuorum(var region, _) ->
           message.setNotLeader(NotLeader.newBuilder().setRegionId(region));
       case RegionError.NotInitialized(var region) ->
@@ -51,12 +51,12 @@ public final class ErrorMapper {
       case RegionError.EpochNotMatch mismatch -> message.setEpochNotMatch(epochNotMatch(mismatch));
       case RegionError.KeyNotInRegion outside -> message.setKeyNotInRegion(keyNotInRegion(outside));
       case RegionError.BadSplit _, RegionError.ProposalDropped _ -> {
-        // The message says it; errorpb has no field for it.
+        // errorpb has no field for these, so only the message is set.
       }
       case RegionError.EntryTooLarge(var region, var size, _) ->
           message.setRaftEntryTooLarge(
               RaftEntryTooLarge.newBuilder().setRegionId(region).setEntrySize(size));
-      // Clients hand it on: to repeat the request would not help.
+      // Clients do not retry this error, and a retry would not help.
       case RegionError.AnswerTooLarge(var region, var limit) ->
           message.setRaftEntryTooLarge(
               RaftEntryTooLarge.newBuilder().setRegionId(region).setEntrySize(limit));
@@ -90,7 +90,7 @@ public final class ErrorMapper {
     return message.build();
   }
 
-  /// The client's own time limit was over before the request was begun: it has no effect.
+  /// The error for a request whose deadline passed before it started. It had no effect.
   public static Error deadlineExceeded() {
     return Error.newBuilder()
         .setMessage("Deadline is exceeded")

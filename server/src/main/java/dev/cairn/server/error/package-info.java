@@ -1,4 +1,4 @@
-/// The only place where an outcome becomes a message of errorpb.
+/// Converts internal errors to `errorpb` messages. No other package does.
 @NullMarked
 package dev.cairn.server.error;
 

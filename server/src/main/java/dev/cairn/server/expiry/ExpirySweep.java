@@ -14,23 +14,23 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/// Takes back the space of pairs that have ended.
+/// Deletes expired raw pairs in the background to reclaim their space.
 ///
-/// A round walks through all Regions that this store leads, [Piece] by piece, and rests whenever it
-/// has looked at as much as one piece may hold, so that clients hardly notice. The keys of what has
-/// ended are sent through the log as one [WriteCommand.DeleteExpired], which decides anew while
-/// applying: a pair put meanwhile stays, and all replicas delete the same. So it does no harm that
-/// the walk asks nobody whether it still leads, and may see what is old.
+/// A round scans all Regions led by this store in [Piece]s, and pauses after each batch's worth of
+/// pairs to limit the effect on clients. Expired keys are proposed as one
+/// [WriteCommand.DeleteExpired], which checks the expiry again on apply: a pair overwritten
+/// meanwhile stays, and all replicas delete the same keys. So the scan need not confirm leadership
+/// and may read stale data.
 ///
-/// Clients see no pair that has ended, swept or not. What a round passes by, because its Region was
-/// busy, split or went elsewhere, is left to the next round.
+/// Clients never see an expired pair, deleted or not. A range that a round skips because its Region
+/// was busy, split or moved is left to the next round.
 ///
-/// Thread: its loop, except [#start], [#close] and [#reclaimed].
+/// Runs on its loop, except [#start], [#close] and [#reclaimed].
 public final class ExpirySweep implements AutoCloseable {
   private static final Duration REST = Duration.ofMillis(50);
   private static final long MILLIS_PER_SECOND = 1_000;
 
-  /// What coming to another place costs, counted in pairs.
+  /// The cost of opening a cursor, counted in pairs.
   private static final int PLACE_PAIRS = 16;
 
   private final RawFormat format;
@@ -44,15 +44,14 @@ public final class ExpirySweep implements AutoCloseable {
   private int pairsSinceRest;
   private long bytesSinceRest;
 
-  /// What a sweep works on.
+  /// What the checker uses.
   ///
-  /// @param led the Regions that are led here, as they are at each call
-  /// @param kv where deletions go
-  /// @param clock the time that pairs are measured by
-  /// @param loop its own, closed with it
+  /// @param led supplies the Regions that this store currently leads
+  /// @param clock decides whether a pair has expired
+  /// @param loop owned by the checker and closed with it
   public record Parts(Supplier<List<RegionView>> led, ReplicatedKv kv, Clock clock, Loop loop) {}
 
-  /// Sweeps pairs of that format, with `interval` between two rounds.
+  /// Creates a checker that waits `interval` between rounds.
   public ExpirySweep(Parts parts, RawFormat format, Duration interval) {
     this.led = parts.led();
     this.kv = parts.kv();
@@ -62,14 +61,14 @@ public final class ExpirySweep implements AutoCloseable {
     this.interval = interval;
   }
 
-  /// The first round begins after one interval. Where pairs never end, none ever does.
+  /// Schedules the first round after one interval. Does nothing if the format has no TTL.
   public void start() {
     if (format.hasExpiry()) {
       loop.schedule(interval, this::beginRound);
     }
   }
 
-  /// How many pairs were found ended and deleted, since the start.
+  /// The number of expired pairs deleted since the start.
   public long reclaimed() {
     return reclaimed.get();
   }
@@ -116,7 +115,7 @@ public final class ExpirySweep implements AutoCloseable {
     }
   }
 
-  /// The rest of a place comes before other places.
+  /// Queues the remainder of the batch's range ahead of the other ranges.
   private void finish(Piece piece) {
     var rest = piece.rest();
     if (rest != null) {

@@ -5,18 +5,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The next few pairs of a place, looked at.
+/// The result of one step of a TTL scan.
 ///
-/// @param ended the keys of those that have ended
-/// @param pairs how many were looked at
-/// @param bytes how many bytes their values had
-/// @param rest where to go on, null if the place is done
+/// @param ended the keys of the expired pairs
+/// @param pairs the number of pairs scanned
+/// @param bytes the size of their values
+/// @param rest where to continue; null if the range is finished
 record Piece(List<byte[]> ended, int pairs, long bytes, @Nullable Place rest) {
   static final int PAIRS_MAX = 1_024;
   static final long BYTES_MAX = 1L << 20;
   static final int ENDED_MAX = 256;
 
-  /// Looks, until one of the limits is reached.
+  /// Scans until the range ends or a limit is reached.
   static Piece of(Place place, RawFormat format, long nowSeconds) {
     var ended = new ArrayList<byte[]>();
     int pairs = 0;

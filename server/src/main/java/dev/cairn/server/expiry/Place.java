@@ -8,16 +8,15 @@ import dev.cairn.engine.replicated.RegionView;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Where a sweep has come to in one family of one Region.
+/// The position of a TTL scan in one column family of one Region.
 ///
-/// @param view the Region, as it was when the round began
-/// @param family the family
-/// @param left what has not been looked at yet
+/// @param view the Region at the start of the round
+/// @param left the range that is not scanned yet
 record Place(RegionView view, ColumnFamily family, KeyRange left) {
   private static final KeyRange RAW_MODE = new KeyRange(Key.of("r"), Key.of("s"));
 
-  /// Every place of a Region where raw pairs are. In V2 these are the keys of raw mode in the
-  /// default family, and the rest belongs to transactions.
+  /// Returns a cursor for each part of the Region that can hold raw pairs. In API V2 that is only
+  /// the raw-mode range of the default column family; the rest belongs to transactions.
   static List<Place> of(RegionView view, RawFormat format) {
     var range = view.region().range();
     if (format == RawFormat.V2) {
@@ -40,7 +39,7 @@ record Place(RegionView view, ColumnFamily family, KeyRange left) {
     return start.compareTo(end) < 0 ? new KeyRange(start, end) : new KeyRange(end, end);
   }
 
-  /// The same behind `last`.
+  /// Returns a cursor that continues after `last`.
   Place behind(byte[] last) {
     return new Place(view, family, new KeyRange(Key.of(last).next(), left.end()));
   }

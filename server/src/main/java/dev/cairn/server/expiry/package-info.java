@@ -1,4 +1,4 @@
-/// The space of pairs that have ended, taken back in the background. Start at
+/// Background deletion of raw pairs whose TTL has expired. Start at
 /// [dev.cairn.server.expiry.ExpirySweep].
 @NullMarked
 package dev.cairn.server.expiry;

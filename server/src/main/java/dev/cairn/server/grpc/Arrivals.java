@@ -17,12 +17,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Requests whose first bytes have come and whose last have not: they take network memory, see
-/// [Arriving]. Above the bound a call is answered ServerIsBusy: before its request is read, or in
-/// the middle of it. Without that, a burst of large requests takes all buffers, none of them is
-/// ever complete, and connections hang for want of a few bytes.
+/// Limits the network memory of partly received unary requests; see [Arriving]. Above the limit a
+/// call gets ServerIsBusy, before its request is read or partway through. Otherwise a burst of
+/// large requests could take all buffers with none of them complete, and connections would hang.
 ///
-/// Only single requests: a stream's are bounded by its own window. Thread-safe.
+/// Streams are not counted, because their flow control window bounds them. Thread-safe.
 final class Arrivals extends ServerStreamTracer.Factory implements ServerInterceptor {
   private static final long MEAN_BYTES_FIRST = 4 << 10;
 
@@ -30,7 +29,6 @@ final class Arrivals extends ServerStreamTracer.Factory implements ServerInterce
   private final Connections connections;
   private final ConcurrentHashMap<String, AtomicLong> means = new ConcurrentHashMap<>();
 
-  /// Counts with `admission`.
   Arrivals(Admission admission, Connections connections) {
     this.admission = admission;
     this.connections = connections;
@@ -48,7 +46,7 @@ final class Arrivals extends ServerStreamTracer.Factory implements ServerInterce
     if (arriving == null || call.getMethodDescriptor().getType() != MethodType.UNARY) {
       return next.startCall(call, headers);
     }
-    // Only here is it known that there is such a method: clients may ask for any name.
+    // Only here is the method known to exist. The tracer sees any name that a client sends.
     var mean =
         means.computeIfAbsent(
             call.getMethodDescriptor().getFullMethodName(), _ -> new AtomicLong(MEAN_BYTES_FIRST));
@@ -62,7 +60,10 @@ final class Arrivals extends ServerStreamTracer.Factory implements ServerInterce
   private <Q, R> void refuse(ServerCall<Q, R> call) {
     var answer = busyAnswer(call.getMethodDescriptor());
     if (answer == null) {
-      call.close(Status.RESOURCE_EXHAUSTED.withDescription("too much arrives"), new Metadata());
+      call.close(
+          Status.RESOURCE_EXHAUSTED.withDescription(
+              "too many large requests are arriving; retry later"),
+          new Metadata());
     } else {
       call.sendHeaders(new Metadata());
       call.sendMessage(answer);
@@ -71,7 +72,7 @@ final class Arrivals extends ServerStreamTracer.Factory implements ServerInterce
     connections.stopAnswered(call.getAttributes());
   }
 
-  @SuppressWarnings("unchecked") // the answer is a message of the method's own type
+  @SuppressWarnings("unchecked") // the response is a message of the method's own type
   private <Q, R> @Nullable R busyAnswer(MethodDescriptor<Q, R> method) {
     if (method.getResponseMarshaller() instanceof MethodDescriptor.PrototypeMarshaller<R> known
         && known.getMessagePrototype() instanceof Message prototype) {
@@ -85,7 +86,7 @@ final class Arrivals extends ServerStreamTracer.Factory implements ServerInterce
     return null;
   }
 
-  /// Of a call that was refused in the middle of its request, the service hears no more.
+  /// Hides from the service a call that was rejected partway through its request.
   private static final class Counted<Q> extends SimpleForwardingServerCallListener<Q> {
     private final Arriving arriving;
 

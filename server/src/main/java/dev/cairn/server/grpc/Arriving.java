@@ -6,17 +6,17 @@ import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The memory that one request takes while it arrives. How large it will be nobody says, so it is
-/// counted with the mean size of its method's requests lately, and with what has come once that is
-/// more.
+/// The memory reserved for one request while it arrives. Its size is not known in advance, so the
+/// reservation starts at the recent mean for its method and grows once more bytes than that have
+/// arrived.
 ///
-/// For the connection's thread; [#end] for any.
+/// Runs on the connection's thread; [#end] may run on any.
 final class Arriving extends ServerStreamTracer {
-  /// Where a call's interceptor finds it.
+  /// The key under which the call's interceptor finds the reservation.
   static final Context.Key<Arriving> KEY = Context.key("arriving");
 
-  /// The mean goes a quarter of the way up to a larger request, a sixteenth of the way down to a
-  /// smaller one.
+  /// The mean moves a quarter of the way toward a larger request and a sixteenth toward a smaller
+  /// one.
   private static final int UP = 4;
 
   private static final int DOWN = 16;
@@ -29,7 +29,7 @@ final class Arriving extends ServerStreamTracer {
   private boolean refused;
   private long come;
 
-  /// Counts nothing until [#begin].
+  /// Reserves nothing until [#begin].
   Arriving(Admission admission) {
     this.admission = admission;
   }
@@ -39,8 +39,8 @@ final class Arriving extends ServerStreamTracer {
     return context.withValue(KEY, this);
   }
 
-  /// Whether there is room for it as far as can be told now. `refuse` is called if that turns out
-  /// to be wrong.
+  /// Reserves the expected size and returns whether it fits. `refuse` is called if the request
+  /// later outgrows the quota.
   boolean begin(AtomicLong methodsMean, Runnable refuse) {
     mean = methodsMean;
     long expected = mean.get();
@@ -72,18 +72,18 @@ final class Arriving extends ServerStreamTracer {
     }
   }
 
-  /// Whether it was given up on, though it goes on arriving for a moment.
+  /// Whether the request was rejected. Its bytes may keep arriving for a moment.
   boolean isRefused() {
     return refused;
   }
 
-  /// It is there, in that size.
+  /// Records the size of the complete request and releases the reservation.
   void arrived(long bytes) {
     learn(bytes);
     end();
   }
 
-  /// It is there, or never will be.
+  /// Releases the reservation.
   void end() {
     counts = false;
     long has = held.getAndSet(0);

@@ -15,13 +15,12 @@ import kvproto.tikvpb.BatchCommandsResponse;
 import kvproto.tikvpb.BatchCommandsResponse.Response;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the commands that come by BatchCommands. One that is not served is answered with a response
-/// that holds none, so that the stream goes on.
+/// Dispatches the commands of BatchCommands streams. An unsupported command gets an empty response,
+/// so that the stream continues.
 ///
-/// @param commands what is served
-/// @param cluster refuses commands for another cluster, and their stream with them
-/// @param load how busy the store is
-/// @param unexpected hears of exceptions that a command caused
+/// @param commands the supported commands
+/// @param cluster rejects a command for another cluster, which ends its stream
+/// @param unexpected receives exceptions that a command threw
 record BatchCommands(
     Map<CmdCase, CarriedCommand<?, ?>> commands,
     ClusterCheck cluster,
@@ -36,7 +35,8 @@ record BatchCommands(
     return stream;
   }
 
-  /// Runs a command, which answers to the stream, now or later; not null if the stream must end.
+  /// Runs a command, which responds on `stream` now or later. Returns a status if the stream must
+  /// end.
   @Nullable Status run(BatchCommandsRequest.Request request, long id, BatchCommandsStream stream) {
     var command = commands.get(request.getCmdCase());
     if (command != null) {

@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 
 /// One BatchCommands stream.
 ///
-/// Answers come from any thread, in any order, into a queue; the first one that finds it idle asks
-/// the event loop for a turn, and whatever has gathered until then leaves in one message. So a
-/// burst of commands that ended together costs one message and one wake-up. While
-/// [#COMMANDS_UNDER_WAY_MAX] commands or [#ANSWER_BYTES_WAITING_MAX] bytes of answers are under
-/// way, no further message is read: HTTP/2 holds the client back.
+/// Responses are queued from any thread, in any order. The first one on an idle queue schedules a
+/// flush on the event loop, which sends all that have gathered in one message. A burst of commands
+/// thus costs one message and one wake-up. With [#COMMANDS_UNDER_WAY_MAX] commands in flight or
+/// [#ANSWER_BYTES_WAITING_MAX] bytes of responses queued, the stream stops reading, and HTTP/2 flow
+/// control holds the client back.
 ///
-/// Thread: its event loop, but for [#answer].
+/// Runs on its event loop, except [#answer] and [#fail].
 final class BatchCommandsStream implements StreamObserver<BatchCommandsRequest> {
   static final int COMMANDS_UNDER_WAY_MAX = 8192;
   static final long ANSWER_BYTES_WAITING_MAX = 64L << 20;
@@ -67,7 +67,7 @@ final class BatchCommandsStream implements StreamObserver<BatchCommandsRequest> 
     if (ended) {
       return;
     }
-    // Answers given at once wait for the end of this method, not for a turn of their own.
+    // Immediate responses are flushed at the end of this method and schedule no flush of their own.
     turnAsked.set(true);
     int ids = message.getRequestIdsCount();
     underWay += ids;
@@ -113,19 +113,19 @@ final class BatchCommandsStream implements StreamObserver<BatchCommandsRequest> 
     arrived();
   }
 
-  /// What was sent has left, or never will.
+  /// Releases the quota of responses that have been sent or dropped.
   private void arrived() {
     commands.load().outgoing().gone(heldInTransit);
     heldInTransit = 0;
   }
 
-  /// Takes an answer that counts for nothing. Any thread; does not block.
+  /// Queues a response that holds no quota. Any thread; does not block.
   void answer(long id, Response response) {
     answer(id, response, 0);
   }
 
-  /// Takes an answer that counts for `held` bytes of [Outgoing] until it has left. Any thread; does
-  /// not block.
+  /// Queues a response that holds `held` bytes of [Outgoing] until it is sent. Any thread; does not
+  /// block.
   void answer(long id, Response response, long held) {
     answerBytesWaiting.addAndGet(response.getSerializedSize());
     finished.offer(new Finished(id, response, held));
@@ -146,7 +146,7 @@ final class BatchCommandsStream implements StreamObserver<BatchCommandsRequest> 
     });
   }
 
-  /// Takes an answer that shall leave after a while.
+  /// Queues a response after a delay.
   void answerAfter(long delayMillis, long id, Response response) {
     if (delayMillis == 0) {
       answer(id, response);
@@ -213,7 +213,7 @@ final class BatchCommandsStream implements StreamObserver<BatchCommandsRequest> 
     return message.setTransportLayerLoad(commands.load().percent().getAsInt()).build();
   }
 
-  /// Asks for the next message, unless too much is under way.
+  /// Requests the next message, unless too much is in flight.
   private void readOn() {
     holdingBack =
         underWay >= COMMANDS_UNDER_WAY_MAX || answerBytesWaiting.get() >= ANSWER_BYTES_WAITING_MAX;

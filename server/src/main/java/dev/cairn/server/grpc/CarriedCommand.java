@@ -10,11 +10,11 @@ import kvproto.tikvpb.BatchCommandsRequest.Request;
 import kvproto.tikvpb.BatchCommandsRequest.Request.CmdCase;
 import kvproto.tikvpb.BatchCommandsResponse.Response;
 
-/// An operation that BatchCommands carries, and where its request and answer are in the messages.
+/// Binds a handler to its request and response fields in the BatchCommands messages.
 record CarriedCommand<Q, R>(
     Served<Q, R> served, Function<Request, Q> request, BiConsumer<Response.Builder, R> put) {
 
-  /// All of them.
+  /// The bindings of all supported commands.
   static Map<CmdCase, CarriedCommand<?, ?>> table(
       ServedRaw raw,
       ServedTxn txn,

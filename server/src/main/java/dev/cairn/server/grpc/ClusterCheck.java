@@ -4,21 +4,18 @@ import io.grpc.Status;
 import kvproto.kvrpcpb.Context;
 import org.jspecify.annotations.Nullable;
 
-/// Refuses requests that are meant for another cluster, which has the same Region ids and other
-/// data.
-///
-/// @param clusterId this store's cluster
+/// Rejects requests meant for another cluster, where the same Region ids hold other data.
 record ClusterCheck(long clusterId) {
-  /// Null if the request is for this cluster, or does not say.
+  /// Returns null if the request names this cluster or none.
   @Nullable Status refuse(Context context) {
     long asked = context.getClusterId();
     if (asked == 0 || asked == clusterId) {
       return null;
     }
     return Status.INVALID_ARGUMENT.withDescription(
-        "the cluster id of the request does not match: it is for cluster "
+        "cluster id mismatch: the request is for cluster "
             + Long.toUnsignedString(asked)
-            + ", this store is of "
+            + ", but this store belongs to cluster "
             + Long.toUnsignedString(clusterId));
   }
 }

@@ -16,16 +16,16 @@ import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// A server's connections by the address of their other end, for what gRPC does not do by itself:
-/// tell a client that has its answer to stop sending the request (RFC 9113, 8.1).
+/// Tracks a server's connections by remote address, in order to do what gRPC does not: tell a
+/// client that already has its response to stop sending the request (RFC 9113, 8.1).
 ///
-/// Without that, what is left of the request keeps its part of the connection's window until the
-/// client has sent all of it, for which it needs the window. Thread-safe.
+/// Otherwise the rest of the request occupies the connection's flow control window until the client
+/// has sent all of it, for which it needs that window. Thread-safe.
 final class Connections implements ChannelFactory<ServerChannel> {
   private final ChannelFactory<? extends ServerChannel> factory;
   private final ConcurrentHashMap<SocketAddress, Channel> byPeer = new ConcurrentHashMap<>();
 
-  /// Those that channels of this type will accept.
+  /// Tracks the connections that server channels of `type` accept.
   Connections(Class<? extends ServerChannel> type) {
     this.factory = new ReflectiveChannelFactory<>(type);
   }
@@ -49,13 +49,13 @@ final class Connections implements ChannelFactory<ServerChannel> {
     }
   }
 
-  /// Ends the requests on the connection of a call with these attributes whose answer was given
-  /// before they were all there.
+  /// Resets the streams on this call's connection that got their response before their request was
+  /// complete.
   void stopAnswered(Attributes call) {
     var peer = call.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
     var connection = peer == null ? null : byPeer.get(peer);
     if (connection != null) {
-      // Behind the answer, which this loop has yet to write.
+      // Runs after the response, which this loop has yet to write.
       connection.eventLoop().execute(() -> stopAnswered(connection));
     }
   }
@@ -80,7 +80,7 @@ final class Connections implements ChannelFactory<ServerChannel> {
       throw new IllegalStateException(e);
     }
     for (int id : answered) {
-      // It fails only with the connection.
+      // A reset fails only if the connection does.
       var _ = handler.resetStream(http2, id, Http2Error.NO_ERROR.code(), http2.newPromise());
     }
     http2.flush();

@@ -6,24 +6,24 @@ import dev.cairn.mvcc.flow.WaitGraph;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Finds deadlocks for the whole cluster while this store leads its first Region: that makes one
-/// store at a time the detector, and PD knows which.
+/// Detects deadlocks for the whole cluster while this store leads the first Region. That makes one
+/// store at a time the detector, and lets others find it through PD.
 ///
-/// A new detector knows nobody who waits. It is told by the stores once they notice, and of new
-/// waits at once. Thread-safe.
+/// A new detector starts with an empty wait-for graph. Stores send it new waits at once, and
+/// existing ones when they notice the change. Thread-safe.
 public final class DeadlockDetector {
   private final LongSupplier term;
   private final Clock clock;
   private long graphTerm;
   private @Nullable WaitGraph graph;
 
-  /// For a store that leads the first Region in `term`, or does not if that is 0.
+  /// `term` supplies the term in which this store leads the first Region, or 0 if it does not.
   public DeadlockDetector(LongSupplier term, Clock clock) {
     this.term = term;
     this.clock = clock;
   }
 
-  /// Who waits for whom; null if another store has to know that.
+  /// The wait-for graph; null if another store is the detector.
   synchronized @Nullable WaitGraph graph() {
     long now = term.getAsLong();
     if (now != graphTerm) {

@@ -18,16 +18,16 @@ import kvproto.deadlock.DeadlockRequestType;
 import kvproto.deadlock.DeadlockResponse;
 import org.jspecify.annotations.Nullable;
 
-/// Tells the [DeadlockDetector], wherever it is, who waits on this store, and lets those give up
-/// who close a circle over several stores.
+/// Reports this store's lock waits to the cluster's [DeadlockDetector], and fails the waiters that
+/// close a cycle across stores.
 ///
-/// | | what happens |
+/// | case | action |
 /// |---|---|
-/// | this store is the detector | it looks by itself |
-/// | another one is | it is told over one stream |
-/// | the stream breaks, or the detector is another one by now | PD is asked where it is; it is told of all who wait |
+/// | this store is the detector | updates the graph directly |
+/// | another store is | sends the waits over one stream |
+/// | the stream breaks or the detector moves | asks PD for the detector and resends all waits |
 ///
-/// Thread: its loop, except [#begins] and [#ends].
+/// Runs on its loop, except [#begins] and [#ends].
 public final class DeadlockLookout implements LockWaits.Lookout {
   private static final Duration PAUSE = Duration.ofMillis(100);
 
@@ -39,13 +39,12 @@ public final class DeadlockLookout implements LockWaits.Lookout {
   private @Nullable Line line;
   private boolean isLooking;
 
-  /// Knows where the detector is.
+  /// Finds the detector's store.
   public interface Whereabouts {
-    /// `found` hears its address, or nothing if nobody knows it now; on any thread.
+    /// Calls `found`, on any thread, with the address, or with empty if it is not known now.
     void find(Consumer<Optional<String>> found);
   }
 
-  /// Works on `loop`.
   public DeadlockLookout(
       DeadlockDetector detector, Whereabouts whereabouts, ChannelPool channels, Loop loop) {
     this.detector = detector;
@@ -54,7 +53,7 @@ public final class DeadlockLookout implements LockWaits.Lookout {
     this.loop = loop;
   }
 
-  /// Those who wait are these; once, before anybody does.
+  /// Sets the scheduler whose waits are reported. Call once, before any wait.
   public void attach(Transactions those) {
     loop.execute(() -> transactions = those);
   }
@@ -90,14 +89,14 @@ public final class DeadlockLookout implements LockWaits.Lookout {
     }
   }
 
-  /// Those who are waited for by nobody need not be known.
+  /// The waits to report. A transaction that holds no lock yet cannot be part of a cycle.
   private List<LockWaits.Edge> waiting() {
     return transactions == null
         ? List.of()
         : transactions.waiting().stream().filter(edge -> !edge.isFirst()).toList();
   }
 
-  /// Looks for the detector, if anybody waits, until it is found.
+  /// Locates the detector, retrying as long as there are waits.
   private void look() {
     if (!isLooking && line == null && !waiting().isEmpty()) {
       isLooking = true;
@@ -124,7 +123,7 @@ public final class DeadlockLookout implements LockWaits.Lookout {
     loop.schedule(PAUSE, this::look);
   }
 
-  /// The stream to another store.
+  /// The stream to the detector on another store.
   private final class Line implements ClientResponseObserver<DeadlockRequest, DeadlockResponse> {
     private @Nullable ClientCallStreamObserver<DeadlockRequest> requests;
 

@@ -13,13 +13,14 @@ import kvproto.deadlock.DeadlockResponse;
 import kvproto.deadlock.WaitForEntriesRequest;
 import kvproto.deadlock.WaitForEntriesResponse;
 
-/// `deadlock.Deadlock`: who waits on this store, and, if it is the [DeadlockDetector], what the
-/// other stores tell it. One that is not ends the stream with FAILED_PRECONDITION.
+/// Implements `deadlock.Deadlock`: lists this store's lock waits and, on the [DeadlockDetector],
+/// receives those of other stores. A store that is not the detector ends the stream with
+/// FAILED_PRECONDITION.
 public final class DeadlockService extends DeadlockGrpc.DeadlockImplBase {
   private final DeadlockDetector detector;
   private final Supplier<List<LockWaits.Edge>> waiting;
 
-  /// @param waiting who waits on this store
+  /// @param waiting supplies the lock waits on this store
   public DeadlockService(DeadlockDetector detector, Supplier<List<LockWaits.Edge>> waiting) {
     this.detector = detector;
     this.waiting = waiting;
@@ -48,7 +49,7 @@ public final class DeadlockService extends DeadlockGrpc.DeadlockImplBase {
           isOver = true;
           found.onError(
               Status.FAILED_PRECONDITION
-                  .withDescription("another store looks for deadlocks")
+                  .withDescription("this store is not the deadlock detector")
                   .asRuntimeException());
           return;
         }
@@ -86,7 +87,7 @@ public final class DeadlockService extends DeadlockGrpc.DeadlockImplBase {
     }
   }
 
-  /// The chain lacks the wait that closed the circle, which is the entry.
+  /// The wait that closed the cycle is the response's entry and is left out of the chain.
   private static DeadlockResponse answer(List<LockWaits.Edge> circle) {
     var closing = Wire.waiting(circle.getLast());
     return DeadlockResponse.newBuilder()

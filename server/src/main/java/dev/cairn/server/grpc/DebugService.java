@@ -37,12 +37,12 @@ import kvproto.raft_serverpb.RaftLocalState;
 import kvproto.raft_serverpb.RaftTruncatedState;
 import org.jspecify.annotations.Nullable;
 
-/// `debugpb.Debug`, as far as it is served: what this store's peers are, and the wish that all
-/// peers of a Region take a checksum of their data at the same place of the log. Every other method
-/// answers UNIMPLEMENTED.
+/// Implements the part of `debugpb.Debug` that describes this store's peers and starts a
+/// consistency check, in which all peers of a Region compute a checksum at the same log index.
+/// Other methods return UNIMPLEMENTED.
 ///
-/// A call fails with UNAVAILABLE while the store starts or is busy, NOT_FOUND for a Region that is
-/// not here, FAILED_PRECONDITION for a wish that only the Region's leader can grant.
+/// A call fails with UNAVAILABLE while the store is starting or busy, NOT_FOUND for a Region that
+/// is not on this store, and FAILED_PRECONDITION if it needs the Region's leader.
 public final class DebugService extends DebugGrpc.DebugImplBase {
   private final Supplier<@Nullable Store> store;
   private final long clusterId;
@@ -50,10 +50,10 @@ public final class DebugService extends DebugGrpc.DebugImplBase {
   private final Loops.Pool pool;
   private final Consumer<RuntimeException> unexpected;
 
-  /// Tells of a store once `store` gives it.
+  /// Creates the service. `store` supplies null until the store has started.
   ///
-  /// @param pool where what reads the disk runs
-  /// @param unexpected hears of exceptions that a call caused; it is answered with INTERNAL
+  /// @param pool runs calls that read the disk
+  /// @param unexpected receives exceptions that a call threw; the call fails with INTERNAL
   public DebugService(
       Supplier<@Nullable Store> store,
       long clusterId,
@@ -156,7 +156,7 @@ public final class DebugService extends DebugGrpc.DebugImplBase {
     for (String name : names) {
       var family = ColumnFamily.ofData(name);
       if (family == null) {
-        fail(observer, Status.INVALID_ARGUMENT, "no column family is called '" + name + "'");
+        fail(observer, Status.INVALID_ARGUMENT, "unknown column family '" + name + "'");
         return;
       }
       families.add(family);
@@ -229,7 +229,7 @@ public final class DebugService extends DebugGrpc.DebugImplBase {
     observer.onCompleted();
   }
 
-  /// The Region that a call is about is not on this store.
+  /// The requested Region is not on this store.
   private static final class NotHere extends RuntimeException {
     private static final long serialVersionUID = 1;
 

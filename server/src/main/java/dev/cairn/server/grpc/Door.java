@@ -25,8 +25,9 @@ import kvproto.raft_serverpb.SnapshotChunk;
 import kvproto.tikvpb.BatchRaftMessage;
 import org.jspecify.annotations.Nullable;
 
-/// Stands between the port, which is taken before PD can be told of it, and the store, which opens
-/// later: until then requests are told to come back, and other stores that nobody is here.
+/// Forwards requests to the store once it has started. The gRPC port opens first, because PD must
+/// be given its address. Until [#open], client requests get a retryable error and Raft streams get
+/// UNAVAILABLE.
 ///
 /// Thread-safe.
 public final class Door implements ReplicatedKv, Splitting, RangeDestroyer, RaftInbound {
@@ -36,17 +37,16 @@ public final class Door implements ReplicatedKv, Splitting, RangeDestroyer, Raft
 
   private volatile @Nullable Inside inside;
 
-  /// The store is there: whatever comes from now on goes to it.
+  /// Forwards all further requests to `store` and `receiver`.
   public void open(Store store, RaftReceiver receiver) {
     inside = new Inside(store, receiver);
   }
 
-  /// Whether the store is there.
   public boolean isOpen() {
     return inside != null;
   }
 
-  /// The store, null while it is not there.
+  /// The store; null until it has started.
   public @Nullable Store store() {
     var open = inside;
     return open == null ? null : open.store;
@@ -98,7 +98,7 @@ public final class Door implements ReplicatedKv, Splitting, RangeDestroyer, Raft
     }
   }
 
-  /// Clients look elsewhere, and come back.
+  /// NotLeader makes clients try other peers and retry.
   private static RegionError nobodyHere(RegionContext context) {
     return new RegionError.NotLeader(context.region(), null);
   }
@@ -132,7 +132,7 @@ public final class Door implements ReplicatedKv, Splitting, RangeDestroyer, Raft
     return new Ignored<>();
   }
 
-  /// What still arrives on a stream that was refused.
+  /// Discards what still arrives on a rejected stream.
   private static final class Ignored<T> implements StreamObserver<T> {
     @Override
     public void onNext(T message) {}

@@ -21,22 +21,21 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// A gRPC port with grpc.health.v1 beside the services it is given. Handlers run on the event
-/// loops.
+/// A gRPC server with grpc.health.v1 and the given services. Handlers run on the event loops.
 ///
-/// Clients may ping twice a second, also when they have nothing to ask (Java's pings every ten
-/// seconds, and gRPC's own rule would throw it out); messages may be compressed with gzip, and may
-/// be larger than the Raft log takes, so that what is too large for it gets that answer and not a
-/// broken connection. Thread-safe.
+/// Clients may ping twice a second, even without calls; gRPC's default would disconnect
+/// client-java, which pings every ten seconds. Messages may be gzip-compressed. They may exceed the
+/// Raft entry limit, so that an oversized write gets that error instead of a broken connection.
+/// Thread-safe.
 public final class GrpcFront implements AutoCloseable {
   private static final Duration PING_INTERVAL_MIN = Duration.ofMillis(500);
 
-  /// A client that is gone without a word is noticed after both.
+  /// A client that vanishes is detected after this interval plus the timeout.
   private static final Duration PING_INTERVAL = Duration.ofSeconds(10);
 
   private static final Duration PING_TIMEOUT = Duration.ofSeconds(3);
 
-  /// A connection without a call for so long is closed; clients open another when they need it.
+  /// A connection without calls is closed after this time. Clients reconnect on demand.
   private static final Duration IDLE_MAX = Duration.ofHours(1);
 
   private static final int READ_BYTES_MAX = 16 << 10;
@@ -54,25 +53,24 @@ public final class GrpcFront implements AutoCloseable {
     this.address = address;
   }
 
-  /// Where it listens.
+  /// The listen address and its security.
   ///
-  /// @param address port 0 for any free one
-  /// @param flag the setting that chose the address, for messages
-  /// @param tls how it is secured; stays the caller's
+  /// @param address port 0 picks a free port
+  /// @param flag the setting that chose the address, for error messages
+  /// @param tls owned by the caller
   public record Place(HostPort address, String flag, Tls tls) {}
 
-  /// What is read.
+  /// Limits on incoming traffic.
   ///
-  /// @param messageBytesMax the largest message
-  /// @param streamsMax calls that one connection may have under way
-  /// @param arriving counts the requests that are on their way
+  /// @param streamsMax concurrent calls per connection
+  /// @param arriving the quota of partly received requests
   public record Limits(int messageBytesMax, int streamsMax, Admission arriving) {}
 
-  /// Begins to listen; health says NOT_SERVING until [#serving] is called.
+  /// Starts listening. The health service reports NOT_SERVING until [#serving] is called.
   ///
-  /// @param eventLoops stay the caller's
-  /// @throws CairnException with code ADDRESS_IN_USE when another process listens there, and
-  ///   CONFIG_INVALID when the address cannot be had for another reason
+  /// @param eventLoops owned by the caller
+  /// @throws CairnException with ADDRESS_IN_USE if another process listens on the address, or with
+  ///   CONFIG_INVALID if binding fails otherwise
   public static GrpcFront start(
       EventLoops eventLoops, Place place, Limits limits, List<BindableService> services) {
     var listen = place.address;
@@ -82,7 +80,7 @@ public final class GrpcFront implements AutoCloseable {
     var socket = new InetSocketAddress(listen.host(), listen.port());
     if (socket.isUnresolved()) {
       throw new CairnException(
-          ErrorCode.CONFIG_INVALID, "no interface is called " + listen.host() + ", set by " + flag);
+          ErrorCode.CONFIG_INVALID, "cannot resolve host " + listen.host() + ", set by " + flag);
     }
     var connections = new Connections(eventLoops.serverChannelType());
     var arrivals = new Arrivals(limits.arriving, connections);
@@ -132,20 +130,20 @@ public final class GrpcFront implements AutoCloseable {
     return reason(refused).toLowerCase(Locale.ROOT).contains("in use");
   }
 
-  /// Where it listens, with the port that was taken if any would do.
+  /// The bound address, with the actual port.
   public HostPort address() {
     return address;
   }
 
-  /// Tells whoever asks for health whether the process serves.
+  /// Sets the status that the health service reports.
   public void serving(boolean serves) {
     health.setStatus(
         HealthStatusManager.SERVICE_NAME_ALL_SERVICES,
         serves ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
   }
 
-  /// Health says NOT_SERVING, new calls are refused, those under way get `grace` to end. Again:
-  /// nothing.
+  /// Reports NOT_SERVING, rejects new calls and gives those in flight `grace` to finish.
+  /// Idempotent.
   public void close(Duration grace) {
     if (!closed.compareAndSet(false, true)) {
       return;

@@ -8,13 +8,13 @@ import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import kvproto.kvrpcpb.Context;
 
-/// How long requests take, from their arrival to their answer, under upstream's name.
+/// Measures request durations from arrival to response, under TiKV's metric name.
 public final class GrpcMetrics {
   private static final double FIRST_BUCKET_SECONDS = 0.00005;
   private static final int BUCKETS = 22;
   private static final double NANOS_PER_SECOND = 1e9;
 
-  /// The last bits of the time in nanoseconds are as good as dice.
+  /// The low bits of the nanosecond clock are random enough to sample by.
   private static final long SAMPLE_MASK = 15;
 
   private final Clock clock;
@@ -23,14 +23,14 @@ public final class GrpcMetrics {
   private final Histogram stages;
   private final KeyErrorMetrics errors;
 
-  /// Registers with `registry`. `listener` hears of every request.
+  /// Registers the metrics. `listener` is notified of every finished request.
   public GrpcMetrics(PrometheusRegistry registry, Clock clock, AnsweredRequest.Listener listener) {
     this.clock = clock;
     this.listener = listener;
     this.durations =
         Histogram.builder()
             .name("tikv_grpc_msg_duration_seconds")
-            .help("Time from a request's arrival to its answer")
+            .help("Time from a request's arrival to its response")
             .labelNames("type")
             .classicOnly()
             .classicExponentialUpperBounds(FIRST_BUCKET_SECONDS, 2, BUCKETS)
@@ -38,7 +38,7 @@ public final class GrpcMetrics {
     this.stages =
         Histogram.builder()
             .name("cairn_request_stage_duration_seconds")
-            .help("Where requests' time goes, of one request in 16")
+            .help("Time spent in each stage of a request, sampled from one request in 16")
             .labelNames("stage")
             .withoutExemplars()
             .classicOnly()
@@ -51,7 +51,7 @@ public final class GrpcMetrics {
     return new Timer(type, durations.labelValues(type), this);
   }
 
-  /// Measures one kind of request. Thread-safe.
+  /// Measures one request type. Thread-safe.
   record Timer(String type, DistributionDataPoint seconds, GrpcMetrics metrics) {
     Stages arrived() {
       return new Stages(metrics.clock);

@@ -36,23 +36,21 @@ import kvproto.import_sstpb.WriteRequest;
 import kvproto.import_sstpb.WriteResponse;
 import kvproto.kvrpcpb.Context;
 
-/// `import_sstpb.ImportSST`, as far as loading pairs needs it that clients send. Every other method
-/// answers UNIMPLEMENTED.
+/// Implements the part of `import_sstpb.ImportSST` that imports data sent by clients. Other methods
+/// return UNIMPLEMENTED.
 ///
-/// Modes, and ranges that shall have files of their own, are taken note of at most: the engine is
-/// not tuned for a load.
+/// The import mode is only recorded and forced partition ranges are ignored: the engine is not
+/// tuned for an import.
 public final class ImportService extends ImportSSTGrpc.ImportSSTImplBase {
   private final BulkLoad load;
   private final PairStream.Target target;
   private final Kinds kinds;
   private volatile SwitchMode mode = SwitchMode.Normal;
 
-  /// What can be loaded.
+  /// The supported import formats.
   public record Kinds(VersionKind versions, RawKind raw) {}
 
-  /// Serves `load`.
-  ///
-  /// @param unexpected hears of exceptions that a call caused; it is answered with INTERNAL
+  /// @param unexpected receives exceptions that a call threw; the call fails with INTERNAL
   public ImportService(BulkLoad load, Kinds kinds, Consumer<RuntimeException> unexpected) {
     this.load = load;
     this.target = new PairStream.Target(load, unexpected);
@@ -131,7 +129,7 @@ public final class ImportService extends ImportSSTGrpc.ImportSSTImplBase {
       Context context, List<SSTMeta> files, StreamObserver<IngestResponse> observer) {
     load.ingest(
         Checks.addressOfLeader(context),
-        // Values before the commit records that make them seen.
+        // Values go in before the write records that make them visible.
         files.stream()
             .map(PairStream::name)
             .distinct()

@@ -33,7 +33,7 @@ public final class InFlightRequests {
       this.onAbort = onAbort;
     }
 
-    /// Called after dispatch, so that a request that is answered in place is never tracked.
+    /// Called after dispatch, so that a request that completes synchronously is never tracked.
     void track() {
       if (!finished.get()) {
         waiting.add(this);

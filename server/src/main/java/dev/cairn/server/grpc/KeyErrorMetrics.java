@@ -8,7 +8,7 @@ import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.PessimisticLockResponse;
 import kvproto.kvrpcpb.PrewriteResponse;
 
-/// Counts what kept transactions from writing: the reasons why they are repeated. Thread-safe.
+/// Counts the key errors of transactional writes, which are why transactions retry. Thread-safe.
 final class KeyErrorMetrics {
   private static final List<String> TYPES =
       List.of("locked", "conflict", "deadlock", "already_exist", "other");
@@ -19,15 +19,14 @@ final class KeyErrorMetrics {
     this.errors =
         Counter.builder()
             .name("cairn_transaction_errors_total")
-            .help("Keys that transactions could not write, by the reason they were given")
+            .help("Key errors returned to transactional writes, by type")
             .labelNames("type")
             .withoutExemplars()
             .register(registry);
-    // Shown from the start: a series that comes with the first conflict hides it.
+    // Initialized at 0: a series that appears with the first conflict would hide that increase.
     TYPES.forEach(errors::initLabelValues);
   }
 
-  /// A request gets this answer.
   void answered(Object response) {
     switch (response) {
       case PrewriteResponse prewrite -> prewrite.getErrorsList().forEach(this::count);

@@ -4,14 +4,14 @@ import io.netty.util.internal.OutOfDirectMemoryError;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What happens when there is no memory left for the buffers of a message: gRPC ends the call,
-/// whose client then sees CANCELLED, and nobody else comes to harm.
+/// Handles running out of direct memory for a response. gRPC ends that call, its client sees
+/// CANCELLED, and other calls are unaffected.
 final class NetworkMemory {
   private static final Logger log = LoggerFactory.getLogger(NetworkMemory.class);
 
   private NetworkMemory() {}
 
-  /// Sends something; false if there was no memory for it.
+  /// Runs `send` and returns false if there was no buffer memory for it.
   static boolean hadRoom(Runnable send) {
     try {
       send.run();
@@ -22,12 +22,13 @@ final class NetworkMemory {
       }
       log.atWarn()
           .addKeyValue("reason", full.getMessage())
-          .log("a call was ended because there is no memory for its answer");
+          .log(
+              "call cancelled: out of direct memory for its response; if this repeats, raise -XX:MaxDirectMemorySize");
       return false;
     }
   }
 
-  /// Netty's own bound says so by its type, the JDK's only by its words.
+  /// Netty's limit has its own exception type. The JDK's can be recognized only by its message.
   private static boolean isOfBuffers(OutOfMemoryError full) {
     return full instanceof OutOfDirectMemoryError
         || String.valueOf(full.getMessage()).contains("direct buffer memory");

@@ -5,24 +5,23 @@ import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.server.admission.Admission;
 import dev.cairn.server.error.ErrorMapper;
 
-/// Answers that were given and are not all on the wire yet, because their clients read slowly.
-/// Above the bound an answer becomes ServerIsBusy, which takes nothing. Thread-safe.
+/// Limits the memory of responses that slow clients have not read yet. Above the limit a response
+/// is replaced with ServerIsBusy, which is not counted. Thread-safe.
 public final class Outgoing {
-  /// Smaller answers do not count.
+  /// Smaller responses are not counted.
   static final int COUNTED_BYTES_MIN = 1 << 10;
 
   private final Admission admission;
 
-  /// Counts answers with `admission`.
   public Outgoing(Admission admission) {
     this.admission = admission;
   }
 
-  /// What is sent, and how many bytes are to be given back with [#gone].
+  /// The response to send, and the bytes to release with [#gone].
   record Given<R>(R response, long held) {}
 
-  /// Takes an answer, which is a message with a region error.
-  @SuppressWarnings("unchecked") // what is sent instead is another message of the same type
+  /// Reserves memory for `response`, which must have a `region_error` field.
+  @SuppressWarnings("unchecked") // the replacement is a message of the same type
   <R> Given<R> give(R response) {
     var message = (Message) response;
     int bytes = message.getSerializedSize();
@@ -40,7 +39,7 @@ public final class Outgoing {
     return message.newBuilderForType().setField(field, ErrorMapper.regionError(busy)).build();
   }
 
-  /// An answer has left, or never will.
+  /// Releases the memory of a response that was sent or dropped.
   void gone(long held) {
     if (held > 0) {
       admission.give(held);

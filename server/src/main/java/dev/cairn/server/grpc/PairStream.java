@@ -14,13 +14,12 @@ import kvproto.import_sstpb.SSTMeta;
 import kvproto.kvrpcpb.Context;
 import org.jspecify.annotations.Nullable;
 
-/// A client sends pairs for one Region: first what its file is called, then batches. The answer
-/// repeats the former.
+/// Receives one Region's import stream: first the file's metadata, then batches. The response
+/// echoes the metadata.
 ///
-/// One message is asked for after the other, so that a client which is faster than the disk waits.
+/// Messages are requested one at a time, so that a client faster than the disk waits.
 ///
-/// Thread: gRPC's for the call, but for what is done with messages, which happens on the load's
-/// loop.
+/// Callbacks arrive on the call's gRPC thread; messages are processed on the importer's loop.
 final class PairStream<Q, B, R> implements StreamObserver<Q> {
   private static final int NAME_BYTES = 16;
   private static final String RECORDS = ".write";
@@ -33,24 +32,24 @@ final class PairStream<Q, B, R> implements StreamObserver<Q> {
   private @Nullable Open<B> open;
   private boolean isOver;
 
-  /// What a message says: `meta` or `batch` is null.
+  /// The content of one message. One of `meta` and `batch` is null.
   record Chunk<B>(@Nullable SSTMeta meta, @Nullable B batch) {}
 
   /// A file that is being written.
   private record Open<B>(SSTMeta meta, PairKind<B> kind, StagedFile file) {}
 
-  /// Who knows what the batches of a file are.
+  /// Chooses the format of a file's batches.
   interface Kinds<B> {
     PairKind<B> of(SSTMeta meta) throws IOException;
   }
 
-  /// How messages are read and answered.
+  /// Decodes the requests and builds the response of one import method.
   record Messages<Q, B, R>(
       Kinds<B> kinds, Function<Q, Chunk<B>> chunk, Function<SSTMeta, R> answer) {}
 
-  /// Where files go.
+  /// The importer that receives the files.
   ///
-  /// @param unexpected hears of exceptions that a message caused; the call fails with INTERNAL
+  /// @param unexpected receives exceptions that a message caused; the call fails with INTERNAL
   record Target(BulkLoad load, Consumer<RuntimeException> unexpected) {}
 
   PairStream(Target target, StreamObserver<R> call, Messages<Q, B, R> messages) {
@@ -59,7 +58,7 @@ final class PairStream<Q, B, R> implements StreamObserver<Q> {
     this.call = (ServerCallStreamObserver<R>) call;
     this.messages = messages;
     this.call.disableAutoRequest();
-    // With it, answering a client that has gone is no error.
+    // With a cancel handler set, responding to a cancelled call does not throw.
     this.call.setOnCancelHandler(() -> {});
     this.call.request(1);
   }
@@ -96,9 +95,7 @@ final class PairStream<Q, B, R> implements StreamObserver<Q> {
     var batch = chunk.batch();
     var begun = open;
     if (!load.hasRoom()) {
-      fail(
-          Status.RESOURCE_EXHAUSTED,
-          "the disk has less than its reserve left (storage.reserve-space)");
+      fail(Status.RESOURCE_EXHAUSTED, "free disk space is below storage.reserve-space");
       return;
     }
     if (begins != null && begun == null && begins.getUuid().size() == NAME_BYTES) {
@@ -112,7 +109,9 @@ final class PairStream<Q, B, R> implements StreamObserver<Q> {
       }
       begun.kind().stage(batch, begun.file());
     } else {
-      fail(Status.INVALID_ARGUMENT, "a file begins with its name of 16 bytes, then batches follow");
+      fail(
+          Status.INVALID_ARGUMENT,
+          "an import stream must start with metadata that has a 16-byte uuid, followed by batches");
       return;
     }
     call.request(1);
@@ -131,14 +130,14 @@ final class PairStream<Q, B, R> implements StreamObserver<Q> {
     call.onCompleted();
   }
 
-  /// What the file of `meta` is called here. Loaders give a Region's values and its commit records
-  /// one name.
+  /// The local name of the file. Import tools give a Region's default and write files the same
+  /// uuid.
   static String name(SSTMeta meta) {
     return HexFormat.of().formatHex(meta.getUuid().toByteArray())
         + (meta.getCfName().equals("write") ? RECORDS : "");
   }
 
-  /// Whether a file of this name has commit records alone.
+  /// Whether the file is for the write column family.
   static boolean holdsRecords(String name) {
     return name.endsWith(RECORDS);
   }
@@ -176,7 +175,7 @@ final class PairStream<Q, B, R> implements StreamObserver<Q> {
     then(() -> {
       var begun = open;
       if (begun == null) {
-        fail(Status.INVALID_ARGUMENT, "nothing was written");
+        fail(Status.INVALID_ARGUMENT, "the import stream was empty");
       } else if (!isOver) {
         finish(begun);
       }

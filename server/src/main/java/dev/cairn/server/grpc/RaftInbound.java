@@ -6,15 +6,15 @@ import kvproto.raft_serverpb.RaftMessage;
 import kvproto.raft_serverpb.SnapshotChunk;
 import kvproto.tikvpb.BatchRaftMessage;
 
-/// What other stores send. Each call opens one incoming stream, on its event loop; the returned
-/// observer is called there too and must not block.
+/// Receives the streams from other stores. Each call opens one stream on its event loop. The
+/// returned observer is called there too and must not block.
 public interface RaftInbound {
-  /// Raft messages one by one.
+  /// Opens a stream of single Raft messages.
   StreamObserver<RaftMessage> raft(StreamObserver<Done> done);
 
-  /// Raft messages of many Regions together.
+  /// Opens a stream of Raft message batches.
   StreamObserver<BatchRaftMessage> batchRaft(StreamObserver<Done> done);
 
-  /// One snapshot, in chunks.
+  /// Opens a stream with the chunks of one snapshot.
   StreamObserver<SnapshotChunk> snapshot(StreamObserver<Done> done);
 }

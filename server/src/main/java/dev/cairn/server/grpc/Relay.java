@@ -17,33 +17,32 @@ import io.grpc.Status;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
-/// Hands calls on to another store, for clients that cannot reach it: they name it in the metadata
+/// Forwards calls to another store for clients that cannot reach it. They name it in the header
 /// `tikv-forwarded-host`, by the address that PD gave them.
 ///
-/// Each side of a stream is read no faster than the other takes it; single requests and their
-/// answers count as requests under way. The caller's deadline holds for both sides, and if it gives
-/// up, the other store hears of that. Thread-safe.
+/// Each side of a stream is read no faster than the other accepts. Unary requests and responses
+/// count against the request quota. The caller's deadline and cancellation apply to both sides.
+/// Thread-safe.
 public final class Relay implements ServerInterceptor {
   private static final Metadata.Key<String> TO =
       Metadata.Key.of("tikv-forwarded-host", Metadata.ASCII_STRING_MARSHALLER);
 
   private static final Status TOO_MUCH =
       Status.RESOURCE_EXHAUSTED.withDescription(
-          "requests under way take all the memory that they may; try again");
+          "requests in flight have reached their memory limit; retry later");
 
   private final ChannelPool channels;
   private final Predicate<String> isStore;
   private final Admission admission;
 
-  /// Over `channels`; only to addresses of which `isStore` knows. `admission` counts requests under
-  /// way.
+  /// Forwards only to addresses that `isStore` accepts.
   public Relay(ChannelPool channels, Predicate<String> isStore, Admission admission) {
     this.channels = channels;
     this.isStore = isStore;
     this.admission = admission;
   }
 
-  /// The same service, for the calls that are not for another store.
+  /// Wraps `service`, which then receives only the calls that are not forwarded.
   public BindableService before(BindableService service) {
     return () -> ServerInterceptors.intercept(service, this);
   }
@@ -56,7 +55,7 @@ public final class Relay implements ServerInterceptor {
       return next.startCall(call, headers);
     }
     if (!isStore.test(address)) {
-      var why = "no store is known at " + address + "; one that has just come is in a moment";
+      var why = "no store is known at " + address + "; if it has just joined, retry shortly";
       call.close(Status.UNAVAILABLE.withDescription(why), new Metadata());
       return new ServerCall.Listener<>() {};
     }
@@ -66,17 +65,17 @@ public final class Relay implements ServerInterceptor {
     return new Questions<>(onward, answers);
   }
 
-  /// One direction: asks for the next message once the last was passed on, and there is room for
-  /// more. Thread-safe.
+  /// Flow control for one direction: requests the next message once the last was forwarded and the
+  /// receiver is ready. Thread-safe.
   private abstract static class Way {
-    /// Also before it begins, when nobody must ask.
+    /// Starts as true, so that nothing is requested before [#begin].
     private boolean isAskedFor = true;
 
     abstract boolean hasRoom();
 
     abstract void ask();
 
-    /// Of calls with a single message nobody says when there is room for it.
+    /// Requests the first message unconditionally, because unary calls never signal readiness.
     final synchronized void begin() {
       ask();
     }
@@ -94,8 +93,8 @@ public final class Relay implements ServerInterceptor {
     }
   }
 
-  /// The memory that a single request and its answer take until the client is done with. A stream's
-  /// messages are bounded by its window. Thread-safe.
+  /// The memory of a unary request and its response, held until the call ends. Streams are bounded
+  /// by their flow control window instead. Thread-safe.
   private static final class Held {
     private final Admission admission;
     private final AtomicLong bytes = new AtomicLong();
@@ -105,7 +104,7 @@ public final class Relay implements ServerInterceptor {
       this.admission = admission;
     }
 
-    /// Whether there is room for a message of that call.
+    /// Reserves memory for a message and returns whether it fits.
     boolean tryHold(MethodDescriptor<?, ?> method, Object message) {
       if (method.getType() != MethodType.UNARY || !(message instanceof Message known)) {
         return true;
@@ -130,7 +129,7 @@ public final class Relay implements ServerInterceptor {
     }
   }
 
-  /// What the client says. Only with its first word the other store is called.
+  /// Forwards the client's requests. The call to the other store starts with the first of them.
   private static final class Questions<Q, R> extends ServerCall.Listener<Q> {
     private final ClientCall<Q, R> onward;
     private final Answers<Q, R> answers;
@@ -145,7 +144,7 @@ public final class Relay implements ServerInterceptor {
     private void call() {
       if (!isCalled) {
         isCalled = true;
-        // Without the address: the other store answers itself.
+        // Without the forwarding header, so that the other store serves the call itself.
         onward.start(answers, new Metadata());
         answers.back.begin();
       }
@@ -173,7 +172,7 @@ public final class Relay implements ServerInterceptor {
     public void onCancel() {
       answers.held.end();
       if (isCalled) {
-        onward.cancel("the client has given up", null);
+        onward.cancel("cancelled by the client", null);
       }
     }
 
@@ -188,7 +187,7 @@ public final class Relay implements ServerInterceptor {
     }
   }
 
-  /// What the other store says.
+  /// Forwards the other store's responses.
   private static final class Answers<Q, R> extends ClientCall.Listener<R> {
     private final ServerCall<Q, R> call;
     private final ClientCall<Q, R> onward;
@@ -227,7 +226,7 @@ public final class Relay implements ServerInterceptor {
           };
     }
 
-    /// If not, the call ends, through [#onClose].
+    /// Reserves memory for a message. If there is none, ends the call through [#onClose].
     boolean hasRoomFor(Object message) {
       boolean hasRoom = held.tryHold(call.getMethodDescriptor(), message);
       if (!hasRoom) {

@@ -26,7 +26,7 @@ import kvproto.kvrpcpb.RawPutResponse;
 import kvproto.kvrpcpb.RawScanRequest;
 import kvproto.kvrpcpb.RawScanResponse;
 
-/// The raw operations with their stopwatches.
+/// The raw request handlers with their duration metrics.
 record ServedRaw(
     Served<RawGetRequest, RawGetResponse> get,
     Served<RawBatchGetRequest, RawBatchGetResponse> batchGet,

@@ -48,7 +48,7 @@ import kvproto.kvrpcpb.ScanResponse;
 import kvproto.kvrpcpb.TxnHeartBeatRequest;
 import kvproto.kvrpcpb.TxnHeartBeatResponse;
 
-/// The operations of transactions with their stopwatches.
+/// The transactional request handlers with their duration metrics.
 record ServedTxn(
     Served<GetRequest, GetResponse> get,
     Served<BatchGetRequest, BatchGetResponse> batchGet,

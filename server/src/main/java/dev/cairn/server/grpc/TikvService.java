@@ -99,8 +99,8 @@ import kvproto.tikvpb.BatchCommandsResponse;
 import kvproto.tikvpb.BatchRaftMessage;
 import kvproto.tikvpb.TikvGrpc;
 
-/// `tikvpb.Tikv`: requests for raw pairs and of transactions, alone and in BatchCommands, splits,
-/// and what stores send each other. Every other method answers UNIMPLEMENTED.
+/// Implements `tikvpb.Tikv`: raw and transactional requests, unary and in BatchCommands, Region
+/// splits, and the Raft streams between stores. Other methods return UNIMPLEMENTED.
 public final class TikvService extends TikvGrpc.TikvImplBase {
   private final ServedRaw raw;
   private final ServedTxn txn;
@@ -115,13 +115,13 @@ public final class TikvService extends TikvGrpc.TikvImplBase {
   private final BatchCommands batchCommands;
   private final Consumer<RuntimeException> unexpected;
 
-  /// How busy the store is.
+  /// Tracks and reports the store's load.
   ///
-  /// @param percent 0 to 100, told to clients of BatchCommands
-  /// @param outgoing answers that are under way
-  /// @param feedback the slow score, for the same clients
+  /// @param percent 0 to 100, reported to BatchCommands clients
+  /// @param outgoing the quota of unsent responses
+  /// @param feedback the slow score, reported to the same clients
   /// @param inFlight requests that wait for a response
-  /// @param clock paces the feedback
+  /// @param clock times the feedback
   public record Load(
       IntSupplier percent,
       Outgoing outgoing,
@@ -129,14 +129,10 @@ public final class TikvService extends TikvGrpc.TikvImplBase {
       InFlightRequests inFlight,
       Clock clock) {}
 
-  /// What is served.
+  /// The request handlers.
   public record Operations(RawOperations raw, TxnOperations txn, RegionOperations regions) {}
 
-  /// Serves the cluster `clusterId`.
-  ///
-  /// @param load how busy the store is
-  /// @param unexpected hears of exceptions that a request caused; the request is answered with
-  ///   INTERNAL
+  /// @param unexpected receives exceptions that a request threw; the request fails with INTERNAL
   public TikvService(
       long clusterId,
       Operations operations,
@@ -404,7 +400,7 @@ public final class TikvService extends TikvGrpc.TikvImplBase {
     serve(raw.checksum(), request, observer);
   }
 
-  /// As a TiKV answers that has no plug-ins.
+  /// Responds like a TiKV without coprocessor plugins.
   @Override
   public void rawCoprocessor(
       RawCoprocessorRequest request, StreamObserver<RawCoprocessorResponse> observer) {

@@ -8,7 +8,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.concurrent.atomic.AtomicLong;
 import kvproto.kvrpcpb.Context;
 
-/// The answer to a call of its own.
+/// Sends the response of a unary call, within the response quota, and records its duration.
 final class UnaryAnswer<R> implements Answer<R> {
   private final ServerCallStreamObserver<R> observer;
   private final Outgoing outgoing;
@@ -18,7 +18,7 @@ final class UnaryAnswer<R> implements Answer<R> {
   private final AtomicLong held = new AtomicLong();
   private boolean sent;
 
-  /// On the thread on which the call arrived.
+  /// Must be called on the thread on which the call arrived.
   UnaryAnswer(
       StreamObserver<R> observer, Outgoing outgoing, GrpcMetrics.Timer timer, Context context) {
     this.observer = (ServerCallStreamObserver<R>) observer;
@@ -49,7 +49,7 @@ final class UnaryAnswer<R> implements Answer<R> {
     }
   }
 
-  /// Where the request's time goes.
+  /// The stage timings of the request.
   Stages stages() {
     return stages;
   }
@@ -65,7 +65,7 @@ final class UnaryAnswer<R> implements Answer<R> {
     timer.answered(context, stages, response);
   }
 
-  /// The operation threw on the thread that began it.
+  /// Fails the call after the handler threw on the dispatching thread.
   void fail(RuntimeException bug) {
     if (!sent) {
       observer.onError(Status.INTERNAL.withDescription(bug.toString()).asRuntimeException());

@@ -1,9 +1,10 @@
-/// What a store answers on its client port: gRPC, on the event loops, without a hand-off.
+/// The gRPC services of a store. They run on the event loop that received the bytes and never block
+/// it.
 ///
-/// Start with [dev.cairn.server.grpc.GrpcFront] (the port) and [dev.cairn.server.grpc.TikvService]
-/// (the methods). Services decode, check the cluster's id, call an operation, and encode; what a
-/// request means is decided behind them. They run on the event loop that the bytes came in on, and
-/// never block it.
+/// Start with [dev.cairn.server.grpc.GrpcFront] (the server) and
+/// [dev.cairn.server.grpc.TikvService] (the methods). A service decodes a request, checks the
+/// cluster id, calls a handler and encodes the response. The request's semantics are in the
+/// handler.
 @NullMarked
 package dev.cairn.server.grpc;
 

@@ -5,33 +5,33 @@ import dev.cairn.base.env.SystemMemory;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 
-/// One budget for all that a store keeps in memory, in bytes.
+/// Divides a store's memory limit among its users. All values are in bytes.
 ///
 /// ```
 /// limit = heap + direct + overhead + data
-/// heap  : requests and answers | Raft entries kept | backlog of entries | locks that are not written
-///         | where newest records are | which keys were locked lately | the rest of the program
-/// direct: Netty's buffers, among them answers that clients have not read yet
-/// data  : RocksDB: block cache, memtables charged to it | what RocksDB takes beside
+/// heap  : requests and responses | Raft entry cache | entry backlog | in-memory locks
+///         | latest-write cache | locked-key filter | everything else
+/// direct: Netty buffers, including responses that clients have not read yet
+/// data  : RocksDB block cache, with memtables charged to it | other RocksDB memory
 /// ```
 ///
-/// Heap and direct memory have hard bounds of the JVM's, chosen by the launcher from the same
-/// limit; the plan takes them as they are and gives RocksDB what is left. Requests are refused
-/// before the heap's share for them is used up.
+/// Heap and direct memory are hard JVM limits, which the launcher derives from the same limit. The
+/// plan takes them as given and leaves the rest to RocksDB. Requests are rejected before they
+/// exceed their share of the heap.
 ///
-/// @param limit all in all
-/// @param heap what the Java heap may take
-/// @param direct what Netty's buffers may take
-/// @param data what RocksDB may take
+/// @param limit the total
+/// @param heap the Java heap
+/// @param direct Netty's buffers
+/// @param data RocksDB
 public record MemoryPlan(long limit, long heap, long direct, long data) {
   private static final long MEBIBYTE = 1 << 20;
 
-  /// Code, classes, stacks, the collector's tables, and what malloc keeps for itself.
+  /// Code, classes, stacks, the JVM collector's tables and malloc overhead.
   private static final long OVERHEAD = 224 * MEBIBYTE;
 
   private static final long DATA_MIN = 48 * MEBIBYTE;
 
-  /// Of the machine, if nobody says how much.
+  /// The default limit, as a share of the machine's memory.
   private static final int LIMIT_PERCENT = 75;
 
   private static final int CACHE_PERCENT_OF_LIMIT = 60;
@@ -41,7 +41,7 @@ public record MemoryPlan(long limit, long heap, long direct, long data) {
   private static final int LOCKS_HEAP_SHARES = 16;
   private static final int DIRECT_SHARES = 4;
 
-  /// A heap of this size has nothing to spare.
+  /// A heap of this size has nothing to spare for caches.
   private static final long HEAP_MIN = 96 * MEBIBYTE;
 
   private static final int RECORDS_SHARES = 4;
@@ -51,10 +51,9 @@ public record MemoryPlan(long limit, long heap, long direct, long data) {
   private static final long MESSAGE_MAX = 256 * MEBIBYTE;
   private static final long MESSAGE_MIN = 24 * MEBIBYTE;
 
-  /// The plan for one process. `limit` is a wish, 0 for none: three quarters of the machine.
+  /// Returns the plan for one process. A `limit` of 0 means 75% of the machine's memory.
   ///
-  /// @throws CairnException with code CONFIG_INVALID if the JVM may take so much that nothing is
-  ///   left for data
+  /// @throws CairnException with CONFIG_INVALID if the JVM's limits leave too little for RocksDB
   public static MemoryPlan of(ByteSize limit, SystemMemory memory) {
     long bytes = limit.bytes() == 0 ? memory.totalBytes() / 100 * LIMIT_PERCENT : limit.bytes();
     long heap = memory.heapBytesMax();
@@ -63,7 +62,7 @@ public record MemoryPlan(long limit, long heap, long direct, long data) {
     if (data < DATA_MIN) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID,
-          "memory-usage-limit is %d MiB, but this JVM may take %d MiB of heap and %d MiB of buffers, and %d MiB are needed beside; raise the limit, or lower -Xmx and -XX:MaxDirectMemorySize (CAIRN_JAVA_OPTS)"
+          "memory-usage-limit is %d MiB, but this JVM may use %d MiB of heap and %d MiB of direct memory, and another %d MiB are needed; raise the limit, or lower -Xmx and -XX:MaxDirectMemorySize (CAIRN_JAVA_OPTS)"
               .formatted(
                   bytes / MEBIBYTE,
                   heap / MEBIBYTE,
@@ -78,17 +77,17 @@ public record MemoryPlan(long limit, long heap, long direct, long data) {
     return new MemoryPlan(limit / stores, heap / stores, direct / stores, data / stores);
   }
 
-  /// For blocks of files, with the memtables charged to it.
+  /// For the block cache, including the memtables charged to it.
   public long blockCache() {
     return Math.min(limit / 100 * CACHE_PERCENT_OF_LIMIT, data / 100 * CACHE_PERCENT_OF_DATA);
   }
 
-  /// For requests under way and for what scans have found.
+  /// For requests in flight and scan results.
   public long requests() {
     return heap / 100 * REQUESTS_PERCENT_OF_HEAP;
   }
 
-  /// For entries of the Raft log that are kept to be sent and applied.
+  /// For the cache of Raft entries to send and apply.
   public long raftEntries() {
     return heap / HEAP_SHARES;
   }
@@ -98,32 +97,32 @@ public record MemoryPlan(long limit, long heap, long direct, long data) {
     return heap / HEAP_SHARES;
   }
 
-  /// For pessimistic locks that are in memory only.
+  /// For in-memory pessimistic locks.
   public long locks() {
     return heap / LOCKS_HEAP_SHARES;
   }
 
-  /// For the table of where the newest records of keys are.
+  /// For the cache of each key's latest write timestamp.
   public long newestRecords() {
     return Math.clamp((heap - HEAP_MIN) / RECORDS_SHARES, RECORDS_MIN, RECORDS_MAX);
   }
 
-  /// For the table of keys that were locked lately.
+  /// For the filter of recently locked keys.
   public long lockedKeys() {
     return newestRecords() / LOCKED_SHARES;
   }
 
-  /// For requests that are not all there yet.
+  /// For partly received requests.
   public long arriving() {
     return direct / DIRECT_SHARES;
   }
 
-  /// For answers that clients have not taken yet.
+  /// For responses that clients have not read yet.
   public long answers() {
     return direct / 2;
   }
 
-  /// The largest answer, and the largest request.
+  /// The maximum size of a request or response.
   public long messageMax() {
     return Math.clamp(direct / DIRECT_SHARES, MESSAGE_MIN, MESSAGE_MAX);
   }

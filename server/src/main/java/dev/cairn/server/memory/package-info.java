@@ -1,4 +1,4 @@
-/// What a store may take of a process's memory, and for what: [dev.cairn.server.memory.MemoryPlan].
+/// The memory budget of a store: [dev.cairn.server.memory.MemoryPlan].
 @NullMarked
 package dev.cairn.server.memory;
 

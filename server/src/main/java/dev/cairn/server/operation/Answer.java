@@ -1,7 +1,7 @@
 package dev.cairn.server.operation;
 
-/// Where the answer to one request goes.
+/// Receives the response to one request.
 public interface Answer<R> {
-  /// Takes the answer; called exactly once, on any thread; does not block.
+  /// Called exactly once, on any thread. Does not block.
   void send(R response);
 }

@@ -4,11 +4,11 @@ import dev.cairn.engine.replicated.RawFormat;
 import kvproto.kvrpcpb.APIVersion;
 import kvproto.kvrpcpb.Context;
 
-/// Requests and stores of different API versions.
+/// Builds the error for an API version mismatch.
 public final class ApiVersions {
   private ApiVersions() {}
 
-  /// What a client hears whose request is not for a store like this, in upstream's words.
+  /// The message for a request whose API version this store does not serve, in TiKV's wording.
   public static String mismatch(String command, RawFormat store, Context context) {
     var asked = context.getApiVersion();
     return "Api version in request does not match with TiKV storage, cmd: "

@@ -10,23 +10,23 @@ import dev.cairn.engine.replicated.RegionError;
 import kvproto.kvrpcpb.Context;
 import org.jspecify.annotations.Nullable;
 
-/// Whom a request is for, and whether its keys belong there.
+/// Converts a request's `Context` to a [RegionContext], and checks keys against a Region's range.
 public final class Checks {
   private Checks() {}
 
-  /// Whom the request is for; a follower may answer it if its client says so.
+  /// Targets the leader, or any replica if the request sets `replica_read`.
   public static RegionContext address(Context context) {
     return address(
         context,
         context.getReplicaRead() ? new ReadFrom.AnyReplica(null) : ReadFrom.Leader.INSTANCE);
   }
 
-  /// The same for a request that only the leader can answer, whatever its client says.
+  /// Targets the leader, whatever the request allows.
   public static RegionContext addressOfLeader(Context context) {
     return address(context, ReadFrom.Leader.INSTANCE);
   }
 
-  /// The same for a read that those may answer.
+  /// Targets the replicas that `from` allows.
   public static RegionContext address(Context context, ReadFrom from) {
     var epoch = context.getRegionEpoch();
     var peer = context.getPeer();
@@ -44,7 +44,7 @@ public final class Checks {
         });
   }
 
-  /// Null if the Region holds the key.
+  /// Returns KeyNotInRegion, or null if the Region contains the key.
   public static @Nullable RegionError inside(Region region, byte[] key) {
     var asked = Key.of(key);
     return region.range().contains(asked) ? null : new RegionError.KeyNotInRegion(asked, region);

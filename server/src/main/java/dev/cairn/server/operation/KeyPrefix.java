@@ -2,9 +2,9 @@ package dev.cairn.server.operation;
 
 import com.google.protobuf.ByteString;
 
-/// The first bytes of a key, which say whose it is: the mode, and in API V2 the keyspace.
+/// Computes with key prefixes: the mode byte and, in API V2, the keyspace id.
 public final class KeyPrefix {
-  /// Mode and keyspace of raw pairs and of transactions in API V2.
+  /// The length of mode plus keyspace id in API V2 raw and transactional keys.
   public static final int KEYSPACE_BYTES = 4;
 
   private KeyPrefix() {}
@@ -20,7 +20,7 @@ public final class KeyPrefix {
     return ends == begins || (high.size() == length && ends == begins + 1);
   }
 
-  /// The first key behind all that begin with the same `length` bytes as `key`.
+  /// The first key after all keys that share the first `length` bytes of `key`.
   public static byte[] after(ByteString key, int length) {
     byte[] next = key.substring(0, length).toByteArray();
     int last = length - 1;

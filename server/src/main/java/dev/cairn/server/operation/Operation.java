@@ -2,14 +2,14 @@ package dev.cairn.server.operation;
 
 import kvproto.kvrpcpb.Context;
 
-/// How one kind of request is served. Thread-safe.
+/// Handles one request type. Thread-safe.
 public interface Operation<Q, R> {
-  /// Its name in metrics and messages, as upstream has it: `raw_get`.
+  /// TiKV's name for the request in metrics and messages, such as `raw_get`.
   String name();
 
-  /// The part of a request that says whom it is for.
+  /// The request's `Context`, which names the Region and peer.
   Context context(Q request);
 
-  /// Serves the request. Returns at once; `answer` is sent now or later.
+  /// Handles the request without blocking. `answer` is called now or later.
   void run(Q request, Answer<R> answer);
 }

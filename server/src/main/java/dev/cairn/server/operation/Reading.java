@@ -18,15 +18,14 @@ import kvproto.errorpb.Error;
 import kvproto.kvrpcpb.Context;
 import org.jspecify.annotations.Nullable;
 
-/// Runs reads so that no event loop waits for them: reads of several keys on the read pool, reads
-/// of one key in place if they hit the cache and on the disk pool if not.
+/// Runs reads without blocking an event loop. Multi-key reads run on the read pool. A point read
+/// runs in place if it hits the block cache, and on the disk pool otherwise.
 ///
-/// @param kv whom the Region is asked of
-/// @param diskPool for single keys that miss the cache
-/// @param pool for reads of several keys
-/// @param load how busy it is
-/// @param admission for the memory that they take
-/// @param clock for those that are not to last long
+/// @param diskPool runs point reads that miss the cache
+/// @param pool runs multi-key reads
+/// @param load estimates the wait for `pool`
+/// @param admission limits the memory of reads
+/// @param clock enforces request deadlines
 public record Reading(
     ReplicatedKv kv,
     Loops.Pool diskPool,
@@ -38,20 +37,20 @@ public record Reading(
   private static final long BACKOFF_MILLIS_MIN = 10;
   private static final long BACKOFF_MILLIS_MAX = 2_000;
 
-  /// How an operation answers: with what it read, or with a region error.
+  /// The request-specific part of a multi-key read.
   public interface Reader<R> {
-    /// Whom to ask.
+    /// The Region and replicas to read from.
     default RegionContext address(Context context) {
       return Checks.address(context);
     }
 
-    /// Reads; what it finds is to be added to `hold` as it is found.
+    /// Performs the read, adding results to `hold` as they are found.
     R read(RegionView view, Hold hold);
 
-    /// The answer that says no more than `error`.
+    /// Builds a response that carries only `error`.
     R refused(Error error);
 
-    /// The answer if the Region cannot be read.
+    /// Builds the response for a Region that cannot be read.
     default R refused(RegionError error) {
       return refused(ErrorMapper.regionError(error));
     }
@@ -72,12 +71,13 @@ public record Reading(
       }
       response =
           refused.apply(
-              new RegionError.ServerBusy("too many reads wait for the disk", BACKOFF_MILLIS_MIN));
+              new RegionError.ServerBusy(
+                  "too many reads are waiting for the disk", BACKOFF_MILLIS_MIN));
     }
     answer.send(response);
   }
 
-  /// Runs `reader` on the pool, once the Region lets it. `bytes` is the size of the request.
+  /// Runs `reader` on the read pool once the Region grants the read. `bytes` is the request size.
   public <R> void read(Context context, long bytes, Reader<R> reader, Answer<R> answer) {
     var redirect = kv.redirect(context.getRegionId());
     if (redirect != null) {
@@ -86,7 +86,7 @@ public record Reading(
     }
     long threshold = context.getBusyThresholdMs();
     if (threshold > 0 && load.estimatedWaitMillis() > threshold) {
-      var busy = busy("reads wait longer than the request wants to");
+      var busy = busy("the estimated read wait exceeds the request's busy threshold");
       answer.send(reader.refused(ErrorMapper.regionError(busy)));
       return;
     }
@@ -144,7 +144,7 @@ public record Reading(
     }
   }
 
-  /// How much was read to find `stored` under `key`, or nothing.
+  /// The bytes read for a point lookup; 0 if the key was not found.
   public static long bytes(byte[] key, byte @Nullable [] stored) {
     return stored == null ? 0 : (long) key.length + stored.length;
   }

@@ -6,14 +6,12 @@ import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.RegionError;
 import org.jspecify.annotations.Nullable;
 
-/// The range of a scan, as clients write it: upwards from `start` (inclusive) to `end` (exclusive),
-/// or, in reverse, downwards from `start` (exclusive) to `end` (inclusive). An empty `end` has no
-/// bound, and neither has an empty `start` in reverse. The Region's own bounds hold in any case.
-///
-/// @param start as it is kept
-/// @param end as it is kept
+/// The range of a scan as clients specify it, with keys in stored form. Forward: from `start`
+/// (inclusive) up to `end` (exclusive). Reverse: from `start` (exclusive) down to `end`
+/// (inclusive). An empty `end` is unbounded, as is an empty `start` in reverse. The Region's bounds
+/// always apply.
 public record ScanRange(Key start, Key end, boolean reverse) {
-  /// Null if the scan begins inside the Region or at its end.
+  /// Returns null if the scan starts inside the Region or at its end key.
   public @Nullable RegionError check(Region region) {
     if (reverse && start.isEmpty()) {
       return null;
@@ -24,7 +22,7 @@ public record ScanRange(Key start, Key end, boolean reverse) {
     return good ? null : new RegionError.KeyNotInRegion(start, region);
   }
 
-  /// The part that lies in a Region's range, or null.
+  /// The intersection with a Region's range; null if it is empty.
   public @Nullable KeyRange within(KeyRange region) {
     Key from = reverse ? end : start;
     Key to = reverse ? start : end;

@@ -8,12 +8,12 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// The bytes of messages as arrays and back, without copying where that is safe: an array taken
-/// from a request belongs to that request alone, and nobody changes it.
+/// Converts between `ByteString` and arrays without copying where that is safe: an array taken from
+/// a request belongs to that request alone and is never modified.
 public final class WireBytes {
   private WireBytes() {}
 
-  /// The bytes of `string`; not to be changed.
+  /// Returns the bytes of `string`, which the caller must not modify.
   public static byte[] of(ByteString string) {
     var out = new WholeArray();
     try {
@@ -25,12 +25,12 @@ public final class WireBytes {
     return whole != null && whole.length == string.size() ? whole : string.toByteArray();
   }
 
-  /// A message's bytes over `array`, which is not changed any more.
+  /// Wraps `array`, which must not be modified afterwards.
   public static ByteString wrap(byte[] array) {
     return UnsafeByteOperations.unsafeWrap(array);
   }
 
-  /// Keeps the array it is given, if it is given exactly one and the whole of it.
+  /// Captures the backing array if it is written as exactly one whole array.
   private static final class WholeArray extends ByteOutput {
     private byte @Nullable [] array;
 

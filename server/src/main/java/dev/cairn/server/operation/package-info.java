@@ -1,6 +1,5 @@
-/// What all requests have in common, whatever they are about: how they are served
-/// ([dev.cairn.server.operation.Operation]), whom they are for
-/// ([dev.cairn.server.operation.Checks]), and where those run that read much
+/// What all request handlers share: their interface ([dev.cairn.server.operation.Operation]),
+/// Region addressing ([dev.cairn.server.operation.Checks]) and read scheduling
 /// ([dev.cairn.server.operation.Reading]).
 @NullMarked
 package dev.cairn.server.operation;

@@ -12,12 +12,12 @@ import kvproto.pdpb.PutStoreResponse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Tells PD that a store is here, and waits for its address.
+/// Sends PutStore to PD, retrying while PD reports a duplicate.
 ///
-/// A store that lost its disk comes back under a new id at its old address. PD keeps the address
-/// for the old store until that has been silent for 20 seconds, and takes it for gone then: so the
-/// new one asks until it is let in. So does a store that has moved to another address; one that was
-/// started on a copy of another's data is never let in while that one runs.
+/// A store that lost its disk returns with a new id at its old address. PD keeps the address for
+/// the old store until that has been silent for 20 seconds, so the new store must retry. So must a
+/// store that moved to another address. A store started on a copy of another's data is rejected as
+/// long as the original runs.
 final class Announcement {
   private static final Logger log = LoggerFactory.getLogger(Announcement.class);
 
@@ -32,7 +32,7 @@ final class Announcement {
     this.pd = pd;
   }
 
-  /// Returns once PD knows `store`. Throws what PD refuses it with.
+  /// Returns once PD has registered `store`. Throws PD's error otherwise.
   PutStoreResponse run(Store store) {
     var deadline = Deadline.in(PATIENCE, env.clock());
     boolean told = false;
@@ -47,7 +47,7 @@ final class Announcement {
           log.atInfo()
               .addKeyValue("store", store.getId())
               .addKeyValue("reason", refused.getMessage())
-              .log("PD does not let this store in yet; it goes on asking for a minute");
+              .log("PD rejected this store as a duplicate; retrying for up to a minute");
           told = true;
         }
       }

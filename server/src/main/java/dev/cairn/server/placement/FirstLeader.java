@@ -7,9 +7,9 @@ import dev.cairn.net.placement.PdClient;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Where the leader of the first Region is, as PD knows it. Thread-safe.
+/// Asks PD for the store that leads the first Region, which is the deadlock detector. Thread-safe.
 public record FirstLeader(PdClient pd, AddressBook stores) {
-  /// Asks; `found` hears the address, or nothing if it is not known now.
+  /// Calls `found` with the store's address, or with empty if it is not known now.
   public void find(Consumer<Optional<String>> found) {
     var _ =
         pd.region(ByteString.EMPTY)

@@ -10,10 +10,10 @@ import java.util.function.Consumer;
 import kvproto.metapb.Store;
 import org.jspecify.annotations.Nullable;
 
-/// Where stores are, as PD knows it. That a store was removed is remembered for good; where one is,
-/// for a short while, so that a store which comes back elsewhere is found; that PD does not know
-/// it, for a short while too, so that many messages do not become many questions. While PD does not
-/// answer, a store is taken to be where it was last.
+/// Resolves store addresses through PD and caches the results. A tombstone is cached forever. An
+/// address is cached briefly, so that a store that moves is found again. So is an unknown store, so
+/// that many messages do not cause many lookups. While PD is unavailable, the last known address is
+/// used.
 ///
 /// Thread-safe.
 public final class PdAddressBook implements AddressBook {
@@ -26,7 +26,6 @@ public final class PdAddressBook implements AddressBook {
 
   private record Known(StoreAddress address, long atNanos) {}
 
-  /// Asks `pd`.
   public PdAddressBook(PdClient pd, Clock clock) {
     this.pd = pd;
     this.clock = clock;
@@ -63,7 +62,8 @@ public final class PdAddressBook implements AddressBook {
   private static StoreAddress lastKnown(@Nullable Known before, @Nullable Throwable failure) {
     return before != null && before.address() instanceof StoreAddress.At at
         ? at
-        : new StoreAddress.Unknown(failure == null ? "no answer" : "" + failure.getMessage());
+        : new StoreAddress.Unknown(
+            failure == null ? "no response from PD" : "" + failure.getMessage());
   }
 
   private static StoreAddress address(StoreLookup answer) {

@@ -6,26 +6,25 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// When PD last took this store's heartbeat. Thread-safe.
+/// Records when PD last accepted this store's heartbeat. Thread-safe.
 public final class PdContact {
   private final Clock clock;
   private final Runnable onFirst;
   private final AtomicReference<@Nullable Long> lastNanos = new AtomicReference<>();
 
-  /// There was none yet; `onFirst` is called when there is, and must not wait.
+  /// `onFirst` is called after the first accepted heartbeat and must not block.
   public PdContact(Clock clock, Runnable onFirst) {
     this.clock = clock;
     this.onFirst = onFirst;
   }
 
-  /// PD has taken one.
   public void made() {
     if (lastNanos.getAndSet(clock.monotonicNanos()) == null) {
       onFirst.run();
     }
   }
 
-  /// How long ago that was; empty if never.
+  /// The time since the last accepted heartbeat; empty if there was none.
   public Optional<Duration> age() {
     return Optional.ofNullable(lastNanos.get())
         .map(last -> Duration.ofNanos(clock.monotonicNanos() - last));

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// PD, through its client.
+/// Implements the store's [Placement] interface with a [PdClient].
 ///
 /// Thread-safe.
 public final class PdPlacement implements Placement {
@@ -61,8 +61,8 @@ public final class PdPlacement implements Placement {
   private volatile SystemLoad machine = new SystemLoad(0, 0, 0);
   private @Nullable BucketReports bucketReports;
 
-  /// Speaks for the store that `self` describes (its id is filled in later); `contact` hears
-  /// whenever PD has taken a heartbeat.
+  /// Acts for the store described by `self`, whose id is filled in later. `contact` is notified of
+  /// each accepted heartbeat.
   public PdPlacement(PdClient pd, Store self, Env env, PdContact contact, StoreFormat format) {
     this.pd = pd;
     this.contact = contact;
@@ -118,14 +118,15 @@ public final class PdPlacement implements Placement {
             });
   }
 
-  /// As it was before if it cannot be read: a store that may open no more files serves on.
+  /// Returns the previous value if the load cannot be read, so that a store out of file descriptors
+  /// keeps serving.
   private SystemLoad machineLoad() {
     try {
       machine = SystemLoad.read();
     } catch (UncheckedIOException unreadable) {
       log.atWarn()
           .addKeyValue("reason", unreadable.getCause())
-          .log("This machine's load cannot be read; PD is told what it was before");
+          .log("cannot read the machine's load; reporting the previous value to PD");
     }
     return machine;
   }
@@ -134,7 +135,8 @@ public final class PdPlacement implements Placement {
     return RecordPair.newBuilder().setKey(key).setValue(value).build();
   }
 
-  /// Whether this store was removed.
+  /// Logs changes of the heartbeat status, and returns whether PD says that this store is a
+  /// tombstone.
   private boolean heartbeatEnded(@Nullable Throwable failure) {
     boolean removed =
         failure instanceof PdRefusedException refused
@@ -142,14 +144,14 @@ public final class PdPlacement implements Placement {
     if (removed && heartbeatFails.compareAndSet(false, true)) {
       log.atWarn()
           .log(
-              "this store was removed from the cluster: stop it, its data directory can be"
+              "this store was removed from the cluster: stop it; its data directory can be"
                   + " deleted");
     } else if (failure != null && heartbeatFails.compareAndSet(false, true)) {
       log.atWarn()
           .addKeyValue("reason", failure.getMessage())
-          .log("PD does not take the store's heartbeat; going on, and trying again");
+          .log("store heartbeat to PD failed; the store keeps serving and retries");
     } else if (failure == null && heartbeatFails.compareAndSet(true, false)) {
-      log.atInfo().log("PD takes the store's heartbeat again");
+      log.atInfo().log("store heartbeat to PD succeeds again");
     }
     if (failure == null) {
       contact.made();
@@ -202,7 +204,7 @@ public final class PdPlacement implements Placement {
     bucketReports().report(ReportBucketsRequest.newBuilder().setBuckets(wire).build());
   }
 
-  /// Opened when it is first used: most clusters have no buckets.
+  /// Opens the stream on first use, because most clusters have no buckets.
   private synchronized BucketReports bucketReports() {
     var open = bucketReports;
     if (open == null) {
@@ -249,7 +251,7 @@ public final class PdPlacement implements Placement {
             ? order.getChangePeerV2().getChangesList()
             : order.hasChangePeer() ? List.of(order.getChangePeer()) : List.of();
     if (changes.isEmpty()) {
-      // Merges come with the Regions that know how; PD repeats what it wants.
+      // Other commands are ignored; PD resends those that it still needs.
       return order.hasSplitRegion() ? split(region, epoch, order.getSplitRegion()) : null;
     }
     var decoded = new ArrayList<ChangePeers.PeerChange>();
@@ -275,7 +277,7 @@ public final class PdPlacement implements Placement {
     if (useKeys && order.getKeysList().isEmpty()) {
       return null;
     }
-    // Where the middle is, the engine says well enough, and nothing has to be read for it.
+    // Without keys, the engine's estimate of the middle is good enough and needs no scan.
     var keys =
         useKeys
             ? order.getKeysList().stream().map(key -> Key.of(key.toByteArray())).toList()
@@ -300,7 +302,7 @@ public final class PdPlacement implements Placement {
                 log.atInfo()
                     .addKeyValue("region", region.id())
                     .addKeyValue("reason", failure.getMessage())
-                    .log("PD gives no ids for a split");
+                    .log("cannot allocate ids for a split from PD; skipping the split");
                 answer.accept(List.of());
               } else {
                 answer.accept(
@@ -314,7 +316,7 @@ public final class PdPlacement implements Placement {
 
   @Override
   public void reportSplit(List<Region> regions) {
-    // If it is lost, the Regions' own reports say the same a little later.
+    // If this report is lost, the Regions' next heartbeats carry the same information.
     var _ = pd.reportSplit(regions.stream().map(RegionCodec::toProto).toList());
   }
 

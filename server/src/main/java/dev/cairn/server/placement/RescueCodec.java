@@ -11,10 +11,10 @@ import kvproto.pdpb.StoreReport;
 import kvproto.raft_serverpb.RaftLocalState;
 import kvproto.raft_serverpb.RegionLocalState;
 
-/// What a store and PD tell each other when stores are lost for good, as `pdpb` has it.
+/// Converts unsafe recovery reports and plans to and from `pdpb`.
 ///
-/// The term in a peer's hard state is that of its log's last entry: elections go by that. The term
-/// up to which the peer has voted says nothing about its log, and `pdpb` has no other place for it.
+/// The hard state's term carries the term of the peer's last log entry, which is what elections
+/// compare. The current term says nothing about the log, and `pdpb` has no other field for it.
 final class RescueCodec {
   private RescueCodec() {}
 

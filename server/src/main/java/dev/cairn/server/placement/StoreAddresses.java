@@ -6,18 +6,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import kvproto.metapb.Store;
 
-/// Which addresses clients are given for stores. Thread-safe.
+/// Caches the client addresses of the cluster's stores. Thread-safe.
 public final class StoreAddresses {
   private final PdClient pd;
   private final AtomicBoolean isAsking = new AtomicBoolean();
   private volatile Set<String> known = Set.of();
 
-  /// Asks `pd`.
   public StoreAddresses(PdClient pd) {
     this.pd = pd;
   }
 
-  /// Asks PD anew, unless that is under way, and does not wait for the answer.
+  /// Reloads the addresses from PD in the background, unless a reload is in progress.
   public void refresh() {
     if (!isAsking.compareAndSet(false, true)) {
       return;
@@ -33,8 +32,8 @@ public final class StoreAddresses {
             });
   }
 
-  /// Whether `address`, a `host:port`, is known to be that of a store of this cluster. If not, PD
-  /// is asked, and a store that has just come is known the next time.
+  /// Whether `address` (`host:port`) belongs to a store of this cluster. A miss starts a reload, so
+  /// that a new store is found next time.
   public boolean contain(String address) {
     boolean isThere = known.contains(address);
     if (!isThere) {

@@ -57,7 +57,9 @@ public final class StoreFormat implements AutoCloseable {
   private void activate(ClusterFormat cluster) {
     var level = cluster.active().min(directory.markedLevel());
     if (active.raise(level)) {
-      log.atInfo().addKeyValue("format_level", level).log("store uses the cluster's format level");
+      log.atInfo()
+          .addKeyValue("format_level", level)
+          .log("store activated the cluster's format level");
     }
   }
 

@@ -1,5 +1,5 @@
-/// The PD client as a store needs it: [dev.cairn.server.placement.PdPlacement] speaks for the
-/// store's ports, [dev.cairn.server.placement.PdAddressBook] tells where other stores are.
+/// A store's use of PD. [dev.cairn.server.placement.PdPlacement] sends heartbeats and receives
+/// commands; [dev.cairn.server.placement.PdAddressBook] resolves the addresses of other stores.
 @NullMarked
 package dev.cairn.server.placement;
 

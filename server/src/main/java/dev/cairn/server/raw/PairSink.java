@@ -10,14 +10,14 @@ import java.util.List;
 import kvproto.kvrpcpb.KvPair;
 import org.jspecify.annotations.Nullable;
 
-/// Collects pairs that are there at one moment, up to a number for each range and a number of bytes
-/// in all, as long as there is memory for them. A client infers from fewer pairs than asked for
-/// that the Region has no more, so an answer is never cut short: it fails. For one thread.
+/// Collects the unexpired pairs of a raw scan, within a limit per range, a response size limit and
+/// the memory quota. Clients take a short result to mean that the Region has no more pairs, so a
+/// response that does not fit fails instead of being truncated. Not thread-safe.
 final class PairSink implements RangeScan.Sink {
-  /// What a pair takes in an answer beside key and value, at most.
+  /// The maximum encoded size of a pair besides its key and value.
   static final long PAIR_OVERHEAD_BYTES = 64;
 
-  /// What a pair takes in memory beside key and value.
+  /// The memory of a pair besides its key and value.
   static final int PAIR_MEMORY_BYTES = 192;
 
   private static final byte[] NOTHING = {};
@@ -41,7 +41,7 @@ final class PairSink implements RangeScan.Sink {
     this.left = limit;
   }
 
-  /// Another range begins.
+  /// Resets the limit for the next range.
   void nextRange() {
     left = limit;
   }
@@ -81,14 +81,13 @@ final class PairSink implements RangeScan.Sink {
     return bytes > rules.answerBytesMax();
   }
 
-  /// Why a Region's pairs cannot be sent, or null.
+  /// Returns why the pairs cannot be sent, or null.
   @Nullable RegionError refusal(long region) {
     return refusal == null && isOverfull()
         ? new RegionError.AnswerTooLarge(region, rules.answerBytesMax())
         : refusal;
   }
 
-  /// What was found.
   List<KvPair> pairs() {
     return pairs;
   }

@@ -3,11 +3,11 @@ package dev.cairn.server.raw;
 import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.KvPair;
 
-/// Pairs in answers that have no room for an error text of their own.
+/// Reports errors in responses that have no `error` field.
 final class Pairs {
   private Pairs() {}
 
-  /// The only pair of an answer that failed.
+  /// Builds the single pair of a failed response.
   static KvPair failed(String text) {
     return KvPair.newBuilder().setError(KeyError.newBuilder().setAbort(text)).build();
   }

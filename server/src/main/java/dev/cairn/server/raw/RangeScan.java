@@ -11,14 +11,14 @@ import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.server.operation.ScanRange;
 import org.jspecify.annotations.Nullable;
 
-/// One range of a scan over raw pairs.
+/// Scans one range of raw pairs.
 record RangeScan(ScanRange range) {
   static RangeScan of(RawRules rules, ByteString start, ByteString end, boolean reverse) {
     return new RangeScan(
         new ScanRange(Key.of(rules.storedKey(start)), Key.of(rules.storedKey(end)), reverse));
   }
 
-  /// Why a request may not ask for it, or null.
+  /// Returns why the range is invalid, or null.
   static @Nullable String refuse(
       RawRules rules, String command, ByteString start, ByteString end, boolean reverse) {
     return reverse
@@ -26,13 +26,12 @@ record RangeScan(ScanRange range) {
         : rules.refuseRange(command, start, end);
   }
 
-  /// Null if the scan begins inside the Region or at its end.
+  /// Returns null if the scan starts inside the Region or at its end key.
   @Nullable RegionError check(Region region) {
     return range.check(region);
   }
 
-  /// Calls `sink` with the cursor on each pair of `reads`, which are the view's, until it has had
-  /// enough.
+  /// Passes each pair of the range to `sink` until it returns false. `reads` must belong to `view`.
   void run(RegionView view, Reads reads, ColumnFamily family, Sink sink) {
     var part = range.within(view.region().range());
     if (part == null) {
@@ -55,12 +54,12 @@ record RangeScan(ScanRange range) {
     view.countRead(from, to, sink.bytes() - before);
   }
 
-  /// Takes pairs.
+  /// Receives the scanned pairs.
   interface Sink {
-    /// Looks at the pair that the cursor is on; false ends the scan.
+    /// Consumes the pair at the cursor. Returning false ends the scan.
     boolean take(Cursor cursor);
 
-    /// How many bytes it has taken so far.
+    /// The bytes consumed so far.
     long bytes();
   }
 }

@@ -13,7 +13,7 @@ import kvproto.kvrpcpb.RawBatchDeleteRequest;
 import kvproto.kvrpcpb.RawBatchDeleteResponse;
 import org.jspecify.annotations.Nullable;
 
-/// Keys of one Region removed, all or none.
+/// Handles RawBatchDelete: deletes keys of one Region atomically.
 final class RawBatchDelete implements Operation<RawBatchDeleteRequest, RawBatchDeleteResponse> {
   private final Writing writing;
 

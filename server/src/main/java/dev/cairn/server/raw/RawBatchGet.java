@@ -18,8 +18,8 @@ import kvproto.kvrpcpb.KvPair;
 import kvproto.kvrpcpb.RawBatchGetRequest;
 import kvproto.kvrpcpb.RawBatchGetResponse;
 
-/// The values of several keys of one Region, from one moment, in the order asked for; keys without
-/// a value are left out.
+/// Handles RawBatchGet: reads keys of one Region from one snapshot, in request order. Keys without
+/// a value are omitted.
 final class RawBatchGet implements Operation<RawBatchGetRequest, RawBatchGetResponse> {
   private final Reading reading;
   private final RawRules rules;

@@ -15,7 +15,7 @@ import kvproto.kvrpcpb.RawBatchPutRequest;
 import kvproto.kvrpcpb.RawBatchPutResponse;
 import org.jspecify.annotations.Nullable;
 
-/// Pairs of one Region written, all or none; of equal keys the last one wins.
+/// Handles RawBatchPut: writes pairs of one Region atomically. Of duplicate keys, the last wins.
 final class RawBatchPut implements Operation<RawBatchPutRequest, RawBatchPutResponse> {
   private final Writing writing;
 
@@ -88,8 +88,8 @@ final class RawBatchPut implements Operation<RawBatchPutRequest, RawBatchPutResp
     return keys;
   }
 
-  /// The time to live of the pair at `index`: `ttls` holds one for each pair or one for all;
-  /// without it, `ttl` is for all.
+  /// The TTL of the pair at `index`. `ttls` has one value per pair or one for all; if it is empty,
+  /// `ttl` applies to all.
   private static long ttl(RawBatchPutRequest request, int index) {
     return switch (request.getTtlsCount()) {
       case 0 -> request.getTtl();

@@ -17,8 +17,8 @@ import kvproto.kvrpcpb.RawBatchScanRequest;
 import kvproto.kvrpcpb.RawBatchScanResponse;
 import org.jspecify.annotations.Nullable;
 
-/// Several scans of one Region, from one moment. A range without an end goes up to where the next
-/// one begins, as upstream has it.
+/// Handles RawBatchScan: runs several scans of one Region on one snapshot. As in TiKV, a range
+/// without an end key ends where the next one starts.
 final class RawBatchScan implements Operation<RawBatchScanRequest, RawBatchScanResponse> {
   private final Reading reading;
   private final RawRules rules;
@@ -70,7 +70,7 @@ final class RawBatchScan implements Operation<RawBatchScanRequest, RawBatchScanR
         answer);
   }
 
-  /// Null if a range runs against its direction.
+  /// Returns null if a range's bounds contradict the scan direction.
   private @Nullable List<RangeScan> scans(RawBatchScanRequest request) {
     var order = ByteString.unsignedLexicographicalComparator();
     var scans = new ArrayList<RangeScan>(request.getRangesCount());

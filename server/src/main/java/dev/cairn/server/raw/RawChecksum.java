@@ -17,9 +17,9 @@ import kvproto.kvrpcpb.KeyRange;
 import kvproto.kvrpcpb.RawChecksumRequest;
 import kvproto.kvrpcpb.RawChecksumResponse;
 
-/// A checksum over ranges of one Region, from one moment: the exclusive or of the CRC-64 of each
-/// pair, key then value, so that order does not matter and parts can be added up. Keys and values
-/// are those that clients know, and pairs that have ended do not count.
+/// Handles RawChecksum over ranges of one Region, on one snapshot. The checksum is the XOR of each
+/// pair's CRC-64 (key, then value), so it is independent of order and partial results can be
+/// combined. It covers keys and values as clients see them, without expired pairs.
 final class RawChecksum implements Operation<RawChecksumRequest, RawChecksumResponse> {
   private final Reading reading;
   private final RawRules rules;

@@ -13,8 +13,8 @@ import kvproto.kvrpcpb.RawCASRequest;
 import kvproto.kvrpcpb.RawCASResponse;
 import org.jspecify.annotations.Nullable;
 
-/// A value replaced if it is the expected one; one that has ended counts as none. The answer always
-/// says what was there before.
+/// Handles RawCompareAndSwap. An expired value counts as absent. The response always carries the
+/// previous value.
 final class RawCompareAndSwap implements Operation<RawCASRequest, RawCASResponse> {
   private final Writing writing;
 
@@ -62,7 +62,7 @@ final class RawCompareAndSwap implements Operation<RawCASRequest, RawCASResponse
       wrong = rules.refuseTtl(request.getTtl());
     }
     if (wrong == null && request.getDelete()) {
-      wrong = "compare and swap with delete is not served: swap to an empty value, or delete";
+      wrong = "compare and swap with delete is not supported: swap to an empty value, or delete";
     }
     return wrong;
   }
@@ -78,7 +78,8 @@ final class RawCompareAndSwap implements Operation<RawCASRequest, RawCASResponse
             : response.setPreviousValue(WireBytes.wrap(previous)).build();
       }
       case WriteOutcome.Applied() ->
-          throw new CairnException(ErrorCode.BUG, "a compare-and-swap was answered as a put");
+          throw new CairnException(
+              ErrorCode.BUG, "a compare-and-swap completed with the outcome of a put");
     };
   }
 }

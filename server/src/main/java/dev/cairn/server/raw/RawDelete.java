@@ -12,7 +12,7 @@ import kvproto.kvrpcpb.RawDeleteRequest;
 import kvproto.kvrpcpb.RawDeleteResponse;
 import org.jspecify.annotations.Nullable;
 
-/// One key removed, whether it is there or not.
+/// Handles RawDelete. Deleting a missing key succeeds.
 final class RawDelete implements Operation<RawDeleteRequest, RawDeleteResponse> {
   private final Writing writing;
 

@@ -13,7 +13,8 @@ import kvproto.kvrpcpb.RawDeleteRangeRequest;
 import kvproto.kvrpcpb.RawDeleteRangeResponse;
 import org.jspecify.annotations.Nullable;
 
-/// The keys of a range of one Region removed in one step; an empty end is the Region's.
+/// Handles RawDeleteRange: deletes a range of one Region atomically. An empty end key means the
+/// Region's end.
 final class RawDeleteRange implements Operation<RawDeleteRangeRequest, RawDeleteRangeResponse> {
   private final Writing writing;
 
@@ -62,7 +63,7 @@ final class RawDeleteRange implements Operation<RawDeleteRangeRequest, RawDelete
       wrong = rules.refuseSize(request.getEndKey());
     }
     if (wrong == null && isBackwards(request)) {
-      wrong = "invalid delete range command, the start key lies behind the end key";
+      wrong = "invalid delete range command, the start key is greater than the end key";
     }
     return wrong;
   }

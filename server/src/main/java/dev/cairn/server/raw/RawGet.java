@@ -15,7 +15,7 @@ import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.RawGetRequest;
 import kvproto.kvrpcpb.RawGetResponse;
 
-/// One value. A cache hit is served where the request arrives.
+/// Handles RawGet. A block cache hit is served on the thread that received the request.
 final class RawGet implements Operation<RawGetRequest, RawGetResponse> {
   private static final RawGetResponse NOT_FOUND =
       RawGetResponse.newBuilder().setNotFound(true).build();

@@ -16,8 +16,8 @@ import kvproto.kvrpcpb.RawGetKeyTTLRequest;
 import kvproto.kvrpcpb.RawGetKeyTTLResponse;
 import org.jspecify.annotations.Nullable;
 
-/// The seconds that a key has left, 0 if it never ends. Read where the request arrives, as a get
-/// is.
+/// Handles RawGetKeyTTL: returns a key's remaining seconds, or 0 if it never expires. Scheduled
+/// like [RawGet].
 final class RawGetKeyTtl implements Operation<RawGetKeyTTLRequest, RawGetKeyTTLResponse> {
   private static final RawGetKeyTTLResponse NOT_FOUND =
       RawGetKeyTTLResponse.newBuilder().setNotFound(true).build();

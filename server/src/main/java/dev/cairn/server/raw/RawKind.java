@@ -11,9 +11,7 @@ import kvproto.import_sstpb.RawWriteBatch;
 import kvproto.kvrpcpb.Context;
 import org.jspecify.annotations.Nullable;
 
-/// Raw pairs that are loaded in bulk.
-///
-/// @param rules what may be written
+/// The import format for raw pairs.
 public record RawKind(RawRules rules) implements PairKind<RawWriteBatch> {
   @Override
   public @Nullable String refuse(Context context, RawWriteBatch batch) {

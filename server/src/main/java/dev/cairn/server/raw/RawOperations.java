@@ -27,7 +27,7 @@ import kvproto.kvrpcpb.RawPutResponse;
 import kvproto.kvrpcpb.RawScanRequest;
 import kvproto.kvrpcpb.RawScanResponse;
 
-/// All raw requests that a store serves.
+/// The handlers of all raw requests.
 public record RawOperations(
     Operation<RawGetRequest, RawGetResponse> get,
     Operation<RawBatchGetRequest, RawBatchGetResponse> batchGet,
@@ -42,7 +42,7 @@ public record RawOperations(
     Operation<RawCASRequest, RawCASResponse> compareAndSwap,
     Operation<RawGetKeyTTLRequest, RawGetKeyTTLResponse> getKeyTtl) {
 
-  /// All of them by `rules`, over the Regions of `reading`, which also bounds the memory of writes.
+  /// Creates the handlers. Writes share the Regions and the memory quota of `reading`.
   public static RawOperations over(Reading reading, RawRules rules) {
     var kv = reading.kv();
     var writing = new Writing(kv, reading.admission(), rules);

@@ -12,7 +12,7 @@ import kvproto.kvrpcpb.RawPutRequest;
 import kvproto.kvrpcpb.RawPutResponse;
 import org.jspecify.annotations.Nullable;
 
-/// One pair written, for ever or for a time.
+/// Handles RawPut, with or without a TTL.
 final class RawPut implements Operation<RawPutRequest, RawPutResponse> {
   private final Writing writing;
 

@@ -13,34 +13,33 @@ import kvproto.kvrpcpb.APIVersion;
 import kvproto.kvrpcpb.Context;
 import org.jspecify.annotations.Nullable;
 
-/// What a store of one API version takes, and how it keeps it. Refusals are texts; null means that
-/// all is well.
+/// Validates raw requests and encodes their keys and values for the store's API version. Validators
+/// return an error message, or null if the request is valid.
 ///
-/// | format | requests of | keys | families | values |
+/// | format | request version | keys | column families | values |
 /// |---|---|---|---|---|
-/// | V1 | V1 | any, kept as they are | all three | kept as they are |
-/// | V1TTL | V1 | any, kept as they are | all three | with an expiry behind |
-/// | V2 | V2 | `r`, keyspace(3), any; kept memory-comparable | none named | with flags behind |
+/// | V1 | V1 | any, stored unchanged | all three | stored unchanged |
+/// | V1TTL | V1 | any, stored unchanged | all three | expiry appended |
+/// | V2 | V2 | `r`, keyspace(3), any; stored memcomparable | must not be named | flags appended |
 ///
-/// In V2 a range must lie within one keyspace, so that no request reaches into another's. Regions
-/// are bounded by keys as they are kept.
+/// In V2 a range must lie within one keyspace, so that no request reaches into another. Region
+/// bounds are stored keys.
 ///
 /// Thread-safe.
 ///
-/// @param format the API version
-/// @param keyBytesMax the longest key that is taken, as the client writes it
-/// @param answerBytesMax the largest answer to a read of many pairs
-/// @param clock for the time to live
+/// @param keyBytesMax the longest key that can be written, before encoding
+/// @param answerBytesMax the largest response to a multi-key read
+/// @param clock the time for TTLs
 public record RawRules(RawFormat format, int keyBytesMax, long answerBytesMax, Clock clock) {
   private static final byte RAW_MODE = 'r';
   private static final long MILLIS_PER_SECOND = 1_000;
 
-  /// The present second, to be asked once for each request.
+  /// The current time. Call it once per request.
   long nowSeconds() {
     return clock.wallMillis() / MILLIS_PER_SECOND;
   }
 
-  /// Whether requests of the context's version are taken here.
+  /// Checks the request's API version.
   @Nullable String refuse(String command, Context context) {
     int wanted = format == RawFormat.V2 ? APIVersion.V2_VALUE : APIVersion.V1_VALUE;
     return context.getApiVersionValue() == wanted
@@ -48,13 +47,11 @@ public record RawRules(RawFormat format, int keyBytesMax, long answerBytesMax, C
         : ApiVersions.mismatch(command, format, context);
   }
 
-  /// Whether a key may be read.
   @Nullable String refuseRead(String command, Context context, ByteString key) {
     String wrong = refuse(command, context);
     return wrong != null ? wrong : keyMode(command, key);
   }
 
-  /// Whether keys may be read.
   @Nullable String refuseReads(String command, Context context, Iterable<ByteString> keys) {
     String wrong = refuse(command, context);
     for (ByteString key : keys) {
@@ -66,13 +63,11 @@ public record RawRules(RawFormat format, int keyBytesMax, long answerBytesMax, C
     return wrong;
   }
 
-  /// Whether a key may be written.
   @Nullable String refuseWrite(String command, Context context, ByteString key) {
     String wrong = refuseRead(command, context, key);
     return wrong != null ? wrong : refuseSize(key);
   }
 
-  /// Whether keys may be written.
   @Nullable String refuseWrites(String command, Context context, Iterable<ByteString> keys) {
     String wrong = refuseReads(command, context, keys);
     for (ByteString key : keys) {
@@ -87,18 +82,17 @@ public record RawRules(RawFormat format, int keyBytesMax, long answerBytesMax, C
   private @Nullable String keyMode(String command, ByteString key) {
     return format == RawFormat.V2 && !isRawKey(key)
         ? command
-            + " to a store of API V2 takes keys of 'r' and three bytes of keyspace, not "
+            + " in API V2 requires keys that start with 'r' and a three-byte keyspace id, not "
             + printable(key)
         : null;
   }
 
-  /// Whether a range from `low` to `high` may be asked for. Empty bounds are open where keys have
-  /// no keyspace.
+  /// Checks the range from `low` to `high`. Without keyspaces, an empty bound is open.
   @Nullable String refuseRange(String command, ByteString low, ByteString high) {
     return format == RawFormat.V2
             && !(isRawKey(low) && KeyPrefix.isShared(low, high, KeyPrefix.KEYSPACE_BYTES))
         ? command
-            + " to a store of API V2 takes ranges within one keyspace of 'r', not from "
+            + " in API V2 requires a range within one keyspace of 'r', not from "
             + printable(low)
             + " to "
             + printable(high)
@@ -113,44 +107,42 @@ public record RawRules(RawFormat format, int keyBytesMax, long answerBytesMax, C
     return "'" + Printable.of(key.toByteArray()) + "'";
   }
 
-  /// Whether a key is short enough to be written.
   @Nullable String refuseSize(ByteString key) {
     return key.size() <= keyBytesMax
         ? null
         : "max key size exceeded, size: " + key.size() + ", limit: " + keyBytesMax;
   }
 
-  /// Whether a pair may be put with this time to live.
   @Nullable String refuseTtl(long ttlSeconds) {
     return ttlSeconds == 0 || format.hasExpiry()
         ? null
         : "ttl is not enabled, but get put request with ttl";
   }
 
-  /// The family that a request names, or null.
+  /// The column family that a request names; null if the name is not allowed.
   @Nullable ColumnFamily family(String name) {
     return format == RawFormat.V2 && !name.isEmpty() ? null : ColumnFamily.ofData(name);
   }
 
-  /// Why [#family] was null.
+  /// The error message for a name that [#family] rejected.
   String unknownFamily(String name) {
     return format == RawFormat.V2
         ? "cf is deprecated in API V2, cf name: " + name
         : "invalid cf name: " + name;
   }
 
-  /// A key, or the end of a range, as it is kept.
+  /// Encodes a key or range bound for storage.
   byte[] storedKey(ByteString key) {
     byte[] bytes = WireBytes.of(key);
     return format == RawFormat.V2 && bytes.length > 0 ? MemComparable.encode(bytes) : bytes;
   }
 
-  /// A key as its client wrote it.
+  /// Decodes a stored key.
   byte[] clientKey(byte[] stored) {
     return format == RawFormat.V2 ? MemComparable.decode(stored) : stored;
   }
 
-  /// A value as it is kept, to live so long from now on.
+  /// Encodes a value that expires `ttlSeconds` after `nowSeconds`.
   byte[] storedValue(ByteString value, long ttlSeconds, long nowSeconds) {
     return format.encode(WireBytes.of(value), RawFormat.expiry(ttlSeconds, nowSeconds));
   }

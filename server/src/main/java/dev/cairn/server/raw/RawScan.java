@@ -12,8 +12,8 @@ import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.RawScanRequest;
 import kvproto.kvrpcpb.RawScanResponse;
 
-/// Pairs of one Region in order, up or down, from one moment. Fewer than the limit means that the
-/// range or the Region ends there.
+/// Handles RawScan, forward or reverse, on one snapshot of one Region. Fewer pairs than the limit
+/// means that the range or the Region has ended.
 final class RawScan implements Operation<RawScanRequest, RawScanResponse> {
   private final Reading reading;
   private final RawRules rules;

@@ -13,14 +13,10 @@ import java.util.function.Consumer;
 import kvproto.kvrpcpb.Context;
 import org.jspecify.annotations.Nullable;
 
-/// Hands writes to the Region, as many as the store has room for.
-///
-/// @param kv whom they go to
-/// @param admission how many may be under way
-/// @param rules what may be written, and how it is kept
+/// Submits raw writes to their Regions, within the store's memory quota.
 record Writing(ReplicatedKv kv, Admission admission, RawRules rules) {
-  /// Writes; `done` hears null when it has happened, else why not. `bytes` is the size of keys and
-  /// values.
+  /// Submits a write. `done` receives null once it is applied, or the error. `bytes` is the size of
+  /// its keys and values.
   void write(
       Context context,
       WriteCommand.Mutate command,
@@ -36,7 +32,8 @@ record Writing(ReplicatedKv kv, Admission admission, RawRules rules) {
                   case WriteOutcome.Applied() -> null;
                   case WriteOutcome.Refused(var error) -> error;
                   case WriteOutcome.Swapped _ ->
-                      throw new CairnException(ErrorCode.BUG, "a put was answered as a swap");
+                      throw new CairnException(
+                          ErrorCode.BUG, "a put completed with the outcome of a compare-and-swap");
                 }));
   }
 

@@ -1,14 +1,14 @@
-/// Raw requests (API V1 with or without TTL, API V2): one class for each, which decodes it, checks
-/// what can be checked without the Region, calls [dev.cairn.engine.replicated.ReplicatedKv], and
-/// encodes the answer.
+/// Handlers of raw requests (API V1 with or without TTL, and API V2), one class per request. A
+/// handler decodes the request, validates what it can without the Region, calls
+/// [dev.cairn.engine.replicated.ReplicatedKv] and encodes the response.
 ///
-/// Nothing here knows how a request arrived; `server.grpc` carries requests in and answers out. A
-/// new request is a new [dev.cairn.server.operation.Operation], listed in
-/// [dev.cairn.server.raw.RawOperations]. What the store's API version makes of keys and values is
-/// in [dev.cairn.server.raw.RawRules] alone. Checks come in the order of compatibility: API
-/// version, size of keys, column family, TTL; then load; then the Region's own, which
-/// `ReplicatedKv` makes; then keys against the Region's range. An answer carries a region error, or
-/// an error text, or neither.
+/// Handlers do not know the transport, which is in `server.grpc`. To add a request, implement
+/// [dev.cairn.server.operation.Operation] and list it in [dev.cairn.server.raw.RawOperations]. Only
+/// [dev.cairn.server.raw.RawRules] knows how the API version affects keys and values.
+///
+/// For compatibility, checks run in this order: API version, key size, column family, TTL, load,
+/// the Region's own checks in `ReplicatedKv`, and keys against the Region's range. A response
+/// carries a Region error, an error message, or neither.
 @NullMarked
 package dev.cairn.server.raw;
 

@@ -6,11 +6,11 @@ import dev.cairn.store.report.StoreCondition;
 import java.time.Duration;
 import java.util.Map;
 
-/// Whether a store that has started knows what it missed.
+/// Checks whether the peers of a restarted store have caught up.
 ///
-/// Source: TiKV's "busy on apply". It waits for 99 % of the Regions; of the rest fewer than ten may
-/// lag, or than there are; and after five minutes it waits no more: then this says once that all is
-/// well, which is enough for whoever only asks about starting.
+/// Follows TiKV's "busy on apply": 99% of the Regions must have caught up, and the number that lag
+/// must be below ten and below the remaining 1%. After five minutes the check passes once
+/// regardless, which is enough for a startup-only check to stay passed.
 final class CatchingUp {
   private static final int WANTED_PERCENT = 99;
   private static final int LATE_MAX = 10;

@@ -33,27 +33,27 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// What must be well for a store to be ready.
+/// The readiness checks of a store.
 ///
 /// | check | grade | not ready when |
 /// |---|---|---|
-/// | `storage-engine` | basic | a family cannot be read, or nothing written; the store stops |
-/// | `raft-log` | basic | the disk under the Raft log does not answer |
-/// | `connected-to-pd` | basic, until it was well once | PD takes no heartbeats |
-/// | `raft-peers-caught-up` | basic, until it was well once | too many Regions miss what others know |
+/// | `storage-engine` | basic | a column family cannot be read or a write fails; the store is stopping |
+/// | `raft-log` | basic | the Raft log disk does not respond |
+/// | `connected-to-pd` | basic, until it first passes | PD accepts no heartbeats |
+/// | `raft-peers-caught-up` | basic, until it first passes | too many peers lag or have no leader |
 /// | `disk-responsive` | basic | a disk is hung |
 /// | `disk-latency` | full | a disk is slow |
 /// | `semi-sync` | full | a Region led here has fallen back to a plain majority |
-/// | `compaction` | full | writes are refused until the engine has cleaned up |
-/// | `raft-leaders` | full | a Region here knows no leader |
-/// | `raft-apply` | full | a Region here has yet to apply much |
-/// | `threads` | full | a thread does nothing of what it is asked for |
-/// | `pd` | full | PD takes no heartbeats |
-/// | `clock` | full | it differs from PD's |
-/// | `disk-space`, `file-descriptors`, `heap` | full | there is (nearly) none left |
-/// | `versions` | full | others in the cluster are more than one major version away |
+/// | `compaction` | full | flow control rejects writes |
+/// | `raft-leaders` | full | a Region on this store has no known leader |
+/// | `raft-apply` | full | a Region on this store lags in applying |
+/// | `threads` | full | a thread does not run its tasks |
+/// | `pd` | full | PD accepts no heartbeats |
+/// | `clock` | full | the clock differs from PD's |
+/// | `disk-space`, `file-descriptors`, `heap` | full | the resource is (nearly) exhausted |
+/// | `versions` | full | another node is more than one major version away |
 public final class StoreChecks {
-  /// TiKV's stores tell PD every ten seconds that they are there; three may get lost.
+  /// Three missed heartbeats at TiKV's interval of ten seconds.
   private static final Duration PD_SILENCE_MAX = Duration.ofSeconds(30);
 
   private static final long CLOCK_SKEW_MILLIS_MAX = 5_000;
@@ -62,19 +62,18 @@ public final class StoreChecks {
   private static final int NAMED_MAX = 5;
   private static final Pattern MAJOR = Pattern.compile("v?(\\d{1,4})\\.");
 
-  /// Less than a look may take, so that the answer is not merely that it hangs.
+  /// Shorter than a check's timeout, so that the result names the disk and not just a hung check.
   private static final Duration DISK_PATIENCE = Duration.ofSeconds(4);
 
   private final Parts parts;
   private final CatchingUp catchingUp;
 
-  /// What is looked at.
+  /// What the checks inspect.
   ///
-  /// @param store null while it is starting
-  /// @param engine tries the store's, asked for once it has started
-  /// @param ended why the store serves no more; empty while it does
-  /// @param version what this store tells others that it is
-  /// @param format its format levels
+  /// @param store supplies null while the store is starting
+  /// @param ended supplies why the store no longer serves; empty while it does
+  /// @param engine supplies the engine probe; called only after the start
+  /// @param version the version that this store reports
   public record Parts(
       Supplier<@Nullable Store> store,
       Supplier<String> ended,
@@ -91,7 +90,6 @@ public final class StoreChecks {
     this.catchingUp = new CatchingUp(parts.clock());
   }
 
-  /// All of them.
   public static List<ReadyCheck> of(Parts parts) {
     var checks = new StoreChecks(parts);
     var all = new ArrayList<>(MachineChecks.all());
@@ -143,7 +141,7 @@ public final class StoreChecks {
     return Finding.unless(
         store == null || store.awaitLog(DISK_PATIENCE)
             ? ""
-            : "the disk under the Raft log has not answered for %d s: nothing is written"
+            : "the Raft log disk has not responded for %d s; writes are blocked"
                 .formatted(DISK_PATIENCE.toSeconds()),
         Map.of());
   }
@@ -153,11 +151,11 @@ public final class StoreChecks {
   }
 
   private static Finding leaders(StoreCondition store) {
-    return regions("know no leader", store.leaderless(), store.regions());
+    return regions("have no known leader", store.leaderless(), store.regions());
   }
 
   private static Finding apply(StoreCondition store) {
-    return regions("have yet to apply much that is committed", store.behind(), store.regions());
+    return regions("lag in applying committed entries", store.behind(), store.regions());
   }
 
   private static Finding regions(String trouble, List<Long> some, int all) {
@@ -174,8 +172,8 @@ public final class StoreChecks {
     return Finding.unless(
         switch (store.disk()) {
           case NORMAL -> "";
-          case ALMOST_FULL -> "the disk is almost full: what adds data is refused";
-          case ALREADY_FULL -> "the disk is full: nothing is written";
+          case ALMOST_FULL -> "the disk is almost full: writes that add data are rejected";
+          case ALREADY_FULL -> "the disk is full: all writes are rejected";
         },
         Map.of("usage", store.disk().name()));
   }
@@ -183,13 +181,13 @@ public final class StoreChecks {
   private Finding pd() {
     var age = parts.contact.age();
     if (age.isEmpty()) {
-      return Finding.notReady("PD has not taken a heartbeat of this store yet");
+      return Finding.notReady("PD has not accepted a heartbeat from this store yet");
     }
     long seconds = age.get().toSeconds();
     return Finding.unless(
         age.get().compareTo(PD_SILENCE_MAX) < 0
             ? ""
-            : "PD has taken no heartbeat for " + seconds + " s",
+            : "PD has accepted no heartbeat for " + seconds + " s",
         Map.of("last_heartbeat_seconds", seconds));
   }
 
@@ -197,7 +195,7 @@ public final class StoreChecks {
     long before = parts.clock.wallMillis();
     long theirs = PdClient.await(parts.pd.timestamp()) >>> PHYSICAL_SHIFT;
     long after = parts.clock.wallMillis();
-    // PD may be ahead of its own clock by as much as it has promised not to go back.
+    // TSO may be ahead of PD's clock by up to the window that PD has reserved.
     long skew = Math.max(0, Math.max(before - theirs, theirs - after));
     return Finding.unless(
         skew <= CLOCK_SKEW_MILLIS_MAX
@@ -206,7 +204,7 @@ public final class StoreChecks {
         Map.of("skew_ms", skew));
   }
 
-  /// Clients choose by the version what a store can do.
+  /// Compares versions across the cluster, because clients choose features by version.
   private Finding versions() {
     var versions = new TreeMap<String, Object>();
     for (var member : PdClient.await(parts.pd.members()).getMembersList()) {
@@ -229,7 +227,7 @@ public final class StoreChecks {
         others.isEmpty() ? "" : "this store is " + parts.version + ", but " + others, versions);
   }
 
-  /// Neighbours are what an upgrade leads through, one store after another.
+  /// Adjacent major versions are allowed, because a rolling upgrade mixes them.
   private boolean isForeign(String version) {
     return major(version).isPresent()
         && Math.abs(major(version).getAsInt() - major(parts.version).orElseThrow()) > 1;

@@ -1,5 +1,5 @@
-/// What must be well for a store to be ready. [dev.cairn.server.ready.StoreChecks] lists it; how it
-/// is looked at and told: [dev.cairn.net.ready].
+/// The readiness checks of a store, listed in [dev.cairn.server.ready.StoreChecks].
+/// [dev.cairn.net.ready] runs them and reports the results.
 @NullMarked
 package dev.cairn.server.ready;
 

@@ -6,8 +6,8 @@ import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.GetHealthFeedbackRequest;
 import kvproto.kvrpcpb.GetHealthFeedbackResponse;
 
-/// Clients ask a store that they have found slow whether it thinks so too, and come back once it
-/// does not.
+/// Handles GetHealthFeedback. Clients poll a store that they found slow, and return to it once its
+/// slow score recovers.
 final class GetHealthFeedback
     implements Operation<GetHealthFeedbackRequest, GetHealthFeedbackResponse> {
   private final HealthFeedbackSource feedback;

@@ -7,10 +7,8 @@ import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.StoreSafeTSRequest;
 import kvproto.kvrpcpb.StoreSafeTSResponse;
 
-/// Up to which timestamp the Regions here can be read without asking anybody (`stale_read`); 0 if
-/// that is not known yet. The answer is the same for every range of keys.
-///
-/// @param safe that timestamp
+/// Handles GetStoreSafeTS: returns the timestamp up to which all Regions on this store can serve
+/// stale reads, or 0 if it is not known yet. The request's key range is ignored.
 record GetStoreSafeTs(LongSupplier safe)
     implements Operation<StoreSafeTSRequest, StoreSafeTSResponse> {
   @Override
@@ -18,7 +16,7 @@ record GetStoreSafeTs(LongSupplier safe)
     return "get_store_safe_ts";
   }
 
-  /// Clients do not say whom it is for.
+  /// The request has no `Context`.
   @Override
   public Context context(StoreSafeTSRequest request) {
     return Context.getDefaultInstance();

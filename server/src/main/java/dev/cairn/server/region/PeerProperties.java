@@ -11,34 +11,31 @@ import java.util.TreeMap;
 import kvproto.debugpb.GetRegionPropertiesResponse;
 import kvproto.debugpb.Property;
 
-/// What a peer says of itself in `debugpb.Debug/GetRegionProperties`, beyond what the disk says.
+/// The in-memory state of a peer, as returned by `debugpb.Debug/GetRegionProperties`.
 ///
 /// ```
 /// peer.id          = number
 /// peer.initialized = true | false      whether it has data
 /// raft.term        = number
-/// raft.leader      = number            the peer that leads, as far as this one knows; 0 for nobody
+/// raft.leader      = number            the leader's peer id as this peer knows it; 0 if unknown
 /// checksum.INDEX   = term version conf_ver crc64 pairs bytes
 /// ```
 ///
-/// There is one `checksum.INDEX` for each of its last checksums; numbers are decimal, `crc64` is
-/// hexadecimal. Without the first four no peer is at work here.
+/// There is one `checksum.INDEX` per recent checksum. Numbers are decimal, except the hexadecimal
+/// `crc64`. The first four properties are missing if the store runs no peer of the Region.
 ///
-/// @param peer the peer's id, 0 if none is at work
-/// @param initialized whether it has data
-/// @param term its term
-/// @param leader the id of who leads, 0 for nobody
-/// @param checksums its last, the newest last
+/// @param peer the peer's id; 0 if there is no peer
+/// @param initialized whether the peer has data
+/// @param leader the leader's peer id; 0 if unknown
+/// @param checksums the recent checksums, newest last
 public record PeerProperties(
     long peer, boolean initialized, long term, long leader, List<RegionChecksum> checksums) {
   private static final String CHECKSUM = "checksum.";
 
-  /// Copies the list.
   public PeerProperties {
     checksums = List.copyOf(checksums);
   }
 
-  /// Of a Region's peer.
   public static PeerProperties of(Inspection inspection, long region) {
     var checksums = inspection.checksums(region);
     var standing = inspection.standing(region);
@@ -54,12 +51,11 @@ public record PeerProperties(
         checksums);
   }
 
-  /// Whether this peer takes itself for the leader.
+  /// Whether this peer believes that it is the leader.
   public boolean leads() {
     return peer != 0 && peer == leader;
   }
 
-  /// As the wire has it.
   public GetRegionPropertiesResponse toProto() {
     var answer = GetRegionPropertiesResponse.newBuilder();
     if (peer != 0) {
@@ -88,8 +84,8 @@ public record PeerProperties(
     return Property.newBuilder().setName(name).setValue(value).build();
   }
 
-  /// From the wire; properties of other names are passed over. Throws [IllegalArgumentException] if
-  /// one of these does not parse.
+  /// Parses a response, ignoring unknown properties. Throws [IllegalArgumentException] if a known
+  /// one is malformed.
   public static PeerProperties fromProto(GetRegionPropertiesResponse answer) {
     Map<String, String> named = new TreeMap<>();
     var checksums = new ArrayList<RegionChecksum>();
@@ -111,7 +107,8 @@ public record PeerProperties(
 
   private static RegionChecksum checksum(long index, String[] fields) {
     if (fields.length != 6) {
-      throw new IllegalArgumentException("a checksum of " + fields.length + " fields instead of 6");
+      throw new IllegalArgumentException(
+          "checksum property has " + fields.length + " fields instead of 6");
     }
     return new RegionChecksum(
         new ApplyState(index, Long.parseLong(fields[0])),

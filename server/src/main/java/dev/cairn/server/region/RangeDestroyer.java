@@ -5,8 +5,8 @@ import dev.cairn.engine.replicated.RegionError;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Whoever can delete data of this store without asking its Regions.
+/// Deletes data on this store, bypassing Raft.
 public interface RangeDestroyer {
-  /// Deletes what this store has of the range; see [dev.cairn.store.Store#destroyRange].
+  /// Deletes this store's part of the range; see [dev.cairn.store.Store#destroyRange].
   void destroyRange(KeyRange range, Consumer<@Nullable RegionError> done);
 }

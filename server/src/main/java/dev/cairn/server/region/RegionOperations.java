@@ -12,15 +12,14 @@ import kvproto.kvrpcpb.StoreSafeTSResponse;
 import kvproto.kvrpcpb.UnsafeDestroyRangeRequest;
 import kvproto.kvrpcpb.UnsafeDestroyRangeResponse;
 
-/// All requests about Regions, or across them, that a store serves.
+/// The handlers of requests about Regions or the whole store.
 public record RegionOperations(
     Operation<SplitRegionRequest, SplitRegionResponse> split,
     Operation<UnsafeDestroyRangeRequest, UnsafeDestroyRangeResponse> destroyRange,
     Operation<StoreSafeTSRequest, StoreSafeTSResponse> safeTimestamp,
     Operation<GetHealthFeedbackRequest, GetHealthFeedbackResponse> health) {
 
-  /// All of them, of a store whose raw pairs are kept in that format; `safe` is up to which
-  /// timestamp all Regions here can be read without asking anybody.
+  /// Creates the handlers. `safe` supplies the store-wide safe ts for stale reads.
   public static RegionOperations over(
       Splitting splitting,
       RangeDestroyer destroyer,

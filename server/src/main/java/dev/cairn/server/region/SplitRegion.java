@@ -17,13 +17,12 @@ import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.SplitRegionRequest;
 import kvproto.kvrpcpb.SplitRegionResponse;
 
-/// Divides a Region at keys that the client chose: those of raw pairs as they are kept, those of
-/// transactions encoded. Keys may come in any order and twice.
+/// Handles SplitRegion. Raw keys are converted to their stored form and transactional keys are
+/// encoded. Keys may be unordered and repeated.
 final class SplitRegion implements Operation<SplitRegionRequest, SplitRegionResponse> {
   private final Splitting splitting;
   private final RawFormat format;
 
-  /// Lets `splitting` divide Regions whose raw pairs are kept in that format.
   SplitRegion(Splitting splitting, RawFormat format) {
     this.splitting = splitting;
     this.format = format;

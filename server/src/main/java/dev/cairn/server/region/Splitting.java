@@ -6,8 +6,8 @@ import dev.cairn.store.peer.SplitOutcome;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Whoever can divide a Region.
+/// Splits Regions on a client's request.
 public interface Splitting {
-  /// Divides a Region at keys as it knows them; see [dev.cairn.store.Store#split].
+  /// Splits a Region at keys in stored form; see [dev.cairn.store.Store#split].
   void split(RegionContext context, List<Key> keys, Consumer<SplitOutcome> done);
 }

@@ -15,11 +15,12 @@ import kvproto.kvrpcpb.UnsafeDestroyRangeRequest;
 import kvproto.kvrpcpb.UnsafeDestroyRangeResponse;
 import org.jspecify.annotations.Nullable;
 
-/// Deletes on this store alone, in all Regions and below Raft, what lies in a range that nobody
-/// will ever use again: the last step of dropping a table. The client asks every store.
+/// Handles UnsafeDestroyRange, the last step of dropping a table: deletes a range that will never
+/// be used again, on this store only, across Regions and bypassing Raft. The client calls every
+/// store.
 ///
-/// Keys are those of transactions, which are kept encoded. Both bounds must be there, and in API V2
-/// they must lie in one keyspace of one mode, so that no slip of the client's reaches further.
+/// Keys are transactional and so stored encoded. To limit the damage of a client's mistake, both
+/// bounds are required, and in API V2 they must lie in one keyspace of one mode.
 final class UnsafeDestroyRange
     implements Operation<UnsafeDestroyRangeRequest, UnsafeDestroyRangeResponse> {
   private final RangeDestroyer destroyer;
@@ -68,15 +69,15 @@ final class UnsafeDestroyRange
 
   private @Nullable String refuse(ByteString start, ByteString end) {
     if (start.isEmpty() || end.isEmpty()) {
-      return name() + " takes no open range: start_key and end_key must be given";
+      return name() + " does not accept an open range: start_key and end_key are required";
     }
     var order = ByteString.unsignedLexicographicalComparator();
     if (order.compare(start, end) > 0) {
-      return name() + " takes no start_key above its end_key";
+      return name() + " requires start_key to be at most end_key";
     }
     return format == RawFormat.V2 && !isWithinKeyspace(start, end)
         ? name()
-            + " on a store of API V2 takes ranges within one keyspace, not from '"
+            + " in API V2 requires a range within one keyspace, not from '"
             + Printable.of(start.toByteArray())
             + "' to '"
             + Printable.of(end.toByteArray())
@@ -84,7 +85,7 @@ final class UnsafeDestroyRange
         : null;
   }
 
-  /// Keys of raw pairs and of transactions carry a keyspace; TiDB's own, `m` and `t`, do not.
+  /// Raw and transactional keys carry a keyspace id. TiDB's `m` and `t` keys do not.
   private static boolean isWithinKeyspace(ByteString start, ByteString end) {
     int length =
         switch (start.byteAt(0)) {

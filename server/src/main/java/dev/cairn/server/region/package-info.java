@@ -1,4 +1,5 @@
-/// Requests about Regions themselves, or across them: [dev.cairn.server.region.RegionOperations].
+/// Handlers of requests about Regions or the whole store:
+/// [dev.cairn.server.region.RegionOperations].
 @NullMarked
 package dev.cairn.server.region;
 

@@ -4,20 +4,18 @@ import dev.cairn.engine.replicated.Stages;
 import java.time.Duration;
 import kvproto.kvrpcpb.Context;
 
-/// A request that has had its answer.
+/// A request whose response has been sent.
 ///
-/// @param type its name in metrics, as `raw_put`
-/// @param context whom it was for
-/// @param stages where its time went
-/// @param answered when it was answered, in monotonic nanoseconds
+/// @param type its name in metrics, such as `raw_put`
+/// @param stages the time spent in each stage
+/// @param answered the time of the response, in monotonic nanoseconds
 public record AnsweredRequest(String type, Context context, Stages stages, long answered) {
-  /// Hears of every request, on the thread that answers it; must not block.
+  /// Is notified of every request, on the thread that responds. Must not block.
   @FunctionalInterface
   public interface Listener {
-    /// Wants to hear of none.
+    /// Ignores all requests.
     Listener NOBODY = _ -> {};
 
-    /// One was answered.
     void answered(AnsweredRequest request);
   }
 

@@ -10,8 +10,8 @@ import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
 import java.util.concurrent.TimeUnit;
 
-/// An OpenTelemetry collector, told of spans over HTTP (OTLP). One that is away loses them, and
-/// nothing waits for it. Thread-safe.
+/// Exports spans to an OpenTelemetry collector over OTLP/HTTP. If the collector is unavailable,
+/// spans are lost and nothing blocks. Thread-safe.
 public final class Collector implements AutoCloseable {
   private static final AttributeKey<String> SERVICE = AttributeKey.stringKey("service.name");
   private static final AttributeKey<String> INSTANCE =
@@ -20,11 +20,11 @@ public final class Collector implements AutoCloseable {
 
   private final SdkTracerProvider provider;
 
-  /// Connects when there is something to tell.
+  /// Connects on the first export.
   ///
-  /// @param endpoint as `http://host:4318`
-  /// @param service who tells, as `cairn-store`
-  /// @param instance which of them
+  /// @param endpoint such as `http://host:4318`
+  /// @param service the service name, such as `cairn-store`
+  /// @param instance the service instance id
   public Collector(String endpoint, String service, String instance) {
     this(
         OtlpHttpSpanExporter.builder()
@@ -43,12 +43,12 @@ public final class Collector implements AutoCloseable {
             .build();
   }
 
-  /// Makes spans; all of them are told.
+  /// A tracer whose spans are all exported.
   public Tracer tracer() {
     return provider.get("dev.cairn");
   }
 
-  /// Tells what is left, for a moment at most.
+  /// Exports the remaining spans, waiting at most two seconds.
   @Override
   public void close() {
     var _ = provider.shutdown().join(LAST_WORDS_SECONDS_MAX, TimeUnit.SECONDS);

@@ -5,11 +5,11 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Logs requests that took too long, with their stages. The time for which they waited until
-/// somebody else's lock was gone does not count: it says nothing about the store.
+/// Logs slow requests with their stages. Time spent waiting for another transaction's lock does not
+/// count, because it says nothing about the store.
 ///
-/// When everything is slow, a few lines say as much as thousands, which would make it slower still.
-/// Thread-safe.
+/// The log is rate-limited: when everything is slow, thousands of lines add no information and slow
+/// the store further. Thread-safe.
 public final class SlowLog implements AnsweredRequest.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(SlowLog.class);
   private static final double NANOS_PER_MILLI = 1e6;
@@ -21,7 +21,7 @@ public final class SlowLog implements AnsweredRequest.Listener {
   private int lines;
   private long leftOut;
 
-  /// @param threshold from how long on, 0 for none; may change at any time
+  /// @param threshold the duration at which a request is slow, 0 to disable; may change at any time
   public SlowLog(Supplier<Duration> threshold) {
     this.threshold = threshold;
   }
@@ -43,7 +43,8 @@ public final class SlowLog implements AnsweredRequest.Listener {
     }
   }
 
-  /// How many were left out since the last line; negative if this one is, too.
+  /// Returns the number of lines suppressed since the last one, or a negative number if this one is
+  /// suppressed too.
   private synchronized long admit(long now) {
     if (now != second) {
       second = now;

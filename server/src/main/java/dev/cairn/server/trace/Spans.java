@@ -15,11 +15,11 @@ import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
 
-/// Tells an OpenTelemetry collector of requests, each with a span for every stage: of all that were
-/// slow, of those whose client traces them, and of a part of the others.
+/// Exports requests as OpenTelemetry traces with one span per stage: all slow requests, those that
+/// the client traces, and a sample of the rest.
 ///
-/// A client names its trace in `kvrpcpb.Context`: `trace_id` has the 16 bytes of W3C's trace id,
-/// and the span id of the caller is that of the first remote parent. Thread-safe.
+/// A client names its trace in `kvrpcpb.Context`: `trace_id` holds the 16-byte W3C trace id, and
+/// the first remote parent span holds the caller's span id. Thread-safe.
 public final class Spans implements AnsweredRequest.Listener {
   private static final int TRACE_ID_BYTES = 16;
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -32,10 +32,10 @@ public final class Spans implements AnsweredRequest.Listener {
   private final Clock clock;
   private final Dice dice;
 
-  /// Tells `collector`, which stays the caller's.
+  /// The caller keeps ownership of `collector`.
   ///
-  /// @param slow knows which requests are
-  /// @param ratio the part of the others that is told, 0 to 1; may change at any time
+  /// @param slow decides which requests are slow
+  /// @param ratio the share of other requests to export, 0 to 1; may change at any time
   public Spans(Collector collector, SlowLog slow, DoubleSupplier ratio, Clock clock, Dice dice) {
     this.tracer = collector.tracer();
     this.slow = slow;
@@ -81,7 +81,7 @@ public final class Spans implements AnsweredRequest.Listener {
     whole.end(wallNanos, TimeUnit.NANOSECONDS);
   }
 
-  /// The caller's span, if it says which; else a trace of its own begins.
+  /// The caller's span if the request names one; otherwise the root of a new trace.
   private static Context parent(kvproto.kvrpcpb.Context request) {
     ByteString trace = request.getTraceId();
     var parents = request.getTraceContext().getRemoteParentSpansList();

@@ -1,7 +1,7 @@
-/// Where single requests lose their time: the slow log, and spans for OpenTelemetry.
+/// Per-request latency diagnostics: the slow log and OpenTelemetry traces.
 ///
-/// A request costs nothing here until it is answered; only then is it known whether anybody wants
-/// to hear of it.
+/// This package does no work for a request until its response is sent, because only then is it
+/// known whether to report it.
 @NullMarked
 package dev.cairn.server.trace;
 

@@ -6,8 +6,9 @@ import kvproto.kvrpcpb.BroadcastTxnStatusRequest;
 import kvproto.kvrpcpb.BroadcastTxnStatusResponse;
 import kvproto.kvrpcpb.Context;
 
-/// A client that has written a large transaction says how it ended, so that readers need not ask at
-/// its primary key. They do here: it is thanked, and nothing is remembered.
+/// Handles BroadcastTxnStatus, by which a client announces the outcome of a large transaction so
+/// that readers need not check its primary key. This store acknowledges it and caches nothing, so
+/// readers still check.
 record BroadcastTxnStatus()
     implements Operation<BroadcastTxnStatusRequest, BroadcastTxnStatusResponse> {
   @Override

@@ -12,14 +12,14 @@ import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.KvPair;
 import org.jspecify.annotations.Nullable;
 
-/// Collects the pairs of one answer, as long as there is memory for them and the answer is not too
-/// large. A client infers from fewer pairs than asked for that there are no more, so an answer is
-/// never cut short: it fails. For one thread.
+/// Collects the pairs of a transactional read, within the response size limit and the memory quota.
+/// Clients take a short result to mean that there are no more pairs, so a response that does not
+/// fit fails instead of being truncated. Not thread-safe.
 final class FoundPairs {
-  /// What a pair takes in an answer beside key and value, at most.
+  /// The maximum encoded size of a pair besides its key and value.
   private static final long OVERHEAD_BYTES = 64;
 
-  /// What a pair takes in memory beside key and value.
+  /// The memory of a pair besides its key and value.
   private static final long MEMORY_BYTES = 192;
 
   private final Hold hold;
@@ -34,7 +34,7 @@ final class FoundPairs {
     this.bytesMax = bytesMax;
   }
 
-  /// Adds a value; false if there is no sense in reading on.
+  /// Adds a value. Returns false if the read should stop.
   boolean add(ByteString key, Found.Value found, boolean tellsCommit) {
     var pair = KvPair.newBuilder().setKey(key);
     if (found.bytes().length > 0) {
@@ -48,7 +48,7 @@ final class FoundPairs {
     return add(pair.build(), size);
   }
 
-  /// Adds a key whose value cannot be told; false if there is no sense in reading on.
+  /// Adds a key error in place of a pair. Returns false if the read should stop.
   boolean add(KeyError error) {
     return add(KvPair.newBuilder().setError(error).build(), error.getSerializedSize());
   }
@@ -66,30 +66,29 @@ final class FoundPairs {
     return pairs.size();
   }
 
-  /// How many bytes of keys and values were read.
+  /// The size of the keys and values read.
   long bytesRead() {
     return read;
   }
 
-  /// Why reading was given up for want of memory, or null.
+  /// The error if the memory quota ran out, or null.
   @Nullable RegionError refusal() {
     return refusal;
   }
 
-  /// Why the pairs cannot be sent, or null.
+  /// The error if the response is too large, or null.
   @Nullable KeyError failure() {
     return bytes <= bytesMax
         ? null
         : KeyErrors.abort(
-            "the request found more than " + bytesMax + " bytes; ask for fewer keys at once");
+            "the response would exceed " + bytesMax + " bytes; request fewer keys at once");
   }
 
-  /// What was found.
   List<KvPair> pairs() {
     return pairs;
   }
 
-  /// The only pair of an answer that failed: old clients look there.
+  /// Builds the single pair of a failed response, where old clients look for the error.
   static KvPair failed(KeyError error) {
     return KvPair.newBuilder().setError(error).build();
   }

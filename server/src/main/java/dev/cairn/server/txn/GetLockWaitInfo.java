@@ -8,7 +8,7 @@ import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.GetLockWaitInfoRequest;
 import kvproto.kvrpcpb.GetLockWaitInfoResponse;
 
-/// Who waits for whose lock on this store.
+/// Handles GetLockWaitInfo: lists the lock waits on this store.
 final class GetLockWaitInfo implements Operation<GetLockWaitInfoRequest, GetLockWaitInfoResponse> {
   private final Transactions transactions;
 

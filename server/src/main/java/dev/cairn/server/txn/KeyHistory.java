@@ -17,7 +17,7 @@ import kvproto.kvrpcpb.MvccValue;
 import kvproto.kvrpcpb.MvccWrite;
 import kvproto.kvrpcpb.Op;
 
-/// All that is kept of a key, for people who look for a fault.
+/// Builds the `MvccInfo` of a key for debugging: its lock, write records and values.
 final class KeyHistory {
   private KeyHistory() {}
 

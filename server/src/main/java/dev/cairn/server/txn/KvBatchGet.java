@@ -22,9 +22,9 @@ import kvproto.kvrpcpb.BatchGetResponse;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.KeyError;
 
-/// The values of several keys of one Region as of a timestamp, in the order asked for; keys without
-/// a value are left out, locked ones have an error. Who wants the newest values gets them as of one
-/// moment, or an error and none: a client that asked again for some would have two moments.
+/// Handles KvBatchGet: reads keys of one Region at a timestamp, in request order. Keys without a
+/// value are omitted and locked keys carry an error. A read of the latest versions returns one
+/// consistent state or only an error, because a client that retried some keys would mix two states.
 final class KvBatchGet implements Operation<BatchGetRequest, BatchGetResponse> {
   private final ReadParts parts;
 

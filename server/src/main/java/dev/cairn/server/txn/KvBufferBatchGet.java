@@ -19,8 +19,8 @@ import kvproto.kvrpcpb.BufferBatchGetResponse;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.KeyError;
 
-/// A large transaction reads back what it has flushed itself. Keys that it has not written are left
-/// out; of those that it has removed the value is empty.
+/// Handles KvBufferBatchGet, by which a pipelined transaction reads its own flushed writes. Keys
+/// that it has not written are omitted, and keys that it has deleted have an empty value.
 final class KvBufferBatchGet implements Operation<BufferBatchGetRequest, BufferBatchGetResponse> {
   private final ReadParts parts;
 
@@ -61,7 +61,7 @@ final class KvBufferBatchGet implements Operation<BufferBatchGetRequest, BufferB
         }
       }
       var pairs = new FoundPairs(hold, answerBytesMax);
-      // A later part may replace a lock and its value between the looks at them.
+      // Needs a snapshot: a later flush may replace a lock and its value between the two reads.
       try (var snapshot = view.snapshot();
           var versions = new Versions(snapshot)) {
         boolean more = true;

@@ -18,8 +18,8 @@ import kvproto.kvrpcpb.DeleteRangeRequest;
 import kvproto.kvrpcpb.DeleteRangeResponse;
 import org.jspecify.annotations.Nullable;
 
-/// Everything in a range of one Region removed in one step: values, versions and locks. Nobody may
-/// use the range any more, for no reader at an older timestamp sees what was there.
+/// Handles KvDeleteRange: atomically deletes all values, versions and locks in a range of one
+/// Region. The range must be out of use, because readers at older timestamps lose its data too.
 final class KvDeleteRange implements Operation<DeleteRangeRequest, DeleteRangeResponse> {
   private static final List<ColumnFamily> FAMILIES =
       List.of(ColumnFamily.LOCK, ColumnFamily.WRITE, ColumnFamily.DEFAULT);
@@ -47,7 +47,7 @@ final class KvDeleteRange implements Operation<DeleteRangeRequest, DeleteRangeRe
   @Override
   public void run(DeleteRangeRequest request, Answer<DeleteRangeResponse> answer) {
     String wrong = refuse(request);
-    // Some only want the replicas to hear of it, and nothing here listens.
+    // `notify_only` just informs the replicas, and nothing here subscribes to that.
     if (wrong != null || request.getNotifyOnly()) {
       answer.send(DeleteRangeResponse.newBuilder().setError(wrong == null ? "" : wrong).build());
       return;
@@ -78,7 +78,7 @@ final class KvDeleteRange implements Operation<DeleteRangeRequest, DeleteRangeRe
     boolean isBackwards =
         !high.isEmpty() && ByteString.unsignedLexicographicalComparator().compare(low, high) > 0;
     return isBackwards
-        ? "invalid delete range command, the start key lies behind the end key"
+        ? "invalid delete range command, the start key is greater than the end key"
         : rules.refuseRange(name(), request.getContext(), low, high);
   }
 

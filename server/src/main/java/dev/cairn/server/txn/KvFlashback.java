@@ -18,20 +18,20 @@ import kvproto.kvrpcpb.FlashbackToVersionResponse;
 import kvproto.kvrpcpb.PrepareFlashbackToVersionRequest;
 import kvproto.kvrpcpb.PrepareFlashbackToVersionResponse;
 
-/// One of the two steps of a flashback, see [dev.cairn.mvcc.Flashback].
+/// Handles either phase of a flashback; see [dev.cairn.mvcc.Flashback].
 final class KvFlashback<Q extends MessageLite, R> implements Operation<Q, R> {
   private final TxnWriting writing;
   private final Loops.Pool pool;
   private final Messages<Q, R> messages;
   private final Step step;
 
-  /// What is done.
+  /// Runs one phase.
   private interface Step {
     void begin(RegionContext context, Flashback.Goal goal, Consumer<TxnOutcome<String>> done);
   }
 
-  /// How it is asked for and answered: as the second step, whose messages have all that those of
-  /// the first have.
+  /// Converts a phase's messages to and from those of the second phase, which have all fields of
+  /// the first.
   private record Messages<Q, R>(
       String name,
       Function<Q, FlashbackToVersionRequest> request,
@@ -44,7 +44,7 @@ final class KvFlashback<Q extends MessageLite, R> implements Operation<Q, R> {
     this.step = step;
   }
 
-  /// The first step, on `pool`.
+  /// Creates the handler of the prepare phase, which runs on `pool`.
   static Operation<PrepareFlashbackToVersionRequest, PrepareFlashbackToVersionResponse> prepare(
       TxnWriting writing, Loops.Pool pool, Flashback flashback) {
     var messages =
@@ -53,7 +53,7 @@ final class KvFlashback<Q extends MessageLite, R> implements Operation<Q, R> {
     return new KvFlashback<>(writing, pool, messages, flashback::prepare);
   }
 
-  /// The second step, on `pool`.
+  /// Creates the handler of the second phase, which runs on `pool`.
   static Operation<FlashbackToVersionRequest, FlashbackToVersionResponse> toVersion(
       TxnWriting writing, Loops.Pool pool, Flashback flashback) {
     var messages =
@@ -101,7 +101,7 @@ final class KvFlashback<Q extends MessageLite, R> implements Operation<Q, R> {
     }
     var range = writing.rules().range(asked.getContext(), low, high, false);
     if (!range.end().isEmpty() && range.start().compareTo(range.end()) > 0) {
-      answer.send(answer(new TxnOutcome.Answered<>("the start key lies behind the end key")));
+      answer.send(answer(new TxnOutcome.Answered<>("the start key is greater than the end key")));
       return;
     }
     var goal =

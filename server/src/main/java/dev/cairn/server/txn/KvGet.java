@@ -23,7 +23,7 @@ import kvproto.kvrpcpb.GetRequest;
 import kvproto.kvrpcpb.GetResponse;
 import kvproto.kvrpcpb.KeyError;
 
-/// One value as of a timestamp. A cache hit is served where the request arrives.
+/// Handles KvGet. A block cache hit is served on the thread that received the request.
 final class KvGet implements Operation<GetRequest, GetResponse> {
   private static final GetResponse NOT_FOUND = GetResponse.newBuilder().setNotFound(true).build();
 

@@ -24,9 +24,9 @@ import kvproto.kvrpcpb.ScanRequest;
 import kvproto.kvrpcpb.ScanResponse;
 import org.jspecify.annotations.Nullable;
 
-/// Pairs of one Region in order, up or down, as of a timestamp. A locked key has an error in the
-/// place of its pair; of the newest pairs, it is the only answer, as in [KvBatchGet]. Fewer than
-/// the limit means that the range or the Region ends there.
+/// Handles KvScan, forward or reverse, on one Region at a timestamp. A locked key yields an error
+/// in place of its pair; in a scan of the latest versions that error is the whole response, as in
+/// [KvBatchGet]. Fewer pairs than the limit means that the range or the Region has ended.
 final class KvScan implements Operation<ScanRequest, ScanResponse> {
   private final ReadParts parts;
 
@@ -139,7 +139,7 @@ final class KvScan implements Operation<ScanRequest, ScanResponse> {
     }
   }
 
-  /// Takes every pair, or one of so many.
+  /// Collects every pair, or every `sample_step`-th.
   private static final class Sink implements RangeRead.Sink {
     private final ReadAt at;
     private final FoundPairs pairs;

@@ -24,8 +24,8 @@ import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.ScanLockRequest;
 import kvproto.kvrpcpb.ScanLockResponse;
 
-/// The locks in a part of a Region whose transactions began until a timestamp, in the order of
-/// their keys. Whoever wants old versions removed asks first.
+/// Handles KvScanLock: lists, in key order, the locks in a range of one Region with a start ts up
+/// to `max_version`. GC calls it before advancing the safe point.
 final class KvScanLock implements Operation<ScanLockRequest, ScanLockResponse> {
   private static final long MEMORY_BYTES = 512;
 
@@ -51,7 +51,7 @@ final class KvScanLock implements Operation<ScanLockRequest, ScanLockResponse> {
   public void run(ScanLockRequest request, Answer<ScanLockResponse> answer) {
     var low = request.getStartKey();
     var high = request.getEndKey();
-    // PD looks for old locks in whole Regions, whatever keyspaces they have.
+    // In API V2, PD scans whole Regions for old locks, across keyspaces.
     boolean isAcross = request.getContext().getApiVersion() == APIVersion.V2;
     String wrong =
         isAcross
@@ -82,12 +82,12 @@ final class KvScanLock implements Operation<ScanLockRequest, ScanLockResponse> {
       implements ReadParts.Reader<ScanLockResponse> {
     @Override
     public ScanLockResponse find(RegionView view, Hold hold) {
-      // Without a lower bound it is about the whole Region, wherever that begins.
+      // An empty start key means the start of the Region.
       var outside = range.start().isEmpty() ? null : range.check(view.region());
       if (outside != null) {
         return refused(ErrorMapper.regionError(outside));
       }
-      // No transaction that began until then may still choose to be committed before.
+      // Updates max_ts, so that no async commit can later choose a commit ts at or below it.
       memory.raise(request.getMaxVersion());
       var part = range.within(view.region().range());
       var answer = ScanLockResponse.newBuilder();
@@ -110,8 +110,8 @@ final class KvScanLock implements Operation<ScanLockRequest, ScanLockResponse> {
       return request.getLimit() <= 0 ? Integer.MAX_VALUE : request.getLimit();
     }
 
-    /// Those in memory are looked for first: they are there until the engine has them. Locks of
-    /// asynchronous commits are newer than what it has.
+    /// Reads in-memory locks first, because a lock leaves memory only once the engine has it.
+    /// In-memory async commit locks are newer than the engine's.
     private NavigableMap<Key, Lock> locks(RegionView view, KeyRange part) {
       var newer = memory.in(part);
       newer.values().removeIf(lock -> !isWanted(lock));

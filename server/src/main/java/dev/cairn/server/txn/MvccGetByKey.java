@@ -15,7 +15,7 @@ import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.MvccGetByKeyRequest;
 import kvproto.kvrpcpb.MvccGetByKeyResponse;
 
-/// The lock and all versions of a key.
+/// Handles MvccGetByKey: returns the lock and all versions of a key.
 final class MvccGetByKey implements Operation<MvccGetByKeyRequest, MvccGetByKeyResponse> {
   private final ReadParts parts;
 

@@ -21,8 +21,8 @@ import kvproto.kvrpcpb.MvccGetByStartTsRequest;
 import kvproto.kvrpcpb.MvccGetByStartTsResponse;
 import org.jspecify.annotations.Nullable;
 
-/// The first key of a Region that a transaction has locked or written, with all that is kept of it.
-/// Reads the whole Region if need be.
+/// Handles MvccGetByStartTs: returns the first key of a Region that a transaction locked or wrote,
+/// with its lock and versions. May scan the whole Region.
 final class MvccGetByStartTs
     implements Operation<MvccGetByStartTsRequest, MvccGetByStartTsResponse> {
   private final ReadParts parts;

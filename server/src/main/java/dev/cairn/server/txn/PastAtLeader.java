@@ -7,12 +7,13 @@ import java.util.function.Function;
 import kvproto.errorpb.Error;
 import kvproto.kvrpcpb.Context;
 
-/// A read of the past (`stale_read`). If the moment is not over yet, the leader serves it like any
-/// other read, as TiKV's does; clients do not expect to be sent away there.
+/// Retries a stale read as a leader read if its timestamp is above the safe ts. TiKV does the same,
+/// and clients do not expect DataIsNotReady from a leader. If the retry fails too, the first error
+/// is returned.
 ///
-/// @param read what reads
-/// @param in the same request in another context
-/// @param refusal the region error of an answer, the default if it has none
+/// @param read the wrapped handler
+/// @param in copies a request with another context
+/// @param refusal returns a response's Region error, or the default instance if it has none
 record PastAtLeader<Q, R>(
     Operation<Q, R> read, BiFunction<Q, Context, Q> in, Function<R, Error> refusal)
     implements Operation<Q, R> {

@@ -28,24 +28,19 @@ import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.WriteConflict;
 import org.jspecify.annotations.Nullable;
 
-/// What all requests that read versions work with.
+/// The dependencies and common steps of the transactional read handlers.
 ///
-/// @param reading runs those of more than one key
-/// @param memory the store's
-/// @param newest the store's
-/// @param rules what may be asked for
-/// @param guard refuses timestamps ahead of PD
+/// @param guard rejects timestamps ahead of PD
 record ReadParts(
     Reading reading, MemoryLocks memory, NewestRecords newest, TxnRules rules, MaxTsGuard guard) {
   private static final byte[] NO_PRIMARY = {};
 
-  /// Reads at the leader, if nothing else is said, and answers with an error if a record cannot be
-  /// read.
+  /// A read that targets the leader by default and turns a corrupt record into a key error.
   interface Reader<R> extends Reading.Reader<R> {
-    /// Reads; what it finds is to be added to `hold` as it is found.
+    /// Performs the read, adding results to `hold` as they are found.
     R find(RegionView view, Hold hold);
 
-    /// The answer that says no more than `error`.
+    /// Builds a response that carries only `error`.
     R failed(KeyError error);
 
     @Override
@@ -88,7 +83,8 @@ record ReadParts(
     return context.getStaleRead() ? 0 : timestamp;
   }
 
-  /// Whom to ask for what is in `ranges` as of `timestamp`: any replica, if the client says so.
+  /// Targets the replicas that may serve `ranges` at `timestamp`: the leader, or any replica for a
+  /// stale read or replica read.
   static RegionContext address(Context context, long timestamp, List<KeyRange> ranges) {
     if (context.getStaleRead()) {
       return Checks.address(context, new ReadFrom.Past(timestamp)).at(timestamp);
@@ -96,30 +92,30 @@ record ReadParts(
     if (!context.getReplicaRead()) {
       return Checks.addressOfLeader(context).at(timestamp);
     }
-    // Who ignores locks need not hear of them.
+    // A read at isolation level RC ignores locks, so the leader need not check its ranges.
     boolean mindsLocks = context.getIsolationLevel() != IsolationLevel.RC;
     var intent = new ReadIntent(timestamp, mindsLocks ? ranges : List.of());
     return Checks.address(context, new ReadFrom.AnyReplica(intent)).at(timestamp);
   }
 
-  /// The range of one key.
+  /// The range that contains only `key`.
   static KeyRange only(Key key) {
     return new KeyRange(key, key.next());
   }
 
-  /// What a client is told whose key has a record that cannot be read.
+  /// The key error for a record that cannot be decoded.
   static KeyError unreadable(RecordException unreadable) {
     return KeyErrors.abort(String.valueOf(unreadable.getMessage()));
   }
 
-  /// The moment that a request reads. What was past when a replica was told so cannot change any
-  /// more, whatever is locked there: see [ReadFrom.Past].
+  /// The read options of a request. A stale read ignores locks, because data below the safe ts can
+  /// no longer change; see [ReadFrom.Past].
   static ReadAt at(Context context, long timestamp) {
     return at(context, timestamp, false);
   }
 
-  /// The same for who wants to know when a value was committed, which no lock tells: those of
-  /// committed transactions are in the way until they are resolved.
+  /// With `needsCommitTs`, locks of committed transactions also block the read until they are
+  /// resolved, because a lock does not carry the commit ts.
   static ReadAt at(Context context, long timestamp, boolean needsCommitTs) {
     var isolation =
         switch (context.getIsolationLevel()) {
@@ -135,7 +131,7 @@ record ReadParts(
         needsCommitTs ? Set.of() : new HashSet<>(context.getCommittedLocksList()));
   }
 
-  /// Why a client cannot have what was found, or null.
+  /// The key error for a read result, or null.
   static @Nullable KeyError error(Key key, Found found, ReadAt at) {
     return switch (found) {
       case Found.Locked(var lock) -> KeyErrors.locked(key, lock);

@@ -20,11 +20,10 @@ import kvproto.import_sstpb.SSTMeta;
 import kvproto.kvrpcpb.Context;
 import org.jspecify.annotations.Nullable;
 
-/// Versions that the loader has sorted: one of RocksDB's files, in pieces, with keys as TiKV's
-/// engine has them. It is kept on the side until it is whole, for only then can it be checked and
-/// read.
+/// The import format for an uploaded SST file of MVCC data with TiKV's key layout. The chunks go
+/// into a temporary file, because the SST can be verified and read only once it is complete.
 final class SortedVersions implements PairKind<ByteString> {
-  /// Before each key that belongs to clients.
+  /// TiKV's prefix of data keys.
   private static final byte DATA = 'z';
 
   private final TxnRules rules;
@@ -34,7 +33,7 @@ final class SortedVersions implements PairKind<ByteString> {
   private final CRC32 checksum = new CRC32();
   private long length;
 
-  /// @param meta what the file will have been when it is whole
+  /// @param meta describes the complete file
   SortedVersions(TxnRules rules, SSTMeta meta, BulkLoad.Scratch scratch) throws IOException {
     this.rules = rules;
     this.meta = meta;
@@ -53,7 +52,7 @@ final class SortedVersions implements PairKind<ByteString> {
   @Override
   public @Nullable String refuse(Context context, ByteString piece) {
     return family() == null
-        ? "files go into the column families default and write, not into " + meta.getCfName()
+        ? "an SST file must be for the column family default or write, not " + meta.getCfName()
         : rules.refuse("upload", context);
   }
 
@@ -72,7 +71,7 @@ final class SortedVersions implements PairKind<ByteString> {
     var family = family();
     boolean isWhole = length == meta.getLength() && (int) checksum.getValue() == meta.getCrc32();
     if (family == null || !isWhole) {
-      return "%d bytes with CRC-32 %08x have come of a file that has %d with %08x"
+      return "incomplete or corrupt SST file: received %d bytes with CRC-32 %08x, expected %d bytes with %08x"
           .formatted(length, checksum.getValue(), meta.getLength(), meta.getCrc32());
     }
     try (var pairs = SortedPairs.open(scratch.path())) {
@@ -91,12 +90,12 @@ final class SortedVersions implements PairKind<ByteString> {
       throws IOException {
     byte[] inFile = pairs.key();
     if (inFile.length == 0 || inFile[0] != DATA) {
-      return "a key does not begin with 'z', as those of clients do in TiKV's files";
+      return "a key in the SST file does not begin with 'z', TiKV's data prefix";
     }
     byte[] version = Arrays.copyOfRange(inFile, 1, inFile.length);
     byte[] value = pairs.value();
     var key = StoredKeys.key(version);
-    // Throws if it is none, as a raw one.
+    // Throws if the key is not an encoded transactional key, such as a raw key.
     byte[] _ = StoredKeys.clientKey(key);
     if (family == ColumnFamily.WRITE) {
       var _ = CommitRecord.decode(version, value);

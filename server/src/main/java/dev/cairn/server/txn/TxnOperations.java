@@ -66,7 +66,7 @@ import kvproto.kvrpcpb.ScanResponse;
 import kvproto.kvrpcpb.TxnHeartBeatRequest;
 import kvproto.kvrpcpb.TxnHeartBeatResponse;
 
-/// All requests of transactions that a store serves.
+/// The handlers of all transactional requests.
 public record TxnOperations(
     Operation<GetRequest, GetResponse> get,
     Operation<BatchGetRequest, BatchGetResponse> batchGet,
@@ -92,16 +92,16 @@ public record TxnOperations(
     Operation<FlashbackToVersionRequest, FlashbackToVersionResponse> flashback,
     Operation<BroadcastTxnStatusRequest, BroadcastTxnStatusResponse> broadcastStatus) {
 
-  /// What transactions need beside the Regions.
+  /// What the handlers need besides the Regions.
   ///
-  /// @param transactions carries out what writes
-  /// @param memory the locks that it keeps
-  /// @param pool looks for locks in whole Regions
+  /// @param transactions runs write commands
+  /// @param memory the scheduler's in-memory locks
+  /// @param pool runs commands that scan a whole Region for locks
   /// @param maxTsLimit bounds the timestamps of requests
   public record Parts(
       Transactions transactions, MemoryLocks memory, Loops.Pool pool, MaxTsLimit maxTsLimit) {}
 
-  /// All of them by `rules`, over the Regions of `reading`, which also bounds the memory of writes.
+  /// Creates the handlers. Writes share the Regions and the memory quota of `reading`.
   public static TxnOperations over(Reading reading, Parts parts, TxnRules rules) {
     var guard = new MaxTsGuard(parts.maxTsLimit(), reading.admission(), parts.pool());
     var read = new ReadParts(reading, parts.memory(), parts.transactions().newest(), rules, guard);

@@ -14,27 +14,26 @@ import kvproto.kvrpcpb.APIVersion;
 import kvproto.kvrpcpb.Context;
 import org.jspecify.annotations.Nullable;
 
-/// Which requests of transactions a store of one API version takes. Refusals are texts; null means
-/// that all is well.
+/// Validates transactional requests for the store's API version. Validators return an error
+/// message, or null if the request is valid.
 ///
-/// | store | requests of V1 | requests of V2 |
+/// | store | V1 requests | V2 requests |
 /// |---|---|---|
 /// | V1 | any keys | none |
 /// | V1TTL | none | none |
 /// | V2 | TiDB's keys: `m` or `t`, any | `x`, keyspace(3), any |
 ///
-/// In V2 a range lies within one keyspace, or one of TiDB's two letters; without an upper bound it
-/// goes up to the end of that.
+/// In V2 a range must lie within one keyspace or one of TiDB's two prefixes. Without an upper bound
+/// it extends to the end of that.
 ///
 /// Thread-safe.
 ///
-/// @param format the API version
-/// @param keyBytesMax the longest key that is written, as the client writes it
-/// @param answerBytesMax the largest answer to a read of many pairs
+/// @param keyBytesMax the longest key that can be written, before encoding
+/// @param answerBytesMax the largest response to a multi-key read
 public record TxnRules(RawFormat format, int keyBytesMax, long answerBytesMax) {
   private static final int GROUP_BYTES = 8;
 
-  /// Whether requests of that version are taken at all.
+  /// Checks the request's API version.
   @Nullable String refuse(String command, Context context) {
     boolean isFirst = context.getApiVersionValue() == APIVersion.V1_VALUE;
     boolean isSecond = context.getApiVersionValue() == APIVersion.V2_VALUE;
@@ -47,14 +46,14 @@ public record TxnRules(RawFormat format, int keyBytesMax, long answerBytesMax) {
     return isTaken ? null : ApiVersions.mismatch(command, format, context);
   }
 
-  /// Whether keys, as they are kept, may be read.
+  /// Checks the encoded keys of a read.
   @Nullable String refuseReads(String command, Context context, Collection<Key> keys) {
     String wrong = refuse(command, context);
     if (wrong != null || format != RawFormat.V2) {
       return wrong;
     }
     for (Key key : keys) {
-      // The first group holds the first bytes as they are.
+      // The encoding leaves the first eight bytes unchanged.
       if (length(key) < prefixBytes(context) || !isMode(context, key.bytes()[0])) {
         return refuseKey(command, context, StoredKeys.clientKey(key));
       }
@@ -62,7 +61,7 @@ public record TxnRules(RawFormat format, int keyBytesMax, long answerBytesMax) {
     return null;
   }
 
-  /// Whether keys, as they are kept, may be written.
+  /// Checks the encoded keys of a write.
   @Nullable String refuseWrites(String command, Context context, Collection<Key> keys) {
     String wrong = refuseReads(command, context, keys);
     for (Key key : keys) {
@@ -73,7 +72,7 @@ public record TxnRules(RawFormat format, int keyBytesMax, long answerBytesMax) {
     return wrong;
   }
 
-  /// Whether a range from `low` to `high`, as clients write them, may be asked for.
+  /// Checks a range of unencoded keys.
   @Nullable String refuseRange(String command, Context context, ByteString low, ByteString high) {
     String wrong = refuse(command, context);
     if (wrong != null || format != RawFormat.V2) {
@@ -92,7 +91,7 @@ public record TxnRules(RawFormat format, int keyBytesMax, long answerBytesMax) {
             + "'";
   }
 
-  /// The range of a scan as it is kept, once [#refuseRange] has let it pass.
+  /// Encodes a range that has passed [#refuseRange].
   ScanRange range(Context context, ByteString low, ByteString high, boolean reverse) {
     Key from = low.isEmpty() ? Key.EMPTY : Wire.stored(low);
     Key to;
@@ -116,16 +115,16 @@ public record TxnRules(RawFormat format, int keyBytesMax, long answerBytesMax) {
 
   private static String refuseKey(String command, Context context, byte[] key) {
     return command
-        + " to a store of API V2 takes keys of "
+        + " in API V2 requires keys that start with "
         + (context.getApiVersion() == APIVersion.V2
-            ? "'x' and three bytes of keyspace"
+            ? "'x' and a three-byte keyspace id"
             : "'m' or 't' from clients of API V1")
         + ", not '"
         + Printable.of(key)
         + "'";
   }
 
-  /// How long a key is as its client writes it.
+  /// The length of a key before encoding.
   private static int length(Key stored) {
     int groups = stored.length() / (GROUP_BYTES + 1);
     int zeros = 0xff - Byte.toUnsignedInt(stored.bytes()[stored.length() - 1]);

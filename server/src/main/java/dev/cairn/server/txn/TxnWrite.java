@@ -15,7 +15,7 @@ import kvproto.errorpb.Error;
 import kvproto.kvrpcpb.Context;
 import org.jspecify.annotations.Nullable;
 
-/// A request that may change locks or versions, of any kind: what it does is in its command.
+/// Handles any transactional write request by running its [Command] on the scheduler.
 final class TxnWrite<Q extends MessageLite, R> implements Operation<Q, R> {
   private final TxnWriting writing;
   private final String name;
@@ -24,17 +24,17 @@ final class TxnWrite<Q extends MessageLite, R> implements Operation<Q, R> {
   private final Function<Error, R> refusal;
   private final @Nullable Everywhere<Q, R> everywhere;
 
-  /// What is done for a request that names no keys: it means all in the Region.
+  /// Handles a request without keys, which applies to the whole Region.
   interface Everywhere<Q, R> {
     /// Reads on the calling thread.
     void run(RegionContext context, Q request, Consumer<TxnOutcome<R>> done);
   }
 
-  /// Requests that `name` names in metrics.
+  /// Creates a handler with the metric name `name`.
   ///
-  /// @param context of a request
-  /// @param command that carries a request out
-  /// @param refusal the answer that says no more than a region error
+  /// @param context extracts the request's context
+  /// @param command builds the request's command
+  /// @param refusal builds a response that carries only a Region error
   TxnWrite(
       TxnWriting writing,
       String name,
@@ -44,7 +44,7 @@ final class TxnWrite<Q extends MessageLite, R> implements Operation<Q, R> {
     this(writing, name, context, command, refusal, null);
   }
 
-  /// The same, for requests that may name no keys.
+  /// Creates a handler for requests that may have no keys.
   TxnWrite(
       TxnWriting writing,
       String name,

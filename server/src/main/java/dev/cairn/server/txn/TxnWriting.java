@@ -6,26 +6,24 @@ import dev.cairn.mvcc.TxnOutcome;
 import dev.cairn.server.admission.Admission;
 import java.util.function.Consumer;
 
-/// Lets requests that write in, as many as the store has room for.
+/// Admits transactional writes within the store's memory quota, and holds what their handlers
+/// share.
 ///
-/// @param transactions carries them out
-/// @param admission how many may be under way
-/// @param rules what may be written
-/// @param pool looks for locks in whole Regions
-/// @param guard refuses timestamps ahead of PD
+/// @param pool runs commands that scan a whole Region for locks
+/// @param guard rejects timestamps ahead of PD
 record TxnWriting(
     Transactions transactions,
     Admission admission,
     TxnRules rules,
     Loops.Pool pool,
     MaxTsGuard guard) {
-  /// A request that has been let in.
+  /// An admitted request.
   interface Work<R> {
-    /// Begins it; `done` is called once.
+    /// Starts the work. `done` must be called exactly once.
     void begin(Consumer<TxnOutcome<R>> done);
   }
 
-  /// Does `work` for a request of `bytes`, if there is room.
+  /// Runs `work` if `bytes` fit into the quota; otherwise completes with ServerIsBusy.
   <R> void enter(long bytes, Work<R> work, Consumer<TxnOutcome<R>> done) {
     if (!admission.tryEnter(bytes)) {
       done.accept(new TxnOutcome.Refused<>(admission.busy()));

@@ -17,16 +17,14 @@ import kvproto.import_sstpb.WriteBatch;
 import kvproto.kvrpcpb.Context;
 import org.jspecify.annotations.Nullable;
 
-/// Versions that are loaded in bulk: each as if a transaction had begun and ended at its commit
-/// timestamp. Nobody looks at locks or at other versions.
-///
-/// @param rules what may be written
+/// The import format for MVCC versions. Each is written as if a transaction had started and
+/// committed at the batch's commit ts. Locks and existing versions are not checked.
 public record VersionKind(TxnRules rules) implements PairKind<WriteBatch> {
   @Override
   public @Nullable String refuse(Context context, WriteBatch batch) {
     var keys = batch.getPairsList().stream().map(pair -> Wire.stored(pair.getKey())).toList();
     return batch.getCommitTs() == 0
-        ? "a bulk load must say when its pairs are committed"
+        ? "an import batch must have a non-zero commit_ts"
         : rules.refuseWrites("write", context, keys);
   }
 
@@ -37,9 +35,7 @@ public record VersionKind(TxnRules rules) implements PairKind<WriteBatch> {
     }
   }
 
-  /// The same from a file that the loader has sorted.
-  ///
-  /// @param meta what the file will have been when it is whole
+  /// Returns the format for the uploaded SST file that `meta` describes.
   public PairKind<ByteString> sorted(SSTMeta meta, BulkLoad.Scratch scratch) throws IOException {
     return new SortedVersions(rules, meta, scratch);
   }

@@ -1,10 +1,10 @@
-/// Requests of transactions: one class for each that reads, and [dev.cairn.server.txn.TxnWrite] for
-/// all that write, which `mvcc` carries out. The classes beside them are what several share.
+/// Handlers of transactional requests: one class per read, and [dev.cairn.server.txn.TxnWrite] for
+/// all writes, which the `mvcc` module executes.
 ///
-/// Nothing here knows how a request arrived. A new request is listed in
-/// [dev.cairn.server.txn.TxnOperations]. Which keys a store of one API version takes is in
-/// [dev.cairn.server.txn.TxnRules] alone; what it refuses, it refuses as an error of the key, in
-/// `abort`. Only leaders answer, whatever a client allows.
+/// Handlers do not know the transport. List a new request in [dev.cairn.server.txn.TxnOperations].
+/// Only [dev.cairn.server.txn.TxnRules] knows which keys each API version accepts; its rejections
+/// are returned as a key error in `abort`. Only the leader serves a request, except for a get,
+/// batch get or scan that asks for a replica read or stale read.
 @NullMarked
 package dev.cairn.server.txn;
 

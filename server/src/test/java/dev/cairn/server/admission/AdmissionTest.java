@@ -63,7 +63,7 @@ final class AdmissionTest {
       assertThat(admission.tryTake(10_000)).isTrue();
       admission.give(10_000);
     }
-    // 100,000 bytes in 100 ms; 900,000 are in front.
+    // 100,000 bytes completed in 100 ms, and 900,000 are in flight.
     assertThat(busy(admission).estimatedWaitMillis()).isEqualTo(900);
     assertThat(busy(admission).backoffMillis()).isEqualTo(900);
     admission.give(900_000);

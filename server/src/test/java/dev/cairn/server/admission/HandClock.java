@@ -2,7 +2,7 @@ package dev.cairn.server.admission;
 
 import dev.cairn.base.env.Clock;
 
-/// A clock that stands still until it is moved. For tests only.
+/// A clock that moves only when the test advances it.
 final class HandClock implements Clock {
   private long nanos = 1;
 

@@ -111,7 +111,7 @@ final class LiveSettingsTest {
   void whereAStoreIsCannotBeChangedHere() {
     for (var key : new String[] {"storage.data-dir", "server.addr", "storage.api-version"}) {
       assertThatThrownBy(() -> settings.change(one(key, "2")))
-          .hasMessageContaining(key + " is set where the store is started");
+          .hasMessageContaining(key + " cannot be changed online");
     }
   }
 
@@ -145,10 +145,10 @@ final class LiveSettingsTest {
 
   @Test
   void malformedFormsAreAnsweredWithWhatIsWrong() {
-    assertThat(post("log.level=warn").text()).startsWith("this is not JSON");
-    assertThat(post("{}").text()).contains("send the settings to change");
+    assertThat(post("log.level=warn").text()).startsWith("the request body is not JSON");
+    assertThat(post("{}").text()).contains("no settings given");
     assertThat(post("[1]").status()).isEqualTo(400);
-    assertThat(post("{\"log\": {\"level\": \"warn\"}}").text()).contains("log must be text");
+    assertThat(post("{\"log\": {\"level\": \"warn\"}}").text()).contains("log must be a string");
     assertThat(post("{\"log.lvel\": \"warn\"}").text()).contains("did you mean 'log.level'?");
   }
 }

@@ -57,7 +57,7 @@ final class ErrorMapperTest {
     assertThat(told.getAllFields()).hasSize(2);
   }
 
-  /// Clients then ask the other peers.
+  /// Clients then try the other peers.
   @Test
   void aLostQuorumIsALeaderThatNobodyKnows() {
     var told = ErrorMapper.regionError(new RegionError.NoQuorum(3, "stores 4 and 5 are silent"));

@@ -27,7 +27,7 @@ final class ExpirySweepTest {
         new Clock() {
           @Override
           public long monotonicNanos() {
-            throw new UnsupportedOperationException("pairs end by the clock on the wall");
+            throw new UnsupportedOperationException("expiry must use wall time");
           }
 
           @Override
@@ -45,7 +45,7 @@ final class ExpirySweepTest {
     return new SweptRegion(KeyRange.ALL, format);
   }
 
-  /// Lets rounds begin and rest until one is over; answers how often it rested.
+  /// Runs one whole round and returns how often it paused.
   private int round() {
     assertThat(loop.letTimePass()).isEqualTo(INTERVAL);
     int rests = 0;

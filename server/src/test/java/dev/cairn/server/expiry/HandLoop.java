@@ -4,14 +4,13 @@ import dev.cairn.base.env.Loop;
 import java.time.Duration;
 import java.util.ArrayDeque;
 
-/// A loop that a test turns by hand. One task at most waits for time to pass.
+/// A loop that the test drives. It holds at most one scheduled task.
 final class HandLoop implements Loop {
   private final ArrayDeque<Runnable> ready = new ArrayDeque<>();
   private final ArrayDeque<Runnable> later = new ArrayDeque<>();
   private Duration delay = Duration.ZERO;
 
-  /// Runs what waits for time to pass, then everything that comes of it but what waits again.
-  /// Answers how long it had waited.
+  /// Runs the scheduled task and all immediate tasks that follow from it. Returns the task's delay.
   Duration letTimePass() {
     var waited = delay;
     ready.add(later.remove());
@@ -21,7 +20,7 @@ final class HandLoop implements Loop {
     return waited;
   }
 
-  /// How long the task that waits has to.
+  /// The delay of the scheduled task.
   Duration delay() {
     return delay;
   }
@@ -38,7 +37,7 @@ final class HandLoop implements Loop {
   @Override
   public Timer schedule(Duration wait, Runnable task) {
     if (isWaiting()) {
-      throw new IllegalStateException("two tasks wait for time to pass");
+      throw new IllegalStateException("a task is already scheduled");
     }
     delay = wait;
     later.add(task);

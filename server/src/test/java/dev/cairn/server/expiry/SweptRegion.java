@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A Region in memory that deletes what it is told to, at once.
+/// An in-memory Region that applies deletions immediately.
 final class SweptRegion implements RegionView, ReplicatedKv, AutoCloseable {
   private final Engine engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.UNWALLED);
   private final Region region;
@@ -104,7 +104,7 @@ final class SweptRegion implements RegionView, ReplicatedKv, AutoCloseable {
 
   @Override
   public void read(RegionContext context, Consumer<ReadOutcome> ready) {
-    throw new UnsupportedOperationException("a sweep asks nobody");
+    throw new UnsupportedOperationException("the TTL checker must not read through Raft");
   }
 
   @Override

@@ -42,7 +42,7 @@ final class BatchCommandsTest {
     store.close();
   }
 
-  /// What comes back, message by message.
+  /// Collects the response messages.
   private static final class Answers implements StreamObserver<BatchCommandsResponse> {
     private final BlockingQueue<BatchCommandsResponse> messages = new LinkedBlockingQueue<>();
     private final BlockingQueue<Status> ends = new LinkedBlockingQueue<>();

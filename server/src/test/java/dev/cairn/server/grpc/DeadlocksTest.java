@@ -41,8 +41,8 @@ final class DeadlocksTest {
     two.detectorAddress = store.front.address().toString();
   }
 
-  /// Asks as clients do, again each time that patience is lost, until it has the lock or hears of a
-  /// deadlock; that is empty in the first case.
+  /// Retries after each lock wait timeout, as clients do. Returns the deadlock, or an empty one if
+  /// the lock was acquired.
   private Deadlock lock(ServedStore store, long startTs, String key) {
     var request =
         PessimisticLockRequest.newBuilder()
@@ -77,7 +77,8 @@ final class DeadlocksTest {
                 .build());
   }
 
-  /// 10 has `k` on the first store, 20 has `l` on the second, and both want the other's.
+  /// Transaction 10 holds `k` on the first store, 20 holds `l` on the second, and each requests the
+  /// other's key.
   private void assertOneGivesUp() {
     lock(one, 10, "k");
     lock(two, 20, "l");

@@ -94,8 +94,7 @@ final class GrpcFrontTest {
         .isFalse();
   }
 
-  /// gRPC's own client refuses to ping more often than every ten seconds, so this one speaks HTTP/2
-  /// by hand.
+  /// gRPC's own client pings at most every ten seconds, so this test writes HTTP/2 frames directly.
   @Test
   void pingsEverySecondWithoutCallsAreAllowed() throws IOException, InterruptedException {
     var address = store.front.address();

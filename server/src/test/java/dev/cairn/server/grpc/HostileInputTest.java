@@ -26,9 +26,9 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Every raw method with requests whose fields are empty, huge, negative, of unknown values, and
-/// contradict each other, drawn from a seed. The answer is an answer, or INVALID_ARGUMENT for
-/// another cluster; never an exception inside the store.
+/// Calls every raw method with seeded random requests whose fields are empty, huge, negative,
+/// unknown or contradictory. Each must get a response, or INVALID_ARGUMENT for another cluster, and
+/// never cause an exception in the store.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class HostileInputTest {
   private static final int REQUESTS_PER_METHOD = 150;

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Pairs are loaded in bulk.
+/// Tests the ImportSST service.
 final class ImportTest {
   private static final Context CONTEXT = ServedStore.context();
   private static final SSTMeta FILE =
@@ -68,7 +68,7 @@ final class ImportTest {
     store.close();
   }
 
-  /// What a stream is answered with.
+  /// Completes with the response of a stream.
   private static final class Last<R> extends CompletableFuture<R> implements StreamObserver<R> {
     @Override
     public void onNext(R value) {
@@ -128,7 +128,7 @@ final class ImportTest {
     assertThat(client.texts(client.scan("c", 30)))
         .containsExactly("c=new", "d=" + large, "e=" + large);
     assertThat(client.texts(client.scan("c", 19))).containsExactly("c=old", "f=old");
-    assertThat(calls.multiIngest(ingest).getError().getMessage()).contains("write it again");
+    assertThat(calls.multiIngest(ingest).getError().getMessage()).contains("upload it again");
   }
 
   @Test
@@ -153,7 +153,7 @@ final class ImportTest {
     assertThat(write(batch(7, pair("c", "1"))).getMetasCount()).isEqualTo(1);
   }
 
-  /// A sorted file as TiKV's tools make it.
+  /// Builds an SST file as TiKV's tools do.
   private byte[] sorted(byte[] key, byte[] value) throws IOException {
     var file = directory.resolve("sorted");
     byte[] stored = new byte[key.length + 1];
@@ -212,14 +212,14 @@ final class ImportTest {
     byte[] file = sorted(VERSION, new byte[] {4});
     assertThatThrownBy(() -> upload(meta("default", file).toBuilder().setCrc32(7).build(), file))
         .hasMessageContaining("INVALID_ARGUMENT")
-        .hasMessageContaining("of a file that has " + file.length + " with 00000007");
+        .hasMessageContaining("expected " + file.length + " bytes with 00000007");
     assertThatThrownBy(() -> upload(meta("lock", file), file))
-        .hasMessageContaining("not into lock");
+        .hasMessageContaining("default or write, not lock");
     assertThatThrownBy(() -> upload(meta("write", file), file))
         .hasMessageContaining("INVALID_ARGUMENT");
     byte[] raw = sorted("a raw key".getBytes(UTF_8), new byte[] {4});
     assertThatThrownBy(() -> upload(meta("default", raw), raw))
-        .hasMessageContaining("is not one of a transaction");
+        .hasMessageContaining("is not in the transactional encoding");
     byte[] noise = new byte[1_000];
     assertThatThrownBy(() -> upload(meta("default", noise), noise))
         .hasMessageContaining("INVALID_ARGUMENT");

@@ -3,7 +3,7 @@ package dev.cairn.server.grpc;
 import dev.cairn.base.env.Clock;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// A clock on the wall that shows what the test sets; monotonic time is the real one's.
+/// A clock whose wall time the test sets. Monotonic time is real.
 final class MovedClock implements Clock {
   private final Clock real;
   private final AtomicLong wallMillis = new AtomicLong(1_700_000_000_000L);

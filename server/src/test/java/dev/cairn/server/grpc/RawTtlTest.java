@@ -29,7 +29,7 @@ import kvproto.tikvpb.TikvGrpc;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// A store of API V1 with TTL.
+/// Tests raw requests on API V1 with TTL.
 final class RawTtlTest {
   private final ServedStore store = new ServedStore(RawFormat.V1TTL);
   private final TikvGrpc.TikvBlockingStub client = store.client();

@@ -28,7 +28,7 @@ import kvproto.tikvpb.TikvGrpc;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// A store of API V2.
+/// Tests raw requests on API V2.
 final class RawV2Test {
   private static final Context CONTEXT =
       ServedStore.contextBuilder().setApiVersion(APIVersion.V2).build();
@@ -42,7 +42,7 @@ final class RawV2Test {
     store.close();
   }
 
-  /// A key of a keyspace.
+  /// Prefixes `key` with its mode and keyspace.
   private static ByteString key(int keyspace, String key) {
     return ByteString.copyFrom(new byte[] {'r', 0, 0, (byte) keyspace})
         .concat(ServedStore.bytes(key));

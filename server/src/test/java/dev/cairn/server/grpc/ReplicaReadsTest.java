@@ -21,8 +21,7 @@ import kvproto.tikvpb.TikvGrpc;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Transactions whose clients let any replica answer, and those who want the newest of several
-/// keys.
+/// Tests replica reads, stale reads, and multi-key reads of the latest versions.
 final class ReplicaReadsTest {
   private static final Context NEAR = ServedStore.contextBuilder().setReplicaRead(true).build();
   private static final Context STALE = ServedStore.contextBuilder().setStaleRead(true).build();
@@ -126,7 +125,7 @@ final class ReplicaReadsTest {
     assertThat(stale.texts(stale.scan("c", 16))).containsExactly("k=v");
   }
 
-  /// A client that asks again for the locked keys only would mix two states.
+  /// A client that retried only the locked keys would mix two states.
   @Test
   void theNewestOfSeveralKeysIsOneStateOrAnError() {
     client.put(10, "v", "c", "d");

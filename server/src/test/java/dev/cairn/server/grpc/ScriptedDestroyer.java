@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Destroys nothing, answers what a test wants, and remembers what it was asked. For tests only.
+/// A stub that records its requests and returns what the test sets.
 final class ScriptedDestroyer implements RangeDestroyer {
   final List<KeyRange> asked = new ArrayList<>();
   volatile @Nullable RegionError error;

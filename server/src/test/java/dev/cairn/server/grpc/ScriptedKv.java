@@ -37,8 +37,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// One Region `[b, y)` in memory, served at once, unless the test says otherwise: with
-/// [#refuseWith] it refuses everything, with [#holdWrites] writes wait for [#releaseOne].
+/// One in-memory Region `[b, y)` that serves requests immediately. After [#refuseWith] it rejects
+/// everything; after [#holdWrites], writes wait for [#releaseOne].
 final class ScriptedKv implements ReplicatedKv {
   static final long STORE = 1;
   static final long ENTRY_BYTES_MAX = 8 << 20;
@@ -83,7 +83,7 @@ final class ScriptedKv implements ReplicatedKv {
     bug = thrown;
   }
 
-  /// Up to when the past is over.
+  /// Sets the safe ts for stale reads.
   void pastIsOverUpTo(long timestamp) {
     past = timestamp;
   }
@@ -92,7 +92,7 @@ final class ScriptedKv implements ReplicatedKv {
     holding = hold;
   }
 
-  /// Lets the write that has waited longest happen; false if none waits.
+  /// Applies the oldest held write. Returns false if there is none.
   boolean releaseOne() {
     Runnable next;
     synchronized (held) {
@@ -104,7 +104,7 @@ final class ScriptedKv implements ReplicatedKv {
     return next != null;
   }
 
-  /// Lets the write that has waited shortest happen.
+  /// Applies the newest held write.
   void releaseLast() {
     Runnable last;
     synchronized (held) {
@@ -121,17 +121,17 @@ final class ScriptedKv implements ReplicatedKv {
     }
   }
 
-  /// What was read, and how many bytes of it were found.
+  /// The recorded reads, each with the number of bytes found.
   List<String> counted() {
     return counted;
   }
 
-  /// What is kept under that key.
+  /// The value stored under `key`.
   byte @Nullable [] stored(Key key) {
     return engine.get(ColumnFamily.DEFAULT, key.bytes());
   }
 
-  /// Whom the last request was for.
+  /// The context of the last request.
   RegionContext lastAsked() {
     return Objects.requireNonNull(lastAsked, "nobody has asked");
   }

@@ -7,7 +7,7 @@ import dev.cairn.store.peer.SplitOutcome;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Divides nothing, answers what a test wants, and remembers what it was asked. For tests only.
+/// A stub that records its requests and returns what the test sets.
 final class ScriptedSplitting implements Splitting {
   volatile List<Key> asked = List.of();
   volatile SplitOutcome outcome = new SplitOutcome.Done(List.of(ScriptedKv.REGION));

@@ -53,7 +53,7 @@ import kvproto.tikvpb.BatchRaftMessage;
 import kvproto.tikvpb.TikvGrpc;
 import org.jspecify.annotations.Nullable;
 
-/// The real port and the real services over a [ScriptedKv], and a client of them.
+/// The real gRPC server and services over a [ScriptedKv], with a client.
 final class ServedStore implements AutoCloseable {
   static final long CLUSTER = 77;
   static final long IN_FLIGHT_BYTES_MAX = 64 << 20;
@@ -78,20 +78,20 @@ final class ServedStore implements AutoCloseable {
   final ManagedChannel channel;
   final MemoryLocks memoryLocks = new MemoryLocks();
 
-  /// What PD would say.
+  /// The timestamp that PD returns.
   volatile long timestamp = 1;
 
-  /// Up to when it can be read without asking anybody.
+  /// The store's safe ts for stale reads.
   volatile long safeTimestamp;
 
-  /// The term in which this store looks for deadlocks, 0 if it does not.
+  /// The term in which this store is the deadlock detector; 0 if it is not.
   volatile long detectorTerm;
 
   volatile boolean hasRoom = true;
   volatile int slowScore = 1;
   final InFlightRequests inFlight = new InFlightRequests();
 
-  /// Where it believes the detector to be.
+  /// The detector's address as this store knows it.
   volatile String detectorAddress = "";
 
   private @Nullable Path imports;
@@ -191,7 +191,7 @@ final class ServedStore implements AutoCloseable {
     return TikvGrpc.newBlockingStub(channel);
   }
 
-  /// As a client that knows everything would set it.
+  /// A context with the correct Region, epoch and peer.
   static Context context() {
     return contextBuilder().build();
   }
@@ -203,8 +203,8 @@ final class ServedStore implements AutoCloseable {
         .setPeer(RegionCodec.toProto(ScriptedKv.LEADER));
   }
 
-  /// Waits until requests and answers hold no memory any more: they give it back after the client
-  /// has its answer. A leak fails here.
+  /// Waits until requests and responses have released all memory, which happens after the client
+  /// has its response. A leak fails here.
   void awaitNothingHeld() {
     await()
         .atMost(Duration.ofSeconds(30))

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Clients that ask for much and read nothing, and reads that find more than there is memory for.
+/// Tests clients that do not read their responses, and reads whose results exceed the memory quota.
 final class SlowReadersTest {
   private static final int VALUE_BYTES = 4 << 20;
   private static final int FIT = (int) (ServedStore.OUTGOING_BYTES_MAX / VALUE_BYTES) - 1;
@@ -53,7 +53,7 @@ final class SlowReadersTest {
     return RawGetRequest.newBuilder().setContext(ServedStore.context()).setKey(KEY).build();
   }
 
-  /// A call whose answer is not read until it is asked for.
+  /// A call that does not read its response until the test requests it.
   private static final class Unread<Q, R> implements ClientResponseObserver<Q, R> {
     private final ConcurrentLinkedQueue<R> answers = new ConcurrentLinkedQueue<>();
     private ClientCallStreamObserver<Q> call;
@@ -155,7 +155,7 @@ final class SlowReadersTest {
             .build();
     var refused = store.client().rawScan(scan).getRegionError();
     assertThat(refused.hasRaftEntryTooLarge()).isTrue();
-    assertThat(refused.getMessage()).contains("ask for less at once");
+    assertThat(refused.getMessage()).contains("request less data at a time");
   }
 
   @Test

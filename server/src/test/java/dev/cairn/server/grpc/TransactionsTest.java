@@ -203,7 +203,7 @@ final class TransactionsTest {
     assertThat(refused.getFlashbackInProgress().getFlashbackStartTs()).isEqualTo(30);
   }
 
-  /// The official client for Java writes so when a lock has no time to live.
+  /// client-java sends this for a lock without a TTL.
   @Test
   void aTimestampThatNeverComesKeepsNobodyFromCommitting() {
     client.prewrite(10, "v", "c");
@@ -277,7 +277,7 @@ final class TransactionsTest {
     assertThat(calls.kvDeleteRange(delete.build()).getError()).isEmpty();
     assertThat(client.texts(client.scan("c", 30).setKeyOnly(true))).containsExactly("c=", "e=");
     assertThat(calls.kvDeleteRange(delete.setStartKey(bytes("f")).build()).getError())
-        .contains("lies behind");
+        .contains("is greater than the end key");
   }
 
   @Test

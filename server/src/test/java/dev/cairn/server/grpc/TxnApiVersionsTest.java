@@ -8,7 +8,7 @@ import kvproto.kvrpcpb.LockInfo;
 import kvproto.kvrpcpb.ScanLockRequest;
 import org.junit.jupiter.api.Test;
 
-/// Which keys of transactions stores of each API version take.
+/// Tests which transactional keys each API version accepts.
 final class TxnApiVersionsTest {
   private static TxnClient client(ServedStore store, APIVersion version) {
     var context = ServedStore.contextBuilder().setApiVersion(version).build();
@@ -45,11 +45,11 @@ final class TxnApiVersionsTest {
       client.put(10, "v", "x\0\0\0k", "x\0\0\0l", "x\0\0\1k");
       assertThat(client.texts(client.scan("x\0\0\0", 20)))
           .containsExactly("x\0\0\0k=v", "x\0\0\0l=v");
-      assertThat(client.get("r\0\0\0k", 20).getError().getAbort()).contains("'x' and three bytes");
-      assertThat(client.get("x\0\0", 20).getError().getAbort()).contains("'x' and three bytes");
+      assertThat(client.get("r\0\0\0k", 20).getError().getAbort()).contains("'x' and a three-byte");
+      assertThat(client.get("x\0\0", 20).getError().getAbort()).contains("'x' and a three-byte");
       var across = client.scan("x\0\0\0", 20).setEndKey(TxnClient.bytes("x\0\0\2"));
       assertThat(client.calls().kvScan(across.build()).getError().getAbort())
-          .contains("'x' and three bytes");
+          .contains("'x' and a three-byte");
     }
   }
 

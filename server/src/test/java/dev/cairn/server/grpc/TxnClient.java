@@ -15,9 +15,7 @@ import kvproto.kvrpcpb.PrewriteResponse;
 import kvproto.kvrpcpb.ScanRequest;
 import kvproto.tikvpb.TikvGrpc;
 
-/// Speaks to a store of transactions, one request at a time.
-///
-/// @param context of all requests
+/// Sends single transactional requests to a store, all with the same context.
 record TxnClient(TikvGrpc.TikvBlockingStub calls, Context context) {
   private static final long TTL_MILLIS = 3_000;
 
@@ -25,7 +23,7 @@ record TxnClient(TikvGrpc.TikvBlockingStub calls, Context context) {
     return ServedStore.bytes(text);
   }
 
-  /// Puts locks; the first key decides.
+  /// Prewrites the keys, with the first as primary.
   PrewriteResponse prewrite(long startTs, String value, String... keys) {
     return calls.kvPrewrite(prewriteRequest(startTs, value, keys).build());
   }
@@ -58,7 +56,7 @@ record TxnClient(TikvGrpc.TikvBlockingStub calls, Context context) {
             .build());
   }
 
-  /// Both phases.
+  /// Prewrites and commits.
   void put(long startTs, String value, String... keys) {
     var locked = prewrite(startTs, value, keys);
     var done = commit(startTs, startTs + 1, keys);

@@ -56,6 +56,6 @@ final class CatchingUpTest {
     assertThat(isReady(4, 0, 4)).isFalse();
     now = now.plusMillis(1);
     assertThat(isReady(4, 0, 4)).isTrue();
-    assertThat(isReady(4, 0, 4)).as("what is true now").isFalse();
+    assertThat(isReady(4, 0, 4)).as("the real state after the one pass").isFalse();
   }
 }

@@ -24,7 +24,7 @@ import kvproto.tracepb.RemoteParentSpan;
 import kvproto.tracepb.TraceContext;
 import org.junit.jupiter.api.Test;
 
-/// Which requests a collector is told of, and what.
+/// Tests which requests are exported, and with which spans.
 final class TraceTest {
   private static final long MILLI = 1_000_000;
   private static final String TRACE = "0af7651916cd43dd8448eb211c80319c";
