@@ -17,11 +17,11 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Finds Regions that are small and have a neighbour to become a part of.
+/// Finds small Regions and creates operators that merge them into an adjacent Region.
 ///
-/// Both must be well: led, with as many voters as wanted, none of them down or pending, on stores
-/// that stay; neither may have been divided lately; the smaller neighbour is preferred. The
-/// source's peers first move to where the target's are, one after the other.
+/// Both Regions must have a leader and the configured voters, none of them down, pending or on a
+/// leaving store, and neither may have split recently. The smaller neighbour is preferred. The
+/// source's peers first move to the target's stores, one at a time.
 ///
 /// Not thread-safe.
 public final class MergeChecker {
@@ -33,22 +33,22 @@ public final class MergeChecker {
   private final long startedNanos;
   private final Map<Long, Long> divided = new HashMap<>();
 
-  /// What PD sees of Regions beside each other.
+  /// Looks up adjacent Regions.
   public interface Neighbours {
-    /// The Region before that one, or null.
+    /// The left neighbour, or null.
     @Nullable RegionInfo before(RegionInfo region);
 
-    /// The Region behind that one, or null.
+    /// The right neighbour, or null.
     @Nullable RegionInfo behind(RegionInfo region);
   }
 
-  /// Two operators that belong together.
+  /// The two operators of one merge.
   ///
-  /// @param source makes it a part of the target
-  /// @param target keeps the target as it is meanwhile
+  /// @param source merges the source Region into the target
+  /// @param target keeps other operators off the target Region meanwhile
   public record Pair(Operator source, Operator target) {}
 
-  /// Decides by the stores on `board`; new peers take their ids from `ids`.
+  /// Creates a checker that allocates the ids of new peers from `ids`.
   public MergeChecker(
       StoreBoard board,
       Placement placement,
@@ -63,7 +63,7 @@ public final class MergeChecker {
     this.startedNanos = clock.monotonicNanos();
   }
 
-  /// The Region has come out of a split.
+  /// Records a split, which exempts the Region from merging for `split-merge-interval`.
   public void divided(long region) {
     long now = clock.monotonicNanos();
     divided.values().removeIf(at -> isOver(at, now));
@@ -79,7 +79,7 @@ public final class MergeChecker {
     return since != null && !isOver(since, now);
   }
 
-  /// How `region` becomes a part of one beside it, if it shall.
+  /// The operators that merge `region` into a neighbour, if it should be merged.
   public Optional<Pair> check(RegionInfo region, Neighbours neighbours) {
     long now = clock.monotonicNanos();
     if (!isOver(startedNanos, now) || !isSmall(region) || !isFit(region, now)) {
@@ -98,7 +98,7 @@ public final class MergeChecker {
         .isSmall(region.traffic().approximateSize(), region.traffic().approximateKeys());
   }
 
-  /// A size of 0 is not known: that of an empty Region is reported as 1.
+  /// A size of 0 means unknown: an empty Region reports 1.
   private boolean isFit(RegionInfo region, long now) {
     return region.traffic().approximateSize() > 0
         && region.leader() != null
@@ -127,8 +127,8 @@ public final class MergeChecker {
         : null;
   }
 
-  /// A decodable bound may be a guard ([RegionBounds]): it goes only if the merged Region has
-  /// decodable bounds too.
+  /// A decodable boundary may be a guard ([RegionBounds]), so it is removed only if the merged
+  /// Region also has decodable boundaries.
   private static boolean keepsBoundsDecodable(KeyRange one, KeyRange other) {
     var removed = one.start().compareTo(other.start()) < 0 ? other.start() : one.start();
     return !RegionBounds.isDecodable(removed) || RegionBounds.isDecodable(both(one, other));
@@ -149,7 +149,7 @@ public final class MergeChecker {
         : behind;
   }
 
-  /// How `source` becomes a part of `target`, which lies beside it.
+  /// Creates the operators that merge `source` into the adjacent `target`.
   public Pair pair(RegionInfo source, RegionInfo target) {
     var steps = new ArrayList<Step>();
     for (var peer : target.region().peers()) {

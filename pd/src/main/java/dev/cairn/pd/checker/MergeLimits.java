@@ -4,26 +4,26 @@ import dev.cairn.base.config.ByteSize;
 import dev.cairn.pd.config.ScheduleConfig;
 import java.time.Duration;
 
-/// When Regions are small enough to become one. A store divides what has become too large, so that
-/// what comes of a merge must stay well below that; PD does not know the stores' limits, and takes
-/// three times `maxBytes` and `maxKeys` for it.
+/// Thresholds for merging Regions. A merged Region must stay well below the size at which a store
+/// splits it. PD does not know the stores' thresholds and assumes three times `maxBytes` and
+/// `maxKeys`.
 ///
-/// @param maxBytes a Region of more is not merged into another one; 0: none is
-/// @param maxKeys the same in pairs
-/// @param interval how long a Region stays as it is after PD's start or its own being divided
-/// @param concurrent how many merges are under way at most
+/// @param maxBytes a larger Region is not merged into another; 0 disables merging
+/// @param maxKeys the same limit as a key count
+/// @param interval how long a Region is exempt after it splits or PD starts
+/// @param concurrent the maximum number of merges in progress
 public record MergeLimits(long maxBytes, long maxKeys, Duration interval, int concurrent) {
-  /// As upstream has them.
+  /// The upstream defaults.
   public static final MergeLimits DEFAULT =
       new MergeLimits(54L << 20, 540_000, Duration.ofHours(1), 8);
 
-  /// No Region is merged.
+  /// Disables merging.
   public static final MergeLimits NEVER = new MergeLimits(0, 0, Duration.ofHours(1), 0);
 
   private static final int WHOLE_FACTOR = 3;
   private static final long KEYS_PER_MEBIBYTE = 10_000;
 
-  /// As people have decided.
+  /// The limits configured in `config`.
   public static MergeLimits of(ScheduleConfig config) {
     long bytes = config.maxMergeRegionSize().bytes();
     long keys =
@@ -33,7 +33,7 @@ public record MergeLimits(long maxBytes, long maxKeys, Duration interval, int co
     return new MergeLimits(bytes, keys, config.splitMergeInterval(), config.mergeScheduleLimit());
   }
 
-  /// The usual settings, but for these.
+  /// The default schedule configuration with these limits.
   public ScheduleConfig config(Duration maxStoreDownTime) {
     return ScheduleConfig.of(
         maxStoreDownTime, new ByteSize(maxBytes), maxKeys, interval, concurrent);

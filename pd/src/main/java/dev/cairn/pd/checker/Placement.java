@@ -5,23 +5,23 @@ import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.operator.Operator;
 import org.jspecify.annotations.Nullable;
 
-/// Which replicas Regions shall have.
+/// Checks Regions against the required replica placement.
 public interface Placement {
-  /// Whether the Region has the replicas that it shall have, on stores that stay, and no others.
+  /// Whether the Region has exactly the required replicas, none of them on a leaving store.
   boolean isComplete(RegionInfo region);
 
-  /// What has to be done to a Region that has not, or null if nothing can be.
+  /// An operator that repairs the Region's placement, or null if none is needed or possible.
   @Nullable Operator check(RegionInfo region);
 
-  /// What would place one better that has, or null.
+  /// An operator that improves the isolation of a fully replicated Region, or null.
   @Nullable Operator improve(RegionInfo region);
 
-  /// Whether the Region is placed no worse if its replica moves from one store to another.
+  /// Whether moving the replica between these stores keeps the placement at least as good.
   boolean mayMove(RegionInfo region, long from, long to);
 
   /// Whether a voter on that store may lead the Region.
   boolean mayLead(RegionInfo region, long store);
 
-  /// Whether Regions may reach over all of that range.
+  /// Whether one Region may span `range`, that is, no rule or label boundary lies inside it.
   boolean isOneRegion(KeyRange range);
 }

@@ -9,16 +9,16 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Lets no step through that could leave a Region without a live quorum.
+/// Blocks operator steps that could leave a Region without a live quorum.
 ///
-/// A voter is live when its store is heard of and the leader does not report it down or pending.
-/// After the step, the live ones must be a majority of all voters. A leader is not removed: it
-/// hands over first. An operator whose target store leaves or is disconnected is cancelled, and so
-/// is one that waits for a slow store; the checkers then plan again.
+/// A voter is live if its store sends heartbeats and the leader reports it neither down nor
+/// pending. After the step, live voters must be a majority. A leader transfers leadership before it
+/// is removed. An operator is cancelled if its target store is leaving or disconnected, or if it
+/// waits for a slow store; the checkers then plan again.
 public final class QuorumGuard implements StepGuard {
   private final StoreBoard board;
 
-  /// Judges by the stores on `board`.
+  /// Creates a guard over the given stores.
   public QuorumGuard(StoreBoard board) {
     this.board = board;
   }
@@ -35,10 +35,12 @@ public final class QuorumGuard implements StepGuard {
       case Step.RemovePeer remove -> judgeRemoval(region, remove);
       case Step.TransferLeader transfer ->
           isGone(transfer.store()) ? gone(transfer.store()) : judgeTransfer(region, transfer);
-      // The store sees to it that no peer lags by more than a little.
+      // The store itself checks that no peer lags far behind.
       case Step.Merge _, Step.TakeOver _ -> new Verdict.Go();
       case Step.Split _ ->
-          region.inJointState() ? new Verdict.Wait("members are changing") : new Verdict.Go();
+          region.inJointState()
+              ? new Verdict.Wait("a conf change is in progress")
+              : new Verdict.Go();
     };
   }
 
@@ -53,14 +55,14 @@ public final class QuorumGuard implements StepGuard {
 
   private Verdict gone(long store) {
     return new Verdict.Cancel(
-        "store " + store + (isLeaving(store) ? " leaves" : " is disconnected"));
+        "store " + store + (isLeaving(store) ? " is down or being removed" : " is disconnected"));
   }
 
   private static Verdict slow(long store) {
     return new Verdict.Cancel("store " + store + " has a slow disk");
   }
 
-  /// Without a live quorum a leader can change nothing, and would only be the last to know.
+  /// Waits for a live quorum, without which the leader cannot commit the conf change.
   private Verdict judgeAddition(RegionInfo region, Step.AddLearner add) {
     // Only once the learner exists: a slow store may be the only place for a missing replica.
     if (board.isSlow(add.store()) && region.region().peer(add.peerId()) != null) {
@@ -82,7 +84,7 @@ public final class QuorumGuard implements StepGuard {
         : new Verdict.Wait("too few voters are live");
   }
 
-  /// Both the voters before and those after have to agree.
+  /// A joint conf change needs a quorum of both the old and the new voters.
   private Verdict judgeSwap(RegionInfo region, Step.Swap swap) {
     var learner = region.region().peer(swap.voter().id());
     if (region.inJointState() || learner == null || !isLive(region, learner)) {
@@ -100,7 +102,7 @@ public final class QuorumGuard implements StepGuard {
     }
     var heir = heir(region, old);
     return heir == null
-        ? new Verdict.Wait("nobody can take the leadership over")
+        ? new Verdict.Wait("no live voter to transfer the leader to")
         : new Verdict.First(new Step.TransferLeader(heir.store()));
   }
 
@@ -110,14 +112,14 @@ public final class QuorumGuard implements StepGuard {
       return new Verdict.Go();
     }
     if (!Quorum.isMajority(liveVoters(region, peer.store()), region.voters().size() - 1)) {
-      return new Verdict.Wait("too few voters would be left alive");
+      return new Verdict.Wait("too few live voters would remain");
     }
     if (!region.isLeader(peer)) {
       return new Verdict.Go();
     }
     var heir = heir(region, peer);
     return heir == null
-        ? new Verdict.Wait("nobody can take the leadership over")
+        ? new Verdict.Wait("no live voter to transfer the leader to")
         : new Verdict.First(new Step.TransferLeader(heir.store()));
   }
 
@@ -128,7 +130,7 @@ public final class QuorumGuard implements StepGuard {
     var peer = region.region().peerOn(transfer.store());
     return peer != null && isLive(region, peer)
         ? new Verdict.Go()
-        : new Verdict.Wait("the next leader is not live");
+        : new Verdict.Wait("the leader transfer target is not live");
   }
 
   /// The live voter, other than `leaving`, whose store leads the fewest Regions.

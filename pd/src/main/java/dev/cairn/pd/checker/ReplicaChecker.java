@@ -13,40 +13,40 @@ import java.util.List;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps every Region at the wanted number of voters on stores that stay.
+/// Keeps every Region at the configured number of voters, none of them on a leaving store.
 ///
-/// The first line that fits decides:
+/// The first matching row applies:
 ///
-/// | what is seen | operator |
+/// | condition | operator |
 /// |---|---|
-/// | no leader, or a joint change under way | none |
-/// | a learner on a store that leaves | remove-gone-learner |
+/// | no leader, or in a joint state | none |
+/// | a learner on a leaving store | remove-gone-learner |
 /// | a learner on a disconnected or slow store, and a better store is free | remove-stuck-learner |
-/// | a learner, and too few voters on stores that stay | promote-learner once it has caught up |
-/// | a learner, and enough of them | remove-extra-learner |
-/// | a voter on a store that leaves, more voters than wanted | remove-gone-replica |
-/// | a voter on a store that leaves | replace-gone-replica: learner, promotion, removal |
-/// | fewer voters than wanted | make-up-replica: learner, promotion |
-/// | more voters than wanted | remove-extra-replica |
+/// | a learner, and too few voters on remaining stores | promote-learner once it has caught up |
+/// | a learner, and enough voters | remove-extra-learner |
+/// | a voter on a leaving store, too many voters | remove-gone-replica |
+/// | a voter on a leaving store | replace-gone-replica: add learner, promote, remove |
+/// | too few voters | make-up-replica: add learner, promote |
+/// | too many voters | remove-extra-replica |
 ///
-/// A store leaves when it is Down (silent for longer than `max-store-down-time`), Offline or a
-/// Tombstone. A store that PD does not know is not taken for one that leaves: then it is PD's
-/// memory that is wrong. A new replica goes to a store that is heard of, has room, and has no peer
-/// of the Region: the one with the fewest peers. Everything can be resumed from the Region alone,
-/// so that a lost operator does no harm.
+/// A store is leaving if it is Down (no heartbeat for `max-store-down-time`), Offline or Tombstone.
+/// An unknown store does not count as leaving, since it means that PD's metadata is wrong. A new
+/// replica goes to the store with the fewest peers among those that are up, have free space and
+/// hold no peer of the Region. Every decision follows from the Region's state alone, so losing an
+/// operator is harmless.
 public final class ReplicaChecker {
   private final StoreBoard board;
   private final IntSupplier wantedReplicas;
   private final IdAllocator ids;
 
-  /// Decides by the stores on `board`; new peers take their ids from `ids`.
+  /// Creates a checker that allocates the ids of new peers from `ids`.
   public ReplicaChecker(StoreBoard board, IntSupplier wantedReplicas, IdAllocator ids) {
     this.board = board;
     this.wantedReplicas = wantedReplicas;
     this.ids = ids;
   }
 
-  /// What has to be done to `region`, or null.
+  /// An operator that repairs `region`, or null.
   public @Nullable Operator check(RegionInfo region) {
     if (region.leader() == null || region.inJointState()) {
       return null;
@@ -73,7 +73,7 @@ public final class ReplicaChecker {
     return null;
   }
 
-  /// Whether the Region has as many voters as it shall have, on stores that stay, and no learners.
+  /// Whether the Region has the configured voters, none on a leaving store, and no learners.
   public boolean isComplete(RegionInfo region) {
     var voters = region.voters();
     return region.learners().isEmpty()
@@ -140,8 +140,8 @@ public final class ReplicaChecker {
         .orElse(null);
   }
 
-  /// The voter that is missed least: one that does not keep up, else the one on the fullest store;
-  /// the leader last.
+  /// The voter to remove: an unhealthy one, else the one on the store with the most peers. Among
+  /// equally healthy voters the leader comes last.
   private Peer leastUseful(RegionInfo region) {
     return region.voters().stream()
         .max(

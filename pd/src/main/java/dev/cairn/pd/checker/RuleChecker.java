@@ -22,26 +22,26 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps every Region's replicas where the rules want them. Where the only rule is that there be a
-/// number of voters, [ReplicaChecker] does it.
+/// Makes every Region's replicas satisfy the placement rules. Delegates to [ReplicaChecker] where
+/// the only rule is the default number of voters.
 ///
-/// The first line that fits decides:
+/// The first matching row applies:
 ///
-/// | what is seen | operator |
+/// | condition | operator |
 /// |---|---|
-/// | no leader, or a joint change under way | none |
-/// | other rules begin inside the Region | rule-split-region |
-/// | a rule lacks a peer, another peer is on a store that leaves | replace-rule-gone-peer |
+/// | no leader, or in a joint state | none |
+/// | a rule boundary lies inside the Region | rule-split-region |
+/// | a rule lacks a peer, and another peer is on a leaving store | replace-rule-gone-peer |
 /// | a rule lacks a peer | add-rule-peer |
-/// | a learner that shall vote | promote-learner once it has caught up |
+/// | a learner that should be a voter | promote-learner once it has caught up |
 /// | such a learner on a disconnected or slow store, and a better store is free | remove-stuck-learner |
-/// | somebody leads who shall not, or a rule names who shall | fix-leader-role |
-/// | a peer that no rule wants, on a store that leaves or not keeping up | remove-orphan-peer |
-/// | one that keeps up, and so do all others | remove-orphan-peer |
-/// | labels begin or end inside the Region | labeler-split-region |
-/// | a store further apart from the others | move-to-better-location |
+/// | the leader's rule forbids leading, or a leader rule matches another peer | fix-leader-role |
+/// | an orphan peer that is unhealthy or on a leaving store | remove-orphan-peer |
+/// | a healthy orphan peer, and all other peers are healthy | remove-orphan-peer |
+/// | a Region label boundary lies inside the Region | labeler-split-region |
+/// | another store gives better isolation | move-to-better-location |
 ///
-/// Everything can be resumed from the Region alone, so that a lost operator does no harm.
+/// Every decision follows from the Region's state alone, so losing an operator is harmless.
 public final class RuleChecker implements Placement {
   private final StoreBoard board;
   private final ReplicaChecker simple;
@@ -50,13 +50,13 @@ public final class RuleChecker implements Placement {
   private final IdAllocator ids;
   private @Nullable Known known;
 
-  /// The last fit: the same Region is often asked about several times in a row.
+  /// Caches the last fit, because one Region is often queried several times in a row.
   private record Known(RegionInfo region, List<Rule> rules, Fit fit) {}
 
-  /// Decides by the stores on `board`; new peers take their ids from `ids`.
+  /// Creates a checker that allocates the ids of new peers from `ids`.
   ///
-  /// @param simple for Regions that shall have a number of voters, anywhere
-  /// @param labels Regions are divided where these begin and end, too
+  /// @param simple handles Regions whose only rule is the default number of voters
+  /// @param labels Regions are also split at the boundaries of these labels
   public RuleChecker(
       StoreBoard board,
       ReplicaChecker simple,
@@ -84,7 +84,7 @@ public final class RuleChecker implements Placement {
       return last.fit;
     }
     var fit = Fit.of(region, holding, board::store);
-    // Whether stores leave changes with time, so that it is not kept for longer than one look.
+    // Store states change over time, so the next check clears this cache.
     known = new Known(region, holding, fit);
     return fit;
   }
@@ -169,7 +169,7 @@ public final class RuleChecker implements Placement {
     return null;
   }
 
-  /// Who leads must have a rule that lets it; one that is to lead by a rule comes before others.
+  /// The leader's rule must allow leading, and a peer that matches a leader rule takes precedence.
   private @Nullable Operator lead(RegionInfo region, Fit fit) {
     var leader = region.leader();
     var present = leader == null ? null : fit.of(leader);
@@ -194,7 +194,7 @@ public final class RuleChecker implements Placement {
         .orElse(null);
   }
 
-  /// A spare that keeps up stays as long as somebody else does not.
+  /// A healthy orphan peer is kept while any peer that a rule needs is unhealthy.
   private @Nullable Operator removeOrphan(RegionInfo region, Fit fit) {
     if (!fit.isFull() || fit.rules().stream().anyMatch(one -> one.misfits() > 0)) {
       return null;
@@ -234,8 +234,8 @@ public final class RuleChecker implements Placement {
     return null;
   }
 
-  /// The store for another peer of that rule, or for one instead of `gone`: of those furthest apart
-  /// from the others the one with the fewest peers.
+  /// The store for a new peer of the rule, optionally replacing a peer: best isolation first, then
+  /// fewest peers.
   private @Nullable Store target(RegionInfo region, Fit.OfRule one, @Nullable Peer gone) {
     return board.stores().stream()
         .filter(store -> store.takesReplicas() && store.withinLimit())
@@ -306,7 +306,7 @@ public final class RuleChecker implements Placement {
     if (peer == null) {
       return false;
     }
-    // As it would be if that peer led already: the rule for the leader is taken by who leads now.
+    // Fit as if the peer already led, because a leader rule matches the current leader.
     var one = Fit.of(region.ledBy(peer), holding, board::store).of(peer);
     boolean isNamed = holding.stream().anyMatch(rule -> rule.role() == Rule.Role.LEADER);
     return one != null

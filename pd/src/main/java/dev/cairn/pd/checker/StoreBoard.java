@@ -5,26 +5,26 @@ import dev.cairn.pd.cluster.Store;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What checkers see of the stores.
+/// The view of the stores that checkers use.
 public interface StoreBoard {
   /// The store with that id, or null.
   @Nullable Store store(long id);
 
-  /// All stores, by id.
+  /// All stores, ordered by id.
   List<Store> stores();
 
-  /// Peers on the store, those on their way to it included.
+  /// The number of peers on the store, including those that operators are adding.
   int peers(long store);
 
-  /// Leaders on the store.
+  /// The number of leaders on the store.
   int leaders(long store);
 
-  /// Whether a Region is placed no worse if its replica moves from one store to another.
+  /// Whether moving the replica between these stores keeps the placement at least as good.
   default boolean mayMove(RegionInfo region, long from, long to) {
     return true;
   }
 
-  /// Whether that store may get the leadership of a Region.
+  /// Whether the Region's leader may be transferred to the store.
   default boolean mayLead(RegionInfo region, long store) {
     return true;
   }
@@ -39,7 +39,7 @@ public interface StoreBoard {
                 other.isLive() && other.stats().slowScore() > 0 && other.stats().hasHealthyDisks());
   }
 
-  /// Whether the store has stopped sending heartbeats, but is not given up yet.
+  /// Whether the store has stopped sending heartbeats but is not yet Down.
   default boolean isDisconnected(long id) {
     var store = store(id);
     return store != null && store.condition() == Store.Condition.DISCONNECTED;

@@ -1,6 +1,6 @@
-/// What is wrong with one Region, and which operator mends it:
-/// [dev.cairn.pd.checker.ReplicaChecker]. Pure: a decision depends on the Region and the stores
-/// alone.
+/// Checkers, which inspect one Region and create the operator that repairs or merges it, such as
+/// [dev.cairn.pd.checker.ReplicaChecker]. They do no I/O: a decision depends only on the Region and
+/// the cluster state passed in.
 @NullMarked
 package dev.cairn.pd.checker;
 

@@ -1,15 +1,13 @@
 package dev.cairn.pd.cluster;
 
-/// What became of a wish to begin the cluster.
+/// The result of a bootstrap request.
 public sealed interface BootstrapOutcome {
-  /// It has begun.
+  /// The request bootstrapped the cluster.
   record Done() implements BootstrapOutcome {}
 
-  /// It had begun before.
+  /// The cluster was already bootstrapped.
   record Already() implements BootstrapOutcome {}
 
-  /// It cannot begin like that.
-  ///
-  /// @param reason what is wrong
+  /// The request is invalid.
   record Invalid(String reason) implements BootstrapOutcome {}
 }

@@ -3,17 +3,16 @@ package dev.cairn.pd.cluster;
 import dev.cairn.base.bytes.Key;
 import java.util.List;
 
-/// Into which pieces a Region can be cut, as its leader reported it last.
+/// The buckets (sub-ranges) of a Region, as last reported by its leader.
 ///
-/// @param region its id
-/// @param version grows with every change
-/// @param keys where the pieces begin, and where the last one ends
+/// @param version increases with every change
+/// @param keys the start key of each bucket, then the end key of the last
 public record Buckets(long region, long version, List<Key> keys) {
   public Buckets {
     keys = List.copyOf(keys);
   }
 
-  /// Whether they are those of the Region as it is.
+  /// Whether the buckets span exactly the Region's current range.
   boolean cover(RegionInfo info) {
     var range = info.region().range();
     return keys.size() >= 2

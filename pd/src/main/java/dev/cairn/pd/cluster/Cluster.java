@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Stores and Regions together, and how the cluster began. Not thread-safe.
+/// The cluster's stores, Regions and bootstrap state. Not thread-safe.
 public final class Cluster {
-  /// With fewer Regions, no store has much to catch up on.
+  /// Below this Region count, a new store skips the Preparing state.
   private static final int SMALL_CLUSTER_REGIONS = 100;
 
   private static final double SETTLED_SHARE = 0.9;
@@ -31,10 +31,10 @@ public final class Cluster {
   private boolean bootstrapped;
   private int maxReplicas;
 
-  /// The cluster kept in `meta`.
+  /// Loads the cluster from `meta`.
   ///
-  /// @param maxReplicas wanted replicas as long as the cluster has not decided itself
-  /// @param maxStoreDownTime silence after which a store is given up
+  /// @param maxReplicas the replica count to use if none is persisted
+  /// @param maxStoreDownTime how long a store may miss heartbeats before it is Down
   public Cluster(
       MetaStore meta, Clock clock, IdAllocator ids, int maxReplicas, Duration maxStoreDownTime) {
     this.meta = meta;
@@ -46,32 +46,30 @@ public final class Cluster {
     this.maxReplicas = Math.toIntExact(MetaNumbers.read(meta, MetaKeys.MAX_REPLICAS, maxReplicas));
   }
 
-  /// The stores.
   public Stores stores() {
     return stores;
   }
 
-  /// The Regions.
   public Regions regions() {
     return regions;
   }
 
-  /// Whether there is a first store and a first Region.
+  /// Whether the first store and the first Region exist.
   public boolean isBootstrapped() {
     return bootstrapped;
   }
 
-  /// When that was, in ms since 1970; 0 before.
+  /// The bootstrap time in Unix milliseconds, or 0 before bootstrap.
   public long bootstrappedMillis() {
     return MetaNumbers.read(meta, MetaKeys.BOOTSTRAPPED, 0);
   }
 
-  /// How many voters a Region shall have.
+  /// The required number of voters per Region.
   public int maxReplicas() {
     return maxReplicas;
   }
 
-  /// Decides how many voters a Region shall have, 1 to 15. Durable when this returns.
+  /// Sets the required number of voters per Region, 1 to 15. Durable when this returns.
   public void setMaxReplicas(int count) {
     if (count < 1 || count > 15) {
       throw new IllegalArgumentException("max_peer_count must lie between 1 and 15, not " + count);
@@ -80,8 +78,8 @@ public final class Cluster {
     maxReplicas = count;
   }
 
-  /// Begins the cluster with its first store, which holds the one peer of the first Region. Durable
-  /// when this returns.
+  /// Bootstraps the cluster with its first store, which holds the only peer of the first Region.
+  /// Durable when this returns.
   public BootstrapOutcome bootstrap(StoreMeta store, Region region) {
     if (bootstrapped) {
       return new BootstrapOutcome.Already();
@@ -95,7 +93,7 @@ public final class Cluster {
       return new BootstrapOutcome.Invalid(
           put instanceof StorePut.Invalid(var reason)
               ? reason
-              : "store " + store.id() + " cannot be put");
+              : "store " + store.id() + " cannot be registered");
     }
     ids.reserve(Math.max(store.id(), Math.max(region.id(), region.peers().getFirst().id())));
     var batch = new MetaBatch();
@@ -109,12 +107,11 @@ public final class Cluster {
     return new BootstrapOutcome.Done();
   }
 
-  /// Takes a store in, or takes over what a known one says about itself now. Durable when this
-  /// returns.
+  /// Registers a store or updates a known store's metadata. Durable when this returns.
   ///
-  /// A store whose address it takes over becomes a tombstone, unless a Region would be left without
-  /// a live quorum: then that store's data is the only hope, and it keeps its address. So does one
-  /// that may still lead a Region: were it gone, another one would lead by now.
+  /// An old store at the same address becomes a tombstone, with two exceptions in which it keeps
+  /// the address: a Region would lose its live quorum, so the store's data is needed; or the store
+  /// may still lead a Region, since another leader would have been elected by now if it were dead.
   public StorePut putStore(StoreMeta store) {
     var outcome = stores.check(store);
     if (!(outcome instanceof StorePut.Accepted accepted)) {
@@ -141,8 +138,8 @@ public final class Cluster {
     return outcome;
   }
 
-  /// Has a store emptied, after which it is a tombstone. With `force` its data counts as lost, and
-  /// nobody asks whether enough stores are left. Durable when this returns.
+  /// Starts removing a store, which becomes a tombstone once it is empty. With `force`, its data is
+  /// treated as lost and the number of remaining stores is not checked. Durable when this returns.
   public StoreChange removeStore(long id, boolean force) {
     var event = force ? StoreEvent.DESTROYED : StoreEvent.DELETED;
     var store = stores.get(id);
@@ -161,8 +158,8 @@ public final class Cluster {
     return stores.change(id, event);
   }
 
-  /// Moves stores on whose time has come: emptied ones become tombstones, new ones that hold their
-  /// share serve, old tombstones are purged.
+  /// Applies pending state transitions: empty Offline stores become tombstones, Preparing stores
+  /// that hold their share of peers start serving, and old tombstones are purged.
   public void tendStores() {
     boolean aged = false;
     for (Store store : stores.all()) {
@@ -187,9 +184,10 @@ public final class Cluster {
     }
   }
 
-  /// Forgets all tombstones but their ids. Durable when this returns.
+  /// Deletes the records of all empty tombstones, keeping only their ids. Durable when this
+  /// returns.
   ///
-  /// @return those that Regions still have replicas on
+  /// @return the tombstones that were kept because Regions still have replicas on them
   public List<Long> purgeTombstones() {
     return stores.purge(this::isEmpty);
   }
@@ -219,15 +217,15 @@ public final class Cluster {
     return regions.tally(store.id()).peers() >= SETTLED_SHARE * share;
   }
 
-  /// What heartbeats changed about Regions and is not saved yet; the caller applies it. Losing it
-  /// loses nothing that leaders do not report again.
+  /// Takes the unsaved Region changes as a batch for the caller to apply. Losing the batch is safe,
+  /// because leaders report again.
   public MetaBatch takeUnsavedRegions() {
     var batch = new MetaBatch();
     regions.collectUnsaved(batch);
     return batch;
   }
 
-  /// Saves what heartbeats changed about stores. Durable when this returns.
+  /// Persists the store changes from heartbeats. Durable when this returns.
   public void saveStores() {
     var batch = new MetaBatch();
     stores.collectUnsaved(batch);

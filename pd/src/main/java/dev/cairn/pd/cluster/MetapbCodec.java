@@ -16,11 +16,11 @@ import kvproto.metapb.RegionEpoch;
 import kvproto.metapb.StoreLabel;
 import kvproto.metapb.StoreState;
 
-/// Stores and Regions as `metapb` has them, on the wire and in PD's memory.
+/// Converts stores and Regions to and from `metapb` messages, for RPCs and for PD metadata.
 public final class MetapbCodec {
   private MetapbCodec() {}
 
-  /// A store for the wire.
+  /// Converts a store to protobuf.
   public static kvproto.metapb.Store toProto(StoreMeta store) {
     var out =
         kvproto.metapb.Store.newBuilder()
@@ -47,7 +47,7 @@ public final class MetapbCodec {
     return out.build();
   }
 
-  /// Where a store is in its life, for the wire.
+  /// Converts a store state to its protobuf node state.
   public static NodeState nodeState(StoreMeta.State state) {
     return switch (state) {
       case PREPARING -> NodeState.Preparing;
@@ -57,7 +57,7 @@ public final class MetapbCodec {
     };
   }
 
-  /// A store from the wire.
+  /// Converts a store from protobuf.
   public static StoreMeta fromProto(kvproto.metapb.Store store) {
     var state =
         switch (store.getState()) {
@@ -82,7 +82,7 @@ public final class MetapbCodec {
         store.getLastHeartbeat() / 1_000_000);
   }
 
-  /// A Region for the wire.
+  /// Converts a Region to protobuf.
   public static kvproto.metapb.Region toProto(Region region) {
     var out =
         kvproto.metapb.Region.newBuilder()
@@ -96,7 +96,7 @@ public final class MetapbCodec {
     return out.build();
   }
 
-  /// A Region from the wire. Throws [IllegalArgumentException] if its range runs backwards.
+  /// Converts a Region from protobuf. Throws [IllegalArgumentException] if its range is inverted.
   public static Region fromProto(kvproto.metapb.Region region) {
     return new Region(
         region.getId(),
@@ -105,12 +105,12 @@ public final class MetapbCodec {
         region.getPeersList().stream().map(MetapbCodec::fromProto).toList());
   }
 
-  /// An epoch for the wire.
+  /// Converts an epoch to protobuf.
   public static RegionEpoch toProto(Epoch epoch) {
     return RegionEpoch.newBuilder().setConfVer(epoch.confVer()).setVersion(epoch.version()).build();
   }
 
-  /// A peer for the wire.
+  /// Converts a peer to protobuf.
   public static kvproto.metapb.Peer toProto(Peer peer) {
     var role =
         switch (peer.role()) {
@@ -126,7 +126,7 @@ public final class MetapbCodec {
         .build();
   }
 
-  /// A peer from the wire.
+  /// Converts a peer from protobuf.
   public static Peer fromProto(kvproto.metapb.Peer peer) {
     var role =
         switch (peer.getRole()) {
@@ -138,12 +138,12 @@ public final class MetapbCodec {
     return new Peer(peer.getId(), peer.getStoreId(), role);
   }
 
-  /// A key for the wire, sharing its bytes.
+  /// Wraps a key without copying its bytes.
   public static ByteString bytes(Key key) {
     return UnsafeByteOperations.unsafeWrap(key.bytes());
   }
 
-  /// A key from the wire.
+  /// Copies protobuf bytes into a key.
   public static Key key(ByteString bytes) {
     return Key.of(bytes.toByteArray());
   }
@@ -152,7 +152,7 @@ public final class MetapbCodec {
     return toProto(store).toByteArray();
   }
 
-  /// A Region for PD's memory.
+  /// Serializes a Region for PD metadata.
   public static byte[] encode(Region region) {
     return toProto(region).toByteArray();
   }
@@ -165,7 +165,7 @@ public final class MetapbCodec {
     }
   }
 
-  /// A Region from PD's memory, found at that key.
+  /// Parses a Region from PD metadata. The key is only used in the error message.
   public static Region decodeRegion(Key at, byte[] value) {
     try {
       return fromProto(kvproto.metapb.Region.parseFrom(value));
@@ -176,6 +176,6 @@ public final class MetapbCodec {
 
   private static CairnException unreadable(Key at, Exception cause) {
     return new CairnException(
-        ErrorCode.FILE_CORRUPT, "PD's memory is unreadable at '" + at + "'", cause);
+        ErrorCode.FILE_CORRUPT, "corrupt record in PD metadata at key '" + at + "'", cause);
   }
 }

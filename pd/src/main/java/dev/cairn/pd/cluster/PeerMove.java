@@ -1,10 +1,10 @@
 package dev.cairn.pd.cluster;
 
-/// A replica that comes to a store, or goes.
+/// The direction of peer movement that a store limit applies to.
 public enum PeerMove {
-  /// It comes.
+  /// Adding a peer to the store.
   ADD("add-peer"),
-  /// It goes.
+  /// Removing a peer from the store.
   REMOVE("remove-peer");
 
   private final String text;
@@ -13,7 +13,7 @@ public enum PeerMove {
     this.text = text;
   }
 
-  /// The name people and tools use.
+  /// The name used in the API and by tools.
   public String text() {
     return text;
   }

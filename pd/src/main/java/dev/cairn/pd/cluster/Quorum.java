@@ -4,19 +4,19 @@ import dev.cairn.engine.replicated.Peer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Who of a Region can be counted on now.
+/// Determines which peers of a Region are live and whether they form a quorum.
 public final class Quorum {
   private Quorum() {}
 
-  /// Whether that peer's store is heard of, and its leader misses nothing of it.
+  /// Whether the peer's store is live and the leader reports the peer neither down nor pending.
   ///
-  /// @param stores the store with an id, or null
+  /// @param stores looks up a store by id; returns null if it is unknown
   public static boolean isLive(RegionInfo region, Peer peer, LongFunction<@Nullable Store> stores) {
     var store = stores.apply(peer.store());
     return store != null && store.isLive() && !region.isDown(peer) && !region.isPending(peer);
   }
 
-  /// How many voters are live, not counting any on the store `except` (0: all count).
+  /// Counts the live voters, excluding any on the store `except` (0 excludes none).
   public static int liveVoters(
       RegionInfo region, long except, LongFunction<@Nullable Store> stores) {
     int live = 0;
@@ -28,7 +28,7 @@ public final class Quorum {
     return live;
   }
 
-  /// Whether `live` of `voters` can decide.
+  /// Whether `live` is a majority of `voters`.
   public static boolean isMajority(int live, int voters) {
     return voters > 0 && live >= voters / 2 + 1;
   }

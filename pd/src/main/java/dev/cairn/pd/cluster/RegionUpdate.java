@@ -2,18 +2,15 @@ package dev.cairn.pd.cluster;
 
 import java.util.List;
 
-/// What became of a report about a Region.
+/// The result of applying a Region report to the cache.
 public sealed interface RegionUpdate {
-  /// Taken over.
+  /// The report was accepted.
   ///
-  /// @param descriptionChanged range, epoch or peers are new
-  /// @param leaderChanged somebody else leads it now
-  /// @param displaced Regions that it replaces because it covers some of their keys
+  /// @param descriptionChanged whether the range, epoch or peers changed
+  /// @param displaced the overlapping Regions that were removed
   record Taken(boolean descriptionChanged, boolean leaderChanged, List<RegionInfo> displaced)
       implements RegionUpdate {}
 
-  /// Older than what is known.
-  ///
-  /// @param reason what is newer
+  /// The report is older than the cached state and was rejected.
   record Stale(String reason) implements RegionUpdate {}
 }

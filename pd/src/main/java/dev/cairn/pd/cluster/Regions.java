@@ -17,11 +17,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The known Regions, by key and by id. Not thread-safe.
+/// The cache of all known Regions, indexed by key, id and store. Not thread-safe.
 ///
-/// No two of them share a key: a report with a newer version displaces what it overlaps, one with
-/// an older version is refused. Between a split and the report of its other half a part of the key
-/// space may be unknown; nobody is told a wrong owner for it.
+/// Cached Regions never overlap: a report with a newer version removes the Regions it overlaps, and
+/// one with an older version is rejected. Until both halves of a split are reported, part of the
+/// key space may have no Region; lookups there return nothing rather than a wrong Region.
 public final class Regions {
   private final TreeMap<Key, RegionInfo> byStart = new TreeMap<>();
   private final Map<Long, RegionInfo> byId = new HashMap<>();
@@ -32,10 +32,11 @@ public final class Regions {
   private final TreeSet<Long> unsaved = new TreeSet<>();
   private final Map<Long, Buckets> buckets = new HashMap<>();
 
-  /// None.
+  /// Creates an empty cache.
   public Regions() {}
 
-  /// Those kept in `meta`, where a crash between two saves can have left overlaps: the newer wins.
+  /// Loads the Regions from `meta`. A crash between two saves can leave overlaps; the newer Region
+  /// wins.
   public static Regions load(MetaStore meta) {
     var regions = new Regions();
     for (var pair : meta.range(MetaKeys.REGIONS, Integer.MAX_VALUE)) {
@@ -49,7 +50,6 @@ public final class Regions {
     return regions;
   }
 
-  /// How many there are.
   public int size() {
     return byId.size();
   }
@@ -67,7 +67,7 @@ public final class Regions {
         : null;
   }
 
-  /// The Region that ends where the one that holds `key` starts, or null.
+  /// The left neighbour of the Region that contains `key`, or null.
   public @Nullable RegionInfo before(Key key) {
     var holder = byKey(key);
     if (holder == null) {
@@ -80,7 +80,7 @@ public final class Regions {
         : null;
   }
 
-  /// Up to `limit` Regions that share keys with `range`, ascending; a limit of 0 or less is none.
+  /// Up to `limit` Regions that overlap `range`, in key order. A limit of 0 or less means no limit.
   public List<RegionInfo> scan(KeyRange range, int limit) {
     var found = new ArrayList<RegionInfo>();
     var holder = byKey(range.start());
@@ -96,7 +96,7 @@ public final class Regions {
     return found;
   }
 
-  /// Only those that lie in `range`, as they are now.
+  /// A copy with only the Regions that lie entirely in `range`.
   public Regions within(KeyRange range) {
     var part = new Regions();
     for (RegionInfo info : scan(range, 0)) {
@@ -108,24 +108,24 @@ public final class Regions {
     return part;
   }
 
-  /// Up to `limit` Regions, from the first whose start is greater than `after` (null: the very
-  /// first).
+  /// Up to `limit` Regions whose start key is greater than `after`; null starts at the first
+  /// Region.
   public List<RegionInfo> next(@Nullable Key after, int limit) {
     var rest = after == null ? byStart : byStart.tailMap(after, false);
     return rest.values().stream().limit(limit).toList();
   }
 
-  /// How many peers and leaders a store has.
+  /// The store's peer and leader totals.
   public Tally tally(long store) {
     return tallies.getOrDefault(store, Tally.NONE);
   }
 
-  /// How many peers of a store wait for a snapshot.
+  /// The number of pending peers on the store.
   public int pending(long store) {
     return pending.getOrDefault(store, 0);
   }
 
-  /// How many have a leader that is known.
+  /// The number of Regions with a known leader.
   public int led() {
     return led;
   }
@@ -135,17 +135,17 @@ public final class Regions {
     return residents.led(store);
   }
 
-  /// Ids of the Regions of which the store has a voter that does not lead.
+  /// Ids of the Regions that have a follower on the store.
   public NavigableSet<Long> following(long store) {
     return residents.following(store);
   }
 
-  /// Ids of the Regions of which the store has a learner.
+  /// Ids of the Regions that have a learner on the store.
   public NavigableSet<Long> learning(long store) {
     return residents.learning(store);
   }
 
-  /// Takes over what a leader says of its Region, unless something newer is known.
+  /// Applies a leader's report of its Region, unless the cached state is newer.
   public RegionUpdate report(RegionInfo info) {
     var old = byId.get(info.id());
     if (old != null) {
@@ -155,7 +155,7 @@ public final class Regions {
       boolean sameEpoch = info.region().epoch().equals(old.region().epoch());
       if (sameEpoch && info.term() != 0 && info.term() < old.term()) {
         return new RegionUpdate.Stale(
-            "region %d was led in term %d, this report is of term %d"
+            "region %d is known at term %d, but this report has term %d"
                 .formatted(info.id(), old.term(), info.term()));
       }
     }
@@ -188,8 +188,8 @@ public final class Regions {
     return new RegionUpdate.Taken(described, led, List.copyOf(displaced));
   }
 
-  /// This is what is left of a Region, or begins where nothing is left: whatever was known of its
-  /// keys is forgotten if it is newer, for it was lost.
+  /// Records a Region that unsafe recovery kept or created. Newer cached Regions in its range are
+  /// dropped, because their replicas are lost.
   public void restore(Region left) {
     var info = RegionInfo.unreported(left);
     if (report(info) instanceof RegionUpdate.Stale) {
@@ -202,8 +202,7 @@ public final class Regions {
     }
   }
 
-  /// Takes over what a leader says of its Region's buckets, unless something newer is known or the
-  /// Region is not.
+  /// Applies a bucket report, unless newer buckets are cached or the Region is unknown.
   public void report(Buckets report) {
     if (byId.containsKey(report.region())) {
       buckets.merge(
@@ -213,13 +212,13 @@ public final class Regions {
     }
   }
 
-  /// The Region's buckets, or null if none are known for it as it is.
+  /// The Region's buckets, or null if none match its current range.
   public @Nullable Buckets buckets(RegionInfo info) {
     var known = buckets.get(info.id());
     return known != null && known.cover(info) ? known : null;
   }
 
-  /// Puts what changed since the last call into `batch`.
+  /// Adds the changes since the last call to `batch`.
   void collectUnsaved(MetaBatch batch) {
     for (long id : unsaved) {
       var info = byId.get(id);
@@ -275,17 +274,12 @@ public final class Regions {
     }
   }
 
-  /// What a store holds.
-  ///
-  /// @param peers replicas of Regions
-  /// @param leaders of which lead
-  /// @param peerBytes their approximate size, see [RegionInfo#weight]
-  /// @param leaderBytes the approximate size of those that lead
+  /// The peer and leader counts and sizes of one store. Sizes are sums of [RegionInfo#weight].
   public record Tally(int peers, int leaders, long peerBytes, long leaderBytes) {
-    /// Nothing.
+    /// All zero.
     public static final Tally NONE = new Tally(0, 0, 0, 0);
 
-    /// Both together.
+    /// The component-wise sum.
     public Tally plus(Tally other) {
       return new Tally(
           peers + other.peers,
@@ -295,7 +289,8 @@ public final class Regions {
     }
   }
 
-  /// Whether a description can be one: an id, at least one peer, no store twice, and an epoch.
+  /// Returns an error message, or null if the Region has an id and at least one peer, every peer
+  /// has an id and a store, and no store appears twice.
   public static @Nullable String flaw(Region region) {
     if (region.id() == 0) {
       return "region id must not be 0";

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/// Which Regions have a peer on each store, and what it does there. Not thread-safe.
+/// Indexes Region ids by store and by the role of the peer there. Not thread-safe.
 final class Residents {
   private final Map<Long, OfStore> stores = new HashMap<>();
 

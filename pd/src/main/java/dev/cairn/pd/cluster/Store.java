@@ -2,15 +2,14 @@ package dev.cairn.pd.cluster;
 
 import java.util.List;
 
-/// A store as PD sees it at one moment.
+/// An immutable view of a store's state.
 ///
-/// @param meta what is kept about it
-/// @param stats what it reported last
-/// @param heard whether it has been heard of since this PD started
-/// @param silenceMillis since it was heard of, or since this PD started
-/// @param condition what that means
-/// @param tuning what people have set for it
-/// @param withinLimit whether its limit lets another replica of any size come now
+/// @param meta the persisted metadata
+/// @param stats the statistics from the last heartbeat
+/// @param heard whether the store has contacted PD since this PD started
+/// @param silenceMillis time since the last contact, or since this PD started
+/// @param tuning the configured weights and store limits
+/// @param withinLimit whether the store limit allows adding a replica of any size now
 public record Store(
     StoreMeta meta,
     StoreStats stats,
@@ -20,13 +19,13 @@ public record Store(
     StoreTuning tuning,
     boolean withinLimit) {
 
-  /// A store for which nothing is set.
+  /// Creates a store with the default weights and limits.
   public Store(
       StoreMeta meta, StoreStats stats, boolean heard, long silenceMillis, Condition condition) {
     this(meta, stats, heard, silenceMillis, condition, StoreTuning.DEFAULT, true);
   }
 
-  /// A store of which nothing is left but that it was removed.
+  /// A placeholder tombstone for a store whose record was purged.
   static Store purged(long id) {
     var meta =
         new StoreMeta(
@@ -42,17 +41,18 @@ public record Store(
     return new Store(meta, StoreStats.NONE, false, 0, Condition.TOMBSTONE);
   }
 
-  /// How a store does. Only the last two are kept on disk; the others follow from its silence.
+  /// A store's status. Offline and Tombstone are persisted; the others follow from the time since
+  /// its last heartbeat.
   public enum Condition {
-    /// It is heard of.
+    /// The store is sending heartbeats.
     UP("Up"),
-    /// It has missed heartbeats: gets nothing new, nothing is taken from it.
+    /// The store has missed heartbeats. It gets no new replicas and keeps those it has.
     DISCONNECTED("Disconnected"),
-    /// It has been silent for so long that its replicas are replaced.
+    /// The store has missed heartbeats for `max-store-down-time`. Its replicas are replaced.
     DOWN("Down"),
-    /// It is being emptied.
+    /// The store is being removed, and its replicas are moving away.
     OFFLINE("Offline"),
-    /// It is no longer part of the cluster.
+    /// The store has been removed from the cluster.
     TOMBSTONE("Tombstone");
 
     private final String label;
@@ -61,18 +61,17 @@ public record Store(
       this.label = label;
     }
 
-    /// The name people and tools see.
+    /// The name shown in the API and by tools.
     public String label() {
       return label;
     }
   }
 
-  /// Its id.
   public long id() {
     return meta.id();
   }
 
-  /// Whether its replicas have to be replaced.
+  /// Whether the store's replicas must be replaced.
   public boolean isLeaving() {
     return switch (condition) {
       case UP, DISCONNECTED -> false;
@@ -80,7 +79,7 @@ public record Store(
     };
   }
 
-  /// Whether a peer on it can be counted on now.
+  /// Whether peers on the store count towards a live quorum.
   public boolean isLive() {
     return switch (condition) {
       case UP -> heard;
@@ -89,7 +88,7 @@ public record Store(
     };
   }
 
-  /// Whether it may get another replica.
+  /// Whether the store may receive another replica.
   public boolean takesReplicas() {
     return condition == Condition.UP && heard && !stats.busy() && !stats.isLowOnSpace();
   }

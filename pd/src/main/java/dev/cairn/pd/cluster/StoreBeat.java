@@ -1,10 +1,10 @@
 package dev.cairn.pd.cluster;
 
-/// What became of a store's heartbeat.
+/// The result of a store heartbeat.
 public enum StoreBeat {
-  /// Taken.
+  /// The heartbeat was accepted.
   ACCEPTED,
-  /// Nobody knows the store.
+  /// The store is not registered.
   UNKNOWN,
   /// The store is no longer part of the cluster and should stop.
   TOMBSTONE

@@ -1,13 +1,13 @@
 package dev.cairn.pd.cluster;
 
-/// What became of a wish to change a store.
+/// The result of a request to change a store.
 public sealed interface StoreChange {
-  /// As a sentence.
+  /// A description for the user.
   String message();
 
-  /// It is so now, or was so already.
+  /// The change was applied or was already in effect.
   ///
-  /// @param store the store as it is now
+  /// @param store the resulting metadata
   record Done(StoreMeta store) implements StoreChange {
     @Override
     public String message() {
@@ -15,9 +15,7 @@ public sealed interface StoreChange {
     }
   }
 
-  /// Nobody ever heard of it.
-  ///
-  /// @param id which
+  /// The store was never registered.
   record Unknown(long id) implements StoreChange {
     @Override
     public String message() {
@@ -25,9 +23,7 @@ public sealed interface StoreChange {
     }
   }
 
-  /// It has left the cluster, and there is no way back.
-  ///
-  /// @param id which
+  /// The store has been permanently removed from the cluster.
   record Removed(long id) implements StoreChange {
     @Override
     public String message() {
@@ -35,8 +31,8 @@ public sealed interface StoreChange {
     }
   }
 
-  /// It cannot be done as things are.
+  /// The change is not allowed in the current state.
   ///
-  /// @param message why, and what to do
+  /// @param message the reason and what to do about it
   record Refused(String message) implements StoreChange {}
 }

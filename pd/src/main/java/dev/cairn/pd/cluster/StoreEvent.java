@@ -1,19 +1,19 @@
 package dev.cairn.pd.cluster;
 
-/// What can happen to a store in its life; [StoreLife] says what follows.
+/// An event that drives a store's state transitions in [StoreLife].
 public enum StoreEvent {
-  /// It has come to hold its share of the replicas.
+  /// The store now holds its share of the replicas.
   SETTLED,
-  /// It shall leave: its replicas move away first.
+  /// Removal was requested; the replicas move away first.
   DELETED,
-  /// It shall leave, and its data is lost already.
+  /// Forced removal was requested; the store's data is treated as lost.
   DESTROYED,
-  /// It shall stay after all.
+  /// The removal was cancelled.
   KEPT,
-  /// Nothing is left on it.
+  /// No replicas remain on the store.
   EMPTIED,
-  /// A new store has come up at its address, so its process is gone.
+  /// A new store started at the same address, so the old process is dead.
   REPLACED,
-  /// Somebody has said that it is lost for good, with more than its Regions can bear.
+  /// Unsafe recovery declared the store permanently failed.
   LOST
 }

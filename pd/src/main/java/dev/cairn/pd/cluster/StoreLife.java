@@ -2,8 +2,8 @@ package dev.cairn.pd.cluster;
 
 import dev.cairn.pd.cluster.StoreMeta.State;
 
-/// The life of a store. This is the one gate for its transitions; whatever the table does not name
-/// is refused.
+/// The state machine for stores. Every transition goes through it, and any that the table does not
+/// list is refused.
 ///
 /// | | Preparing | Serving | Removing | Removing, destroyed | Removed |
 /// |---|---|---|---|---|---|
@@ -14,12 +14,12 @@ import dev.cairn.pd.cluster.StoreMeta.State;
 /// | EMPTIED | refused | refused | Removed | Removed | – |
 /// | REPLACED, LOST | Removed, destroyed | Removed, destroyed | Removed, destroyed | Removed | – |
 ///
-/// "–": all stays as it is. A new store begins as Preparing, or as Serving while the cluster is
-/// small. Removed is the end; [Stores#purge] then forgets all but the id.
+/// "–" means no change. A new store starts as Preparing, or as Serving in a small cluster. Removed
+/// is final; [Stores#purge] then deletes everything but the id.
 final class StoreLife {
   private StoreLife() {}
 
-  /// What `store` is after `event`; the very same object if nothing changes.
+  /// The result of applying `event` to `store`. It holds the same object if nothing changes.
   static StoreChange after(StoreMeta store, StoreEvent event) {
     return switch (event) {
       case SETTLED ->
@@ -66,7 +66,7 @@ final class StoreLife {
     return new StoreChange.Refused(
         "store "
             + store.id()
-            + " has been physically destroyed: it was deleted by force, so its data counts as lost;"
+            + " has been physically destroyed: it was deleted by force and its data is treated as lost;"
             + " start a new store with an empty data directory instead");
   }
 

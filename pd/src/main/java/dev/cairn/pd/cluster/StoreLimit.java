@@ -2,11 +2,11 @@ package dev.cairn.pd.cluster;
 
 import java.util.concurrent.TimeUnit;
 
-/// How fast replicas may come to one store, or go: a bucket of credit that fills up evenly.
+/// A token bucket that limits how fast peers are added to or removed from one store.
 ///
-/// A replica of more than 20 MiB costs 1000, one of more than 1 MiB 200, a smaller one nothing. A
-/// limit of 15 a minute fills in 250 a second up to 1000: one big replica at once, then one every 4
-/// seconds. Not thread-safe.
+/// A replica over 20 MiB costs 1000 tokens, one over 1 MiB costs 200, and a smaller one is free. A
+/// limit of 15 per minute refills 250 tokens per second up to 1000: one large replica immediately,
+/// then one every 4 seconds. Not thread-safe.
 final class StoreLimit {
   static final long BIG_COST = 1000;
   static final long SMALL_COST = 200;
@@ -14,7 +14,7 @@ final class StoreLimit {
   private static final long BIG_BYTES = 20L << 20;
   private static final long EMPTY_BYTES = 1L << 20;
 
-  /// From here on nobody counts.
+  /// Rates at or above this are unlimited.
   private static final double UNLIMITED = 1e8;
 
   private double perMinute;
@@ -34,7 +34,6 @@ final class StoreLimit {
     return regionBytes > EMPTY_BYTES ? SMALL_COST : 0;
   }
 
-  /// From now on.
   void set(double newPerMinute, long nowNanos) {
     fill(nowNanos);
     perMinute = newPerMinute;
@@ -46,7 +45,7 @@ final class StoreLimit {
     return perMinute >= UNLIMITED || credit >= cost;
   }
 
-  /// Also more than there is, for what must not wait: what comes next waits longer.
+  /// May overdraw the bucket for operators that must not wait; later ones then wait longer.
   void take(long cost, long nowNanos) {
     fill(nowNanos);
     credit = Math.max(credit - cost, -capacity());

@@ -13,10 +13,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/// What people have set for stores, and how many replicas may come to each and go from it just now.
-/// The credit that is left is not kept on disk. Not thread-safe.
+/// The configured weights and store limits, and each store's token buckets. The buckets are not
+/// persisted. Not thread-safe.
 public final class StoreLimits {
-  /// Instead of a store's id: all of them, but those for which something else is set.
+  /// The pseudo store id for the default that applies to stores without their own setting.
   public static final long ALL = 0;
 
   private final MetaStore meta;
@@ -34,7 +34,7 @@ public final class StoreLimits {
     }
   }
 
-  /// What holds for that store.
+  /// The store's effective settings, including TTL overrides.
   public StoreTuning tuning(long store) {
     var tuning = kept(store);
     var now = passing.now();
@@ -49,26 +49,26 @@ public final class StoreLimits {
     return move.text() + "-" + store;
   }
 
-  /// Limits that store, or all, for a while; no time at all ends that. Durable when this returns.
+  /// Overrides a store limit for a TTL; a zero TTL removes the override. Durable when this returns.
   ///
-  /// @param store 0: all
+  /// @param store a store id, or 0 for all stores
   public void limitForNow(long store, PeerMove move, double perMinute, Duration time) {
     passing.put(Map.of(nameForNow(store, move), Double.toString(perMinute)), time);
   }
 
-  /// What is set for that store for good.
+  /// The store's settings without TTL overrides.
   StoreTuning kept(long store) {
     var own = tunings.get(store);
     return own == null ? tunings.getOrDefault(ALL, StoreTuning.DEFAULT) : own;
   }
 
-  /// Sets it. Durable when this returns.
+  /// Replaces the store's settings. Durable when this returns.
   void tune(long store, StoreTuning tuning) {
     meta.apply(new MetaBatch().put(MetaKeys.storeTuning(store), tuning.encode()));
     tunings.put(store, tuning);
   }
 
-  /// Sets a limit of all stores, those to come too. Durable when this returns.
+  /// Sets a limit for all current and future stores. Durable when this returns.
   public void limitAll(PeerMove move, double perMinute) {
     var next = new TreeMap<>(tunings);
     next.putIfAbsent(ALL, StoreTuning.DEFAULT);
@@ -79,24 +79,24 @@ public final class StoreLimits {
     tunings.putAll(next);
   }
 
-  /// Whether a replica of `bytes` may come to that store, or go, now. What leaves a store that is
-  /// being emptied is not held up.
+  /// Whether the limit allows adding or removing a replica of `bytes` now. Removal from an Offline
+  /// store is not limited.
   public boolean allows(Store store, PeerMove move, long bytes) {
     boolean emptied = move == PeerMove.REMOVE && store.condition() == Store.Condition.OFFLINE;
     return emptied || allows(store.id(), move, cost(store, move, bytes));
   }
 
-  /// A replica of `bytes` comes to that store, or goes.
+  /// Charges the store limit for adding or removing a replica of `bytes`.
   public void moves(Store store, PeerMove move, long bytes) {
     limit(store.id(), move).take(cost(store, move, bytes), clock.monotonicNanos());
   }
 
-  /// Whether a replica of any size may come.
+  /// Whether the limit allows adding a replica of any size.
   boolean takesAny(long store) {
     return allows(store, PeerMove.ADD, StoreLimit.BIG_COST);
   }
 
-  /// Forgets a store with `batch`.
+  /// Drops the store's settings and adds their deletion to `batch`.
   void forget(long store, MetaBatch batch) {
     batch.delete(MetaKeys.storeTuning(store));
     tunings.remove(store);
@@ -107,7 +107,7 @@ public final class StoreLimits {
     return limit(store, move).allows(cost, clock.monotonicNanos());
   }
 
-  /// A store that is down has no work with what it loses.
+  /// Removal from a Down store is cheap, because the store does no work for it.
   private static long cost(Store store, PeerMove move, long bytes) {
     long cost = StoreLimit.cost(bytes);
     boolean idle = move == PeerMove.REMOVE && store.condition() == Store.Condition.DOWN;

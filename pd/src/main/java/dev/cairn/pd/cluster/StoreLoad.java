@@ -1,11 +1,11 @@
 package dev.cairn.pd.cluster;
 
-/// How busy a store and its machine are, as it says itself; 0 for what it does not say.
+/// The load that a store reports for itself and its machine; 0 where not reported.
 ///
-/// @param cpuPercent of the machine's cores
-/// @param memoryPercent of its memory
-/// @param writeMillis what a write has lately taken to reach a quorum, on average
+/// @param cpuPercent CPU usage over all of the machine's cores
+/// @param memoryPercent the machine's memory usage
+/// @param writeMillis the recent average time for a write to reach a quorum
 public record StoreLoad(long cpuPercent, long memoryPercent, long writeMillis) {
-  /// It says nothing.
+  /// No load reported.
   public static final StoreLoad UNKNOWN = new StoreLoad(0, 0, 0);
 }

@@ -2,18 +2,14 @@ package dev.cairn.pd.cluster;
 
 import java.util.List;
 
-/// What a store says about itself, and what the cluster decided about it. This is what PD keeps on
-/// disk.
+/// The metadata that PD persists for a store: what it registered with, and its state.
 ///
-/// @param id never given to another store
-/// @param address where clients and stores reach it, `host:port`
-/// @param endpoints its other addresses
-/// @param build what it runs
-/// @param labels where it stands
-/// @param startTimestamp when its process started, seconds since 1970 on its clock
-/// @param state whether it belongs to the cluster
-/// @param physicallyDestroyed its data is gone for good, so that nothing need be moved off it
-/// @param lastHeartbeatMillis when PD heard of it last, ms since 1970, saved every few minutes only
+/// @param id never reused
+/// @param address the `host:port` for clients and other stores
+/// @param startTimestamp the process start time in Unix seconds, by the store's clock
+/// @param physicallyDestroyed whether its data is permanently lost, so that nothing is copied from
+///   it
+/// @param lastHeartbeatMillis in Unix milliseconds; persisted only every few minutes
 public record StoreMeta(
     long id,
     String address,
@@ -29,38 +25,33 @@ public record StoreMeta(
     labels = List.copyOf(labels);
   }
 
-  /// Whether a store belongs to the cluster; [StoreLife] has the transitions.
+  /// A store's persisted state. [StoreLife] defines the transitions.
   public enum State {
-    /// Preparing: it keeps replicas, though not its share of them yet.
+    /// Preparing: the store does not hold its share of the replicas yet.
     PREPARING,
-    /// Serving: it keeps replicas.
+    /// Serving: the normal state.
     UP,
-    /// Removing: it is being emptied.
+    /// Removing: its replicas are moving away.
     OFFLINE,
-    /// Removed: it is no longer part of the cluster; its id stays known for ever.
+    /// Removed: no longer part of the cluster. Its id is remembered forever.
     TOMBSTONE
   }
 
-  /// Addresses besides the main one; empty where there is none.
+  /// Additional addresses; empty if unset.
   ///
-  /// @param peer where other stores reach it, if not at the main address
-  /// @param status its HTTP port
+  /// @param peer the address for other stores, if it differs from the main one
+  /// @param status the HTTP status address
   public record Endpoints(String peer, String status) {}
 
-  /// A binary.
+  /// The binary that the store runs.
   ///
   /// @param version `x.y.z`
-  /// @param gitHash which source
-  /// @param deployPath where it lies
   public record Build(String version, String gitHash, String deployPath) {}
 
-  /// A label.
-  ///
-  /// @param key its name
-  /// @param value its value
+  /// A store label, such as `zone=a`.
   public record Label(String key, String value) {}
 
-  /// The same in another state.
+  /// A copy with the given state.
   public StoreMeta withState(State other, boolean destroyed) {
     return new StoreMeta(
         id,
@@ -74,7 +65,7 @@ public record StoreMeta(
         lastHeartbeatMillis);
   }
 
-  /// The same, standing elsewhere.
+  /// A copy with the given labels.
   public StoreMeta withLabels(List<Label> others) {
     return new StoreMeta(
         id,
@@ -88,7 +79,7 @@ public record StoreMeta(
         lastHeartbeatMillis);
   }
 
-  /// The same, heard of at another time.
+  /// A copy with the given heartbeat time.
   public StoreMeta withLastHeartbeat(long millis) {
     return new StoreMeta(
         id, address, endpoints, build, labels, startTimestamp, state, physicallyDestroyed, millis);

@@ -2,73 +2,69 @@ package dev.cairn.pd.cluster;
 
 import java.util.List;
 
-/// What became of a store that wants to join, or to say something new about itself.
+/// The result of a `PutStore` request, which registers a store or updates its metadata.
 public sealed interface StorePut {
-  /// Taken in.
+  /// The store was registered or updated.
   ///
-  /// @param replaced stores whose address it took over, tombstones now
+  /// @param replaced the old stores at the same address, which are now tombstones
   record Accepted(List<Long> replaced) implements StorePut {}
 
-  /// Another store is heard of at that address.
+  /// Another live store has the address.
   ///
-  /// @param store who wanted it
-  /// @param owner who has it
-  /// @param freeInMillis when the owner will count as gone if it stays silent
+  /// @param store the rejected store
+  /// @param owner the store that has the address
+  /// @param freeInMillis time until the owner counts as disconnected if it sends no heartbeat
   record AddressTaken(StoreMeta store, long owner, long freeInMillis) implements StorePut {
-    /// As a sentence.
+    /// The error message.
     public String message() {
-      return "duplicated store address: store %d at %s, already registered by store %d, which was heard of lately (if that store is gone for good, its address is free in %d s)"
+      return "duplicated store address: store %d at %s, already registered by store %d, which sent a heartbeat recently (if that store is permanently gone, its address is free in %d s)"
           .formatted(store.id(), store.address(), owner, (freeInMillis + 999) / 1000);
     }
   }
 
-  /// A store with that id runs at another address: one of the two has a copy of the other's data.
+  /// A store with the same id is running at another address, so one of them uses a copied data
+  /// directory.
   ///
-  /// @param store who wanted in
-  /// @param address where the other one is
-  /// @param freeInMillis when the other one will count as stopped if it stays silent
+  /// @param store the rejected store
+  /// @param address the running store's address
+  /// @param freeInMillis time until the running store counts as stopped if it sends no heartbeat
   record RunsElsewhere(StoreMeta store, String address, long freeInMillis) implements StorePut {
-    /// As a sentence.
+    /// The error message.
     public String message() {
-      return "store %d runs at %s already: at %s there is a copy of its data directory, which must not be used (if the store has moved, it is let in in %d s)"
+      return "store %d is already running at %s: the process at %s has a copy of its data directory, which must not be used (if the store has moved, it is accepted in %d s)"
           .formatted(store.id(), address, store.address(), (freeInMillis + 999) / 1000);
     }
   }
 
-  /// Another store had that address, is silent, and a Region cannot do without it.
+  /// A disconnected store has the address, and a Region would lose its quorum without that store.
   ///
-  /// @param store who wanted it
-  /// @param owner who has it
-  /// @param region which would lose its quorum
+  /// @param store the rejected store
+  /// @param owner the store that has the address
   record StillNeeded(StoreMeta store, long owner, long region) implements StorePut {
-    /// As a sentence.
+    /// The error message.
     public String message() {
-      return "duplicated store address: store %d at %s, already registered by store %d, without which region %d has no quorum; start that store with its own data directory (or, if its data is gone for good, delete it by force)"
+      return "duplicated store address: store %d at %s, already registered by store %d, without which region %d has no quorum; start that store with its own data directory (or, if its data is permanently lost, delete it by force)"
           .formatted(store.id(), store.address(), owner, region);
     }
   }
 
-  /// Another store had that address and is silent, but nobody else is known to lead one of its
-  /// Regions: it may live, and only PD not hear it.
+  /// A disconnected store has the address and may still lead a Region, so it may be alive and only
+  /// partitioned from PD.
   ///
-  /// @param store who wanted it
-  /// @param owner who has it
-  /// @param region of which no other leader is known
+  /// @param store the rejected store
+  /// @param owner the store that has the address
+  /// @param region a Region with no other known leader
   record StillLeads(StoreMeta store, long owner, long region) implements StorePut {
-    /// As a sentence.
+    /// The error message.
     public String message() {
-      return "duplicated store address: store %d at %s, already registered by store %d, which may still lead region %d; check the advertised address (if that store is gone for good, its address is free as soon as another one leads)"
+      return "duplicated store address: store %d at %s, already registered by store %d, which may still lead region %d; check the advertised address (if that store is permanently gone, its address is free once the region elects another leader)"
           .formatted(store.id(), store.address(), owner, region);
     }
   }
 
-  /// It is no longer part of the cluster, and cannot come back under this id.
-  ///
-  /// @param id its id
+  /// The store has been removed and cannot rejoin under this id.
   record IsTombstone(long id) implements StorePut {}
 
-  /// It cannot be meant like that.
-  ///
-  /// @param reason what is wrong
+  /// The request is invalid.
   record Invalid(String reason) implements StorePut {}
 }

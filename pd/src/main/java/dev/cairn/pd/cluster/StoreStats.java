@@ -1,17 +1,14 @@
 package dev.cairn.pd.cluster;
 
-/// What a store reports with its heartbeat. Sizes in bytes.
+/// The statistics in a store heartbeat. Sizes are in bytes.
 ///
-/// @param capacity of its disk
-/// @param available on its disk
-/// @param usedSize taken by its data
-/// @param regionCount peers it holds
-/// @param startTime when its process started, seconds since 1970
-/// @param snapshots being sent, received and applied right now
-/// @param busy it asks to be left alone
-/// @param slowScore 1 (well) to 100 (hardly moving); 0 if it does not say
-/// @param stopping it is about to stop
-/// @param load how busy it is
+/// @param capacity the disk's capacity
+/// @param available the disk's free space
+/// @param usedSize the space used by the store's data
+/// @param startTime the process start time in Unix seconds
+/// @param busy whether the store asks not to be given more work
+/// @param slowScore 1 (healthy) to 100 (stalled), or 0 if not reported
+/// @param stopping whether the store is about to shut down
 public record StoreStats(
     long capacity,
     long available,
@@ -26,18 +23,14 @@ public record StoreStats(
   private static final int SUSPECT_SCORE = 20;
   private static final int SLOW_SCORE = 80;
 
-  /// Of a store that has not reported yet.
+  /// The statistics of a store that has not sent a heartbeat yet.
   public static final StoreStats NONE =
       new StoreStats(0, 0, 0, 0, 0, new Snapshots(0, 0, 0), false, 0, false, StoreLoad.UNKNOWN);
 
-  /// Counts of snapshots.
-  ///
-  /// @param sending on their way out
-  /// @param receiving on their way in
-  /// @param applying being taken over
+  /// The numbers of snapshots in progress.
   public record Snapshots(long sending, long receiving, long applying) {}
 
-  /// Whether the disk is too full to take more replicas: less than a twentieth is free.
+  /// Whether the disk is too full for more replicas: less than 5% is free.
   public boolean isLowOnSpace() {
     return capacity > 0 && available < capacity / 20;
   }

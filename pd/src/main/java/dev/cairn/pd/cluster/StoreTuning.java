@@ -5,35 +5,33 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import java.nio.ByteBuffer;
 
-/// What operators set for one store, or for all.
+/// The weights and store limits configured for one store or for all.
 ///
-/// @param leaderWeight how many leaders it shall have, against others
-/// @param regionWeight how many replicas it shall have, against others
-/// @param addPeersPerMinute how many replicas it may get
-/// @param removePeersPerMinute how many replicas may leave it
+/// @param leaderWeight the store's share of leaders, relative to other stores
+/// @param regionWeight the store's share of replicas, relative to other stores
 public record StoreTuning(
     double leaderWeight,
     double regionWeight,
     double addPeersPerMinute,
     double removePeersPerMinute) {
-  /// As nobody has set anything.
+  /// The defaults.
   public static final StoreTuning DEFAULT = new StoreTuning(1, 1, 15, 15);
 
   public StoreTuning {
     if (!(leaderWeight >= 0 && regionWeight >= 0)) {
-      throw new IllegalArgumentException("a weight must be a number that is not negative");
+      throw new IllegalArgumentException("a weight must be a non-negative number");
     }
     if (!(addPeersPerMinute > 0 && removePeersPerMinute > 0)) {
       throw new IllegalArgumentException("invalid rate which should be larger than 0");
     }
   }
 
-  /// The same with other weights.
+  /// A copy with the given weights.
   public StoreTuning withWeights(double leader, double region) {
     return new StoreTuning(leader, region, addPeersPerMinute, removePeersPerMinute);
   }
 
-  /// The same with another limit.
+  /// A copy with the given limit.
   public StoreTuning withLimit(PeerMove move, double perMinute) {
     return switch (move) {
       case ADD -> new StoreTuning(leaderWeight, regionWeight, perMinute, removePeersPerMinute);
@@ -41,7 +39,7 @@ public record StoreTuning(
     };
   }
 
-  /// How many replicas may move so in a minute.
+  /// The limit of the given type, in peers per minute.
   public double limit(PeerMove move) {
     return switch (move) {
       case ADD -> addPeersPerMinute;
@@ -60,7 +58,8 @@ public record StoreTuning(
 
   static StoreTuning decode(Key at, byte[] value) {
     if (value.length != 4 * Double.BYTES) {
-      throw new CairnException(ErrorCode.FILE_CORRUPT, "PD's memory is unreadable at '" + at + "'");
+      throw new CairnException(
+          ErrorCode.FILE_CORRUPT, "corrupt store limit record in PD metadata at key '" + at + "'");
     }
     var numbers = ByteBuffer.wrap(value);
     return new StoreTuning(

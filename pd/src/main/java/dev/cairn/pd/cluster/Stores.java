@@ -18,24 +18,23 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The stores of the cluster. Not thread-safe.
+/// The registry of the cluster's stores. Not thread-safe.
 ///
-/// Two living stores never have one address. A new store that comes with the address of a known one
-/// is refused as long as that one is heard of, and as long as it may still lead a Region or one
-/// cannot do without it ([Cluster#putStore]). Otherwise its process is taken for gone, and it
-/// becomes a tombstone at once, marked as physically destroyed, so that its replicas are replaced
-/// without waiting for `max-store-down-time`. Should it live all the same, only cut off from PD, it
-/// is told that it is a tombstone; its replicas are removed by membership changes, each of which
-/// needs a quorum, so that nothing acknowledged hangs on the guess. (Upstream refuses the address
-/// until somebody deletes the old store by hand.)
+/// Two live stores never share an address. A new store at a known store's address is rejected while
+/// the old one sends heartbeats, may still lead a Region, or is needed for a quorum
+/// ([Cluster#putStore]). Otherwise the old store is presumed dead and immediately becomes a
+/// physically destroyed tombstone, so its replicas are replaced without waiting for
+/// `max-store-down-time`. If it was only partitioned from PD, it learns that it is a tombstone. Its
+/// replicas are removed by conf changes, which need a quorum, so a wrong guess loses no
+/// acknowledged write. (Upstream rejects the address until the old store is deleted manually.)
 ///
-/// The ids of purged stores are kept for ever: a few bytes each, so that whoever still has one
-/// hears that it is gone, and not that it may come.
+/// The ids of purged stores are kept forever, at a few bytes each, so that such a store is reported
+/// as removed and cannot register again.
 ///
-/// Silence is measured on the monotonic clock and, for a store not heard of since PD started, from
-/// that start: a restart of PD never makes a store look dead.
+/// Time since the last heartbeat uses the monotonic clock and counts from PD's start if there has
+/// been none, so restarting PD never makes a store look dead.
 public final class Stores {
-  /// A store silent for this long counts as disconnected.
+  /// A store is disconnected after this long without a heartbeat.
   public static final Duration DISCONNECTED_AFTER = Duration.ofSeconds(20);
 
   private static final Logger log = LoggerFactory.getLogger(Stores.class);
@@ -51,7 +50,7 @@ public final class Stores {
   private final StoreLimits limits;
   private List<String> demandedLabels = List.of();
 
-  /// The stores kept in `meta`; `maxDownTime` is the silence after which a store is given up.
+  /// Loads the stores from `meta`. A store is Down after `maxDownTime` without a heartbeat.
   public Stores(MetaStore meta, Clock clock, Duration maxDownTime) {
     this.meta = meta;
     this.clock = clock;
@@ -67,12 +66,13 @@ public final class Stores {
     }
   }
 
-  /// From now on a store that is silent for longer is given up.
+  /// Sets how long a store may miss heartbeats before it is Down.
   public void giveUpAfter(Duration maxDownTime) {
     downAfterMillis = maxDownTime.toMillis();
   }
 
-  /// From now on stores have just these labels, besides those that say what they run; none: any.
+  /// Requires stores to have exactly these label keys, apart from engine labels. An empty list
+  /// allows any.
   public void demandLabels(List<String> keys) {
     demandedLabels = List.copyOf(keys);
   }
@@ -83,7 +83,7 @@ public final class Stores {
     keys.removeAll(LABELS_OF_ENGINES);
     return demandedLabels.isEmpty() || keys.equals(new TreeSet<>(demandedLabels))
         ? null
-        : "store %d has the labels %s; strictly-match-label demands just the location-labels %s"
+        : "store %d has the labels %s, but strictly-match-label requires exactly the location-labels %s"
             .formatted(id, keys, demandedLabels);
   }
 
@@ -93,19 +93,17 @@ public final class Stores {
     return entry == null ? null : view(entry);
   }
 
-  /// The same, and a tombstone for a store that was purged: for whoever may still find its id in a
-  /// Region.
+  /// Like [#get], but returns a tombstone for a purged store, whose id a Region may still list.
   public @Nullable Store orPurged(long id) {
     return isPurged(id) ? Store.purged(id) : get(id);
   }
 
-  /// Whether that store was removed, and its record purged.
+  /// Whether the store was removed and its record purged.
   public boolean isPurged(long id) {
     return purged.contains(id);
   }
 
-  /// Whether nothing has been heard of that store for so long that it counts as disconnected, or
-  /// ever will be.
+  /// Whether the store is unknown, a tombstone, or has sent no heartbeat for [#DISCONNECTED_AFTER].
   public boolean isSilent(long id) {
     var entry = entries.get(id);
     return entry == null
@@ -113,12 +111,12 @@ public final class Stores {
         || silenceMillis(entry) >= DISCONNECTED_AFTER.toMillis();
   }
 
-  /// All stores, tombstones too, by id.
+  /// All stores including tombstones, ordered by id.
   public List<Store> all() {
     return entries.values().stream().map(this::view).toList();
   }
 
-  /// Whether a store could be put as far as other stores are concerned. Changes nothing.
+  /// Validates a `PutStore` request against the registered stores. Changes nothing.
   public StorePut check(StoreMeta store) {
     if (store.id() == 0) {
       return new StorePut.Invalid("invalid put store: id must not be 0");
@@ -158,9 +156,9 @@ public final class Stores {
         : new StorePut.Invalid("invalid put store: " + flaw);
   }
 
-  /// Takes over what [#check] accepted; the caller makes `batch` durable before it answers.
+  /// Registers a store that [#check] accepted. The caller must persist `batch` before responding.
   ///
-  /// @param begins as what a new store begins
+  /// @param begins the initial state if the store is new
   void take(StoreMeta store, StoreMeta.State begins, StorePut.Accepted accepted, MetaBatch batch) {
     for (long id : accepted.replaced()) {
       var old = Objects.requireNonNull(entries.get(id));
@@ -173,7 +171,7 @@ public final class Stores {
           .addKeyValue("address", store.address())
           .addKeyValue("replaced_by", store.id())
           .log(
-              "store is gone: a new store has come up at its address; its replicas will be"
+              "store marked as tombstone because a new store started at its address; its replicas will be"
                   + " replaced");
     }
     var entry = entries.get(store.id());
@@ -184,9 +182,9 @@ public final class Stores {
           .addKeyValue("store", store.id())
           .addKeyValue("address", store.address())
           .addKeyValue("version", store.build().version())
-          .log("store joins");
+          .log("store registered");
     } else {
-      // What people have set stays, unless the store says otherwise itself.
+      // Keep labels set through the API unless the store overrides them.
       entry.meta =
           store
               .withLabels(merged(entry.meta.labels(), store.labels()))
@@ -196,7 +194,7 @@ public final class Stores {
     save(entry, batch);
   }
 
-  /// Takes a heartbeat.
+  /// Records a store heartbeat.
   public StoreBeat heartbeat(long id, StoreStats stats) {
     var entry = entries.get(id);
     if (entry == null) {
@@ -214,13 +212,13 @@ public final class Stores {
     return StoreBeat.ACCEPTED;
   }
 
-  /// What would become of the store with that id if this happened to it. Changes nothing.
+  /// The result that `event` would have on the store. Changes nothing.
   public StoreChange foresee(long id, StoreEvent event) {
     var entry = entries.get(id);
     return entry == null ? missing(id) : StoreLife.after(entry.meta, event);
   }
 
-  /// Lets something happen to a store. Durable when this returns.
+  /// Applies `event` to the store. Durable when this returns.
   public StoreChange change(long id, StoreEvent event) {
     var outcome = foresee(id, event);
     var entry = entries.get(id);
@@ -233,13 +231,13 @@ public final class Stores {
           .addKeyValue("address", next.address())
           .addKeyValue("event", event)
           .addKeyValue("state", next.state())
-          .log("store changes state");
+          .log("store state changed");
     }
     return outcome;
   }
 
-  /// Says where a store stands. With `replace`, what was said before is forgotten. Durable when
-  /// this returns.
+  /// Merges `labels` into the store's labels, or with `replace` overwrites them. Durable when this
+  /// returns.
   public StoreChange label(long id, List<StoreMeta.Label> labels, boolean replace) {
     var entry = entries.get(id);
     if (entry == null) {
@@ -254,7 +252,7 @@ public final class Stores {
     return new StoreChange.Done(entry.meta);
   }
 
-  /// What is set for stores, and how fast replicas may come and go.
+  /// The weights and store limits.
   public StoreLimits limits() {
     return limits;
   }
@@ -269,10 +267,10 @@ public final class Stores {
     return new StoreChange.Done(entry.meta);
   }
 
-  /// Forgets the tombstones that `empty` finds nothing left on, but for their ids. Durable when
-  /// this returns.
+  /// Deletes the records of the tombstones that `empty` accepts, keeping only their ids. Durable
+  /// when this returns.
   ///
-  /// @return the tombstones that stay
+  /// @return the tombstones that remain
   public List<Long> purge(LongPredicate empty) {
     var batch = new MetaBatch();
     var gone = new ArrayList<Long>();
@@ -294,7 +292,9 @@ public final class Stores {
     purged.addAll(gone);
     gone.forEach(entries::remove);
     if (!gone.isEmpty()) {
-      log.atInfo().addKeyValue("stores", gone).log("tombstones are purged; their ids stay known");
+      log.atInfo()
+          .addKeyValue("stores", gone)
+          .log("purged tombstone stores; their ids remain reserved");
     }
     return List.copyOf(staying);
   }
@@ -335,7 +335,7 @@ public final class Stores {
     }
   }
 
-  /// Puts what heartbeats changed, and is not yet saved, into `batch`.
+  /// Adds the unsaved changes from heartbeats to `batch`.
   void collectUnsaved(MetaBatch batch) {
     for (Entry entry : entries.values()) {
       if (entry.unsaved) {
@@ -357,8 +357,10 @@ public final class Stores {
     switch (now) {
       case UP -> line.log("store is up");
       case DISCONNECTED ->
-          line.log("store is disconnected; check its process, its replicas stay for now");
-      case DOWN -> line.log("store is down; its replicas are replaced where stores are left");
+          line.log(
+              "store is disconnected; check its process. Its replicas are replaced after max-store-down-time");
+      case DOWN ->
+          line.log("store is down; its replicas will be replaced if other stores are available");
       case OFFLINE -> line.log("store is offline");
       case TOMBSTONE -> line.log("store is a tombstone");
     }

@@ -1,8 +1,8 @@
-/// What the cluster is made of: stores, and Regions by key. Plain state, driven by calls and an
-/// injected clock; whoever holds it ([dev.cairn.pd.driver.Driver]) does the locking.
+/// The cluster's stores and Regions. This is plain state, driven by calls and an injected clock;
+/// its owner ([dev.cairn.pd.driver.Driver]) does the locking.
 ///
-/// Invariants: no two known Regions share a key; a Region never goes back to an older epoch; no id
-/// is given out twice; no two living stores have one address.
+/// Invariants: known Regions never overlap; a Region's epoch never goes backwards; no id is
+/// allocated twice; two live stores never share an address.
 @NullMarked
 package dev.cairn.pd.cluster;
 

@@ -10,31 +10,31 @@ import kvproto.kvrpcpb.CheckTxnStatusRequest;
 import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.LockInfo;
 
-/// Finds out what became of transactions that have left locks, and has those rolled back that
-/// nobody keeps alive.
+/// Determines the status of a transaction that left locks, and rolls it back if it has expired.
 ///
-/// | at the primary key | answer |
+/// | at the primary key | status |
 /// |---|---|
-/// | a version, or word of a rollback | that |
-/// | a lock that was prolonged | it is alive |
-/// | a lock that has expired, or nothing | it is rolled back |
-/// | an expired lock of an asynchronous commit | committed if all other keys have their locks, too |
+/// | a commit or rollback record | committed or rolled back |
+/// | a lock whose TTL was extended | alive |
+/// | an expired lock, or nothing | rolled back |
+/// | an expired async commit lock | committed if all secondary keys are locked too |
 record Inquiry(Leaders leaders) {
-  /// What became of a transaction.
+  /// The status of a transaction.
   sealed interface Fate {
-    /// It is over.
+    /// The transaction has committed or rolled back.
     ///
     /// @param commitTs 0 if it was rolled back
     record Decided(long commitTs) implements Fate {}
 
-    /// Its client is still at work.
+    /// The transaction's client is still running it.
     record Alive() implements Fate {}
   }
 
-  /// Asks about the transaction that `lock`, which is not a pessimistic one, belongs to. `now` is a
-  /// new timestamp.
+  /// The status of the transaction that owns `lock`, which must not be pessimistic. `now` is a
+  /// fresh timestamp.
   Fate ask(LockInfo lock, long now) throws IOException {
-    // Its primary key may be about to get its lock, and must not find a rollback.
+    // Leave an unexpired transaction alone: its primary key may not be prewritten yet, and checking
+    // it would write a rollback record.
     return hasExpired(lock, now) ? atPrimary(lock, now, false) : new Fate.Alive();
   }
 
@@ -73,7 +73,7 @@ record Inquiry(Leaders leaders) {
       }
       var lock = answer.getLocks(0);
       if (!lock.getUseAsyncCommit()) {
-        // The client went back to the ordinary way, and so the primary key decides.
+        // The client fell back from async commit to 2PC, so the primary key decides.
         return atPrimary(primary, now, true);
       }
       if (Long.compareUnsigned(lock.getMinCommitTs(), commitTs) > 0) {
@@ -95,7 +95,7 @@ record Inquiry(Leaders leaders) {
   private static void check(LockInfo lock, boolean isWrong, KeyError error) throws IOException {
     if (isWrong) {
       throw new IOException(
-          "transaction %s cannot be decided: %s"
+          "cannot determine the status of transaction %s: %s"
               .formatted(Long.toUnsignedString(lock.getLockVersion()), error.toString().strip()));
     }
   }

@@ -25,12 +25,13 @@ import org.slf4j.LoggerFactory;
 ///
 /// Each scope starts a round twice per life time:
 ///
-/// 1. Locks older than the life time are resolved ([Settling]), some Regions per turn. A Region
-///    that does not answer is retried in the next turn; nothing advances before it answers.
+/// 1. Locks older than the life time are resolved ([Settling]), a limited number of Regions per
+///    tick. A Region that does not respond is retried on the next tick, and nothing advances until
+///    it does.
 /// 2. The txn safe point advances.
 /// 3. The GC safe point follows in the next round, when clients have stopped reading there.
 ///
-/// Thread: [#tick] and [#close] one thread, the rounds one of their own.
+/// One thread calls [#tick] and [#close]; the rounds run on a separate thread.
 public final class Keeper implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Keeper.class);
   private static final int REGIONS_A_TURN = 256;
@@ -42,11 +43,11 @@ public final class Keeper implements AutoCloseable {
   private final Map<GcScope, Rounds> rounds = new HashMap<>();
   private volatile boolean closed;
 
-  /// What the keeper works with.
+  /// The worker's dependencies.
   ///
-  /// @param lifeTime for how long data stays readable; 0: nothing is collected
-  /// @param timestamps gives new ones
-  /// @param onFailure is called when PD's metadata cannot be written
+  /// @param lifeTime how long old versions stay readable; 0 disables GC
+  /// @param timestamps allocates fresh timestamps
+  /// @param onFailure called when PD's metadata cannot be written
   public record Parts(
       Clock clock,
       Loops loops,
@@ -62,10 +63,10 @@ public final class Keeper implements AutoCloseable {
     this.startNanos = parts.clock().monotonicNanos();
   }
 
-  /// Starts a turn unless one is running; to be called every second.
+  /// Starts a batch of GC work unless one is running. Call once a second.
   public void tick() {
     if (!closed && busy.compareAndSet(false, true)) {
-      parts.loops().spawn("pd-collection", this::turn);
+      parts.loops().spawn("pd-gc-worker", this::turn);
     }
   }
 
@@ -86,13 +87,13 @@ public final class Keeper implements AutoCloseable {
     }
   }
 
-  /// Starts no more turns, and ends the running one after its current call.
+  /// Starts no more batches, and ends the running one after its current RPC.
   @Override
   public void close() {
     closed = true;
   }
 
-  /// The rounds of one scope.
+  /// The GC round state of one scope.
   private final class Rounds {
     private long lastRoundNanos = startNanos;
     private @Nullable Settling round;

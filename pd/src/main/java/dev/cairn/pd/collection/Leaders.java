@@ -12,27 +12,26 @@ import kvproto.kvrpcpb.ResolveLockResponse;
 import kvproto.kvrpcpb.ScanLockRequest;
 import kvproto.kvrpcpb.ScanLockResponse;
 
-/// Asks the leaders of Regions about transactions. Calls wait for the answer; all throw
-/// [IOException] if none comes, or if the Region does not serve it now. Requests need no context.
+/// Sends the RPCs for lock resolution to Region leaders. Calls block, and throw [IOException] if
+/// there is no response or the Region cannot serve the request now. The implementation fills in the
+/// request context.
 public interface Leaders {
-  /// The Region that holds `stored`, a key in the form that Regions are bounded by.
+  /// Locates the Region that contains `stored`, a key encoded like Region boundaries.
   Place find(Key stored) throws IOException;
 
-  /// Some of its locks.
+  /// Scans a batch of the Region's locks.
   ScanLockResponse scan(Place place, ScanLockRequest request) throws IOException;
 
-  /// What became of a transaction, at its primary key.
+  /// Checks a transaction's status at its primary key.
   CheckTxnStatusResponse check(Place place, CheckTxnStatusRequest request) throws IOException;
 
-  /// The same of an asynchronous commit, at its other keys.
+  /// Checks the secondary locks of an async commit transaction.
   CheckSecondaryLocksResponse check(Place place, CheckSecondaryLocksRequest request)
       throws IOException;
 
-  /// Carries out what was decided.
+  /// Commits or rolls back the locks of decided transactions.
   ResolveLockResponse resolve(Place place, ResolveLockRequest request) throws IOException;
 
-  /// A Region, and where its leader is.
-  ///
-  /// @param address of the leader's store
+  /// A Region and the address of its leader's store.
   record Place(RegionInfo region, String address) {}
 }

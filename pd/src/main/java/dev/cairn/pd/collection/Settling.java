@@ -16,16 +16,16 @@ import kvproto.kvrpcpb.ResolveLockRequest;
 import kvproto.kvrpcpb.ScanLockRequest;
 import kvproto.kvrpcpb.TxnInfo;
 
-/// One walk over the Regions of a GC scope that resolves its locks up to a timestamp.
+/// Scans the Regions of a GC scope once and resolves their locks up to a timestamp.
 ///
-/// It has to come before versions are collected: what a lock means is written at the primary key of
-/// its transaction, as a version like others. With that gone, one half of a committed transaction
-/// would be rolled back.
+/// This must finish before old versions are collected. A lock's outcome is stored at the
+/// transaction's primary key as an ordinary write record, and without that record part of a
+/// committed transaction would be rolled back.
 ///
-/// A lock may still be put behind the walk's back by a transaction that began long ago. It cannot
-/// be committed at a moment before the walk any more, and it is not the past that it changes.
+/// An old transaction may still lock a key in a Region that was already scanned. That is safe,
+/// because it can no longer commit at a timestamp before the scan.
 ///
-/// For one thread at a time.
+/// Not thread-safe.
 final class Settling {
   private static final int LOCKS_AT_ONCE = 256;
 
@@ -38,8 +38,8 @@ final class Settling {
   private boolean finished;
   private long settled;
 
-  /// About transactions that began up to `until`; `timestamps` gives new ones. Visits the Regions
-  /// of `range`, and resolves the locks whose key or primary key is `inScope`.
+  /// Creates a task for transactions with a start ts up to `until`. It visits the Regions in
+  /// `range` and resolves the locks whose key or primary key is `inScope`.
   Settling(
       Leaders leaders,
       LongSupplier timestamps,
@@ -55,20 +55,20 @@ final class Settling {
     this.settled = until;
   }
 
-  /// Up to which moment all is decided, once the walk is over: not as far as it was to be if a
-  /// client is still at work.
+  /// Once the scan has finished, the timestamp up to which all locks are resolved. A live
+  /// transaction keeps it below the target.
   long settled() {
     return settled;
   }
 
-  /// Where the walk has come to.
+  /// The key at which the scan resumes.
   Key next() {
     return next;
   }
 
-  /// Goes on where it stopped, over `count` Regions at most and while `may` says so. Answers
-  /// whether the walk is over. Throws [IOException] if a Region cannot be settled now; the next
-  /// call begins with it.
+  /// Continues the scan for up to `count` Regions while `may` returns true. Returns whether it has
+  /// finished. Throws [IOException] if a Region's locks cannot be resolved now; the next call
+  /// retries that Region.
   boolean walk(int count, BooleanSupplier may) throws IOException {
     for (int i = 0; i < count && !finished && may.getAsBoolean(); i++) {
       var place = leaders.find(next);
@@ -107,7 +107,7 @@ final class Settling {
       if (!inScope.test(lock.getKey()) && !inScope.test(lock.getPrimaryLock())) {
         continue;
       }
-      // A pessimistic lock only keeps others away: with or without it, the past is the same.
+      // A pessimistic lock holds no data, so it does not affect reads of old versions.
       if (lock.getLockType() == Op.PessimisticLock || !asked.add(lock.getLockVersion())) {
         continue;
       }

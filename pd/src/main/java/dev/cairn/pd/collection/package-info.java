@@ -1,6 +1,6 @@
-/// PD as the keeper of the safe points: [dev.cairn.pd.collection.Keeper] decides how far data may
-/// be collected, [dev.cairn.pd.collection.Settling] sees to it that no transaction from before is
-/// left undecided anywhere. The collecting itself is the stores' business.
+/// PD's GC worker. [dev.cairn.pd.collection.Keeper] advances the safe points after
+/// [dev.cairn.pd.collection.Settling] has resolved the older locks. The stores delete the old
+/// versions themselves.
 @NullMarked
 package dev.cairn.pd.collection;
 

@@ -2,11 +2,11 @@ package dev.cairn.pd.config;
 
 import java.util.List;
 
-/// What labels of stores mean, besides telling where they are.
+/// Scheduling properties attached to store labels.
 ///
-/// @param rejectLeader labels as `zone=b`: a store with one of them leads nothing
+/// @param rejectLeader labels such as `zone=b`; a store with one of them gets no leaders
 public record LabelProperty(List<String> rejectLeader) {
-  /// Nothing.
+  /// No properties.
   public static final LabelProperty NONE = new LabelProperty(List.of());
 
   public LabelProperty {
@@ -14,12 +14,12 @@ public record LabelProperty(List<String> rejectLeader) {
     for (String label : rejectLeader) {
       if (label.indexOf('=') <= 0) {
         throw new IllegalArgumentException(
-            "reject-leader expects labels as zone=b, not '" + label + "'");
+            "reject-leader expects labels such as zone=b, not '" + label + "'");
       }
     }
   }
 
-  /// Whether a store with that label leads nothing.
+  /// Whether a store with this label must not have leaders.
   public boolean rejectsLeaders(String key, String value) {
     return rejectLeader.contains(key + "=" + value);
   }

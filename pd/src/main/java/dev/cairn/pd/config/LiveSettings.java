@@ -16,11 +16,11 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A group of settings that can be changed while PD runs. Only what was changed is kept; everything
-/// else is as PD was started with, so that a new default or a changed file takes effect. Not
+/// A configuration group that can be changed online. Only changed values are persisted. The rest
+/// come from the startup configuration, so a new default or an edited file takes effect. Not
 /// thread-safe.
 ///
-/// @param <T> a record as [ConfigBinder] takes it
+/// @param <T> a record that [ConfigBinder] can bind
 public final class LiveSettings<T extends Record> {
   private static final Logger log = LoggerFactory.getLogger(LiveSettings.class);
 
@@ -29,7 +29,7 @@ public final class LiveSettings<T extends Record> {
   private final T start;
   private T now;
 
-  /// What is kept in `meta` for that group, over `start`.
+  /// Loads the group's persisted changes from `meta` and applies them over `start`.
   public LiveSettings(MetaStore meta, String group, T start) {
     this.meta = meta;
     this.group = group;
@@ -40,7 +40,7 @@ public final class LiveSettings<T extends Record> {
       kept.put(MetaKeys.name(pair.key()), new String(pair.value(), UTF_8));
     }
     try {
-      // All at once, for some are right only together.
+      // Bind all at once, because some values are only valid together.
       now = bound(start, kept);
     } catch (CairnException e) {
       takeOneByOne(kept);
@@ -52,33 +52,33 @@ public final class LiveSettings<T extends Record> {
       try {
         now = bound(now, Map.of(name, text));
       } catch (CairnException e) {
-        // Another version of PD has written it.
+        // Written by another version of PD.
         log.atWarn()
             .addKeyValue("setting", name)
             .addKeyValue("value", text)
             .setCause(e)
-            .log("a setting that was changed earlier is not understood and left as it was started");
+            .log("ignoring invalid persisted config value; using the startup value");
       }
     });
   }
 
-  /// As they are now.
+  /// The current configuration.
   public T get() {
     return now;
   }
 
-  /// As they would be with these values. Throws what [#change] would say of them.
+  /// The configuration with `changes` applied. Throws like [#change], but changes nothing.
   public T with(Map<String, String> changes) {
     return bound(now, changes);
   }
 
-  /// Throws what [#change] would say of these values, and changes nothing.
+  /// Validates `changes`. Throws like [#change], but changes nothing.
   public void check(Map<String, String> changes) {
     var _ = with(changes);
   }
 
-  /// Puts these values, texts by key, over what there is: all of them or, with a CairnException
-  /// that says what is wrong, none. Durable when this returns.
+  /// Applies `changes` (text values by key) atomically, or throws a CairnException that describes
+  /// the invalid one. Durable when this returns.
   public void change(Map<String, String> changes) {
     if (changes.isEmpty()) {
       return;
@@ -94,10 +94,10 @@ public final class LiveSettings<T extends Record> {
     }
     meta.apply(batch);
     now = next;
-    log.atInfo().addKeyValue("group", group).addKeyValue("changes", changes).log("settings change");
+    log.atInfo().addKeyValue("group", group).addKeyValue("changes", changes).log("config updated");
   }
 
-  /// Goes back to what there was at the start. Durable when this returns.
+  /// Reverts to the startup configuration. Durable when this returns.
   public void reset() {
     var batch = new MetaBatch();
     meta.range(MetaKeys.settings(group), Integer.MAX_VALUE)

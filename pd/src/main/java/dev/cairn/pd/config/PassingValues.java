@@ -13,9 +13,9 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Settings that hold for a while. Tools that slow PD down while they work (BR, Lightning) set them
-/// so, again and again: if such a tool dies, nobody need set anything back. They are kept, for
-/// another PD may lead meanwhile. Not thread-safe.
+/// Config overrides that expire after a TTL. Tools that throttle PD while they run (BR, Lightning)
+/// keep renewing them, so nothing needs resetting if the tool dies. They are persisted to survive a
+/// PD leader change. Not thread-safe.
 public final class PassingValues {
   private static final Logger log = LoggerFactory.getLogger(PassingValues.class);
 
@@ -27,7 +27,7 @@ public final class PassingValues {
 
   private record Value(String text, long untilMillis) {}
 
-  /// What is kept in `meta` for that group, as `<ms since 1970> <text>`.
+  /// Loads the group's overrides from `meta`, where each is `<expiry in Unix ms> <text>`.
   public PassingValues(MetaStore meta, Clock clock, String group) {
     this.meta = meta;
     this.clock = clock;
@@ -45,7 +45,7 @@ public final class PassingValues {
             .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, one -> one.getValue().text));
   }
 
-  /// Those that hold now, by name.
+  /// The unexpired overrides, by name.
   public Map<String, String> now() {
     if (!values.isEmpty()) {
       long millis = clock.wallMillis();
@@ -56,13 +56,13 @@ public final class PassingValues {
     return now;
   }
 
-  /// For how long that one still holds.
+  /// The remaining TTL of an override.
   public Duration left(String name) {
     var value = values.get(name);
     return Duration.ofMillis(value == null ? 0 : value.untilMillis - clock.wallMillis());
   }
 
-  /// Has these hold for so long; no time at all ends them. Durable when this returns.
+  /// Sets overrides with a TTL; a zero TTL removes them. Durable when this returns.
   public void put(Map<String, String> changes, Duration time) {
     long until = clock.wallMillis() + time.toMillis();
     changes.forEach((name, text) -> values.put(name, new Value(text, until)));
@@ -83,6 +83,6 @@ public final class PassingValues {
         .addKeyValue("group", group)
         .addKeyValue("changes", changes)
         .addKeyValue("seconds", time.toSeconds())
-        .log("settings change for a while");
+        .log("config override set with TTL");
   }
 }

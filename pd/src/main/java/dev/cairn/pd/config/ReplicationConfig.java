@@ -2,22 +2,22 @@ package dev.cairn.pd.config;
 
 import java.util.List;
 
-/// How Regions are replicated where no rule says otherwise.
+/// How Regions are replicated where no placement rule overrides it.
 ///
-/// @param maxReplicas how many replicas a Region shall have; where PD is started with it, that is
-///   for a cluster that is founded then: later the cluster's own figure holds
-/// @param locationLabels labels of stores that tell where they are, from the widest place to the
-///   narrowest, as `zone,rack,host`: replicas are kept apart by them
-/// @param isolationLevel one of them, of which no two replicas may share a value; empty: none
-/// @param strictlyMatchLabel whether a store that has not just these labels is refused
-/// @param enablePlacementRules whether rules that people set hold
+/// @param maxReplicas replicas per Region; the startup value only applies to a new cluster, after
+///   which the persisted value is used
+/// @param locationLabels the store labels that describe the topology, from widest to narrowest,
+///   such as `zone,rack,host`; replicas are spread across them
+/// @param isolationLevel the location label whose value no two replicas may share; empty for none
+/// @param strictlyMatchLabel whether to reject stores that do not have exactly the location labels
+/// @param enablePlacementRules whether user-defined placement rules apply
 public record ReplicationConfig(
     int maxReplicas,
     List<String> locationLabels,
     String isolationLevel,
     boolean strictlyMatchLabel,
     boolean enablePlacementRules) {
-  /// As upstream has them.
+  /// The upstream defaults.
   public static final ReplicationConfig DEFAULT =
       new ReplicationConfig(3, List.of(), "", false, true);
 
@@ -31,12 +31,12 @@ public record ReplicationConfig(
     }
     if (!isolationLevel.isEmpty() && !locationLabels.contains(isolationLevel)) {
       throw new IllegalArgumentException(
-          "isolation-level '%s' is none of the location-labels %s"
+          "isolation-level '%s' is not one of the location-labels %s"
               .formatted(isolationLevel, locationLabels));
     }
   }
 
-  /// The same with another number of replicas.
+  /// A copy with the given replica count.
   public ReplicationConfig withMaxReplicas(int other) {
     return other == maxReplicas
         ? this

@@ -3,29 +3,32 @@ package dev.cairn.pd.config;
 import dev.cairn.base.config.ByteSize;
 import java.time.Duration;
 
-/// How eagerly PD changes Regions, when it gives a store up, and for how long old versions stay.
+/// Scheduling limits and thresholds, the store down time and the GC life time.
 ///
-/// A limit is a number of operators of one kind that are under way at once; 0 stops that kind.
+/// A schedule limit is the maximum number of concurrent operators of one kind; 0 disables that
+/// kind.
 ///
-/// @param maxStoreDownTime a store silent for longer is given up and its replicas are replaced
-/// @param maxMergeRegionSize a Region of more is not merged into its neighbour; 0: none is
-/// @param maxMergeRegionKeys the same in pairs; 0: ten thousand for each MiB of the size
-/// @param splitMergeInterval how long a Region stays as it is after PD's start or a split
-/// @param mergeScheduleLimit merges
-/// @param leaderScheduleLimit changes of leaders that balance them
-/// @param regionScheduleLimit replicas moved to balance stores
-/// @param replicaScheduleLimit replicas added, replaced or removed to have the wanted number
-/// @param hotRegionScheduleLimit changes that spread what is much used
-/// @param hotRegionCacheHitsThreshold for how many periods of ten seconds at least a Region was
-///   used much before it is spread
-/// @param maxSnapshotCount a store that sends or takes in more snapshots is not given replicas
-/// @param lowSpaceRatio a store whose disk is fuller than that is given none either
-/// @param tolerantSizeRatio how uneven stores may stay, in average Regions (for leaders: in
-///   leaders); 0: PD decides
-/// @param leaderSchedulePolicy what of leaders is balanced
-/// @param enableLocationReplacement whether replicas move to where they are further apart
-/// @param haltScheduling nothing is balanced; replicas are still mended
-/// @param gcLifeTime for how long transactions can read what has been overwritten; 0: for ever
+/// @param maxStoreDownTime a store without heartbeats for this long is Down, and its replicas are
+///   replaced
+/// @param maxMergeRegionSize a larger Region is not merged into its neighbour; 0 disables merging
+/// @param maxMergeRegionKeys the same limit as a key count; 0 means 10,000 per MiB of the size
+///   limit
+/// @param splitMergeInterval how long a Region is not merged after it splits or PD starts
+/// @param mergeScheduleLimit limits merges
+/// @param leaderScheduleLimit limits leader transfers for balancing
+/// @param regionScheduleLimit limits replica moves for balancing
+/// @param replicaScheduleLimit limits replica repairs: additions, replacements and removals
+/// @param hotRegionScheduleLimit limits hot Region operators
+/// @param hotRegionCacheHitsThreshold the number of ten-second periods a Region must be hot before
+///   it is scheduled
+/// @param maxSnapshotCount a store that is sending or receiving more snapshots gets no replicas
+/// @param lowSpaceRatio a store whose disk usage exceeds this ratio gets no replicas
+/// @param tolerantSizeRatio the tolerated imbalance between stores, in average Regions (or in
+///   leaders, for leader balancing); 0 lets PD choose
+/// @param leaderSchedulePolicy whether leaders are balanced by count or by size
+/// @param enableLocationReplacement whether replicas move to improve isolation
+/// @param haltScheduling stops balancing; replicas are still repaired
+/// @param gcLifeTime how long overwritten versions stay readable; 0 keeps them forever
 public record ScheduleConfig(
     Duration maxStoreDownTime,
     ByteSize maxMergeRegionSize,
@@ -44,7 +47,7 @@ public record ScheduleConfig(
     boolean enableLocationReplacement,
     boolean haltScheduling,
     Duration gcLifeTime) {
-  /// As upstream has them.
+  /// The upstream defaults.
   public static final ScheduleConfig DEFAULT =
       of(Duration.ofMinutes(30), ByteSize.ofMib(54), 0, Duration.ofHours(1), 8);
 
@@ -60,20 +63,21 @@ public record ScheduleConfig(
     notNegative("hot-region-cache-hits-threshold", hotRegionCacheHitsThreshold);
     notNegative("max-snapshot-count", maxSnapshotCount);
     require(
-        lowSpaceRatio > 0 && lowSpaceRatio <= 1, "low-space-ratio must lie above 0 and up to 1");
+        lowSpaceRatio > 0 && lowSpaceRatio <= 1,
+        "low-space-ratio must be greater than 0 and at most 1");
     require(tolerantSizeRatio >= 0, "tolerant-size-ratio must not be negative");
     require(!gcLifeTime.isNegative(), "gc-life-time must not be negative");
   }
 
-  /// What of leaders is balanced.
+  /// The measure by which leaders are balanced.
   public enum LeaderPolicy {
-    /// How many a store has.
+    /// The number of leaders on a store.
     COUNT,
-    /// How much data they hold.
+    /// The total size of the Regions that a store leads.
     SIZE
   }
 
-  /// As upstream has them, but for these.
+  /// The upstream defaults, except for the given values.
   public static ScheduleConfig of(
       Duration maxStoreDownTime,
       ByteSize maxMergeRegionSize,

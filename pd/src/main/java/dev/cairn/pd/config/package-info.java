@@ -1,5 +1,6 @@
-/// What people can decide about a cluster while it runs, with the names and defaults that tools for
-/// PD know: [dev.cairn.pd.config.ScheduleConfig], kept by [dev.cairn.pd.config.LiveSettings].
+/// Cluster configuration that can be changed online, with upstream PD's names and defaults.
+/// [dev.cairn.pd.config.LiveSettings] persists changes to groups such as
+/// [dev.cairn.pd.config.ScheduleConfig].
 @NullMarked
 package dev.cairn.pd.config;
 

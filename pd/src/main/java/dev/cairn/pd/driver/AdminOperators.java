@@ -9,8 +9,8 @@ import dev.cairn.pd.operator.Operator;
 import dev.cairn.pd.operator.Step;
 import java.util.List;
 
-/// Makes operators of [AdminWish]es. What cannot be is refused with an [IllegalArgumentException];
-/// that no quorum is lost is seen to at each step, as always.
+/// Builds operators from [AdminWish]es. An impossible request throws [IllegalArgumentException].
+/// Quorum safety is checked at each step, as for any operator.
 final class AdminOperators {
   private final Stores stores;
   private final IdAllocator ids;
@@ -20,7 +20,7 @@ final class AdminOperators {
     this.ids = ids;
   }
 
-  /// The operator for anything but a merge.
+  /// The operator for any request except a merge.
   Operator of(RegionInfo region, AdminWish wish) {
     return switch (wish) {
       case AdminWish.TransferLeader(var store) -> {
@@ -29,7 +29,7 @@ final class AdminOperators {
         }
         if (stores.isSilent(store)) {
           throw new IllegalArgumentException(
-              "store " + store + " cannot lead: PD has not heard of it for a while");
+              "store " + store + " cannot become leader: PD has no recent heartbeat from it");
         }
         yield operator(region, "admin-transfer-leader", new Step.TransferLeader(store));
       }
@@ -50,7 +50,7 @@ final class AdminOperators {
         yield Operator.of(
             region, Operator.Kind.ADMIN, "admin-move-peer", Step.move(old, ids.next(), to));
       }
-      case AdminWish.Merge _ -> throw new IllegalArgumentException("a merge is two operators");
+      case AdminWish.Merge _ -> throw new IllegalArgumentException("a merge needs two operators");
     };
   }
 
@@ -71,7 +71,7 @@ final class AdminOperators {
     if (store == null || store.condition() != Store.Condition.UP) {
       throw new IllegalArgumentException(
           "store %d is %s"
-              .formatted(id, store == null ? "not known" : "not Up but " + store.condition()));
+              .formatted(id, store == null ? "unknown" : "not Up but " + store.condition()));
     }
     if (region.region().peerOn(id) != null) {
       throw refusal(region, "has a peer on store " + id + " already");

@@ -1,32 +1,20 @@
 package dev.cairn.pd.driver;
 
-/// What somebody who looks after the cluster wants done to one Region. Checkers and schedulers may
-/// undo it later: who wants it to stay changes what they go by.
+/// An administrator's request for an operator on one Region. Checkers and schedulers may later undo
+/// it; a lasting change needs placement rules or scheduler configuration.
 public sealed interface AdminWish {
-  /// That store leads.
-  ///
-  /// @param store with a voter of the Region
+  /// Transfers leadership to the voter on `store`.
   record TransferLeader(long store) implements AdminWish {}
 
-  /// That store gets a replica.
-  ///
-  /// @param store without a peer of the Region
-  /// @param votes whether it becomes a voter
+  /// Adds a voter or a learner on a store that has no peer of the Region.
   record AddPeer(long store, boolean votes) implements AdminWish {}
 
-  /// That store's replica goes.
-  ///
-  /// @param store with a peer of the Region
+  /// Removes the peer on `store`.
   record RemovePeer(long store) implements AdminWish {}
 
-  /// A replica moves.
-  ///
-  /// @param from with a peer of the Region
-  /// @param to without one
+  /// Moves the peer on store `from` to store `to`, which has no peer of the Region.
   record MovePeer(long from, long to) implements AdminWish {}
 
-  /// The Region becomes a part of the one beside it.
-  ///
-  /// @param target the other one
+  /// Merges the Region into the adjacent Region `target`.
   record Merge(long target) implements AdminWish {}
 }

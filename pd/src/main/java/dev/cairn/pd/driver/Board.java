@@ -16,19 +16,19 @@ import java.util.Map;
 import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
 
-/// What checkers and schedulers see of the cluster. Not thread-safe.
+/// The view of the cluster that checkers and schedulers use. Not thread-safe.
 sealed class Board implements ClusterView permits RangeBoard {
   final Scheduling scheduling;
   private final Cluster cluster;
   private final IdAllocator ids;
   final Regions regions;
 
-  /// What is asked of `scheduling` is asked late: it is not complete yet.
+  /// Must not call `scheduling`, which is still being constructed.
   Board(Scheduling scheduling, Cluster cluster, IdAllocator ids) {
     this(scheduling, cluster, ids, cluster.regions());
   }
 
-  /// With these Regions only.
+  /// Creates a view restricted to `regions`.
   Board(Scheduling scheduling, Cluster cluster, IdAllocator ids, Regions regions) {
     this.regions = regions;
     this.scheduling = scheduling;
@@ -106,7 +106,7 @@ sealed class Board implements ClusterView permits RangeBoard {
         && (scheduling.placement().isComplete(region) || isAsGoodAsCanBe(region));
   }
 
-  /// With fewer stores than replicas wanted.
+  /// Whether no repair is possible, as when there are fewer stores than required replicas.
   private boolean isAsGoodAsCanBe(RegionInfo region) {
     return region.learners().isEmpty()
         && !region.inJointState()

@@ -6,14 +6,14 @@ import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Regions whose replicas are not as they shall be, the one that is nearest to losing its quorum
-/// first. Not thread-safe.
+/// A priority queue of Regions whose replicas need repair, closest to losing quorum first. Not
+/// thread-safe.
 final class BrokenRegions {
   private final TreeSet<Broken> inOrder =
       new TreeSet<>(Comparator.comparingInt(Broken::spare).thenComparingLong(Broken::region));
   private final Map<Long, Broken> byId = new HashMap<>();
 
-  /// @param spare how many live voters it can lose
+  /// @param spare how many more live voters the Region can lose and still have a quorum
   private record Broken(long region, int spare) {}
 
   void put(long region, int spare) {
@@ -30,7 +30,7 @@ final class BrokenRegions {
     }
   }
 
-  /// Takes the first out, or null if there is none.
+  /// Removes and returns the most urgent Region id, or null if the queue is empty.
   @Nullable Long take() {
     var first = inOrder.pollFirst();
     if (first == null) {

@@ -20,8 +20,8 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What people have decided about the cluster, as one set of keys: those of [ScheduleConfig], which
-/// may also be set for a while, and those of [ReplicationConfig]. Not thread-safe.
+/// The cluster's online configuration as one set of keys: those of [ScheduleConfig], which can also
+/// be overridden with a TTL, and those of [ReplicationConfig]. Not thread-safe.
 public final class ClusterSettings {
   private static final Logger log = LoggerFactory.getLogger(ClusterSettings.class);
   private static final String MAX_REPLICAS = "max-replicas";
@@ -33,7 +33,7 @@ public final class ClusterSettings {
   private final LiveSettings<LabelProperty> labels;
   private InForce inForce;
 
-  /// What follows from the settings that are kept and those that hold for a while.
+  /// The cached result of applying the TTL overrides to the persisted configuration.
   private record InForce(ScheduleConfig kept, Map<String, String> passing, ScheduleConfig config) {}
 
   ClusterSettings(
@@ -51,7 +51,7 @@ public final class ClusterSettings {
     tell();
   }
 
-  /// Tells the stores what holds for them now.
+  /// Pushes the current settings to the store registry.
   void tell() {
     cluster.stores().giveUpAfter(schedule().maxStoreDownTime());
     var config = replication.get();
@@ -60,7 +60,7 @@ public final class ClusterSettings {
         .demandLabels(config.strictlyMatchLabel() ? config.locationLabels() : List.of());
   }
 
-  /// How eagerly Regions are changed.
+  /// The effective schedule configuration, including TTL overrides.
   public ScheduleConfig schedule() {
     var kept = schedule.get();
     var over = passing.now();
@@ -77,33 +77,33 @@ public final class ClusterSettings {
       log.atWarn()
           .addKeyValue("settings", over)
           .setCause(e)
-          .log("settings for a while come from another version of PD and are not understood");
+          .log("ignoring invalid TTL config overrides, probably written by another PD version");
       return schedule.get();
     }
   }
 
-  /// What of [#schedule] holds for a while only.
+  /// The TTL overrides of [#schedule].
   public PassingValues passing() {
     return passing;
   }
 
-  /// How Regions are replicated where no rule says otherwise.
+  /// How Regions are replicated where no placement rule overrides it.
   public ReplicationConfig replication() {
     return replication.get().withMaxReplicas(cluster.maxReplicas());
   }
 
-  /// What labels of stores mean.
+  /// The label properties.
   public LiveSettings<LabelProperty> labels() {
     return labels;
   }
 
-  /// Whether the store's labels say that it shall lead nothing.
+  /// Whether the store has a `reject-leader` label.
   boolean rejectsLeaders(StoreMeta store) {
     return store.labels().stream()
         .anyMatch(label -> labels.get().rejectsLeaders(label.key(), label.value()));
   }
 
-  /// The rule that follows from both, see [Rule#DEFAULT].
+  /// The placement rule derived from the replication configuration; see [Rule#DEFAULT].
   Rule defaultRule() {
     var config = replication();
     return new Rule(
@@ -116,7 +116,7 @@ public final class ClusterSettings {
         new Rule.Location(config.locationLabels(), config.isolationLevel()));
   }
 
-  /// The values of [#schedule] by key, without what holds for a while.
+  /// The values of [#schedule] by key, without TTL overrides.
   public Map<String, Object> ofSchedule() {
     return ConfigText.toMap(schedule.get());
   }
@@ -126,8 +126,8 @@ public final class ClusterSettings {
     return ConfigText.toMap(replication());
   }
 
-  /// Puts these values, texts by key, over what there is: all of them or, with what is wrong thrown
-  /// as CairnException or [IllegalArgumentException], none. Durable when this returns.
+  /// Applies `changes` (text values by key). If any is invalid, throws CairnException or
+  /// [IllegalArgumentException] and changes nothing. Durable when this returns.
   public void change(Map<String, String> changes) {
     var ofSchedule = new HashMap<>(changes);
     var ofReplication = new HashMap<String, String>();
@@ -140,7 +140,7 @@ public final class ClusterSettings {
     for (String key : ofSchedule.keySet()) {
       if (passing.now().containsKey(key)) {
         throw new IllegalArgumentException(
-            "need to clean up TTL first for schedule.%s: for another %d s it is %s"
+            "need to clean up TTL first for schedule.%s: it is overridden for another %d s with the value %s"
                 .formatted(key, passing.left(key).toSeconds(), passing.now().get(key)));
       }
     }
@@ -154,7 +154,7 @@ public final class ClusterSettings {
     tell();
   }
 
-  /// The same for a while, of [#schedule] only; no time at all ends what was set so.
+  /// Overrides values of [#schedule] for a TTL; a zero TTL removes the overrides.
   public void change(Map<String, String> changes, Duration time) {
     schedule.check(changes);
     passing.put(changes, time);

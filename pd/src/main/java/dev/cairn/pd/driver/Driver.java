@@ -48,11 +48,11 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The placement driver without sockets: takes heartbeats, answers where keys live, and decides
-/// what leaders shall do. Thread-safe by one lock, under which nobody waits: calls that must be
-/// durable do so behind it.
+/// The core of the placement driver, without networking: handles heartbeats, answers Region lookups
+/// and decides which commands to send to leaders. One lock guards all state. No I/O is awaited
+/// under it; calls that must be durable wait after releasing it.
 ///
-/// A Region is looked at when its leader reports it, and in turn by [#tick].
+/// A Region is checked on each of its heartbeats and by the patrol in [#tick].
 public final class Driver {
   private static final int SPLIT_MAX = 2048;
 
@@ -65,10 +65,8 @@ public final class Driver {
   private final Map<Long, Long> resolved = new TreeMap<>();
   private volatile Map<Long, RescueOrder> rescueOrders = Map.of();
 
-  /// The cluster kept in `meta`.
-  ///
-  /// @param schedule how eagerly Regions are changed, where people have not decided otherwise since
-  /// @param replication how they are replicated, the same
+  /// Loads the cluster from `meta`. Persisted online changes take precedence over `schedule` and
+  /// `replication`.
   public Driver(
       MetaStore meta,
       Clock clock,
@@ -84,12 +82,12 @@ public final class Driver {
     this.scheduling = new Scheduling(journal, clock, ids, cluster, schedule, replication);
   }
 
-  /// Asks or changes how Regions are scheduled. Durable when this returns.
+  /// Runs `work` on the scheduling state under the lock. Durable when this returns.
   public <T> T scheduling(Function<Scheduling, T> work) {
     return settled(() -> work.apply(scheduling));
   }
 
-  /// Does `work` under the lock, and waits for what it changed outside of it.
+  /// Runs `work` under the lock, then waits outside the lock until its changes are durable.
   private <T> T settled(Supplier<T> work) {
     T result;
     synchronized (this) {
@@ -99,27 +97,26 @@ public final class Driver {
     return result;
   }
 
-  /// Whether the stores have reported most Regions since this PD began to lead, if there are any.
+  /// Whether most Regions have been reported since this PD became leader. True before bootstrap.
   public synchronized boolean knowsRegions() {
     return !cluster.isBootstrapped() || scheduling.isPrepared();
   }
 
-  /// Whether the cluster has begun.
   public synchronized boolean isBootstrapped() {
     return cluster.isBootstrapped();
   }
 
-  /// Begins the cluster.
+  /// Bootstraps the cluster.
   public BootstrapOutcome bootstrap(StoreMeta store, Region region) {
     return settled(() -> cluster.bootstrap(store, region));
   }
 
-  /// How many voters a Region shall have.
+  /// The required number of voters per Region.
   public synchronized int maxReplicas() {
     return cluster.maxReplicas();
   }
 
-  /// Decides how many voters a Region shall have.
+  /// Sets the required number of voters per Region.
   public void setMaxReplicas(int count) {
     settled(() -> {
       cluster.setMaxReplicas(count);
@@ -132,22 +129,22 @@ public final class Driver {
     return cluster.stores().get(id);
   }
 
-  /// Whether that store was removed, and its record purged.
+  /// Whether the store was removed and its record purged.
   public synchronized boolean isPurged(long id) {
     return cluster.stores().isPurged(id);
   }
 
-  /// All stores, tombstones too, by id.
+  /// All stores including tombstones, ordered by id.
   public synchronized List<Store> stores() {
     return cluster.stores().all();
   }
 
-  /// Takes a store in.
+  /// Registers a store or updates its metadata.
   public StorePut putStore(StoreMeta store) {
     return settled(() -> cluster.putStore(store));
   }
 
-  /// Where the stores are whose health is to be looked at, by id.
+  /// The addresses of the stores to health-check, by store id.
   public synchronized Map<Long, String> storesToLookAt() {
     var out = new TreeMap<Long, String>();
     for (var store : cluster.stores().all()) {
@@ -158,15 +155,15 @@ public final class Driver {
     return out;
   }
 
-  /// A store tells up to which timestamp nothing will be committed any more in what it leads.
+  /// Records a store's min resolved ts: no later commit in the Regions it leads is at or below it.
   public synchronized void resolved(long store, long timestamp) {
     if (cluster.stores().get(store) != null) {
       resolved.merge(store, timestamp, Math::max);
     }
   }
 
-  /// What stores have told of that, by id; 0 for one that leads Regions and has told nothing since
-  /// this PD began to lead.
+  /// The min resolved ts of each store that leads Regions; 0 if it has not reported one since this
+  /// PD became leader.
   public synchronized Map<Long, Long> resolved() {
     var out = new TreeMap<Long, Long>();
     for (var store : cluster.stores().all()) {
@@ -177,7 +174,8 @@ public final class Driver {
     return out;
   }
 
-  /// Takes one look at stores, of which `answered` have said that they serve.
+  /// Records one round of health checks, in which the stores in `answered` reported that they are
+  /// serving.
   public synchronized void looked(Set<Long> all, Set<Long> answered, HealthConfig config) {
     var well = new TreeSet<Long>();
     for (long id : answered) {
@@ -196,57 +194,58 @@ public final class Driver {
     scheduling.health().looked(all, well, loads, config, now);
   }
 
-  /// Why it does no better; nothing if it is healthy.
+  /// Why the store is not healthy; empty if it is.
   public synchronized List<String> healthReasons(long store) {
     return scheduling.health().reasons(store);
   }
 
-  /// How a store did in the last looks at it.
+  /// The store's health according to recent checks.
   public synchronized Health health(long store) {
     return scheduling.health().of(store);
   }
 
-  /// Takes a store's heartbeat.
+  /// Handles a store heartbeat.
   public synchronized StoreBeat storeHeartbeat(long id, StoreStats stats) {
     return cluster.stores().heartbeat(id, stats);
   }
 
-  /// Has a store emptied, whether or not enough are left; false if there is none to empty.
+  /// Marks a store Offline without checking that enough stores remain. Returns false if it is
+  /// unknown or cannot make that transition.
   public boolean takeOffline(long id, boolean destroyed) {
     var event = destroyed ? StoreEvent.DESTROYED : StoreEvent.DELETED;
     return settled(() -> cluster.stores().change(id, event) instanceof StoreChange.Done);
   }
 
-  /// Lets `work` deal with the cluster while nobody else does. Durable when this returns.
+  /// Runs `work` on the cluster under the lock. Durable when this returns.
   public <T> T withCluster(Function<Cluster, T> work) {
     return settled(() -> work.apply(cluster));
   }
 
-  /// Lets `work` deal with Regions whose quorum is lost for good. Durable when this returns.
+  /// Runs `work` on the unsafe recovery controller under the lock. Durable when this returns.
   public <T> T rescue(Function<Rescue, T> work) {
     return settled(() -> work.apply(rescue));
   }
 
-  /// Goes on bringing such Regions back, if somebody has asked for that. Called every second by the
-  /// thread that calls [#save]; waits for the disk.
+  /// Advances unsafe recovery, if one is running. Called every second by the thread that calls
+  /// [#save]; blocks on disk I/O.
   public void tendRescue() {
     rescueOrders = rescue(Rescue::step);
   }
 
-  /// What a store has to hear about that, or null.
+  /// The store's unsafe recovery plan, or null.
   public @Nullable RescueOrder rescueOrder(long store) {
     return rescueOrders.get(store);
   }
 
-  /// A store says what it has of Regions, because it was told to.
+  /// Handles the peer reports that unsafe recovery requested from a store.
   public synchronized void remains(long store, List<Remains> remains) {
     rescue.told(store, remains);
   }
 
-  /// The Regions that have lost their quorum, for good or for now, as far as their stores are
-  /// silent.
+  /// The Regions that have lost their quorum, temporarily or permanently, judging by store
+  /// heartbeats.
   public List<RegionInfo> withoutQuorum() {
-    // Others need the lock while this goes through all Regions.
+    // Filter outside the lock, because this visits every Region.
     var silent = new HashMap<Long, Boolean>();
     return scan(KeyRange.ALL, 0).stream()
         .filter(info ->
@@ -263,8 +262,8 @@ public final class Driver {
     return info.region().hasQuorumWithout(cluster.stores()::isSilent);
   }
 
-  /// The Region as its leader reported it; if it has lost its quorum since, without a leader, and
-  /// with the peers down whose stores are silent.
+  /// The Region as reported or, if it has since lost its quorum, with no leader and with the peers
+  /// on unreachable stores marked down.
   public synchronized RegionInfo asIsNow(RegionInfo info) {
     if (hasQuorum(info)) {
       return info;
@@ -281,8 +280,8 @@ public final class Driver {
         info.region(), null, info.term(), info.pendingPeers(), down, info.traffic());
   }
 
-  /// The same for clients, who need somebody to ask: where nobody can lead, a voter that is left,
-  /// which tells them why; where the leader has not reported to this PD yet, one that knows it.
+  /// Like [#asIsNow], but clients need a peer to contact. If no leader is known, names a reachable
+  /// voter, which responds with the actual leader or the reason there is none.
   public synchronized RegionInfo asToBeAsked(RegionInfo info) {
     var now = asIsNow(info);
     return now.leader() != null
@@ -294,12 +293,11 @@ public final class Driver {
             .orElse(info);
   }
 
-  /// What a store holds.
+  /// The store's peer and leader totals.
   public synchronized Regions.Tally tally(long store) {
     return cluster.regions().tally(store);
   }
 
-  /// How many Regions are known.
   public synchronized int regionCount() {
     return cluster.regions().size();
   }
@@ -314,22 +312,22 @@ public final class Driver {
     return cluster.regions().byKey(key);
   }
 
-  /// The Region before the one that holds `key`, or null.
+  /// The left neighbour of the Region that contains `key`, or null.
   public synchronized @Nullable RegionInfo regionBefore(Key key) {
     return cluster.regions().before(key);
   }
 
-  /// Up to `limit` Regions that share keys with `range`, ascending; 0 or less: all.
+  /// Up to `limit` Regions that overlap `range`, in key order. A limit of 0 or less means no limit.
   public synchronized List<RegionInfo> scan(KeyRange range, int limit) {
     return cluster.regions().scan(range, limit);
   }
 
-  /// How the Region's operator stands or ended, or null.
+  /// The status of the Region's running or most recent operator, or null.
   public synchronized @Nullable OperatorStatus operator(long regionId) {
     return scheduling.operator(regionId);
   }
 
-  /// Takes what a leader says of its Region.
+  /// Handles a Region heartbeat.
   public synchronized RegionBeat regionHeartbeat(RegionInfo info) {
     var flaw = Regions.flaw(info.region());
     if (flaw != null) {
@@ -357,14 +355,14 @@ public final class Driver {
     };
   }
 
-  /// A store that was taken for gone may live, and lead: then only it can say how the Region is,
-  /// and give its replica up.
+  /// A store presumed dead may be alive and leading. Only it can then report the Region and hand
+  /// over its replica, so its heartbeats are accepted.
   private boolean hasReplica(long store, long regionId) {
     var known = cluster.regions().byId(regionId);
     return known != null && known.region().peerOn(store) != null;
   }
 
-  /// Takes what a leader says of its Region's buckets.
+  /// Handles a leader's bucket report.
   public synchronized void reportBuckets(Buckets buckets) {
     cluster.regions().report(buckets);
   }
@@ -374,11 +372,11 @@ public final class Driver {
     return cluster.regions().buckets(info);
   }
 
-  /// Gives ids for the Regions that a leader wants to make of its own.
+  /// Allocates Region and peer ids for a split into `count` additional Regions.
   public synchronized SplitIds askSplit(Region region, int count) {
     if (count < 1 || count > SPLIT_MAX) {
       return new SplitIds.Refused(
-          "a split makes 1 to %d new regions, not %d".formatted(SPLIT_MAX, count));
+          "a split must create 1 to %d new regions, not %d".formatted(SPLIT_MAX, count));
     }
     var known = cluster.regions().byId(region.id());
     if (known == null) {
@@ -386,7 +384,7 @@ public final class Driver {
     }
     if (region.epoch().isOlderThan(known.region().epoch())) {
       return new SplitIds.Refused(
-          "region %d is at epoch %s, the split is for %s"
+          "region %d is at epoch %s, but the split request has epoch %s"
               .formatted(region.id(), known.region().epoch(), region.epoch()));
     }
     int peers = region.peers().size();
@@ -403,16 +401,15 @@ public final class Driver {
     return new SplitIds.Given(given);
   }
 
-  /// Hears from its leader what became of a Region that was divided, in the order of keys, before
-  /// the new Regions' own leaders report: so no key is without a Region meanwhile. Null, or why
-  /// that cannot be.
+  /// Records the Regions that result from a split, given in key order, so that every key has a
+  /// Region until the new leaders report. Returns an error message, or null.
   public synchronized @Nullable String reportSplit(List<Region> regions) {
     for (int i = 0; i < regions.size(); i++) {
       var flaw = Regions.flaw(regions.get(i));
       if (flaw == null
           && i > 0
           && !regions.get(i).range().start().equals(regions.get(i - 1).range().end())) {
-        flaw = "region " + regions.get(i).id() + " does not begin where the one before it ends";
+        flaw = "region " + regions.get(i).id() + " does not start where the previous region ends";
       }
       if (flaw != null) {
         return flaw;
@@ -426,7 +423,7 @@ public final class Driver {
             .orElse(null);
     regions.forEach(part -> scheduling.divided(part.id()));
     if (divided != null) {
-      // The divided one first, so that it makes room for the others.
+      // Update the parent first, so that it no longer overlaps the new Regions.
       regions.stream()
           .filter(part -> part.id() == divided.id())
           .forEach(part -> took(part, divided));
@@ -437,8 +434,8 @@ public final class Driver {
     return null;
   }
 
-  /// A part is led, and its peers are, as those of the divided Region on the same stores, unless
-  /// its own leader has said otherwise.
+  /// Infers a split Region's leader and peer states from the parent's peers on the same stores,
+  /// unless the Region has already been reported.
   private void took(Region part, RegionInfo divided) {
     var known = cluster.regions().byId(part.id());
     if (known != null && !known.region().epoch().isOlderThan(part.epoch())) {
@@ -472,7 +469,8 @@ public final class Driver {
     return peer -> peer.store() == store;
   }
 
-  /// Wants a Region divided at `keys`, or in the middle if the policy is not to use keys.
+  /// Starts an operator that splits a Region at `keys`, or in the middle if the policy does not use
+  /// keys.
   public synchronized WishOutcome split(long regionId, SplitPolicy policy, List<Key> keys) {
     var region = cluster.regions().byId(regionId);
     if (region == null) {
@@ -497,8 +495,7 @@ public final class Driver {
             List.of(new Step.Split(range, policy, keys))));
   }
 
-  /// Wants a Region placed as one of a group, see [dev.cairn.pd.scatter.Scatterer]. Durable when
-  /// this returns.
+  /// Scatters a Region as a member of `group`; see [dev.cairn.pd.scatter.Scatterer].
   public synchronized WishOutcome scatter(long regionId, String group) {
     var region = cluster.regions().byId(regionId);
     if (region == null) {
@@ -507,33 +504,33 @@ public final class Driver {
     return scheduling.scatter(region, group);
   }
 
-  /// Whether something is being done to that Region.
+  /// Whether the Region has a running operator.
   synchronized boolean isBusy(long regionId) {
     return scheduling.operators().isBusy(regionId);
   }
 
-  /// What has to be done now and then: looks at some Regions and at the stores, and says which
-  /// orders to send.
+  /// Runs the periodic work: checks the stores, patrols some Regions and runs the schedulers.
+  /// Returns the commands to send.
   public synchronized List<Order> tick() {
     cluster.stores().watch();
     cluster.tendStores();
     return scheduling.tick();
   }
 
-  /// Goes on with what the last tick found to balance; nothing if that was nothing.
+  /// Runs the schedulers again between ticks, if their last run created operators.
   public synchronized List<Order> hurry() {
     return scheduling.hurry();
   }
 
-  /// Saves what heartbeats changed. Called by one thread.
+  /// Persists the changes from heartbeats. Must be called by a single thread.
   public void save() {
     MetaBatch regions;
     synchronized (this) {
       cluster.saveStores();
       regions = cluster.takeUnsavedRegions();
     }
-    // Only the thread that calls this writes Regions once the cluster has begun, here and in
-    // tendRescue, so that their order is kept.
+    // After bootstrap only this thread writes Regions, here and for unsafe recovery, so the writes
+    // stay in order.
     journal.apply(regions);
     journal.settle();
   }

@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/// PD's memory for what stands behind the driver's lock: nobody waits there for the log. Whoever
-/// lets out what rests on a change waits for it outside, in [#settle]. Thread-safe.
+/// A metadata store whose writes do not block, for use under the driver's lock. Before exposing
+/// anything that depends on a write, the caller waits in [#settle], outside the lock. Thread-safe.
 final class Journal implements MetaStore {
   private final MetaStore meta;
   private volatile CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
@@ -29,7 +29,7 @@ final class Journal implements MetaStore {
     return meta.range(range, limit);
   }
 
-  /// Does not wait.
+  /// Submits the batch without waiting for it.
   @Override
   public void apply(MetaBatch batch) {
     var _ = submit(batch);
@@ -45,8 +45,7 @@ final class Journal implements MetaStore {
     return done;
   }
 
-  /// Waits until all that was changed before is durable, which it becomes in order. Throws what
-  /// went wrong with it.
+  /// Waits until all earlier writes are durable (they complete in order), or throws their failure.
   void settle() {
     MetaStore.await(last);
   }

@@ -7,28 +7,28 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Pursues a client's wish in rounds until it is done, or for as long as the client's number of
-/// retries would take if each pause was twice as long as the one before. It looks again more often
-/// than that: what was in the way, another operator mostly, has often gone after a second.
+/// Runs a multi-Region job in rounds until it is done or times out. The timeout is the time that
+/// the client's retry limit would take with exponential backoff. The actual backoff is capped at
+/// one second, because the obstacle, usually another operator, is often gone by then.
 ///
-/// Thread: its loop.
+/// Runs on its loop's thread.
 public final class Pursuit {
   private static final Duration POLL = Duration.ofMillis(100);
   private static final long PAUSE_FIRST_MILLIS = 100;
   private static final long PAUSE_MAX_MILLIS = 1_000;
 
-  /// More than a day.
+  /// Caps the timeout at a little over a day.
   private static final int DOUBLINGS_MAX = 20;
 
-  /// Who wishes.
+  /// Receives the job's outcome.
   public interface Client {
-    /// Whether nobody waits any more. Then nothing else is called.
+    /// Whether the client has stopped waiting. If so, no other method is called.
     boolean isGone();
 
-    /// All is done, or all rounds are over.
+    /// Called when the job is done or has timed out.
     void ended();
 
-    /// PD cannot go on with it.
+    /// Called when PD cannot continue the job.
     void failed(CairnException cause);
   }
 
@@ -53,7 +53,8 @@ public final class Pursuit {
     return PAUSE_FIRST_MILLIS * ((1L << Math.min(retries, DOUBLINGS_MAX)) - 1);
   }
 
-  /// Begins on `loop`, with patience for `retriesMax` retries; `orders` takes what is to be sent.
+  /// Starts the job on `loop` with a timeout derived from `retriesMax`. `orders` receives the
+  /// commands to send.
   public static void begin(
       Loop loop, Consumer<List<Order>> orders, Wish wish, long retriesMax, Client client) {
     loop.execute(new Pursuit(loop, orders, wish, retriesMax, client)::look);

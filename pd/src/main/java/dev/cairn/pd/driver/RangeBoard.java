@@ -5,9 +5,9 @@ import dev.cairn.pd.cluster.Regions;
 import dev.cairn.pd.cluster.Regions.Tally;
 import dev.cairn.pd.meta.IdAllocator;
 
-/// The cluster as if there were only some of its Regions.
+/// A view of the cluster restricted to the Regions of one key range.
 final class RangeBoard extends Board {
-  /// Few Regions shall be spread, too.
+  /// A small tolerance, so that a range with few Regions is balanced too.
   private static final double TOLERANT_SIZE_RATIO = 2;
 
   RangeBoard(Scheduling scheduling, Cluster cluster, IdAllocator ids, Regions regions) {

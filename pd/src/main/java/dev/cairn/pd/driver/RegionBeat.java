@@ -3,30 +3,22 @@ package dev.cairn.pd.driver;
 import dev.cairn.pd.operator.Order;
 import org.jspecify.annotations.Nullable;
 
-/// What became of a Region's heartbeat.
+/// The result of a Region heartbeat.
 public sealed interface RegionBeat {
-  /// Taken.
+  /// The heartbeat was accepted.
   ///
-  /// @param order what its leader shall do, or null
+  /// @param order the command for the leader, or null
   record Taken(@Nullable Order order) implements RegionBeat {}
 
-  /// Older than what is known: nothing changed.
-  ///
-  /// @param reason what is newer
+  /// The heartbeat is older than the cached state and was ignored.
   record Stale(String reason) implements RegionBeat {}
 
-  /// It makes no sense.
-  ///
-  /// @param reason what is wrong
+  /// The heartbeat is malformed.
   record Invalid(String reason) implements RegionBeat {}
 
-  /// Its leader is on a store that nobody knows.
-  ///
-  /// @param store that store
+  /// The leader is on an unregistered store.
   record UnknownStore(long store) implements RegionBeat {}
 
-  /// Its leader is on a store that is no longer part of the cluster.
-  ///
-  /// @param store that store
+  /// The leader is on a store that has been removed from the cluster.
   record TombstoneStore(long store) implements RegionBeat {}
 }

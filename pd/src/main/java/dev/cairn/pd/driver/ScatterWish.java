@@ -6,8 +6,8 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 
-/// The wish that Regions be spread as one group. It is done once every Region is where it shall be
-/// or on its way there.
+/// A job that scatters Regions as one group. It is done once every Region is in place or has a
+/// scatter operator.
 ///
 /// Not thread-safe.
 public final class ScatterWish implements Wish {
@@ -17,7 +17,7 @@ public final class ScatterWish implements Wish {
   private final int all;
   private boolean tried;
 
-  /// Wants `regions`, which may repeat, placed as members of `group`.
+  /// Creates a job for `regions`, which may contain duplicates.
   public ScatterWish(Driver driver, Collection<Long> regions, String group) {
     this.driver = driver;
     this.group = group;
@@ -65,7 +65,7 @@ public final class ScatterWish implements Wish {
     return all == 0 ? 0 : 100 - left.size() * 100 / all;
   }
 
-  /// The Regions that could not be placed so far.
+  /// The Regions that have not been scattered so far.
   public List<Long> failed() {
     return List.copyOf(left);
   }

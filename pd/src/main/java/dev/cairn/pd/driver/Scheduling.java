@@ -39,20 +39,18 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Decides what is done to Regions: checkers mend what is broken, each Region having its turn when
-/// its leader reports it and in a patrol besides; then schedulers balance what is well.
+/// Coordinates checkers and schedulers. Checkers repair Regions, visiting each on its heartbeat and
+/// in a patrol. Schedulers then balance the healthy ones.
 ///
-/// Schedulers rest until nine tenths of the Regions have been reported, or five minutes have
-/// passed: a PD that has just begun to lead would take a store that it has not heard of yet for an
-/// empty one.
+/// Schedulers wait until 90% of the Regions have been reported or five minutes have passed.
+/// Otherwise a new PD leader would treat a store that has not reported yet as empty.
 ///
 /// Not thread-safe: [Driver] holds its lock.
 public final class Scheduling {
   private static final int PATROL_BATCH = 1024;
   private static final long PREPARING_NANOS = Duration.ofMinutes(5).toNanos();
 
-  /// Writes to both Regions wait while they become one, and the longer the more do so at the same
-  /// moment. The next pair begins when one is done.
+  /// A merge blocks writes to both Regions, and takes longer the more merges run at once.
   private static final int MERGING_MAX = 2;
 
   private final Cluster cluster;
@@ -113,39 +111,39 @@ public final class Scheduling {
     this.hot = new HotRegions(clock);
   }
 
-  /// What people have decided.
+  /// The online configuration.
   public ClusterSettings settings() {
     return settings;
   }
 
-  /// The rules that people set.
+  /// The user-defined placement rules.
   public PlacementRules rules() {
     return rules;
   }
 
-  /// What was said of Regions by their keys.
+  /// The Region label rules.
   public RegionLabels labels() {
     return labels;
   }
 
-  /// The rules that hold: those that people set, unless these are switched off.
+  /// The effective rules: only the default rule if placement rules are disabled.
   public RuleSet rulesInForce() {
     return settings.replication().enablePlacementRules()
         ? rules.inForce()
         : new RuleSet(List.of(settings.defaultRule()), Map.of());
   }
 
-  /// How the stores did in the last looks at them.
+  /// The results of recent store health checks.
   public HealthWatch health() {
     return health;
   }
 
-  /// The Regions that are used much, as the last look found them.
+  /// The hot Regions as of the last tick.
   Map<Long, Rates> hot() {
     return hotNow;
   }
 
-  /// Those that are used much at this moment, the most used first.
+  /// The current hot Regions, hottest first.
   public List<HotRegion> hotRegions() {
     var found = new ArrayList<HotRegion>();
     hot.hot(settings.schedule().hotRegionCacheHitsThreshold())
@@ -164,12 +162,12 @@ public final class Scheduling {
     return placement;
   }
 
-  /// Which schedulers are on.
+  /// The enabled schedulers.
   public Schedulers schedulers() {
     return schedulers;
   }
 
-  /// What is done to Regions now.
+  /// The running operators.
   public OperatorTable operators() {
     return operators;
   }
@@ -187,7 +185,7 @@ public final class Scheduling {
     };
   }
 
-  /// What a Region's leader shall do that has just reported it, or null.
+  /// Checks a Region after its heartbeat. Returns the command for its leader, or null.
   @Nullable Order decide(RegionInfo info) {
     hot.report(info);
     var order = operators.advance(info);
@@ -199,12 +197,12 @@ public final class Scheduling {
     return order;
   }
 
-  /// The Region has come out of a split.
+  /// Records that the Region resulted from a split.
   void divided(long region) {
     merges.divided(region);
   }
 
-  /// Looks at some Regions, balances, and says which orders to send.
+  /// Patrols some Regions and runs the schedulers. Returns the commands to send.
   List<Order> tick() {
     settings.tell();
     labels.expire();
@@ -214,8 +212,8 @@ public final class Scheduling {
     return operators.push();
   }
 
-  /// Goes on balancing if the last look found something to do. So a store is not emptied of leaders
-  /// at the pace of ticks.
+  /// Runs the schedulers again if their last run created operators, so that the tick interval does
+  /// not limit how fast leaders are evicted.
   List<Order> hurry() {
     if (!restless) {
       return List.of();
@@ -231,14 +229,14 @@ public final class Scheduling {
             && schedulers.run(view, operators::start) + evictOffline() > 0;
   }
 
-  /// A store that PD cannot reach may well lead Regions, and hear what their other voters say.
+  /// A store that PD cannot reach may still lead Regions and be in contact with their other voters.
   private int evictOffline() {
     var next =
         operators.hasRoom(Operator.Kind.LEADER) ? unreachable.from(health.offline(), view) : null;
     return next != null && operators.start(next) ? 1 : 0;
   }
 
-  /// Whether the stores have reported enough for schedulers to know what they do.
+  /// Whether enough Regions have been reported for schedulers to run.
   boolean isPrepared() {
     var regions = cluster.regions();
     prepared =
@@ -259,9 +257,9 @@ public final class Scheduling {
     long id = info.id();
     boolean complete = placement.isComplete(info);
     if (!complete && operators.isTakingOver(id) && placement.check(info) != null) {
-      operators.cancel(id, "replicas come first");
+      operators.cancel(id, "replica repair takes priority");
     }
-    // While replicas move there is one too many now and then.
+    // A replica move temporarily adds an extra peer.
     boolean waits = operators.isBalancing(id) ? !isLosing(info) : operators.isBusy(id);
     if (complete || waits) {
       broken.remove(id);
@@ -283,7 +281,7 @@ public final class Scheduling {
     }
   }
 
-  /// Whether a voter is on a store that leaves. That cannot wait for what only makes things better.
+  /// Whether a voter is on a leaving store, in which case repair preempts balancing.
   private boolean isLosing(RegionInfo info) {
     for (var voter : info.voters()) {
       var store = view.store(voter.store());
@@ -294,7 +292,7 @@ public final class Scheduling {
     return false;
   }
 
-  /// How many live voters it can lose.
+  /// How many more live voters the Region can lose and still have a quorum.
   private int spare(RegionInfo info) {
     return Quorum.liveVoters(info, 0, view::store) - info.voters().size() / 2 - 1;
   }
@@ -306,7 +304,7 @@ public final class Scheduling {
         return;
       }
       var info = cluster.regions().byId(id);
-      // What has lost its quorum cannot be mended, and must not keep others waiting.
+      // A Region without a quorum cannot be repaired and must not block the others.
       var operator = info == null || spare(info) < 0 ? null : placement.check(info);
       if (operator != null) {
         operators.start(operator);
@@ -325,18 +323,21 @@ public final class Scheduling {
     return both;
   }
 
-  /// Begins what a client wishes.
+  /// Starts a user-requested operator.
   WishOutcome begin(RegionInfo region, Operator operator) {
     if (region.leader() == null) {
       return new WishOutcome.Refused("region " + region.id() + " has no leader");
     }
     return operators.start(operator)
         ? new WishOutcome.Taken(operators.advance(region))
-        : new WishOutcome.Refused("region " + region.id() + " is busy, or too many others are");
+        : new WishOutcome.Refused(
+            "region "
+                + region.id()
+                + " is busy with another operator, or too many operators are running");
   }
 
-  /// Begins what somebody who looks after the cluster wants. Throws [IllegalArgumentException] with
-  /// what speaks against it.
+  /// Starts the operator for an administrator's request. Throws [IllegalArgumentException] if the
+  /// request is impossible.
   public WishOutcome begin(long regionId, AdminWish wish) {
     var region = cluster.regions().byId(regionId);
     if (region == null) {
@@ -352,14 +353,15 @@ public final class Scheduling {
     var beside = new Beside();
     if (!target.equals(beside.before(region)) && !target.equals(beside.behind(region))) {
       return new WishOutcome.Refused(
-          "region %d does not lie beside region %d".formatted(targetId, regionId));
+          "region %d is not adjacent to region %d".formatted(targetId, regionId));
     }
     return start(merges.pair(region, target))
         ? new WishOutcome.Taken(operators.advance(region))
-        : new WishOutcome.Refused("one of the two regions is busy, or too many others are");
+        : new WishOutcome.Refused(
+            "one of the two regions is busy with another operator, or too many operators are running");
   }
 
-  /// Places a Region as one of a group, see [Scatterer].
+  /// Scatters a Region as a member of `group`; see [Scatterer].
   WishOutcome scatter(RegionInfo region, String group) {
     return switch (scatterer.scatter(region, group, operators.status(region.id()))) {
       case Scattering.Done _ -> new WishOutcome.Taken(null);
@@ -368,7 +370,7 @@ public final class Scheduling {
     };
   }
 
-  /// How the Region's operator stands or ended, or null.
+  /// The status of the Region's running or most recent operator, or null.
   @Nullable OperatorStatus operator(long regionId) {
     return operators.status(regionId);
   }

@@ -2,27 +2,24 @@ package dev.cairn.pd.driver;
 
 import java.util.List;
 
-/// What a leader hears that wants to divide its Region.
+/// The response to a leader's request for split ids.
 public sealed interface SplitIds {
-  /// Ids for the new Regions.
+  /// The ids allocated for the new Regions.
   record Given(List<NewRegion> regions) implements SplitIds {
     public Given {
       regions = List.copyOf(regions);
     }
   }
 
-  /// Ids of one new Region.
+  /// The ids of one new Region.
   ///
-  /// @param id its own
-  /// @param peers its peers', in the order of the divided Region's
+  /// @param peers the peer ids, in the order of the parent Region's peers
   record NewRegion(long id, List<Long> peers) {
     public NewRegion {
       peers = List.copyOf(peers);
     }
   }
 
-  /// None.
-  ///
-  /// @param reason why
+  /// The request was rejected.
   record Refused(String reason) implements SplitIds {}
 }

@@ -13,9 +13,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
 
-/// The wish that a Region begin at each of some keys, and how far it has come. In a round, every
-/// Region that holds such keys is divided; what is left is for another round. A key at which a
-/// Region begins already is done.
+/// A job that splits Regions at given keys. Each round splits every Region that contains such keys,
+/// and the next round retries the rest. A key that already starts a Region is done.
 ///
 /// Not thread-safe.
 public final class SplitWish implements Wish {
@@ -27,7 +26,7 @@ public final class SplitWish implements Wish {
   private final TreeSet<Key> done = new TreeSet<>();
   private final Map<Long, Long> triedAtVersion = new HashMap<>();
 
-  /// Wants Regions to begin at `keys`, which may repeat.
+  /// Creates a job for `keys`, which may contain duplicates.
   public SplitWish(Driver driver, Collection<Key> keys) {
     this.driver = driver;
     this.left = new TreeSet<>(keys);
@@ -88,10 +87,9 @@ public final class SplitWish implements Wish {
     return all == 0 ? 0 : 100 - left.size() * 100 / all;
   }
 
-  /// The Regions that begin at the keys, in their order, as far as there are any.
+  /// The ids of the Regions that start at the finished keys, in key order.
   public List<Long> regions() {
-    // Asked for late: a Region that began at one key is another one after it was divided at the
-    // next.
+    // Looked up only now, because a later split changes the id of the Region that starts at a key.
     return done.stream()
         .map(driver::regionOf)
         .filter(Objects::nonNull)

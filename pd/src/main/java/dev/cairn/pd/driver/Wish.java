@@ -3,23 +3,22 @@ package dev.cairn.pd.driver;
 import dev.cairn.pd.operator.Order;
 import java.util.List;
 
-/// Something that a client wants done to several Regions, pursued in rounds by [Pursuit]: in each,
-/// everything is tried once.
+/// A client request over several Regions, which [Pursuit] runs in rounds. A round tries each Region
+/// once.
 ///
 /// Not thread-safe.
 public sealed interface Wish permits SplitWish, ScatterWish {
-  /// Looks at what is done, and begins what can be begun; the orders are to be sent.
+  /// Updates the progress and starts the operators that can start. Returns the commands to send.
   List<Order> pursue();
 
-  /// Whether nothing is left to do.
   boolean isDone();
 
-  /// Whether something is still under way in this round that is to be waited for.
+  /// Whether this round still has operators to wait for.
   boolean isUnderWay();
 
-  /// What was in vain so far may be tried again.
+  /// Starts a new round, in which failed Regions are retried.
   void newRound();
 
-  /// How many percent are done.
+  /// The finished percentage.
   int percentage();
 }

@@ -3,20 +3,16 @@ package dev.cairn.pd.driver;
 import dev.cairn.pd.operator.Order;
 import org.jspecify.annotations.Nullable;
 
-/// What comes of a client's wish about a Region.
+/// The result of a user's request for an operator on a Region.
 public sealed interface WishOutcome {
-  /// It is done, or under way.
+  /// The operator has started or is not needed.
   ///
-  /// @param order what the Region's leader shall do at once, or null
+  /// @param order the command to send to the leader now, or null
   record Taken(@Nullable Order order) implements WishOutcome {}
 
-  /// Not now.
-  ///
-  /// @param reason why
+  /// The request cannot be carried out now.
   record Refused(String reason) implements WishOutcome {}
 
-  /// There is no such Region.
-  ///
-  /// @param region its id
+  /// The Region does not exist.
   record UnknownRegion(long region) implements WishOutcome {}
 }

@@ -1,5 +1,5 @@
-/// The placement driver without its sockets: cluster, operators and checkers behind one lock,
-/// [dev.cairn.pd.driver.Driver].
+/// The core of the placement driver, without networking. [dev.cairn.pd.driver.Driver] holds the
+/// cluster state, operators, checkers and schedulers behind one lock.
 @NullMarked
 package dev.cairn.pd.driver;
 

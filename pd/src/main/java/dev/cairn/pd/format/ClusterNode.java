@@ -7,9 +7,8 @@ import java.util.stream.Stream;
 
 /// A PD member or store that must support a format level before the cluster uses it.
 ///
-/// @param kind which of the two it is
-/// @param id its member id or store id
-/// @param name a PD member's name, a store's address
+/// @param id the member id or store id
+/// @param name a PD member's name or a store's address
 public record ClusterNode(Kind kind, long id, String name) {
   /// The kind of process.
   public enum Kind {

@@ -56,7 +56,7 @@ public final class FormatCoordinator {
     return levels;
   }
 
-  /// The level at which an operator holds the cluster, or null.
+  /// The level at which an administrator holds the cluster, or null.
   public @Nullable FormatLevel hold() {
     return stored.hold();
   }

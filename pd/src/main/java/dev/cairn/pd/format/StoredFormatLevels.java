@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 /// format/required   number   members must support it and mark their directories; absent: 1
 /// format/active     number   may be used; never above the required level; absent: 1
-/// format/hold       number   an operator's upper limit for both; absent: none
+/// format/hold       number   an administrator's upper limit for both; absent: none
 /// ```
 ///
 /// @param meta read on every call
@@ -31,7 +31,7 @@ public record StoredFormatLevels(MetaView meta) implements FormatGate {
     return read(REQUIRED);
   }
 
-  /// The level at which an operator holds the cluster, or null.
+  /// The level at which an administrator holds the cluster, or null.
   public @Nullable FormatLevel hold() {
     return meta.get(HOLD) == null ? null : read(HOLD);
   }

@@ -1,12 +1,13 @@
 package dev.cairn.pd.health;
 
-/// How a store did in the last looks at it.
+/// A store's health according to recent health checks.
 public enum Health {
-  /// The last look found it well.
+  /// The store passed the last check.
   HEALTHY("healthy"),
-  /// It missed the last look, but not yet so many in a row that it counts: it gets nothing new.
+  /// The store is overloaded, or failed fewer checks in a row than the threshold. It gets no new
+  /// leaders or replicas.
   SUSPECT("suspect"),
-  /// It missed as many looks in a row as it takes: it shall lead nothing.
+  /// The store failed the threshold number of checks in a row. Its leaders are evicted.
   OFFLINE("offline");
 
   private final String label;
@@ -15,7 +16,7 @@ public enum Health {
     this.label = label;
   }
 
-  /// The name people and tools see.
+  /// The name shown in the API and by tools.
   public String label() {
     return label;
   }

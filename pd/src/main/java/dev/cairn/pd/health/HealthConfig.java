@@ -2,17 +2,17 @@ package dev.cairn.pd.health;
 
 import java.time.Duration;
 
-/// How stores are looked at.
+/// The configuration of store health checks.
 ///
-/// @param interval between two looks
-/// @param timeout a store that has not answered by then has missed the look
-/// @param threshold after so many missed looks in a row a store is offline
-/// @param leaseTtl a store whose last heartbeat is older has missed the look, too; stores send one
+/// @param interval the time between checks
+/// @param timeout a store that has not responded by then fails the check
+/// @param threshold the number of consecutive failed checks after which a store is offline
+/// @param leaseTtl a store whose last heartbeat is older also fails the check; stores send one
 ///   every three seconds
-/// @param enableFailover whether anything follows: else the state is shown, and that is all
-/// @param writeLatency when a store is strained by writes, in milliseconds
-/// @param cpu when it is by what its machine computes, in percent
-/// @param memory when it is for want of memory, in percent
+/// @param enableFailover whether health affects scheduling; otherwise it is only reported
+/// @param writeLatency the overload trigger for write latency, in milliseconds
+/// @param cpu the overload trigger for the machine's CPU usage, in percent
+/// @param memory the overload trigger for the machine's memory usage, in percent
 public record HealthConfig(
     Duration interval,
     Duration timeout,
@@ -22,7 +22,7 @@ public record HealthConfig(
     Trigger writeLatency,
     Trigger cpu,
     Trigger memory) {
-  /// A look every 5 s, of which three must be missed.
+  /// A check every 5 s; three failures in a row make a store offline.
   public static final HealthConfig DEFAULT =
       new HealthConfig(
           Duration.ofSeconds(5),
@@ -39,7 +39,7 @@ public record HealthConfig(
     require(
         timeout.isPositive() && timeout.compareTo(interval) <= 0,
         "timeout must be positive, and no longer than interval");
-    require(threshold >= 2, "threshold must be at least 2: one missed look says nothing");
+    require(threshold >= 2, "threshold must be at least 2: a single failed check is inconclusive");
     require(leaseTtl.isPositive(), "lease-ttl must be positive");
   }
 

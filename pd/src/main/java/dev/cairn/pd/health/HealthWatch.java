@@ -10,23 +10,24 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Counts the looks that stores miss.
+/// Derives each store's health from consecutive health checks.
 ///
-/// | | a look finds it well | it misses a look |
+/// | state | check passes | check fails |
 /// |---|---|---|
 /// | healthy | – | suspect |
-/// | suspect | healthy | offline if that was the `threshold`th in a row |
-/// | offline | healthy if that was the `threshold`th in a row | – |
+/// | suspect | healthy | offline after `threshold` in a row |
+/// | offline | healthy after `threshold` in a row | – |
 ///
-/// So a store that has too much to do does not get back at once what made it fail.
+/// The delayed recovery keeps an overloaded store from immediately getting back the load that made
+/// it fail.
 ///
-/// If half of the stores or more miss the same look, it is PD that is cut off or stood still, and
-/// the look counts for nobody who missed it. Of two stores one alone is so never found offline;
-/// what is left of them could take over nothing.
+/// If at least half of several stores fail the same check, PD itself was probably partitioned or
+/// paused, and the failures are ignored. One of two stores is therefore never marked offline; the
+/// other could not take over anyway.
 ///
-/// A store that has too much to do (see [Trigger]) is suspect as well, and never offline for that:
-/// to move leaders away would give the others too much. If half of the stores or more are so, it is
-/// the cluster that is busy; that is shown, but counts for nobody.
+/// An overloaded store (see [Trigger]) is suspect too, but never offline, because moving its
+/// leaders would overload the others. If at least half of the stores are overloaded, the whole
+/// cluster is busy; this is reported but does not affect scheduling.
 ///
 /// Not thread-safe.
 public final class HealthWatch {
@@ -39,18 +40,18 @@ public final class HealthWatch {
   private long lookedMillis;
   private HealthConfig config = HealthConfig.DEFAULT;
 
-  /// @param health what a store is
-  /// @param contrary how many looks in a row said that it is not
+  /// @param contrary the number of consecutive checks that point away from healthy (if suspect) or
+  ///   offline (if offline)
   private record Count(Health health, int contrary) {
     private static final Count HEALTHY = new Count(Health.HEALTHY, 0);
   }
 
-  /// Takes one look at all stores.
+  /// Records one round of health checks.
   ///
-  /// @param all the stores that were looked at; others are forgotten
-  /// @param well those that answered and whose lease holds
-  /// @param loads what they say of themselves
-  /// @param nowMillis on a monotonic clock
+  /// @param all the stores that were checked; the state of any other is dropped
+  /// @param well the stores that responded and have a recent heartbeat
+  /// @param loads the loads that the stores reported
+  /// @param nowMillis from a monotonic clock
   public void looked(
       Set<Long> all,
       Set<Long> well,
@@ -101,31 +102,31 @@ public final class HealthWatch {
           .addKeyValue("store", store)
           .addKeyValue("missed_looks", times)
           .log(
-              "store does not answer PD, or PD does not hear it: it shall lead nothing until it does;"
+              "store failed its health checks or sends no heartbeats; it gets no leaders until it recovers;"
                   + " check its process and its network");
     }
   }
 
-  /// How a store does; healthy if nothing is known of it.
+  /// The store's health; healthy if it has not been checked.
   public Health of(long store) {
     var counted = counts.getOrDefault(store, Count.HEALTHY).health;
     return counted == Health.HEALTHY && strained.contains(store) ? Health.SUSPECT : counted;
   }
 
-  /// Why a store is not healthy, one reason each.
+  /// The reasons why the store is not healthy.
   public List<String> reasons(long store) {
     var out = new ArrayList<String>();
     var count = counts.getOrDefault(store, Count.HEALTHY);
     if (count.health == Health.OFFLINE) {
-      out.add("it does not answer PD, or PD does not hear it");
+      out.add("it does not respond to health checks, or sends no heartbeats");
     } else if (count.health == Health.SUSPECT) {
-      out.add("it has missed %d of PD's looks in a row".formatted(count.contrary));
+      out.add("it has failed %d health checks in a row".formatted(count.contrary));
     }
     out.addAll(strain.reasons(store, config, lookedMillis));
     return out;
   }
 
-  /// Whether a store may get leaders and replicas.
+  /// Whether the store may receive leaders and replicas.
   public boolean isTrusted(long store) {
     if (!config.enableFailover()) {
       return true;
@@ -134,7 +135,7 @@ public final class HealthWatch {
     return isCalm && counts.getOrDefault(store, Count.HEALTHY).health == Health.HEALTHY;
   }
 
-  /// The stores that shall lead nothing.
+  /// The stores whose leaders must be evicted.
   public List<Long> offline() {
     return config.enableFailover()
         ? counts.keySet().stream().filter(store -> of(store) == Health.OFFLINE).sorted().toList()

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Which stores have had too much to do for too long: see [Trigger].
+/// Detects stores whose load has stayed above a [Trigger] for its duration.
 ///
 /// Not thread-safe.
 final class Strain {
   private final Map<Long, Since> stores = new HashMap<>();
 
-  /// Since when, in milliseconds, each number has been too high; 0 if it is not.
+  /// When each metric rose above its trigger, in milliseconds; 0 if it is not above.
   private record Since(long write, long cpu, long memory) {}
 
   void keepOnly(Set<Long> all) {
@@ -38,7 +38,7 @@ final class Strain {
     return before == 0 ? now : before;
   }
 
-  /// Why the store is strained, in words; empty if it is not.
+  /// The reasons why the store is overloaded; empty if it is not.
   List<String> reasons(long store, HealthConfig config, long nowMillis) {
     var since = stores.get(store);
     var out = new ArrayList<String>();

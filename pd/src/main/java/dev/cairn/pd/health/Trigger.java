@@ -2,11 +2,11 @@ package dev.cairn.pd.health;
 
 import java.time.Duration;
 
-/// From when on a store counts as strained.
+/// The threshold at which a store counts as overloaded.
 ///
-/// @param enable whether it ever does
-/// @param above the last number that is well: a percentage, or milliseconds
-/// @param duration how long it must have been above that all the time
+/// @param enable whether the trigger is active
+/// @param above the highest acceptable value, in percent or milliseconds
+/// @param duration how long the value must stay above that continuously
 public record Trigger(boolean enable, int above, Duration duration) {
   public Trigger {
     if (above < 1) {

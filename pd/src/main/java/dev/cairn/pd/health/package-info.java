@@ -1,4 +1,5 @@
-/// Whether PD can reach the stores and is reached by them, judged every few seconds.
+/// Store health checks: every few seconds PD tests whether it can reach each store, receives its
+/// heartbeats, and finds it overloaded.
 @NullMarked
 package dev.cairn.pd.health;
 

@@ -2,10 +2,8 @@ package dev.cairn.pd.hot;
 
 import dev.cairn.pd.cluster.RegionInfo;
 
-/// A Region that is used much.
+/// A Region with high read or write traffic.
 ///
-/// @param region as its leader reported it last
-/// @param rates how much
-/// @param periods in how many periods in a row
-/// @param updatedMillis when the last of them ended, ms since 1970
+/// @param periods the number of consecutive periods in which it was hot
+/// @param updatedMillis the end of the last period, in Unix milliseconds
 public record HotRegion(RegionInfo region, Rates rates, int periods, long updatedMillis) {}

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
-/// The Regions that are used much. What leaders report is added up for some seconds before it
-/// becomes a rate, and the rate is mixed with the one before; a Region is hot once it was used much
-/// in several such periods in a row. So a burst moves nothing.
+/// Tracks hot Regions. Heartbeat traffic is summed over a ten-second period into a rate, which is
+/// averaged with the previous one. A Region counts as hot only after several consecutive hot
+/// periods, so a burst causes no scheduling.
 ///
 /// Not thread-safe.
 public final class HotRegions {
@@ -29,7 +29,7 @@ public final class HotRegions {
   private final Clock clock;
   private final Map<Long, Use> uses = new HashMap<>();
 
-  /// None yet.
+  /// Creates an empty cache.
   public HotRegions(Clock clock) {
     this.clock = clock;
   }
@@ -45,14 +45,14 @@ public final class HotRegions {
     }
   }
 
-  /// Takes what a leader said of its Region.
+  /// Records the traffic in a Region heartbeat.
   public void report(RegionInfo info) {
     var traffic = info.traffic();
     var use = uses.get(info.id());
     long now = clock.monotonicNanos();
     if (use == null) {
       if (traffic.bytesWritten() + traffic.bytesRead() > 0) {
-        // How long that took is not known: counting begins now.
+        // The interval that this traffic covers is unknown, so start counting now.
         uses.put(info.id(), new Use(now));
       }
       return;
@@ -87,8 +87,8 @@ public final class HotRegions {
     }
   }
 
-  /// Those that were used much in so many periods at least, with how much: not more than some, for
-  /// where all are, none is.
+  /// The rates of the Regions that have been hot for at least `periods` periods. Only the hottest
+  /// 60 are returned, since load on many Regions is not a hot spot.
   public Map<Long, Rates> hot(int periods) {
     long now = clock.monotonicNanos();
     var hottest = new PriorityQueue<Map.Entry<Long, Use>>(COOLEST_FIRST);
@@ -108,7 +108,7 @@ public final class HotRegions {
     return hot;
   }
 
-  /// The same Region with since when it is used like that, or null if it no longer is.
+  /// The Region's hot statistics, or null if it is no longer tracked.
   public @Nullable HotRegion describe(RegionInfo region, Rates rates) {
     var use = uses.get(region.id());
     if (use == null) {

@@ -1,13 +1,8 @@
 package dev.cairn.pd.hot;
 
-/// How much a Region is used, each second.
-///
-/// @param writtenBytes by clients
-/// @param writtenKeys by clients
-/// @param readBytes by clients
-/// @param readKeys by clients
+/// A Region's client read and write traffic per second.
 public record Rates(double writtenBytes, double writtenKeys, double readBytes, double readKeys) {
-  /// Not at all.
+  /// No traffic.
   public static final Rates NONE = new Rates(0, 0, 0, 0);
 
   private static final double WRITTEN_BYTES_MIN = 1 << 10;
@@ -15,23 +10,23 @@ public record Rates(double writtenBytes, double writtenKeys, double readBytes, d
   private static final double READ_BYTES_MIN = 8 << 10;
   private static final double READ_KEYS_MIN = 128;
 
-  /// Whether so much is written that it matters where.
+  /// Whether writes reach the hot threshold.
   public boolean isWrittenMuch() {
     return writtenBytes >= WRITTEN_BYTES_MIN || writtenKeys >= WRITTEN_KEYS_MIN;
   }
 
-  /// Whether so much is read that it matters where.
+  /// Whether reads reach the hot threshold.
   public boolean isReadMuch() {
     return readBytes >= READ_BYTES_MIN || readKeys >= READ_KEYS_MIN;
   }
 
-  /// Written and read together.
+  /// Written and read bytes together.
   public double allBytes() {
     return writtenBytes + readBytes;
   }
 
-  /// What counts after a period with these rates: half of each. But what has ended is over: nobody
-  /// is to move a Region for the sake of writes that no longer come.
+  /// Averages these rates with the latest period's. Traffic that is no longer hot is not averaged,
+  /// so a Region is never moved for load that has stopped.
   Rates followedBy(Rates latest) {
     boolean goesOnWriting = latest.isWrittenMuch();
     boolean goesOnReading = latest.isReadMuch();

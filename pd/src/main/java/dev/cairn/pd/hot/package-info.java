@@ -1,4 +1,4 @@
-/// How much Regions are written and read: [dev.cairn.pd.hot.HotRegions].
+/// Hot Region statistics, kept by [dev.cairn.pd.hot.HotRegions].
 @NullMarked
 package dev.cairn.pd.hot;
 

@@ -1,18 +1,18 @@
 package dev.cairn.pd.keyspace;
 
-/// The keyspaces stay as they are; the message says why.
+/// A keyspace request was rejected and changed nothing.
 public final class KeyspaceException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   private final Reason reason;
 
-  /// Why something is refused.
+  /// Why the request was rejected.
   public enum Reason {
-    /// There is no such keyspace.
+    /// The keyspace does not exist.
     UNKNOWN,
-    /// Another one has that name.
+    /// A keyspace with that name already exists.
     TAKEN,
-    /// It is not to be had like that.
+    /// The request is invalid or not allowed in the current state.
     ILLEGAL
   }
 
@@ -21,7 +21,6 @@ public final class KeyspaceException extends RuntimeException {
     this.reason = reason;
   }
 
-  /// Why.
   public Reason reason() {
     return reason;
   }

@@ -19,11 +19,11 @@ import kvproto.keyspacepb.KeyspaceMeta;
 import kvproto.keyspacepb.KeyspaceState;
 import org.jspecify.annotations.Nullable;
 
-/// The keyspaces of a cluster. Clients of API V2 name theirs, and are told its id: the three bytes
-/// that follow the first one of all their keys.
+/// Manages the cluster's keyspaces. An API V2 client names its keyspace and receives the id, which
+/// forms the three bytes after the first byte of each of its keys.
 ///
-/// There is always one called [#DEFAULT], with id 0. None is ever forgotten, so that no id is given
-/// out twice:
+/// The keyspace [#DEFAULT], with id 0, always exists. Records are never deleted, so no id is
+/// reused. The state transitions are:
 ///
 /// | state | next |
 /// |---|---|
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe; every change is durable when its call returns.
 public final class Keyspaces {
-  /// The one that clients take who do not choose.
+  /// The keyspace of clients that do not name one.
   public static final String DEFAULT = "DEFAULT";
 
   private static final String GC_TYPE = "gc_management_type";
@@ -42,7 +42,7 @@ public final class Keyspaces {
   private static final int ID_MAX = 0xff_ffff;
   private static final Pattern NAME = Pattern.compile("[-A-Za-z0-9_]{1,20}");
 
-  /// What TiKV's clients may look for in the configuration of each.
+  /// Config entries that TiKV clients may expect in every keyspace.
   private static final Map<String, String> COMMON =
       Map.of("tso_keyspace_group_id", "0", "user_kind", "basic");
 
@@ -57,7 +57,7 @@ public final class Keyspaces {
   private final Clock clock;
   private final TreeMap<Integer, KeyspaceMeta> all = new TreeMap<>();
 
-  /// Those kept in `meta`; the first time, the default one is.
+  /// Loads the keyspaces from `meta`, creating the default one on first use.
   public Keyspaces(MetaStore meta, Clock clock) {
     this.meta = meta;
     this.clock = clock;
@@ -67,7 +67,9 @@ public final class Keyspaces {
         all.put(keyspace.getId(), keyspace);
       } catch (InvalidProtocolBufferException broken) {
         throw new CairnException(
-            ErrorCode.FILE_CORRUPT, "PD's memory is unreadable at '" + pair.key() + "'", broken);
+            ErrorCode.FILE_CORRUPT,
+            "corrupt keyspace record in PD metadata at key '" + pair.key() + "'",
+            broken);
       }
     }
     if (all.isEmpty()) {
@@ -75,7 +77,8 @@ public final class Keyspaces {
     }
   }
 
-  /// The one of that name. Throws [KeyspaceException], as all that follow.
+  /// The keyspace with that name. This and the other methods throw [KeyspaceException] on
+  /// rejection.
   public synchronized KeyspaceMeta get(String name) {
     var found = find(name);
     if (found == null) {
@@ -84,7 +87,7 @@ public final class Keyspaces {
     return found;
   }
 
-  /// The one with that id.
+  /// The keyspace with that id.
   public synchronized KeyspaceMeta get(int id) {
     var found = all.get(id);
     if (found == null) {
@@ -93,50 +96,51 @@ public final class Keyspaces {
     return found;
   }
 
-  /// Those from `id` on, ascending.
+  /// The keyspaces with an id of at least `id`, in id order.
   public synchronized List<KeyspaceMeta> from(int id) {
     return List.copyOf(all.tailMap(id, true).values());
   }
 
-  /// A new one.
+  /// Creates a keyspace.
   ///
   /// @param name 1 to 20 letters, digits, `-` and `_`
-  /// @param config whatever its users want to keep with it
+  /// @param config arbitrary entries to store with it
   public synchronized KeyspaceMeta create(String name, Map<String, String> config) {
     if (!NAME.matcher(name).matches()) {
       throw new KeyspaceException(
-          Reason.ILLEGAL, "a keyspace's name is 1 to 20 letters, digits, - and _, not " + name);
+          Reason.ILLEGAL, "a keyspace name must be 1 to 20 letters, digits, - and _, not " + name);
     }
     if (find(name) != null) {
       throw new KeyspaceException(Reason.TAKEN, "keyspace already exists: " + name);
     }
     int id = all.lastKey() + 1;
     if (id > ID_MAX) {
-      throw new KeyspaceException(Reason.ILLEGAL, "all " + ID_MAX + " ids are taken");
+      throw new KeyspaceException(Reason.ILLEGAL, "all " + ID_MAX + " keyspace ids are in use");
     }
     return begin(id, name, config);
   }
 
-  /// Changes the state of one, or does nothing if it has that state.
+  /// Changes a keyspace's state. Does nothing if it already has that state.
   public synchronized KeyspaceMeta change(int id, KeyspaceState state) {
     var before = get(id);
     if (before.getState() == state) {
       return before;
     }
     if (id == 0) {
-      throw new KeyspaceException(Reason.ILLEGAL, "the default keyspace must stay as it is");
+      throw new KeyspaceException(
+          Reason.ILLEGAL, "the state of the default keyspace cannot be changed");
     }
     var next = NEXT.getOrDefault(before.getState(), Set.of());
     if (!next.contains(state)) {
       throw new KeyspaceException(
           Reason.ILLEGAL,
-          "keyspace %s is %s, and cannot be %s after that, only %s"
+          "keyspace %s is %s and cannot become %s; allowed states: %s"
               .formatted(before.getName(), text(before.getState()), text(state), next));
     }
     return keep(before.toBuilder().setState(state).setStateChangedAt(seconds()).build());
   }
 
-  /// Changes what is kept with one; what is null goes.
+  /// Updates a keyspace's config. A null value removes the entry.
   public synchronized KeyspaceMeta configure(String name, Map<String, @Nullable String> changes) {
     var before = get(name);
     if (before.getState() == KeyspaceState.ARCHIVED

@@ -1,4 +1,4 @@
-/// Tenants of one cluster, which share its Regions and stores but no keys.
+/// Keyspaces: tenants that share a cluster's Regions and stores but have disjoint keys.
 @NullMarked
 package dev.cairn.pd.keyspace;
 

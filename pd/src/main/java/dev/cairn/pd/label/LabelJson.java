@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.Locale;
 
-/// Rules for labels of Regions as tools for PD write them, keys in hexadecimal:
+/// Converts Region label rules to and from PD's JSON format, with keys in hexadecimal:
 ///
 /// ```
 /// {"id": "import/t1", "index": 0, "rule_type": "key-range",
@@ -24,8 +24,7 @@ import java.util.Locale;
 ///  "data": [{"start_key": "7480", "end_key": "7481"}]}
 /// ```
 ///
-/// A `ttl` without `start_at` begins now. Whatever is wrong is thrown as
-/// [IllegalArgumentException].
+/// A `ttl` without `start_at` starts now. Invalid input throws [IllegalArgumentException].
 public final class LabelJson {
   private static final String TYPE = "key-range";
   private static final HexFormat HEX = HexFormat.of();
@@ -34,7 +33,6 @@ public final class LabelJson {
 
   private LabelJson() {}
 
-  /// A rule as JSON.
   public static ObjectNode toJson(LabelRule rule) {
     var out = JsonNodeFactory.instance.objectNode().put("id", rule.id()).put("index", rule.index());
     var labels = out.putArray("labels");
@@ -56,7 +54,7 @@ public final class LabelJson {
     return out;
   }
 
-  /// A rule from JSON.
+  /// Parses a rule.
   public static LabelRule toRule(JsonNode json, long nowMillis) {
     var type = json.path("rule_type").asText();
     if (!type.equals(TYPE)) {

@@ -4,12 +4,11 @@ import dev.cairn.base.bytes.KeyRange;
 import java.time.Duration;
 import java.util.List;
 
-/// Labels for the Regions in some ranges of keys.
+/// A rule that attaches labels to the Regions in some key ranges.
 ///
-/// @param id its name
-/// @param index of two rules with the same label, the one with the higher index holds
-/// @param labels one at least
-/// @param ranges one at least, as Regions write keys
+/// @param index if two rules set the same label, the higher index wins
+/// @param labels at least one
+/// @param ranges at least one, encoded like Region boundaries
 public record LabelRule(String id, int index, List<Label> labels, List<KeyRange> ranges) {
   public LabelRule {
     labels = List.copyOf(labels);
@@ -25,12 +24,10 @@ public record LabelRule(String id, int index, List<Label> labels, List<KeyRange>
     }
   }
 
-  /// A label.
+  /// A Region label.
   ///
-  /// @param key its name
-  /// @param value what it says
-  /// @param startMillis since when it holds, ms since 1970
-  /// @param ttl for how long; zero: for ever
+  /// @param startMillis when the TTL starts, in Unix milliseconds
+  /// @param ttl zero means that the label never expires
   public record Label(String key, String value, long startMillis, Duration ttl) {
     public Label {
       if (key.isEmpty() || value.isEmpty()) {

@@ -22,15 +22,15 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// All labels of Regions. Two mean something to PD:
+/// Manages Region label rules. PD interprets two labels:
 ///
-/// | label | what does not happen to the Region |
+/// | label | effect on the Region |
 /// |---|---|
-/// | `schedule=deny` | it is not balanced, nor merged |
-/// | `merge_option=deny` | it is not merged |
+/// | `schedule=deny` | neither balanced nor merged |
+/// | `merge_option=deny` | not merged |
 ///
-/// It is mended all the same, and its leader goes where its store is to be stopped. Regions are
-/// divided where labels begin and end, so that each has its own. Not thread-safe.
+/// Replica repair and leader eviction still apply. Regions are split at rule boundaries, so that a
+/// label covers whole Regions. Not thread-safe.
 public final class RegionLabels {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String DENY = "deny";
@@ -39,10 +39,10 @@ public final class RegionLabels {
   private final Clock clock;
   private final TreeMap<String, LabelRule> rules = new TreeMap<>();
 
-  /// Which rules hold from a key on, up to the next key.
+  /// The rules that apply from each key up to the next one.
   private final TreeMap<Key, List<LabelRule>> byStart = new TreeMap<>();
 
-  /// Those kept in `meta`.
+  /// Loads the rules from `meta`.
   public RegionLabels(MetaStore meta, Clock clock) {
     this.meta = meta;
     this.clock = clock;
@@ -52,7 +52,9 @@ public final class RegionLabels {
         rules.put(rule.id(), rule);
       } catch (JsonProcessingException e) {
         throw new CairnException(
-            ErrorCode.FILE_CORRUPT, "PD's memory is unreadable at '" + pair.key() + "'", e);
+            ErrorCode.FILE_CORRUPT,
+            "corrupt region label rule in PD metadata at key '" + pair.key() + "'",
+            e);
       }
     }
     index();
@@ -80,7 +82,7 @@ public final class RegionLabels {
         : byStart.subMap(range.start(), start, range.end(), false);
   }
 
-  /// All rules, by id.
+  /// All rules, ordered by id.
   public List<LabelRule> rules() {
     return List.copyOf(rules.values());
   }
@@ -90,13 +92,12 @@ public final class RegionLabels {
     return rules.get(id);
   }
 
-  /// A rule from JSON; where it does not say since when it holds, that is now.
+  /// Parses a rule. A missing `start_at` means now.
   public LabelRule parse(JsonNode json) {
     return LabelJson.toRule(json, clock.wallMillis());
   }
 
-  /// Removes rules, and adds others or puts them in the place of those with the same id. Durable
-  /// when this returns.
+  /// Deletes the rules in `gone`, then adds or replaces those in `put`. Durable when this returns.
   public void change(Collection<String> gone, Collection<LabelRule> put) {
     var batch = new MetaBatch();
     gone.forEach(id -> batch.delete(MetaKeys.regionLabel(id)));
@@ -110,7 +111,7 @@ public final class RegionLabels {
     index();
   }
 
-  /// Forgets the rules all of whose labels are over.
+  /// Deletes the rules whose labels have all expired.
   public void expire() {
     long now = clock.wallMillis();
     var over =
@@ -123,7 +124,7 @@ public final class RegionLabels {
     }
   }
 
-  /// The labels of a Region with these keys, by name.
+  /// The labels of a Region with this range, by key.
   public Map<String, String> of(KeyRange range) {
     var found = new TreeMap<String, String>();
     if (!rules.isEmpty()) {
@@ -139,18 +140,18 @@ public final class RegionLabels {
     return found;
   }
 
-  /// Whether a Region with these keys may be balanced.
+  /// Whether a Region with this range may be balanced.
   public boolean maySchedule(KeyRange range) {
     return !DENY.equals(of(range).get("schedule"));
   }
 
-  /// Whether a Region with these keys may become a part of another one.
+  /// Whether a Region with this range may be merged into another.
   public boolean mayMerge(KeyRange range) {
     var labels = of(range);
     return !DENY.equals(labels.get("schedule")) && !DENY.equals(labels.get("merge_option"));
   }
 
-  /// The keys inside the range at which labels begin or end.
+  /// The rule boundaries inside the range.
   public List<Key> cuts(KeyRange range) {
     return List.copyOf(from(range, false).keySet());
   }

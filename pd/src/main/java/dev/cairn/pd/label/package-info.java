@@ -1,5 +1,5 @@
-/// Labels of Regions: what tools say about ranges of keys, so that PD leaves the Regions there
-/// alone. [dev.cairn.pd.label.RegionLabels] has them all.
+/// Region labels, which tools attach to key ranges to exempt Regions from scheduling or merging.
+/// See [dev.cairn.pd.label.RegionLabels].
 @NullMarked
 package dev.cairn.pd.label;
 

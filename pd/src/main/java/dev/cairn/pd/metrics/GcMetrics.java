@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Who runs GC in each scope and how far it has come. Only the PD leader reports values.
+/// Metrics for each scope's GC owner and safe points. Only the PD leader reports values.
 public final class GcMetrics {
   private GcMetrics() {}
 

@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// What PD knows of the cluster, under upstream's names, so that its dashboards and alerts work.
-/// Looked up when asked, which takes a walk over all Regions; only the PD that leads has any of it.
+/// Cluster metrics under upstream's names, so that its dashboards and alerts work. They are
+/// computed on each scrape, which visits all Regions. Only the PD leader reports cluster values.
 public final class PdMetrics {
   private final Supplier<@Nullable Driver> leading;
 
@@ -20,39 +20,38 @@ public final class PdMetrics {
     this.leading = leading;
   }
 
-  /// Shows them in `registry`.
+  /// Adds the metrics to `registry`.
   ///
-  /// @param leading what decides about Regions, null while this PD does not lead
+  /// @param leading null while this PD is not the leader
   public static void register(PrometheusRegistry registry, Supplier<@Nullable Driver> leading) {
     var metrics = new PdMetrics(leading);
     GaugeWithCallback.builder()
         .name("etcd_server_is_leader")
-        .help("1 for the PD that leads, 0 for others")
+        .help("1 if this PD is the leader, otherwise 0")
         .callback(gauge -> gauge.call(leading.get() == null ? 0 : 1))
         .register(registry);
     GaugeWithCallback.builder()
         .name("pd_cluster_status")
-        .help("Stores by how they are, Regions, and bytes")
+        .help("Store counts by state, Region and leader counts, and storage size in bytes")
         .labelNames("type")
         .callback(metrics::cluster)
         .register(registry);
     GaugeWithCallback.builder()
         .name("pd_regions_status")
-        .help("Regions that something is the matter with")
+        .help("Number of Regions with each kind of problem")
         .labelNames("type")
         .callback(metrics::regions)
         .register(registry);
     GaugeWithCallback.builder()
         .name("pd_scheduler_store_status")
-        .help("What each store has, as it reported last; sizes in bytes")
+        .help("Region counts and disk space of each store, as last reported; sizes in bytes")
         .labelNames("address", "store", "type")
         .callback(metrics::stores)
         .register(registry);
-    // A counter by what it is; but a counter's name would have to end in another way than
-    // upstream's.
+    // Really a counter, but the counter type would add a suffix that upstream's name lacks.
     GaugeWithCallback.builder()
         .name("pd_schedule_operators_count")
-        .help("Operators that began and ended since this PD began to lead")
+        .help("Operators started and ended since this PD became leader")
         .labelNames("type", "event")
         .callback(metrics::operators)
         .register(registry);
@@ -79,7 +78,7 @@ public final class PdMetrics {
     gauge.call(driver.regionCount(), "region_count");
   }
 
-  /// Removed ones are remembered for a while, with what they reported last.
+  /// Tombstones keep their last statistics for a while and must not be counted.
   private static boolean isPart(Store store) {
     return store.condition() != Store.Condition.TOMBSTONE;
   }

@@ -1,4 +1,4 @@
-/// What a PD tells Prometheus.
+/// PD's Prometheus metrics.
 @NullMarked
 package dev.cairn.pd.metrics;
 

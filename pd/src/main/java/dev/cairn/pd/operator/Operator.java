@@ -5,12 +5,10 @@ import dev.cairn.pd.cluster.RegionInfo;
 import java.time.Duration;
 import java.util.List;
 
-/// Steps that change one Region, in order.
+/// A sequence of steps that changes one Region.
 ///
-/// @param regionId the Region
-/// @param origin the Region's epoch when it was decided
-/// @param kind on whose behalf
-/// @param description what for, as tools show it: `make-up-replica`
+/// @param origin the Region's epoch when the operator was created
+/// @param description the name that tools show, such as `make-up-replica`
 /// @param steps at least one
 public record Operator(
     long regionId, Epoch origin, Kind kind, String description, List<Step> steps) {
@@ -24,23 +22,23 @@ public record Operator(
     }
   }
 
-  /// On whose behalf an operator works, and what it does.
+  /// What created an operator. Determines its priority and its schedule limit.
   public enum Kind {
-    /// A checker's, for the number of replicas.
+    /// A checker's replica repair.
     REPLICA("replica"),
-    /// A checker's, for Regions that have become too small.
+    /// A merge of small Regions.
     MERGE("merge"),
-    /// A client's, that wants a Region divided.
+    /// A Region split.
     SPLIT("split"),
-    /// A client's, that wants a Region placed elsewhere.
+    /// A scatter requested by a client.
     SCATTER("admin,region,leader"),
-    /// Somebody's who looks after the cluster and says which peer or leader shall be where.
+    /// A peer or leader change requested by an administrator.
     ADMIN("admin"),
-    /// A scheduler's, that spreads what is much used.
+    /// A scheduler's move of a hot Region.
     HOT_REGION("hot-region"),
-    /// A scheduler's, that moves replicas.
+    /// A scheduler's replica move.
     REGION("region"),
-    /// A scheduler's, that moves leaders.
+    /// A scheduler's leader transfer.
     LEADER("leader");
 
     private final String text;
@@ -49,12 +47,12 @@ public record Operator(
       this.text = text;
     }
 
-    /// As tools show it.
+    /// The name that tools show.
     public String text() {
       return text;
     }
 
-    /// Whether somebody outside asked for it, who waits.
+    /// Whether a client or administrator requested the operator and waits for it.
     public boolean isWished() {
       return switch (this) {
         case REPLICA, MERGE, HOT_REGION, REGION, LEADER -> false;
@@ -62,7 +60,7 @@ public record Operator(
       };
     }
 
-    /// Whether it makes a cluster that is well a little better, and can wait for anything else.
+    /// Whether the operator only balances a healthy cluster, and so has the lowest priority.
     public boolean isBalancing() {
       return switch (this) {
         case HOT_REGION, REGION, LEADER -> true;
@@ -70,18 +68,18 @@ public record Operator(
       };
     }
 
-    /// Whether it ends one of the other kind that is at work on the same Region.
+    /// Whether this kind preempts a running operator of the other kind on the same Region.
     boolean replaces(Kind other) {
       return other.isBalancing() && (this == REPLICA || isWished());
     }
   }
 
-  /// A checker's operator on `region` as it is.
+  /// Creates a replica operator at the Region's current epoch.
   public static Operator on(RegionInfo region, String description, Step... steps) {
     return of(region, Kind.REPLICA, description, List.of(steps));
   }
 
-  /// An operator on `region` as it is.
+  /// Creates an operator at the Region's current epoch.
   public static Operator of(RegionInfo region, Kind kind, String description, List<Step> steps) {
     return new Operator(region.id(), region.region().epoch(), kind, description, steps);
   }
@@ -94,18 +92,18 @@ public record Operator(
     return kind.replaces(running.kind) && (kind.isWished() || running.isPreemptible());
   }
 
-  /// Whether the eviction of a slow store replaces it: it may be stuck on that store's disk. PD
-  /// plans its own operators again, which it cannot do for those that a user asked for.
+  /// Whether slow store eviction replaces this operator, which may be stuck on that store's disk.
+  /// PD can plan its own operators again, but not those that a user requested.
   boolean isPreemptible() {
     return !kind.isWished() && !description.equals(EVICT_SLOW_STORE);
   }
 
-  /// How long all of it may take.
+  /// The sum of the steps' timeouts.
   public Duration timeout() {
     return steps.stream().map(Step::timeout).reduce(Duration.ZERO, Duration::plus);
   }
 
-  /// Whether somebody else has changed the Region's members meanwhile.
+  /// Whether the Region has had a conf change that this operator did not cause.
   boolean isOvertaken(RegionInfo region) {
     long changed = region.region().epoch().confVer() - origin.confVer();
     return changed > steps.stream().mapToInt(step -> step.confVerChanged(region)).sum();

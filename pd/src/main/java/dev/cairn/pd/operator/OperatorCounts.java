@@ -3,16 +3,16 @@ package dev.cairn.pd.operator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// How many operators began and how they ended, by what they were for. Not thread-safe.
+/// Counts operator starts and outcomes by description. Not thread-safe.
 public final class OperatorCounts {
   private final Map<Event, Long> counts = new LinkedHashMap<>();
 
   OperatorCounts() {}
 
-  /// Something that happens to operators.
+  /// The key of one counter.
   ///
-  /// @param operator what it is for, such as `balance-leader`
-  /// @param event upstream's word: create, finish, timeout, cancel, replace
+  /// @param operator the description, such as `balance-leader`
+  /// @param event upstream's event name: create, finish, timeout, cancel or replace
   public record Event(String operator, String event) {}
 
   void begins(Operator operator) {
@@ -23,7 +23,7 @@ public final class OperatorCounts {
     count(
         operator,
         switch (state) {
-          case RUNNING -> throw new IllegalArgumentException("it has not ended");
+          case RUNNING -> throw new IllegalArgumentException("operator is still running");
           case SUCCESS -> "finish";
           case TIMEOUT -> "timeout";
           case CANCEL -> "cancel";

@@ -1,22 +1,20 @@
 package dev.cairn.pd.operator;
 
-/// How an operator stands.
+/// An operator and its current or final state.
 ///
-/// @param operator which
-/// @param state whether it runs, and how it ended
-/// @param reason why it was cancelled; empty otherwise
+/// @param reason why it was cancelled or replaced; otherwise empty
 public record OperatorStatus(Operator operator, State state, String reason) {
-  /// Whether it runs, and how it ended.
+  /// The state of an operator.
   public enum State {
-    /// Under way.
+    /// In progress.
     RUNNING,
     /// All steps are done.
     SUCCESS,
-    /// Not done in time.
+    /// Not finished within its timeout.
     TIMEOUT,
-    /// It no longer makes sense.
+    /// Cancelled because it no longer applies.
     CANCEL,
-    /// Something more important had to be done to the Region.
+    /// Replaced by a higher-priority operator on the same Region.
     REPLACE
   }
 }

@@ -18,17 +18,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The operators under way, at most one per Region, and how the last ones ended. Not thread-safe.
+/// Tracks running operators, at most one per Region, and the results of recent ones. Not
+/// thread-safe.
 ///
-/// Every report of a Region moves its operator on and yields the next order; the same order is
-/// repeated by [#push] while nothing is heard, because an order can be lost with its connection. A
-/// leader that gets an order twice refuses the second one.
+/// Each Region heartbeat advances the Region's operator and yields the next command. [#push]
+/// resends a command while no heartbeat arrives, because it can be lost with its connection. A
+/// leader rejects a duplicate.
 ///
 /// ```
-/// add -> RUNNING -> SUCCESS   all steps seen done
-///                -> TIMEOUT   not in the sum of the steps' times
-///                -> CANCEL    the Region is gone, was changed by others, or a step is impossible
-///                -> REPLACE   by a more urgent operator
+/// add -> RUNNING -> SUCCESS   all steps are done
+///                -> TIMEOUT   the sum of the step timeouts has passed
+///                -> CANCEL    the Region is gone or was changed otherwise, or a step is impossible
+///                -> REPLACE   by a higher-priority operator
 /// ```
 public final class OperatorTable {
   private static final Logger log = LoggerFactory.getLogger(OperatorTable.class);
@@ -54,13 +55,13 @@ public final class OperatorTable {
         }
       };
 
-  /// None yet.
+  /// Creates a controller with no operators.
   ///
-  /// @param quota holds back what would move too much to a store or off it
-  /// @param regions the Region with an id as it is known, or null
-  /// @param limits how many of a kind may be under way at once; not asked for clients' wishes, of
-  ///   which there may be as many as are still repeated in time: so nobody holds them up, nor they
-  ///   others
+  /// @param quota enforces the store limits
+  /// @param regions looks up a Region by id; returns null if it is unknown
+  /// @param limits the maximum number of concurrent operators per kind. User-requested operators
+  ///   instead share a fixed limit, as many as can be resent in time, so they neither block others
+  ///   nor are blocked.
   public OperatorTable(
       Clock clock,
       StepGuard guard,
@@ -85,13 +86,13 @@ public final class OperatorTable {
         : counts.getOrDefault(kind, 0) < limits.applyAsInt(kind);
   }
 
-  /// Whether an operator works on that Region.
+  /// Whether the Region has a running operator.
   public boolean isBusy(long regionId) {
     return running.containsKey(regionId);
   }
 
-  /// Starts `operator` unless too many of its kind run, a store is at its limit, or the Region has
-  /// one that it does not replace; whether it did.
+  /// Starts `operator` and returns true, unless its schedule limit or a store limit is reached or
+  /// the Region has an operator that it cannot replace.
   public boolean start(Operator operator) {
     var present = running.get(operator.regionId());
     if (!hasRoom(operator.kind())
@@ -114,7 +115,7 @@ public final class OperatorTable {
         .addKeyValue("region", operator.regionId())
         .addKeyValue("operator", operator.description())
         .addKeyValue("steps", operator.steps())
-        .log("operator starts");
+        .log("operator started");
     return true;
   }
 
@@ -125,12 +126,12 @@ public final class OperatorTable {
     }
   }
 
-  /// What the operators under way will have changed on that store.
+  /// The influence of all running operators on the store.
   public Regions.Tally pledged(long store) {
     return pledges.of(store);
   }
 
-  /// What those of them will have changed there whose Regions are `wanted`.
+  /// The influence on the store of the running operators whose Region matches the filter.
   public Regions.Tally pledged(long store, LongPredicate wanted) {
     return running.values().stream()
         .filter(one -> wanted.test(one.operator.regionId()))
@@ -138,19 +139,19 @@ public final class OperatorTable {
         .reduce(Regions.Tally.NONE, Regions.Tally::plus);
   }
 
-  /// All that run, by Region.
+  /// All running operators, ordered by Region id.
   public List<OperatorStatus> all() {
     return running.values().stream()
         .map(one -> new OperatorStatus(one.operator, OperatorStatus.State.RUNNING, ""))
         .toList();
   }
 
-  /// What has happened to operators, and how often.
+  /// The operator event counters.
   public Map<OperatorCounts.Event, Long> counts() {
     return happened.all();
   }
 
-  /// How the Region's operator stands or its last one ended, or null if there was none lately.
+  /// The status of the Region's running or most recent operator, or null if it had none recently.
   public @Nullable OperatorStatus status(long regionId) {
     var now = running.get(regionId);
     return now != null
@@ -158,7 +159,7 @@ public final class OperatorTable {
         : ended.get(regionId);
   }
 
-  /// Takes what the Region's leader reported and says what to order now, or null.
+  /// Advances the Region's operator on a heartbeat. Returns the command to send, or null.
   public @Nullable Order advance(RegionInfo region) {
     var one = running.get(region.id());
     if (one == null) {
@@ -191,7 +192,7 @@ public final class OperatorTable {
     return order(one, step, region);
   }
 
-  /// Repeats the orders that nothing was heard of for a while, and ends what took too long.
+  /// Returns the commands that are due to be resent, and ends timed-out operators.
   public List<Order> push() {
     var orders = new ArrayList<Order>();
     for (Running one : List.copyOf(running.values())) {
@@ -208,32 +209,33 @@ public final class OperatorTable {
     return orders;
   }
 
-  /// Whether what works on that Region would be replaced by a checker's operator.
+  /// Whether the Region's operator is a balancing one, which a checker's operator would replace.
   public boolean isBalancing(long regionId) {
     var one = running.get(regionId);
     return one != null && one.operator.kind().isBalancing();
   }
 
-  /// Whether the Region's operator would give way to the eviction of a slow store.
+  /// Whether slow store eviction would replace the Region's operator.
   public boolean isPreemptible(long regionId) {
     var one = running.get(regionId);
     return one != null && one.operator.isPreemptible();
   }
 
-  /// Whether that Region waits for another one to become a part of it.
+  /// Whether the Region is the target of a running merge.
   public boolean isTakingOver(long regionId) {
     var one = running.get(regionId);
     return one != null && one.operator.steps().getLast() instanceof Step.TakeOver;
   }
 
-  /// How many Regions are told to become a part of another one right now.
+  /// The number of operators that are currently at their merge step.
   public long merging() {
     return running.values().stream()
         .filter(one -> one.operator.steps().get(one.done) instanceof Step.Merge)
         .count();
   }
 
-  /// The Region is no more: another one has its keys. That is what a merge is for.
+  /// Ends the operator of a Region whose range another Region now covers. For a merge source this
+  /// is success.
   public void gone(long regionId) {
     var one = running.get(regionId);
     if (one != null && one.operator.steps().getLast() instanceof Step.Merge) {
@@ -244,7 +246,7 @@ public final class OperatorTable {
     }
   }
 
-  /// Ends the Region's operator, if there is one.
+  /// Cancels the Region's operator, if any.
   public void cancel(long regionId, String reason) {
     var one = running.get(regionId);
     if (one != null) {
@@ -278,7 +280,7 @@ public final class OperatorTable {
     Order.@Nullable Command command =
         switch (step) {
           case Step.AddLearner add ->
-              // Once it is there, only its snapshot is awaited.
+              // Once the learner exists, only wait for its snapshot.
               region.region().peer(add.peerId()) != null
                   ? null
                   : new Order.Command.AddLearner(
@@ -287,7 +289,7 @@ public final class OperatorTable {
               new Order.Command.AddVoter(
                   new Peer(promote.peerId(), promote.store(), Peer.Role.VOTER));
           case Step.Swap(var voter, var learner) ->
-              // The leader leaves the joint configuration by itself.
+              // The leader leaves the joint state automatically.
               region.inJointState() ? null : new Order.Command.Swap(voter, learner);
           case Step.RemovePeer remove -> {
             var peer = region.region().peer(remove.peerId());
@@ -338,10 +340,10 @@ public final class OperatorTable {
         .addKeyValue("steps_done", one.done + "/" + one.operator.steps().size())
         .addKeyValue("ms", (clock.monotonicNanos() - one.startedNanos) / 1_000_000)
         .addKeyValue("reason", reason)
-        .log("operator ends");
+        .log("operator ended");
   }
 
-  /// Each half of a merge is in vain without the other.
+  /// Cancels the other operator of a merge, which is useless alone.
   private void cancelSibling(Operator operator) {
     switch (operator.steps().getLast()) {
       case Step.Merge(_, var target) -> cancelMerge(target.id());

@@ -6,50 +6,31 @@ import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
 import java.util.List;
 
-/// A step on its way to the leader who has to do it.
+/// A command that PD sends to a Region's leader to carry out an operator step.
 ///
-/// @param regionId the Region
-/// @param epoch as the leader reported it
-/// @param leader whom to tell
-/// @param command what to do
+/// @param epoch the epoch that the leader reported
 public record Order(long regionId, Epoch epoch, Peer leader, Command command) {
-  /// What a leader is told.
+  /// The requested action.
   public sealed interface Command {
-    /// Add `peer`, a learner.
-    ///
-    /// @param peer new
+    /// Adds `peer` as a learner.
     record AddLearner(Peer peer) implements Command {}
 
-    /// Make `peer` a voter.
-    ///
-    /// @param peer a learner, described as the voter it becomes
+    /// Promotes a learner. `peer` carries the new role.
     record AddVoter(Peer peer) implements Command {}
 
-    /// Make one peer a voter and another one a learner, in one change.
-    ///
-    /// @param voter a learner, described as the voter it becomes
-    /// @param learner a voter, described as the learner it becomes
+    /// Promotes one peer and demotes another in one joint conf change. Both carry their new roles.
     record Swap(Peer voter, Peer learner) implements Command {}
 
-    /// Remove `peer`.
-    ///
-    /// @param peer as it is
+    /// Removes `peer`.
     record Remove(Peer peer) implements Command {}
 
-    /// Become a part of `target`.
-    ///
-    /// @param target the neighbour, as it must still be
+    /// Merges the Region into `target`, whose epoch must still match.
     record Merge(Region target) implements Command {}
 
-    /// Hand leadership to `peer`.
-    ///
-    /// @param peer a voter
+    /// Transfers leadership to the voter `peer`.
     record Transfer(Peer peer) implements Command {}
 
-    /// Divide the Region.
-    ///
-    /// @param policy how the keys are found
-    /// @param keys where, if the policy is to use them
+    /// Splits the Region. `keys` applies only to [SplitPolicy#USE_KEYS].
     record Split(SplitPolicy policy, List<Key> keys) implements Command {
       public Split {
         keys = List.copyOf(keys);

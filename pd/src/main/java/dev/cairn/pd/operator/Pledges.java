@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 
-/// What operators under way will have changed on each store once they have ended. Added to what a
-/// store holds now, it tells what it will hold. Not thread-safe.
+/// The change that running operators will still cause on each store. Added to a store's current
+/// totals, it gives the totals after they finish. Not thread-safe.
 final class Pledges {
   private final Map<Long, Tally> byStore = new HashMap<>();
 
@@ -17,7 +17,7 @@ final class Pledges {
     return byStore.getOrDefault(store, Tally.NONE);
   }
 
-  /// What one operator will change is `now`, and was `before`.
+  /// Replaces one operator's previous influence with its current one.
   void replace(Map<Long, Tally> before, Map<Long, Tally> now) {
     before.forEach((store, change) -> add(store, negative(change)));
     now.forEach(this::add);
@@ -37,7 +37,7 @@ final class Pledges {
         -change.peers(), -change.leaders(), -change.peerBytes(), -change.leaderBytes());
   }
 
-  /// What `left`, the steps that are still to be done, will change.
+  /// The influence per store of the remaining steps.
   static Map<Long, Tally> changes(RegionInfo region, List<Step> left) {
     var before = new TreeSet<Long>();
     for (Peer peer : region.region().peers()) {
@@ -51,7 +51,7 @@ final class Pledges {
         case Step.AddLearner add -> after.add(add.store());
         case Step.RemovePeer remove -> {
           after.remove(remove.store());
-          // Who leads instead is decided only then.
+          // The next leader is not known until the step runs.
           willLead = willLead == remove.store() ? 0 : willLead;
         }
         case Step.TransferLeader transfer -> willLead = transfer.store();

@@ -1,11 +1,11 @@
 package dev.cairn.pd.operator;
 
-/// How a leader finds the keys at which it divides its Region.
+/// How a leader chooses the split keys.
 public enum SplitPolicy {
-  /// In the middle, found by reading everything.
+  /// The middle key, found by a full scan.
   SCAN,
-  /// Roughly in the middle.
+  /// An approximate middle key.
   APPROXIMATE,
-  /// At the keys that it is given.
+  /// The keys given in the command.
   USE_KEYS
 }

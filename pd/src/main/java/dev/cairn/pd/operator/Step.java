@@ -9,27 +9,28 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One change of a Region that its leader is asked for, and how to see that it has happened.
+/// One step of an operator: a change that the Region's leader is asked to make, and the condition
+/// that shows it is done.
 ///
-/// | step | done when | configuration changes |
+/// | step | done when | `conf_ver` increase |
 /// |---|---|---|
-/// | AddLearner | the peer is there and not pending | 1 once it is there |
-/// | Promote | the peer votes | 1 |
-/// | Swap | the one votes and the other does not | 2, and 2 more once both are settled |
-/// | RemovePeer | the peer is gone | 1 |
-/// | TransferLeader | a peer on that store leads | 0 |
-/// | Merge | never: the Region ends | 1 |
-/// | TakeOver | the Region reaches as far as the other one did | 0 |
-/// | Split | its range is another one | 0 |
+/// | [AddLearner] | the peer exists and is not pending | 1 once it exists |
+/// | [Promote] | the peer is a voter | 1 |
+/// | [Swap] | one peer is promoted and the other demoted | 2 on entering the joint state, 2 on leaving |
+/// | [RemovePeer] | the peer is gone | 1 |
+/// | [TransferLeader] | a peer on that store leads | 0 |
+/// | [Merge] | never: the Region disappears | 1 |
+/// | [TakeOver] | the Region covers the source's range | 0 |
+/// | [Split] | the range has changed | 0 |
 public sealed interface Step {
-  /// A snapshot may have to be moved.
+  /// The timeout of a step that may need a snapshot.
   Duration SLOW = Duration.ofMinutes(10);
 
-  /// Only the log has to be.
+  /// The timeout of a step that only needs log replication.
   Duration FAST = Duration.ofMinutes(1);
 
-  /// The steps by which a replica moves: the new one is complete before the old one goes, and takes
-  /// over its vote in one change.
+  /// The steps that move a replica. The new peer catches up before the old one is removed, and
+  /// takes over its vote in one joint conf change.
   ///
   /// @param from the old peer
   /// @param newId the new peer's id
@@ -47,24 +48,24 @@ public sealed interface Step {
             removal);
   }
 
-  /// Whether the Region shows the step done.
+  /// Whether the Region's state shows that the step is done.
   boolean isDone(RegionInfo region);
 
-  /// By how much it has raised the Region's `conf_ver` so far.
+  /// How much the step has increased the Region's `conf_ver` so far.
   int confVerChanged(RegionInfo region);
 
-  /// How long it may take.
+  /// How long the step may take.
   Duration timeout();
 
-  /// Why it can no longer be done, whatever one waits for; null if it can.
+  /// Why the step can never complete, or null if it still can.
   @Nullable String obstacle(RegionInfo region);
 
-  /// The Region becomes a part of the one beside it.
+  /// Merges the Region into an adjacent one.
   ///
-  /// @param version the version of its epoch when that was decided
-  /// @param target the other one, as it was then
+  /// @param version the source's epoch version when the step was created
+  /// @param target the target Region at that time
   record Merge(long version, Region target) implements Step {
-    /// What operators for merges are called.
+    /// The description of merge operators.
     public static final String DESCRIPTION = "merge-region";
 
     @Override
@@ -82,10 +83,10 @@ public sealed interface Step {
       return SLOW;
     }
 
-    /// The beginning of a merge raises the version once; twice: it was taken back.
+    /// Preparing a merge increments the version once; a second increment means a rollback.
     @Override
     public @Nullable String obstacle(RegionInfo region) {
-      return region.region().epoch().version() > version + 1 ? "the merge was taken back" : null;
+      return region.region().epoch().version() > version + 1 ? "the merge was rolled back" : null;
     }
 
     @Override
@@ -94,9 +95,8 @@ public sealed interface Step {
     }
   }
 
-  /// The Region takes the one beside it over, and nothing else happens to it until then.
-  ///
-  /// @param source the other one
+  /// The passive side of a merge: keeps other operators off the target until `source` is merged
+  /// into it.
   record TakeOver(Region source) implements Step {
     @Override
     public boolean isDone(RegionInfo region) {
@@ -120,14 +120,11 @@ public sealed interface Step {
 
     @Override
     public String toString() {
-      return "take over region " + source.id();
+      return "await merge of region " + source.id();
     }
   }
 
-  /// A new peer that does not vote yet.
-  ///
-  /// @param peerId its id, new
-  /// @param store where, a store without a peer of the Region
+  /// Adds a learner with a new id on a store that has no peer of the Region.
   record AddLearner(long peerId, long store) implements Step {
     @Override
     public boolean isDone(RegionInfo region) {
@@ -159,10 +156,7 @@ public sealed interface Step {
     }
   }
 
-  /// A learner becomes a voter.
-  ///
-  /// @param peerId the learner
-  /// @param store where it is
+  /// Promotes a learner to voter.
   record Promote(long peerId, long store) implements Step {
     @Override
     public boolean isDone(RegionInfo region) {
@@ -182,7 +176,7 @@ public sealed interface Step {
 
     @Override
     public @Nullable String obstacle(RegionInfo region) {
-      return region.region().peer(peerId) == null ? "peer " + peerId + " is not there" : null;
+      return region.region().peer(peerId) == null ? "peer " + peerId + " does not exist" : null;
     }
 
     @Override
@@ -191,11 +185,11 @@ public sealed interface Step {
     }
   }
 
-  /// A learner becomes a voter and a voter a learner, both at once: through a joint configuration,
-  /// which the leader leaves by itself. So there is no moment with a voter too many.
+  /// Promotes a learner and demotes a voter atomically, through a joint state that the leader
+  /// leaves automatically. The Region never has an extra voter.
   ///
-  /// @param voter the learner, as the voter it becomes
-  /// @param learner the voter, as the learner it becomes
+  /// @param voter the promoted peer, with its new role
+  /// @param learner the demoted peer, with its new role
   record Swap(Peer voter, Peer learner) implements Step {
     @Override
     public boolean isDone(RegionInfo region) {
@@ -223,7 +217,7 @@ public sealed interface Step {
     @Override
     public @Nullable String obstacle(RegionInfo region) {
       return region.region().peer(voter.id()) == null
-          ? "peer " + voter.id() + " is not there"
+          ? "peer " + voter.id() + " does not exist"
           : null;
     }
 
@@ -234,10 +228,7 @@ public sealed interface Step {
     }
   }
 
-  /// A peer goes.
-  ///
-  /// @param peerId the peer
-  /// @param store where it is
+  /// Removes a peer.
   record RemovePeer(long peerId, long store) implements Step {
     @Override
     public boolean isDone(RegionInfo region) {
@@ -265,9 +256,7 @@ public sealed interface Step {
     }
   }
 
-  /// Another peer leads.
-  ///
-  /// @param store where that peer is
+  /// Transfers leadership to the peer on `store`.
   record TransferLeader(long store) implements Step {
     @Override
     public boolean isDone(RegionInfo region) {
@@ -297,11 +286,11 @@ public sealed interface Step {
     }
   }
 
-  /// The Region is divided.
+  /// Splits the Region.
   ///
-  /// @param whole its range before
-  /// @param policy how the keys are found
-  /// @param keys where, ascending; none unless the policy is [SplitPolicy#USE_KEYS]
+  /// @param whole the Region's range before the split
+  /// @param keys the split keys in ascending order; empty unless the policy is
+  ///   [SplitPolicy#USE_KEYS]
   record Split(KeyRange whole, SplitPolicy policy, List<Key> keys) implements Step {
     public Split {
       keys = List.copyOf(keys);

@@ -2,29 +2,23 @@ package dev.cairn.pd.operator;
 
 import dev.cairn.pd.cluster.RegionInfo;
 
-/// Says right before a step is ordered whether it is safe now.
+/// Checks, just before an operator step is sent, whether it is safe.
 public interface StepGuard {
-  /// What to do about `step`, the next of an operator on `region`, which has a leader.
+  /// Checks `step`, the next step of the operator on `region`. The Region has a leader.
   Verdict judge(RegionInfo region, Step step);
 
-  /// The answer of a guard.
+  /// The result of the check.
   sealed interface Verdict {
-    /// Go ahead.
+    /// Send the step.
     record Go() implements Verdict {}
 
-    /// Do something else first.
-    ///
-    /// @param step what
+    /// Send `step` first.
     record First(Step step) implements Verdict {}
 
-    /// Not now; ask again.
-    ///
-    /// @param reason what is awaited
+    /// Do not send the step yet; check again later.
     record Wait(String reason) implements Verdict {}
 
-    /// Never: the operator is given up.
-    ///
-    /// @param reason what stands against it
+    /// Cancel the operator.
     record Cancel(String reason) implements Verdict {}
   }
 }

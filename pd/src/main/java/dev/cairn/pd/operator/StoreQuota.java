@@ -6,20 +6,21 @@ import dev.cairn.pd.cluster.Store;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Holds operators back that would move more replicas to a store, or off it, than its limit allows.
+/// Rejects operators that would exceed a store's add-peer or remove-peer limit.
 ///
-/// What clients wish is counted, but not held back: they wait for it. Not thread-safe.
+/// User-requested operators are charged but never rejected, because a client is waiting. Not
+/// thread-safe.
 public final class StoreQuota {
   private final Cluster cluster;
 
-  /// By the limits of the stores of `cluster`.
+  /// Creates a gate over the store limits of `cluster`.
   public StoreQuota(Cluster cluster) {
     this.cluster = cluster;
   }
 
   private record Move(Store store, PeerMove kind) {}
 
-  /// Whether `operator` may begin now. If so, it counts.
+  /// Whether `operator` may start now. If so, charges the store limits.
   public boolean take(Operator operator) {
     var moves = new ArrayList<Move>();
     for (Step step : operator.steps()) {

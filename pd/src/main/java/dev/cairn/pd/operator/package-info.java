@@ -1,6 +1,6 @@
-/// What shall be done to a Region, step by step: [dev.cairn.pd.operator.Operator] walks its
-/// [dev.cairn.pd.operator.Step]s as heartbeats show them done, and
-/// [dev.cairn.pd.operator.OperatorTable] keeps at most one of them per Region.
+/// Operators, which change a Region step by step. An [dev.cairn.pd.operator.Operator] advances
+/// through its [dev.cairn.pd.operator.Step]s as heartbeats show them done, and
+/// [dev.cairn.pd.operator.OperatorTable] runs at most one per Region.
 @NullMarked
 package dev.cairn.pd.operator;
 

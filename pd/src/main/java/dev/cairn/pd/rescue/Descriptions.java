@@ -5,11 +5,11 @@ import dev.cairn.engine.replicated.Region;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// What is done about a Region, and what that may lose, in words.
+/// Describes for the user what unsafe recovery does to a Region and what data it may lose.
 public final class Descriptions {
   private Descriptions() {}
 
-  /// Of a Region of which something is left.
+  /// Describes the recovery of a Region from a surviving replica.
   public static String of(RescuePlan.Survivor survivor) {
     var region = survivor.region();
     var chosen = survivor.chosen();
@@ -22,12 +22,12 @@ public final class Descriptions {
             .collect(Collectors.joining(", "));
     var why =
         survivor.others().isEmpty()
-            ? "the only replica left"
-            : "the longest log; also left: "
+            ? "the only surviving replica"
+            : "the longest log; other survivors: "
                 + survivor.others().stream()
                     .map(one -> "store %d up to %s".formatted(one.store(), end(one)))
                     .collect(Collectors.joining(", "));
-    return "Region %d %s goes on with what store %d has, up to %s (%s); lost is what was written after that and only stores %s had"
+    return "Region %d %s recovers from store %d, up to %s (%s); any later writes held only by stores %s are permanently lost, even if committed"
         .formatted(region.id(), region.range(), chosen.store(), end(chosen), why, missing);
   }
 
@@ -35,10 +35,10 @@ public final class Descriptions {
     return "entry %d of term %d".formatted(one.lastIndex(), one.lastTerm());
   }
 
-  /// Of a Region that begins without data, in the place of those that PD knew.
+  /// Describes an empty Region that replaces the lost Regions in `before`.
   public static String of(Region begins, List<Region> before) {
     var names = before.stream().map(region -> "" + region.id()).collect(Collectors.joining(", "));
-    return "Region %d %s begins without data on store %d; lost is all that was there (Regions PD knew: %s)"
+    return "Region %d %s is created empty on store %d; all data in this range is permanently lost (previous Regions: %s)"
         .formatted(
             begins.id(),
             begins.range(),

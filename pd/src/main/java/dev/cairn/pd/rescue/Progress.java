@@ -4,24 +4,23 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// How far a rescue is.
+/// The progress of an unsafe recovery or of its dry run.
 ///
-/// @param state where it stands
-/// @param lost the stores that it is, or would be, about
-/// @param awaited living stores that have not told yet what they have
-/// @param plan what is left to be done, as of the last time that all had told; null before
-/// @param done what was done so far, a line a Region
+/// @param lost the failed stores
+/// @param awaited the surviving stores that have not reported their peers yet
+/// @param plan the remaining work as of the last complete round of reports; null before the first
+/// @param done a description of each Region recovered so far
 public record Progress(
     State state, Set<Long> lost, Set<Long> awaited, @Nullable RescuePlan plan, List<String> done) {
-  /// Where a rescue stands.
+  /// The stage of unsafe recovery.
   public enum State {
-    /// Nobody has asked for one.
+    /// No recovery has been requested.
     NONE,
-    /// Somebody wants to know what it would do.
+    /// A dry run is in progress; nothing is changed.
     PLANNED,
-    /// Regions are being brought back.
+    /// Regions are being recovered.
     RUNNING,
-    /// All that could be done is done.
+    /// Recovery has finished. Committed writes may have been lost.
     FINISHED
   }
 

@@ -4,14 +4,13 @@ import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
 import org.jspecify.annotations.Nullable;
 
-/// What a living store has of a Region.
+/// A surviving store's report of one of its peers.
 ///
-/// @param store which
-/// @param region as its peer knows it
-/// @param lastTerm the term of the last entry of its log
+/// @param region the Region as that peer knows it
+/// @param lastTerm the term of the peer's last log entry
 /// @param lastIndex the index of that entry
 public record Remains(long store, Region region, long lastTerm, long lastIndex) {
-  /// The peer itself; null if it knows that it was removed.
+  /// The reporting peer, or null if it knows that it was removed.
   @Nullable Peer peer() {
     return region.peerOn(store);
   }

@@ -36,22 +36,23 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Brings back Regions whose quorum is lost for good, on somebody's word that it is.
+/// Runs unsafe recovery, which restores service to Regions that have lost their quorum on stores
+/// that the user declares permanently failed. It can lose committed writes.
 ///
-/// It goes in rounds. In each, every living store tells what it has of Regions; from that alone
-/// follows what is to be done next ([RescuePlan]), and each store is told its part. So nothing is
-/// lost if a store or PD dies on the way: the next round begins where things stand. What has to
-/// outlive PD is which stores were given up, and which new Regions were given away, so that no keys
-/// are given away twice.
+/// Recovery runs in rounds. Every surviving store reports its peers, the next actions
+/// ([RescuePlan]) are computed from those reports alone, and each store receives its part. If a
+/// store or PD crashes, the next round resumes from the actual state. PD persists the failed stores
+/// and the empty Regions it created, so that no key range is assigned twice.
 ///
 /// Not thread-safe: the driver holds its lock.
 public final class Rescue {
   private static final Logger log = LoggerFactory.getLogger(Rescue.class);
 
-  /// Who asks for a plan asks again before this is over, or loses interest.
+  /// A dry run expires unless the client requests it again within this time.
   private static final Duration INTEREST = Duration.ofSeconds(15);
 
-  /// What stores tell is not of one moment. Keys that nobody has in so many rounds are lost.
+  /// Reports are not simultaneous, so a range counts as lost only after this many rounds with the
+  /// same plan.
   private static final int ROUNDS_TO_BE_CERTAIN = 3;
 
   private final MetaStore meta;
@@ -69,7 +70,7 @@ public final class Rescue {
   private int rounds;
   private Map<Long, RescueOrder> orders = Map.of();
 
-  /// Goes on with what `meta` says was begun.
+  /// Loads the state from `meta`, resuming an unfinished recovery.
   public Rescue(MetaStore meta, Clock clock, IdAllocator ids, Cluster cluster) {
     this.meta = meta;
     this.clock = clock;
@@ -87,10 +88,10 @@ public final class Rescue {
     this.running = !lost.isEmpty() && meta.get(MetaKeys.RESCUE_FINISHED) == null;
   }
 
-  /// Why those stores cannot be given up; empty if they can.
+  /// Why the stores cannot be declared failed; empty if they can.
   public Optional<String> refuse(Set<Long> stores) {
     if (stores.isEmpty()) {
-      return Optional.of("no stores are named");
+      return Optional.of("no stores specified");
     }
     for (long id : stores) {
       var store = cluster.stores().orPurged(id);
@@ -99,15 +100,15 @@ public final class Rescue {
       }
       if (!cluster.stores().isSilent(id)) {
         return Optional.of(
-            "store %d may be alive: it was heard of %d s ago; stop it for good, and try again once it is Disconnected"
+            "store %d may be alive: its last heartbeat was %d s ago; shut it down permanently, and retry once it is Disconnected"
                 .formatted(id, store.silenceMillis() / 1000));
       }
     }
     return living(stores).isEmpty() ? Optional.of("no store would be left") : Optional.empty();
   }
 
-  /// Somebody wants to know what would be done if those stores were lost: see [#progress]. Not
-  /// while others are being given up.
+  /// Starts or renews a dry run that assumes the stores have failed; see [#progress]. Ignored
+  /// during a recovery.
   public void suppose(Set<Long> stores) {
     if (running) {
       return;
@@ -119,8 +120,9 @@ public final class Rescue {
     interestEndsNanos = clock.monotonicNanos() + INTEREST.toNanos();
   }
 
-  /// Those stores are lost for good: they become tombstones, and Regions that have no quorum
-  /// without them are brought back. Not to be called if [#refuse] says why.
+  /// Starts unsafe recovery: the stores irreversibly become tombstones, and Regions that have no
+  /// quorum without them are recovered, possibly losing committed writes. Call only if [#refuse]
+  /// returns empty.
   public void begin(Set<Long> stores) {
     var batch = new MetaBatch();
     if (!running) {
@@ -140,7 +142,10 @@ public final class Rescue {
     running = true;
     supposed = Set.of();
     forgetWhatWasTold();
-    log.atWarn().addKeyValue("stores", lost).log("stores are given up; their Regions are rescued");
+    log.atWarn()
+        .addKeyValue("stores", lost)
+        .log(
+            "unsafe recovery started; the failed stores are removed and committed writes may be lost");
   }
 
   private void forgetWhatWasTold() {
@@ -150,12 +155,11 @@ public final class Rescue {
     orders = Map.of();
   }
 
-  /// A store says what it has.
+  /// Records a store's peer reports.
   public void told(long store, List<Remains> remains) {
     told.put(store, List.copyOf(remains));
   }
 
-  /// How far it is.
   public Progress progress() {
     boolean planned = !running && isSupposing();
     var state =
@@ -185,8 +189,9 @@ public final class Rescue {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /// Called every second: what each living store shall do now, by its id; nothing if there is
-  /// nothing to find out. To be sent once what this changed is durable.
+  /// Advances the recovery or dry run; call once a second. Returns the plan for each surviving
+  /// store by id, or nothing if neither is active. Send the plans only once this call's changes are
+  /// durable.
   public Map<Long, RescueOrder> step() {
     if (!running && !isSupposing()) {
       forgetWhatWasTold();
@@ -219,7 +224,7 @@ public final class Rescue {
         .toList();
   }
 
-  /// Those that were lost at any time: a Region may still have peers there.
+  /// The failed stores and all earlier tombstones, on which a Region may still have peers.
   private Set<Long> gone() {
     var gone = new TreeSet<>(running ? lost : supposed);
     for (Store store : cluster.stores().all()) {
@@ -238,7 +243,7 @@ public final class Rescue {
       lead.computeIfAbsent(store, _ -> new ArrayList<>()).add(survivor.region().id());
       var known = cluster.regions().byId(survivor.region().id());
       if (known == null || !known.region().hasQuorumWithout(gone::contains)) {
-        // What PD knew better was lost with those who had it.
+        // Any newer state that PD cached was lost with the failed stores.
         restore(survivor.region());
       }
       if (!done.containsKey(survivor.region().id())) {
@@ -257,7 +262,10 @@ public final class Rescue {
     if (next.isEmpty() && rounds >= ROUNDS_TO_BE_CERTAIN) {
       running = false;
       meta.apply(new MetaBatch().put(MetaKeys.RESCUE_FINISHED, clock.wallMillis()));
-      log.atInfo().addKeyValue("regions", done.size()).log("all Regions have a quorum again");
+      log.atInfo()
+          .addKeyValue("regions", done.size())
+          .log(
+              "unsafe recovery finished; all regions have a quorum again, but committed writes may have been lost");
     }
     return living.stream()
         .collect(
@@ -305,8 +313,8 @@ public final class Rescue {
     log.atWarn().addKeyValue("region", region.id()).log(what);
   }
 
-  /// The Region that was given away for these keys, or now is: to the store with the fewest, but to
-  /// none where something outdated lies in its way, if that can be helped.
+  /// The empty Region for a hole, created if there is none yet. It goes to the store with the
+  /// fewest peers, preferring stores without a stale peer in that range.
   private Region regionFor(KeyRange hole, Set<Long> living, List<Remains> remains) {
     for (Region region : created) {
       if (region.range().equals(hole) && living.contains(region.peers().getFirst().store())) {

@@ -4,11 +4,12 @@ import dev.cairn.engine.replicated.Region;
 import java.util.List;
 import java.util.Set;
 
-/// What a store shall do; in any case it tells within about a second what it has of Regions.
+/// One store's part of an unsafe recovery plan. On receiving it, even if empty, the store reports
+/// its peers within about a second.
 ///
-/// @param lost stores that never come back
-/// @param lead Regions that its peer shall lead without them
-/// @param create Regions that begin there without data
+/// @param lost the permanently failed stores
+/// @param lead the Regions whose peer on this store becomes force leader
+/// @param create the empty Regions to create on this store
 public record RescueOrder(Set<Long> lost, List<Long> lead, List<Region> create) {
   public RescueOrder {
     lost = Set.copyOf(lost);

@@ -14,12 +14,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What can be saved once stores are lost for good.
+/// The unsafe recovery plan for the cluster: which Regions recover from a surviving replica, and
+/// which ranges are lost entirely.
 ///
-/// @param survivors Regions without a quorum of which something is left, in the order of keys
-/// @param holes keys of which nothing is left, in their order
+/// @param survivors the Regions that have a surviving replica but no quorum, in key order
+/// @param holes the ranges with no surviving replica, in key order
 public record RescuePlan(List<Survivor> survivors, List<KeyRange> holes) {
-  /// Elections go by the term of the last entry, then by its index; of equal logs, any will do.
+  /// Orders logs as a Raft election does: by last term, then last index. Ties go to the lower store
+  /// id.
   private static final Comparator<Remains> LONGEST_LOG =
       Comparator.comparingLong(Remains::lastTerm)
           .thenComparingLong(Remains::lastIndex)
@@ -35,18 +37,18 @@ public record RescuePlan(List<Survivor> survivors, List<KeyRange> holes) {
     holes = List.copyOf(holes);
   }
 
-  /// A Region that goes on with what one of its peers has.
+  /// A Region that recovers from one peer. Writes that this peer lacks are lost.
   ///
-  /// @param region its newest description that is left
-  /// @param chosen the peer with the longest log
-  /// @param others what else is left
+  /// @param region the newest surviving Region metadata
+  /// @param chosen the peer with the most up-to-date log, a voter if one survives
+  /// @param others the other surviving peers
   public record Survivor(Region region, Remains chosen, List<Remains> others) {
     public Survivor {
       others = List.copyOf(others);
     }
   }
 
-  /// The plan, without the stores that are `lost`, from what all others have.
+  /// Computes the plan from the reports of all stores that are not `lost`.
   public static RescuePlan of(Set<Long> lost, Collection<Remains> found) {
     var byRegion = new HashMap<Long, List<Remains>>();
     var cover = new TreeMap<Key, Region>();
@@ -72,8 +74,7 @@ public record RescuePlan(List<Survivor> survivors, List<KeyRange> holes) {
     return new RescuePlan(survivors, holes(cover.values()));
   }
 
-  /// Whether none of those that came before, with newer versions, has any of the keys. Otherwise
-  /// this description is from before a split or merge that the others know of.
+  /// Whether no newer Region overlaps the range. If one does, the report predates a split or merge.
   private static boolean isFree(KeyRange range, TreeMap<Key, Region> cover) {
     var before = cover.floorEntry(range.start());
     var behind = cover.ceilingEntry(range.start());
@@ -110,12 +111,12 @@ public record RescuePlan(List<Survivor> survivors, List<KeyRange> holes) {
     return holes;
   }
 
-  /// Whether there is nothing to be done.
+  /// Whether there is nothing to recover.
   public boolean isEmpty() {
     return survivors.isEmpty() && holes.isEmpty();
   }
 
-  /// How many Regions it is about.
+  /// The number of Regions to recover plus the number of holes.
   public int size() {
     return survivors.size() + holes.size();
   }

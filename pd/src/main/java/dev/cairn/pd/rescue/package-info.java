@@ -1,7 +1,8 @@
-/// Regions whose quorum is lost for good: what is left of them, and how the cluster goes on with
-/// it.
+/// Unsafe recovery, which restores service to Regions that have permanently lost their quorum. It
+/// can lose committed writes, and loses all data in a range with no surviving replica.
 ///
-/// Start at [dev.cairn.pd.rescue.RescuePlan], which decides, and docs/design/lost-quorum.md.
+/// [dev.cairn.pd.rescue.RescuePlan] decides what to do, and [dev.cairn.pd.rescue.Rescue] carries it
+/// out.
 @NullMarked
 package dev.cairn.pd.rescue;
 

@@ -10,49 +10,46 @@ import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Which of a Region's peers fulfil which rule. Peers on stores that leave fulfil none.
+/// The assignment of a Region's peers to placement rules. Peers on leaving stores match no rule.
 ///
-/// Of all ways to share the peers out, the best is taken: rule by rule more peers, then more of
-/// them in their role, then further apart; if all that is equal, the peers that are well are used
-/// and the others left over.
+/// The best assignment is chosen by comparing rule by rule: more peers, then fewer in the wrong
+/// role, then higher isolation. A tie goes to the assignment that uses more healthy peers.
 ///
-/// @param rules each rule with its peers
-/// @param orphans peers that no rule wants
+/// @param orphans the peers assigned to no rule
 public record Fit(List<OfRule> rules, List<Peer> orphans) {
   public Fit {
     rules = List.copyOf(rules);
     orphans = List.copyOf(orphans);
   }
 
-  /// One rule with its peers.
+  /// One rule and the peers assigned to it.
   ///
-  /// @param rule the rule
-  /// @param peers as many as it wants, or fewer
-  /// @param misfits how many of them have another role than they shall have
-  /// @param isolation how far apart they are
+  /// @param peers at most the rule's count
+  /// @param misfits the number of those peers whose role differs from the rule's
+  /// @param isolation the peers' isolation score
   public record OfRule(Rule rule, List<Peer> peers, int misfits, double isolation) {
-    /// Whether none is missing.
+    /// Whether the rule has all its peers.
     public boolean isFull() {
       return peers.size() == rule.count();
     }
   }
 
-  /// Whether everything is as it shall be.
+  /// Whether every rule has all its peers in the right role and there are no orphans.
   public boolean isPerfect() {
     return orphans.isEmpty() && isFull() && rules.stream().allMatch(one -> one.misfits == 0);
   }
 
-  /// Whether no rule misses a peer.
+  /// Whether every rule has all its peers.
   public boolean isFull() {
     return rules.stream().allMatch(OfRule::isFull);
   }
 
-  /// The rule that the peer fulfils, or null.
+  /// The fit of the rule that the peer is assigned to, or null.
   public @Nullable OfRule of(Peer peer) {
     return rules.stream().filter(one -> one.peers.contains(peer)).findFirst().orElse(null);
   }
 
-  /// The best fit of that Region.
+  /// Computes the best fit for the Region.
   public static Fit of(RegionInfo region, List<Rule> rules, LongFunction<@Nullable Store> stores) {
     var search = new Search(region, rules, stores);
     search.go(0, 0, List.of());
@@ -82,8 +79,8 @@ public record Fit(List<OfRule> rules, List<Peer> orphans) {
       }
     }
 
-    /// Tries all ways for the rules from `at` on with the peers that are not `taken`, a bit for
-    /// each.
+    /// Tries every assignment for the rules from index `at` on, using the peers not in the bit mask
+    /// `taken`.
     void go(int at, int taken, List<OfRule> so) {
       if (at == rules.size()) {
         offer(so);
@@ -95,7 +92,7 @@ public record Fit(List<OfRule> rules, List<Peer> orphans) {
         able |= (taken & 1 << i) == 0 && canBe(peers.get(i), rule) ? 1 << i : 0;
       }
       int size = Math.min(rule.count(), Integer.bitCount(able));
-      // All subsets of the able ones, each once.
+      // Enumerate each subset of the eligible peers once.
       for (int some = able; ; some = (some - 1) & able) {
         if (Integer.bitCount(some) == size) {
           var longer = new ArrayList<>(so);
@@ -108,7 +105,8 @@ public record Fit(List<OfRule> rules, List<Peer> orphans) {
       }
     }
 
-    /// A learner can become a voter; a voter does not become a learner, but is replaced by one.
+    /// A learner can be promoted, but a voter is never demoted to fit a learner rule; it is
+    /// replaced.
     private boolean canBe(Peer peer, Rule rule) {
       var store = stores.apply(peer.store());
       return store != null

@@ -4,11 +4,7 @@ import dev.cairn.pd.cluster.StoreMeta;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a store's label must be.
-///
-/// @param key the label's name
-/// @param op how it is compared
-/// @param values with what
+/// A placement rule's condition on one store label.
 public record LabelConstraint(String key, Op op, List<String> values) {
   public LabelConstraint {
     values = List.copyOf(values);
@@ -23,15 +19,15 @@ public record LabelConstraint(String key, Op op, List<String> values) {
     }
   }
 
-  /// How labels are compared.
+  /// The comparison.
   public enum Op {
-    /// The store has one of the values.
+    /// The label has one of the values.
     IN("in"),
-    /// It has none of them, or no such label.
+    /// The label is absent or has none of the values.
     NOT_IN("notIn"),
-    /// It has such a label.
+    /// The label is present.
     EXISTS("exists"),
-    /// It has none.
+    /// The label is absent.
     NOT_EXISTS("notExists");
 
     private final String text;
@@ -40,7 +36,7 @@ public record LabelConstraint(String key, Op op, List<String> values) {
       this.text = text;
     }
 
-    /// As rules are written.
+    /// The name used in JSON.
     public String text() {
       return text;
     }
@@ -56,7 +52,7 @@ public record LabelConstraint(String key, Op op, List<String> values) {
     };
   }
 
-  /// The store's label of that name, whichever way it is written, or null if it has none.
+  /// The value of the store's label, matching the key case-insensitively, or null.
   static @Nullable String label(StoreMeta store, String key) {
     for (var label : store.labels()) {
       if (label.key().equalsIgnoreCase(key) && !label.value().isEmpty()) {

@@ -3,13 +3,14 @@ package dev.cairn.pd.rule;
 import dev.cairn.pd.cluster.StoreMeta;
 import java.util.List;
 
-/// How far apart stores are, by their labels.
+/// Computes how well stores are isolated from each other, by their location labels.
 public final class Locations {
   private static final double STEP = 100;
 
   private Locations() {}
 
-  /// The sum over all pairs: the wider the place in which two differ, the more it counts.
+  /// The isolation score, summed over all pairs of stores. Differing at a wider level scores
+  /// higher.
   public static double isolation(List<StoreMeta> stores, List<String> labels) {
     double sum = 0;
     for (int i = 0; i < stores.size(); i++) {
@@ -21,7 +22,7 @@ public final class Locations {
     return sum;
   }
 
-  /// Whether no two of the stores share the place that must be their own.
+  /// Whether every pair of stores differs at the isolation level or a wider one.
   public static boolean isIsolated(List<StoreMeta> stores, Rule.Location location) {
     int wanted = location.labels().indexOf(location.isolation());
     for (int i = 0; wanted >= 0 && i < stores.size(); i++) {
@@ -35,8 +36,8 @@ public final class Locations {
     return true;
   }
 
-  /// The first label in which they differ, or -1. Without a label a store counts as being in the
-  /// same place as any other.
+  /// The index of the first label in which the stores differ, or -1. A missing label equals any
+  /// value.
   private static int difference(StoreMeta one, StoreMeta other, List<String> labels) {
     for (int i = 0; i < labels.size(); i++) {
       var here = LabelConstraint.label(one, labels.get(i));

@@ -19,9 +19,9 @@ import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The rules in force. Besides those that people set there is the default one, which follows the
-/// wanted number of replicas; it is kept only where somebody has changed it otherwise, or removed
-/// it. Not thread-safe.
+/// Manages the placement rules. Besides user-defined rules there is the default rule, whose count
+/// follows `max-replicas`. It is persisted only if it was removed or changed in something other
+/// than its count. Not thread-safe.
 public final class PlacementRules {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final byte[] REMOVED = "{}".getBytes(UTF_8);
@@ -34,10 +34,10 @@ public final class PlacementRules {
   private @Nullable RuleSet set;
   private @Nullable Rule setFor;
 
-  /// What is kept in `meta`.
+  /// Loads the rules from `meta`.
   ///
-  /// @param usual the default rule as long as nobody changes it; its count holds in any case
-  /// @param counted is told when somebody gives the default rule another count
+  /// @param usual supplies the unmodified default rule; its count applies to a modified one too
+  /// @param counted called when a change gives the default rule a different count
   public PlacementRules(MetaStore meta, Supplier<Rule> usual, IntConsumer counted) {
     this.meta = meta;
     this.usual = usual;
@@ -60,11 +60,13 @@ public final class PlacementRules {
       return JSON.readTree(new String(value, UTF_8));
     } catch (JsonProcessingException e) {
       throw new CairnException(
-          ErrorCode.FILE_CORRUPT, "PD's memory is unreadable at '" + key + "'", e);
+          ErrorCode.FILE_CORRUPT,
+          "corrupt placement rule record in PD metadata at key '" + key + "'",
+          e);
     }
   }
 
-  /// Rules and groups while they are being changed.
+  /// A mutable copy of the rules and groups, used during a change.
   public static final class Draft {
     private final TreeMap<String, Rule> rules = new TreeMap<>();
     private final TreeMap<String, RuleGroup> groups = new TreeMap<>();
@@ -78,33 +80,33 @@ public final class PlacementRules {
       return copy;
     }
 
-    /// All rules, by name.
+    /// All rules, ordered by id.
     public List<Rule> rules() {
       return new ArrayList<>(rules.values());
     }
 
-    /// Adds a rule, or takes the place of the one of that name.
+    /// Adds a rule or replaces the one with the same id.
     public void put(Rule rule) {
       rules.put(rule.id().toString(), rule);
     }
 
-    /// Removes a rule, if it is there.
+    /// Removes a rule if it exists.
     public void remove(Rule.Id id) {
       rules.remove(id.toString());
     }
 
-    /// Says how a group stands to others.
+    /// Sets a group's configuration.
     public void put(RuleGroup group) {
       groups.put(group.id(), group);
     }
 
-    /// Forgets that.
+    /// Removes a group's configuration.
     public void removeGroup(String id) {
       groups.remove(id);
     }
   }
 
-  /// The rules in force.
+  /// The effective rules.
   public RuleSet inForce() {
     var standard = usual.get();
     var known = set;
@@ -129,8 +131,8 @@ public final class PlacementRules {
     return whole;
   }
 
-  /// Changes them all at once. Throws [IllegalArgumentException] with what is wrong about that;
-  /// then the old ones stay. Durable when this returns.
+  /// Applies a change atomically. If the result is invalid, throws [IllegalArgumentException] and
+  /// changes nothing. Durable when this returns.
   public void change(Consumer<Draft> work) {
     var standard = usual.get();
     var next = whole(standard);

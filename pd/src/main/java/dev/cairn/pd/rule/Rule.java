@@ -4,15 +4,10 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.pd.cluster.StoreMeta;
 import java.util.List;
 
-/// Some of the replicas that Regions with certain keys shall have.
+/// A placement rule: the number, role and location of some replicas of the Regions in a key range.
 ///
-/// @param id its name
-/// @param order what it overrides, and what overrides it
-/// @param range the keys, as Regions write them
-/// @param role what these replicas do
-/// @param count how many
-/// @param constraints what the labels of their stores must be, all of them
-/// @param location how far apart they shall be
+/// @param range encoded like Region boundaries
+/// @param constraints the label constraints that a store must all satisfy
 public record Rule(
     Id id,
     Order order,
@@ -21,7 +16,7 @@ public record Rule(
     int count,
     List<LabelConstraint> constraints,
     Location location) {
-  /// The rule that every cluster begins with: as many voters as are wanted, anywhere.
+  /// The id of the default rule, which places `max-replicas` voters on any stores.
   public static final Id DEFAULT = new Id("pd", "default");
 
   private static final int COUNT_MAX = 15;
@@ -33,14 +28,12 @@ public record Rule(
           "rule %s: count must lie between 1 and %d, not %d".formatted(id, COUNT_MAX, count));
     }
     if (role == Role.LEADER && count > 1) {
-      throw new IllegalArgumentException("rule " + id + ": there is one leader, not " + count);
+      throw new IllegalArgumentException(
+          "rule " + id + ": a leader rule must have count 1, not " + count);
     }
   }
 
-  /// A rule's name.
-  ///
-  /// @param group who set it
-  /// @param name unique in the group
+  /// A rule's id: its group and a name that is unique in the group.
   public record Id(String group, String name) {
     public Id {
       if (group.isEmpty() || name.isEmpty()) {
@@ -54,53 +47,53 @@ public record Rule(
     }
   }
 
-  /// Its place among the rules of its group.
+  /// A rule's priority within its group.
   ///
-  /// @param index those with a higher one come later
-  /// @param override those before it in its group do not count where it holds
+  /// @param index rules with a higher index apply later
+  /// @param override whether the rule disables the group's earlier rules in its range
   public record Order(int index, boolean override) {}
 
-  /// How far apart replicas shall be.
+  /// How replicas are isolated from each other.
   ///
-  /// @param labels from the widest place to the narrowest, as `zone, rack, host`
-  /// @param isolation one of them, of which no two replicas may share a value; empty: none
+  /// @param labels the location labels from widest to narrowest, such as `zone, rack, host`
+  /// @param isolation the label whose value no two replicas may share; empty for none
   public record Location(List<String> labels, String isolation) {
-    /// Anywhere.
+    /// No isolation.
     public static final Location NONE = new Location(List.of(), "");
 
     public Location {
       labels = List.copyOf(labels);
       if (!isolation.isEmpty() && !labels.contains(isolation)) {
         throw new IllegalArgumentException(
-            "isolation_level '%s' is none of the location labels %s".formatted(isolation, labels));
+            "isolation_level '%s' is not one of the location labels %s"
+                .formatted(isolation, labels));
       }
     }
   }
 
-  /// What a replica does.
+  /// The Raft role that a rule requires.
   public enum Role {
-    /// It votes and may lead.
+    /// A voter that may lead.
     VOTER,
-    /// It leads.
+    /// The leader.
     LEADER,
-    /// It votes and never leads.
+    /// A voter that must not lead.
     FOLLOWER,
-    /// It only listens.
+    /// A non-voting replica.
     LEARNER;
 
-    /// Whether it counts for the quorum.
+    /// Whether the role counts towards the quorum.
     public boolean votes() {
       return this != LEARNER;
     }
 
-    /// Whether it may lead.
     public boolean mayLead() {
       return this == VOTER || this == LEADER;
     }
   }
 
-  /// Whether a replica may be there. A store with a label that sets it apart (`engine`,
-  /// `exclusive`, or one that begins with `$`) is only for rules that name that label.
+  /// Whether the rule allows a replica on the store. A store with an exclusive label (`engine`,
+  /// `exclusive`, or one starting with `$`) only matches rules that constrain that label.
   public boolean matches(StoreMeta store) {
     for (var label : store.labels()) {
       if (setsApart(label.key())
@@ -111,7 +104,7 @@ public record Rule(
     return constraints.stream().allMatch(constraint -> constraint.matches(store));
   }
 
-  /// Whether only rules that name one of its labels put replicas there.
+  /// Whether the store has an exclusive label.
   public static boolean isSetApart(StoreMeta store) {
     return store.labels().stream().anyMatch(label -> setsApart(label.key()));
   }
@@ -120,7 +113,7 @@ public record Rule(
     return label.startsWith("$") || label.equals("engine") || label.equals("exclusive");
   }
 
-  /// The same with another count.
+  /// A copy with the given count.
   Rule withCount(int other) {
     return new Rule(id, order, range, role, other, constraints, location);
   }

@@ -1,10 +1,9 @@
 package dev.cairn.pd.rule;
 
-/// How the rules of one group stand to those of others.
+/// The priority of a group of placement rules.
 ///
-/// @param id its name
-/// @param index those with a higher one come later
-/// @param override groups before it do not count where it has rules
+/// @param index groups with a higher index apply later
+/// @param override whether the group disables earlier groups wherever it has rules
 public record RuleGroup(String id, int index, boolean override) {
   public RuleGroup {
     if (id.isEmpty()) {
@@ -12,7 +11,7 @@ public record RuleGroup(String id, int index, boolean override) {
     }
   }
 
-  /// One that nobody has said anything of.
+  /// The defaults for a group that has not been configured.
   static RuleGroup usual(String id) {
     return new RuleGroup(id, 0, false);
   }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/// Rules as tools for PD write them, keys in hexadecimal:
+/// Converts placement rules to and from PD's JSON format, with keys in hexadecimal:
 ///
 /// ```
 /// {"group_id": "pd", "id": "ssd", "start_key": "", "end_key": "", "role": "voter", "count": 2,
@@ -20,13 +20,12 @@ import java.util.stream.Collectors;
 ///  "location_labels": ["zone", "host"], "isolation_level": "zone", "index": 1, "override": true}
 /// ```
 ///
-/// Whatever is wrong is thrown as [IllegalArgumentException].
+/// Invalid input throws [IllegalArgumentException].
 public final class RuleJson {
   private static final HexFormat HEX = HexFormat.of();
 
   private RuleJson() {}
 
-  /// A rule as JSON.
   public static ObjectNode toJson(Rule rule) {
     var out =
         JsonNodeFactory.instance
@@ -62,11 +61,11 @@ public final class RuleJson {
     return out;
   }
 
-  /// A rule from JSON.
+  /// Parses a rule.
   public static Rule toRule(JsonNode json) {
     var id = new Rule.Id(json.path("group_id").asText(), json.path("id").asText());
     if (json.path("is_witness").asBoolean()) {
-      throw new IllegalArgumentException("rule " + id + ": there are no witnesses");
+      throw new IllegalArgumentException("rule " + id + ": witnesses are not supported");
     }
     try {
       return new Rule(
@@ -86,7 +85,7 @@ public final class RuleJson {
     }
   }
 
-  /// The key in that field, or the empty one.
+  /// Parses the hexadecimal key in a field. A missing field is the empty key.
   public static Key key(JsonNode json, String name) {
     var text = json.path(name).asText();
     try {
@@ -103,7 +102,7 @@ public final class RuleJson {
       }
     }
     throw new IllegalArgumentException(
-        "role '" + text + "' is none of voter, leader, follower, learner");
+        "role '" + text + "' is not one of voter, leader, follower, learner");
   }
 
   private static List<LabelConstraint> constraints(JsonNode json) {
@@ -123,7 +122,7 @@ public final class RuleJson {
       }
     }
     throw new IllegalArgumentException(
-        "op '%s' is none of %s"
+        "op '%s' is not one of %s"
             .formatted(
                 text,
                 Arrays.stream(LabelConstraint.Op.values())
@@ -137,7 +136,6 @@ public final class RuleJson {
     return out;
   }
 
-  /// A group as JSON.
   public static ObjectNode toJson(RuleGroup group) {
     return JsonNodeFactory.instance
         .objectNode()
@@ -146,7 +144,7 @@ public final class RuleJson {
         .put("override", group.override());
   }
 
-  /// A group from JSON.
+  /// Parses a rule group.
   public static RuleGroup toGroup(JsonNode json) {
     return new RuleGroup(
         json.path("id").asText(), json.path("index").asInt(), json.path("override").asBoolean());

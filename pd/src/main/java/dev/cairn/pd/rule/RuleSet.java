@@ -10,18 +10,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Rules together, and which of them hold for which keys. Immutable; one that leaves keys without a
-/// replica that votes cannot be made.
+/// An immutable set of placement rules, indexed by key. Every key has a rule for a replica that can
+/// lead, and at most one leader rule.
 ///
-/// For a key, the rules that reach over it are gone through by index of the group, name of the
-/// group, index and name. One that overrides discards those of its group so far; the first of a
-/// group that overrides discards all groups so far. What is left holds.
+/// The rules that cover a key are applied in order of group index, group id, rule index and rule
+/// id. An overriding rule discards the earlier rules of its group, and an overriding group discards
+/// all earlier groups. The remaining rules apply.
 public final class RuleSet {
   private final List<Rule> rules;
   private final Map<String, RuleGroup> groups;
   private final TreeMap<Key, List<Rule>> byStart = new TreeMap<>();
 
-  /// These rules and groups. Throws [IllegalArgumentException] with what is wrong about them.
+  /// Builds the index. Throws [IllegalArgumentException] if the rules are invalid.
   public RuleSet(List<Rule> rules, Map<String, RuleGroup> groups) {
     this.groups = Map.copyOf(groups);
     this.rules =
@@ -36,7 +36,7 @@ public final class RuleSet {
     starts.add(Key.EMPTY);
     for (Rule rule : rules) {
       starts.add(rule.range().start());
-      // No end is no boundary either.
+      // An unbounded end is the empty key, which is already in the set.
       starts.add(rule.range().end());
     }
     for (Key start : starts) {
@@ -91,28 +91,28 @@ public final class RuleSet {
     }
   }
 
-  /// All of them, in the order in which they are gone through.
+  /// All rules, in the order in which they are applied.
   public List<Rule> rules() {
     return rules;
   }
 
-  /// What was said of groups.
+  /// The configured groups, by id.
   public Map<String, RuleGroup> groups() {
     return groups;
   }
 
-  /// What holds for a key.
+  /// The rules that apply to a key.
   public List<Rule> at(Key key) {
     return byStart.floorEntry(key).getValue();
   }
 
-  /// What holds for all of the range, or null if that is not the same everywhere: then the range
-  /// must be divided at [#cuts].
+  /// The rules that apply to the whole range, or null if they differ within it. The range must then
+  /// be split at [#cuts].
   public @Nullable List<Rule> over(KeyRange range) {
     return cuts(range).isEmpty() ? at(range.start()) : null;
   }
 
-  /// The keys inside the range at which other rules begin.
+  /// The keys inside the range at which the applicable rules change.
   public List<Key> cuts(KeyRange range) {
     var behind = byStart.tailMap(range.start(), false);
     return List.copyOf(

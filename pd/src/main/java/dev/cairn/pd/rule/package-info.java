@@ -1,6 +1,6 @@
-/// Where replicas shall be: [dev.cairn.pd.rule.Rule]s that people set, which of them hold for which
-/// keys ([dev.cairn.pd.rule.RuleSet]), and how a Region's peers fulfil them
-/// ([dev.cairn.pd.rule.Fit]). What to do about it is for [dev.cairn.pd.checker.RuleChecker].
+/// Placement rules: their definition ([dev.cairn.pd.rule.Rule]), which apply to a key
+/// ([dev.cairn.pd.rule.RuleSet]) and how a Region's peers fit them ([dev.cairn.pd.rule.Fit]).
+/// [dev.cairn.pd.checker.RuleChecker] enforces them.
 @NullMarked
 package dev.cairn.pd.rule;
 

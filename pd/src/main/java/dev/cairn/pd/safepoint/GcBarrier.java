@@ -2,14 +2,13 @@ package dev.cairn.pd.safepoint;
 
 /// Keeps the txn safe point from passing a timestamp. Older clients call it a service safe point.
 ///
-/// @param id its name
 /// @param ttlSeconds the time left, or [#FOREVER]
 /// @param timestamp the oldest timestamp that it keeps readable
 public record GcBarrier(String id, long ttlSeconds, long timestamp) {
   /// The TTL of a barrier that does not expire.
   public static final long FOREVER = Long.MAX_VALUE;
 
-  /// Global barriers are stored among the cluster's, with this before their id.
+  /// The id prefix of global barriers, which are stored with the cluster scope's.
   static final String GLOBAL = "global:";
 
   boolean isGlobal() {

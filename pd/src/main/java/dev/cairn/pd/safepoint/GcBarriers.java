@@ -34,7 +34,7 @@ final class GcBarriers {
     }
   }
 
-  /// Those that have not expired.
+  /// The unexpired barriers.
   List<GcBarrier> live() {
     long now = clock.wallMillis();
     return barriers.values().stream()

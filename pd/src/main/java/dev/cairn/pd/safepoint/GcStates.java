@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The [SafePoints] of all scopes, with the rules that span scopes.
+/// Manages the [SafePoints] of all GC scopes and enforces the rules that span scopes.
 ///
 /// A keyspace gets its own scope only at format level 2. Before that, a store or a later PD leader
 /// may be one that applies the cluster-wide safe point to every key.
 ///
-/// Thread-safe; calls may wait for PD's log. An invalid request throws [IllegalArgumentException],
-/// an unknown keyspace `KeyspaceException`, and an advance that cannot read TiDB's running
-/// transactions [UncheckedIOException].
+/// Thread-safe; calls may block on PD's Raft log. An invalid request throws
+/// [IllegalArgumentException], an unknown keyspace `KeyspaceException`, and an advance that cannot
+/// read TiDB's running transactions [UncheckedIOException].
 public final class GcStates {
   private static final Logger log = LoggerFactory.getLogger(GcStates.class);
 
@@ -43,7 +43,8 @@ public final class GcStates {
   private final GcEtcd etcd;
   private final Map<GcScope, SafePoints> scopes = new LinkedHashMap<>();
 
-  /// The scopes whose etcd key may be behind; at first all, since a leader can fail at any time.
+  /// The scopes whose etcd key may be stale. Initially all, since the previous leader may have
+  /// failed before writing it.
   private final Set<GcScope> unpublished = new LinkedHashSet<>();
 
   private boolean publishFailed;
@@ -136,7 +137,7 @@ public final class GcStates {
     return update(scope, points -> points.updateServiceSafePoint(service, timestamp, ttlSeconds));
   }
 
-  /// The barriers that hold for all scopes.
+  /// The barriers that apply to all scopes.
   public synchronized List<GcBarrier> globalBarriers() {
     return cluster().barriers().live().stream()
         .filter(GcBarrier::isGlobal)
@@ -170,7 +171,7 @@ public final class GcStates {
             .map(SafePoints::txnSafePoint)
             .max(Long::compareUnsigned)
             .orElseThrow();
-    // The first release stored it as a barrier of the cluster scope, so that one is removed too.
+    // An older release stored it as a barrier of the cluster scope, so remove that one too.
     if (ttlSeconds <= 0) {
       deleteGlobalBarrier(NATIVE_BR);
       cluster().deleteBarrier(NATIVE_BR);

@@ -42,7 +42,7 @@ public final class SafePoints {
 
   /// The result of a request to advance a safe point.
   ///
-  /// @param blocker what kept it from reaching the target; empty if nothing did
+  /// @param blocker the barrier that kept it from reaching the target; empty if none did
   public record Moved(long before, long now, String blocker) {}
 
   /// Loads the state. `otherBlockers` limit the txn safe point as the scope's barriers do.
@@ -200,8 +200,9 @@ public final class SafePoints {
     }
   }
 
-  /// A client with a longer retention than PD's is behind until its targets reach the point that it
-  /// took over. That is no error; being behind a point that a client set is one, as upstream.
+  /// A client with a longer retention than PD's sends targets below the safe point until they reach
+  /// the point at which it took over. That is allowed; going below a point that a client set is an
+  /// error, as upstream.
   private void checkNotDecreasing(String kind, long current, long target) {
     if (owner == GcOwner.CLIENT && isAfter(current, takeoverPoint) && isAfter(current, target)) {
       throw new IllegalArgumentException(
@@ -237,7 +238,7 @@ public final class SafePoints {
   private static void checkBarrierId(String id) {
     if (id.isEmpty() || id.equals(GcBarrier.GLOBAL) || id.equals(GC_WORKER)) {
       throw new IllegalArgumentException(
-          "a GC barrier must have a name, and '" + GC_WORKER + "' is taken");
+          "a GC barrier must have a name, and '" + GC_WORKER + "' is reserved");
     }
   }
 

@@ -7,8 +7,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// The groups of Regions that are being scattered. A group is forgotten some minutes after its last
-/// Region. Not thread-safe.
+/// The state of each scatter group. A group expires a few minutes after its last use. Not
+/// thread-safe.
 final class Groups {
   private static final long KEPT_NANOS = Duration.ofMinutes(3).toNanos();
   private static final int GROUPS_MAX = 4096;
@@ -20,7 +20,7 @@ final class Groups {
     this.clock = clock;
   }
 
-  /// What is known of a group; nothing if it is new.
+  /// The group's state, created empty if the group is new.
   Group of(String name) {
     long now = clock.monotonicNanos();
     var groups = byName.values().iterator();
@@ -30,12 +30,12 @@ final class Groups {
     }
     var group = byName.containsKey(name) ? byName.remove(name) : new Group();
     group.usedNanos = now;
-    // Behind all others, so that the first is always the one that was not used for longest.
+    // Reinsert at the end, so that the first entry is the least recently used.
     byName.put(name, group);
     return group;
   }
 
-  /// One group.
+  /// The placements chosen for one group so far.
   static final class Group {
     private final Tally peers = new Tally();
     private final Tally leaders = new Tally();
@@ -50,7 +50,7 @@ final class Groups {
       return leaders;
     }
 
-    /// The last operator of each of its Regions.
+    /// The most recent operator of each Region in the group.
     Map<Long, Operator> operators() {
       return operators;
     }

@@ -20,17 +20,17 @@ import java.util.TreeMap;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Spreads the Regions of a group over the stores, one after the other: each voter goes to the
-/// store that got the fewest of the group so far, or stays if its own store got no more; then the
-/// store leads that leads the fewest of the group. So a group that comes one by one ends up even,
-/// whatever else the stores hold. Regions without a group are one group.
+/// Spreads the Regions of a group over the stores, one Region at a time. Each voter moves to the
+/// store with the fewest peers of the group so far, or stays if its own store has no more. The
+/// store with the fewest leaders of the group gets the leader. A group thus ends up evenly spread,
+/// whatever else the stores hold. Regions without a group name form one group.
 ///
-/// A store that is full, silent or leaving gets nothing. A Region that has not all its replicas
-/// yet, or not all up to date, is refused, and may be tried again.
+/// A store that is full, disconnected or leaving gets no peers. A Region with missing or lagging
+/// replicas is rejected and may be retried.
 ///
 /// Not thread-safe.
 public final class Scatterer {
-  /// The name that clients look for when they wait for the end of a scattering.
+  /// The operator description that clients match when they wait for a scatter to finish.
   public static final String DESCRIPTION = "scatter-region";
 
   private final StoreBoard board;
@@ -38,7 +38,7 @@ public final class Scatterer {
   private final IdAllocator ids;
   private final Groups groups;
 
-  /// Decides by the stores on `board`; new peers take their ids from `ids`.
+  /// Creates a scatterer that allocates the ids of new peers from `ids`.
   public Scatterer(StoreBoard board, IntSupplier wantedReplicas, IdAllocator ids, Clock clock) {
     this.board = board;
     this.wantedReplicas = wantedReplicas;
@@ -46,9 +46,9 @@ public final class Scatterer {
     this.groups = new Groups(clock);
   }
 
-  /// What it takes to scatter `region` as one of a group. It counts as placed from now on.
+  /// Plans the scatter of `region` within a group, and counts it as placed from now on.
   ///
-  /// @param status how the Region's operator stands or its last one ended, or null
+  /// @param status the status of the Region's running or most recent operator, or null
   public Scattering scatter(RegionInfo region, String groupName, @Nullable OperatorStatus status) {
     var group = groups.of(groupName);
     if (status != null
@@ -80,7 +80,7 @@ public final class Scatterer {
 
   private @Nullable String obstacle(RegionInfo region) {
     if (region.inJointState()) {
-      return "is changing its members";
+      return "has a conf change in progress";
     }
     long staying = board.stores().stream().filter(store -> !store.isLeaving()).count();
     boolean complete =
@@ -90,7 +90,7 @@ public final class Scatterer {
     if (!complete) {
       return "is not fully replicated";
     }
-    // A Region that was just divided is for a moment, and then none of these could lead it.
+    // Peers are briefly pending after a split, and a pending peer cannot become leader.
     return region.voters().stream().anyMatch(voter -> isBehind(region, voter))
         ? "has a replica that is not up to date yet"
         : null;
@@ -112,7 +112,7 @@ public final class Scatterer {
     var candidates = new ArrayList<Long>();
     for (Peer voter : region.voters()) {
       long from = voter.store();
-      // Another voter may have been drawn here: then this one is placed, and that one draws again.
+      // If another voter selected this store, this voter stays and the other one selects again.
       long to = targets.containsKey(from) ? from : draw(region, group, from, taken, targets);
       targets.put(from, to);
       taken.add(from);
@@ -147,7 +147,7 @@ public final class Scatterer {
     }
   }
 
-  /// The store for a voter that is on `from`.
+  /// The target store for the voter on `from`.
   private long fewest(RegionInfo region, Groups.Group group, long from, Set<Long> taken) {
     var peers = group.peers();
     var stores = board.stores().stream().filter(store -> !store.isLeaving()).toList();
@@ -166,8 +166,8 @@ public final class Scatterer {
     return best.isEmpty() || peers.of(from) <= peers.of(best.get().id()) ? from : best.get().id();
   }
 
-  /// New peers first, all at once; then one joins and one goes, in turn, so that there is never
-  /// more than one voter too many. Who shall lead does so before the old leader goes.
+  /// Adds all learners first, then alternates promotion and removal so that there is at most one
+  /// extra voter. The leader is transferred before the old leader is removed.
   private List<Step> steps(Spread spread, RegionInfo region, Peer leader) {
     var steps = new ArrayList<Step>();
     var moves = new ArrayList<Move>();

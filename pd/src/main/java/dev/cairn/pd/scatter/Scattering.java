@@ -2,16 +2,14 @@ package dev.cairn.pd.scatter;
 
 import dev.cairn.pd.operator.Operator;
 
-/// What it takes to scatter a Region.
+/// The result of planning the scatter of one Region.
 public sealed interface Scattering {
-  /// An operator, which is to be started.
+  /// The caller must start this operator.
   record Needed(Operator operator) implements Scattering {}
 
-  /// Nothing: it stays where it is, or is on its way already.
+  /// The Region is already in place or being scattered.
   record Done() implements Scattering {}
 
-  /// It cannot be scattered now.
-  ///
-  /// @param reason why
+  /// The Region cannot be scattered now.
   record Refused(String reason) implements Scattering {}
 }

@@ -3,16 +3,16 @@ package dev.cairn.pd.scatter;
 import java.util.List;
 import java.util.Map;
 
-/// Where a Region's voters shall be.
+/// The target placement of a Region's voters.
 ///
-/// @param targets for each store of a voter the store where it shall be, perhaps the same
-/// @param leader the store that shall lead
+/// @param targets maps each voter's current store to its target store, which may be the same
+/// @param leader the store that gets the leader
 record Spread(Map<Long, Long> targets, long leader) {
   Spread {
     targets = Map.copyOf(targets);
   }
 
-  /// The stores that shall hold it.
+  /// The target stores.
   List<Long> stores() {
     return targets.values().stream().sorted().toList();
   }

@@ -3,7 +3,7 @@ package dev.cairn.pd.scatter;
 import java.util.HashMap;
 import java.util.Map;
 
-/// How many of a group's Regions were placed on each store. Not thread-safe.
+/// Counts a group's Regions placed on each store. Not thread-safe.
 final class Tally {
   private final Map<Long, Integer> counts = new HashMap<>();
 

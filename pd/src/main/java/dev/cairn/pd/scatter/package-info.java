@@ -1,5 +1,5 @@
-/// Spreading Regions that belong together over the stores, on a client's wish:
-/// [dev.cairn.pd.scatter.Scatterer].
+/// Region scattering: [dev.cairn.pd.scatter.Scatterer] spreads a group of Regions over the stores
+/// at a client's request.
 @NullMarked
 package dev.cairn.pd.scatter;
 

@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Spreads the Regions that are used much, see [dev.cairn.pd.hot.HotRegions]: replicas and leaders
-/// of those that are written, leaders of those that are read; one of the three in turn.
+/// Balances hot Regions (see [dev.cairn.pd.hot.HotRegions]), cycling through write peers, write
+/// leaders and read leaders.
 ///
-/// A Region goes from a store that bears more than its share to one that bears less, if the first
-/// bears no less than the second even afterwards, by bytes, and by keys no worse than before. So it
-/// does not come back. One goes at a time: what it changes is seen before the next one is chosen.
-/// (Upstream ranks moves by more dimensions and swaps Regions too.)
+/// A Region moves from a store above the average load to one below it, provided the source still
+/// has at least the target's byte rate afterwards and the key rate gets no worse. The Region
+/// therefore never moves back. One Region moves at a time, so that its effect is seen before the
+/// next is chosen. (Upstream ranks moves by more dimensions and also swaps Regions.)
 final class BalanceHotRegion implements Search {
   private static final int CANDIDATES_MAX = 1000;
 
@@ -30,7 +30,7 @@ final class BalanceHotRegion implements Search {
     this.settings = settings;
   }
 
-  /// What is spread.
+  /// The kind of load to balance.
   private enum Load {
     WRITE_PEER("move-hot-write-peer"),
     WRITE_LEADER("transfer-hot-write-leader"),
@@ -50,7 +50,7 @@ final class BalanceHotRegion implements Search {
       return this == READ_LEADER ? rates.readKeys() : rates.writtenKeys();
     }
 
-    /// What moves along.
+    /// The byte rate of the other kind, which moves along with the leader.
     double otherBytes(Rates rates) {
       return switch (this) {
         case WRITE_PEER -> 0;
@@ -84,7 +84,7 @@ final class BalanceHotRegion implements Search {
     return null;
   }
 
-  /// One look at one kind of load.
+  /// One search for a move that balances one kind of load.
   private static final class Look {
     private final ClusterView view;
     private final Load load;
@@ -173,7 +173,7 @@ final class BalanceHotRegion implements Search {
       boolean byBytes =
           one.bytes > 0 && of(bytes, source) - one.bytes >= of(bytes, target) + one.bytes;
       double before = Math.max(of(keys, source), of(keys, target));
-      // Reads and writes go with the same leader: neither may undo what was done for the other.
+      // Reads and writes move with the same leader, so balancing one must not unbalance the other.
       boolean spoils = one.other > 0 && of(others, source) - one.other < of(others, target);
       return byBytes && !spoils && of(keys, target) + one.keys <= before;
     }

@@ -7,15 +7,15 @@ import dev.cairn.pd.operator.Operator;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
-/// Evens out how much stores lead, see [LeaderScale]: first away from those that lead most, then to
-/// those that lead least.
+/// Balances leaders by [LeaderScale]: first out of the stores with the highest scores, then into
+/// those with the lowest.
 final class BalanceLeader implements Search {
 
   private final String description;
   private final Turns out = new Turns();
   private final Turns in = new Turns();
 
-  /// @param description what its operators are called
+  /// @param description the description of its operators
   BalanceLeader(String description) {
     this.description = description;
   }
@@ -65,7 +65,7 @@ final class BalanceLeader implements Search {
         : Moves.leader(region, heir.store(), Operator.Kind.LEADER, description);
   }
 
-  /// Where much used ones are led is for [BalanceHotRegion] to decide.
+  /// Hot Regions are left to [BalanceHotRegion].
   private static boolean isQuiet(RegionInfo region, ClusterView view) {
     return view.isFree(region) && !view.hot().containsKey(region.id());
   }

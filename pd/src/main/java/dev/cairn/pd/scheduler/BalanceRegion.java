@@ -8,10 +8,10 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Evens out how full stores are, see [RegionScale]: a replica of the fullest one goes to the one
-/// with most room that may have it, followers first.
+/// Balances replicas by [RegionScale]: moves one from the store with the highest score to the
+/// eligible store with the lowest, followers first.
 final class BalanceRegion implements Search {
-  /// In a cluster with many Regions, those that hold next to nothing are left where they are.
+  /// With at least this many Regions, nearly empty ones are not moved.
   private static final int MANY_REGIONS = 100;
 
   private static final long NEXT_TO_NOTHING = 1 << 20;
@@ -20,7 +20,7 @@ final class BalanceRegion implements Search {
   private final Turns followers = new Turns();
   private final Turns leaders = new Turns();
 
-  /// @param description what its operators are called
+  /// @param description the description of its operators
   BalanceRegion(String description) {
     this.description = description;
   }
@@ -50,7 +50,7 @@ final class BalanceRegion implements Search {
     return null;
   }
 
-  /// The search for something to move away from one store.
+  /// The search for a replica to move off one store.
   private record Round(ClusterView view, RegionScale scale, Store source, List<Store> targets) {
     boolean canMove(RegionInfo region) {
       return view.isFree(region)

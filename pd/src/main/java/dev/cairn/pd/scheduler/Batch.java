@@ -1,8 +1,8 @@
 package dev.cairn.pd.scheduler;
 
-/// What can be set about a scheduler that has nothing else to set.
+/// The configuration of a scheduler whose only option is the batch size.
 ///
-/// @param batch how many operators it starts in a row
+/// @param batch the maximum number of operators per scheduling run
 public record Batch(int batch) implements Pace {
   private static final int MAX = 100;
 

@@ -3,12 +3,12 @@ package dev.cairn.pd.scheduler;
 import java.util.List;
 import java.util.TreeSet;
 
-/// What can be set about a scheduler that cares for some stores only.
+/// The configuration of a scheduler that applies to a list of stores.
 ///
-/// @param stores their ids, as settings write them
-/// @param batch how many operators it starts in a row
+/// @param stores the store ids, as strings
+/// @param batch the maximum number of operators per scheduling run
 public record ChosenStores(List<String> stores, int batch) implements Pace {
-  /// None yet.
+  /// No stores.
   static final ChosenStores NONE = new ChosenStores(List.of(), 3);
 
   public ChosenStores {
@@ -17,22 +17,22 @@ public record ChosenStores(List<String> stores, int batch) implements Pace {
     var _ = ids(stores);
   }
 
-  /// Their ids.
+  /// The store ids.
   List<Long> ids() {
     return ids(stores);
   }
 
-  /// Ids as settings write them.
+  /// Parses store ids.
   static List<Long> ids(List<String> stores) {
     for (String store : stores) {
       if (!store.matches("[1-9][0-9]{0,17}")) {
-        throw new IllegalArgumentException("'" + store + "' is not the id of a store");
+        throw new IllegalArgumentException("'" + store + "' is not a valid store id");
       }
     }
     return stores.stream().map(Long::valueOf).toList();
   }
 
-  /// The setting with that store in it, or without it.
+  /// The value of the `stores` option with `store` added or removed.
   String with(long store, boolean chosen) {
     var all = new TreeSet<>(ids());
     if (chosen) {

@@ -12,22 +12,21 @@ import java.util.Map;
 import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
 
-/// What schedulers see of the cluster. Operators that were started count at once.
+/// The view of the cluster that schedulers use. It reflects operators as soon as they start.
 public interface ClusterView extends StoreBoard {
-  /// The same as if there were only the Regions in that range, which are spread more evenly. What
-  /// is held is seen as it is now, what is under way at any moment.
+  /// A view of only the Regions in `range`, with a lower tolerance. Store totals are fixed at this
+  /// call, while operator influence stays current.
   ClusterView within(KeyRange range);
 
   /// Whether another operator of that kind may start.
   boolean hasRoom(Operator.Kind kind);
 
-  /// What the store holds now.
+  /// The store's current peer and leader totals.
   Tally held(long store);
 
-  /// What the operators under way will have changed about that once they end.
+  /// The change that running operators will cause in the store's totals.
   Tally pledged(long store);
 
-  /// How many Regions there are.
   int regionCount();
 
   /// The Region with that id, or null.
@@ -36,52 +35,52 @@ public interface ClusterView extends StoreBoard {
   /// Ids of the Regions that the store leads.
   NavigableSet<Long> led(long store);
 
-  /// Ids of the Regions of which the store has a voter that does not lead.
+  /// Ids of the Regions that have a follower on the store.
   NavigableSet<Long> following(long store);
 
-  /// Whether the Region is led, has all its replicas, all of them well, nothing is done to it, and
-  /// its labels let it be balanced.
+  /// Whether the Region may be balanced: it has a leader, all its replicas are present and healthy,
+  /// it has no operator, and its labels allow scheduling.
   boolean isFree(RegionInfo region);
 
-  /// Whether the Region's labels let it be balanced.
+  /// Whether the Region's labels allow scheduling.
   boolean maySchedule(RegionInfo region);
 
-  /// Whether an operator works on that Region.
+  /// Whether the Region has a running operator.
   boolean isBusy(long region);
 
-  /// Whether the Region's operator would give way to the eviction of a slow store.
+  /// Whether slow store eviction would replace the Region's operator.
   boolean isPreemptible(long region);
 
-  /// Whether the store may lead more Regions than it does.
+  /// Whether the store may receive leaders.
   boolean takesLeaders(Store store);
 
-  /// Whether the store's leaderships are taken away: it shall be stopped, or is slow.
+  /// Whether leaders are being evicted from the store, for example because it is stopping or slow.
   boolean isEvicted(Store store);
 
-  /// Whether the store's labels say that it shall lead nothing.
+  /// Whether the store has a `reject-leader` label.
   boolean rejectsLeaders(Store store);
 
-  /// Whether the store may lead fewer.
+  /// Whether leaders may be transferred away from the store.
   boolean givesLeaders(Store store);
 
-  /// Whether the store may get another replica to balance others.
+  /// Whether the store may receive replicas for balancing.
   boolean takesReplicas(Store store);
 
-  /// How many leaders the store shall have in relation to others: twice the weight, twice as many.
+  /// The store's relative share of leaders: twice the weight means twice as many.
   double leaderWeight(Store store);
 
-  /// The same of replicas.
+  /// The store's relative share of replicas.
   double regionWeight(Store store);
 
-  /// The Regions that are used much, with how much.
+  /// The rates of the hot Regions, by Region id.
   Map<Long, Rates> hot();
 
-  /// How uneven stores may stay, see [ScheduleConfig].
+  /// The tolerated imbalance between stores; see [ScheduleConfig].
   double tolerantSizeRatio();
 
-  /// What people have decided.
+  /// The effective schedule configuration.
   ScheduleConfig config();
 
-  /// An id for a new peer.
+  /// Allocates an id for a new peer.
   long newId();
 }

@@ -4,8 +4,8 @@ import dev.cairn.pd.config.LiveSettings;
 import dev.cairn.pd.operator.Operator;
 import org.jspecify.annotations.Nullable;
 
-/// Takes all leaderships from chosen stores and lets none come back, so that they can be stopped
-/// without anybody noticing.
+/// Transfers all leaders off the configured stores and keeps them off, so that the stores can be
+/// stopped without disruption.
 final class EvictLeader implements Search {
   private final LiveSettings<ChosenStores> settings;
   private final Eviction eviction = new Eviction("evict-leader");

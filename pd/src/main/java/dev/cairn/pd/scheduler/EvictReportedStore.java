@@ -6,10 +6,11 @@ import dev.cairn.pd.config.LiveSettings;
 import dev.cairn.pd.operator.Operator;
 import org.jspecify.annotations.Nullable;
 
-/// Takes all leaderships from a store because of what it reports, and lets none come back until it
-/// has been well again for some time.
+/// Evicts the leaders from a store that reports a condition such as a slow disk, until it has been
+/// healthy for the recovery time.
 ///
-/// One store at a time: where several report it at once, it is not them, and somebody has to lead.
+/// Evicts one store at a time. If several report the condition at once, the cause is probably not
+/// in the stores, and the leaders must go somewhere.
 final class EvictReportedStore implements Search {
   private final LiveSettings<? extends Reported> settings;
   private final Clock clock;
@@ -18,7 +19,7 @@ final class EvictReportedStore implements Search {
   private long candidate;
   private long candidateSinceNanos;
 
-  /// @param description what its operators are called
+  /// @param description the description of its operators
   EvictReportedStore(LiveSettings<? extends Reported> settings, Clock clock, String description) {
     this.settings = settings;
     this.clock = clock;
@@ -36,7 +37,7 @@ final class EvictReportedStore implements Search {
     if (!evicted.isEmpty() && hasRecovered(view.store(evicted.getFirst()))) {
       evict("");
     } else if (evicted.isEmpty() || isWell(view.store(evicted.getFirst()))) {
-      // A store that only waits out its recovery time makes way for one that is affected now.
+      // A store that is only waiting out its recovery time is replaced by one that is affected now.
       choose(view);
     }
     return eviction.from(settings.get().evicted(), view);

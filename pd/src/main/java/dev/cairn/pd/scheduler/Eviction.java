@@ -5,18 +5,18 @@ import dev.cairn.pd.operator.Operator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Takes the leaderships of stores from them, one after the other. Not thread-safe.
+/// Creates the operators that transfer leaders off stores, one at a time. Not thread-safe.
 public final class Eviction {
   private final String description;
   private final Turns turns = new Turns();
 
-  /// @param description what its operators are called
+  /// @param description the description of its operators
   public Eviction(String description) {
     this.description = description;
   }
 
-  /// The next one, or null if none can go. A Region may lack a replica or wait for one: somebody
-  /// else can lead it all the same.
+  /// The next transfer, or null if no leader can move. A Region with a missing or pending replica
+  /// is still eligible.
   public @Nullable Operator from(List<Long> stores, ClusterView view) {
     for (long store : stores) {
       var region =

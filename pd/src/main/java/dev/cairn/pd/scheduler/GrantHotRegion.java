@@ -7,8 +7,8 @@ import dev.cairn.pd.operator.Operator;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Brings the Regions that are used much to chosen stores, one of which leads them all. While it is
-/// on, [BalanceHotRegion] rests.
+/// Moves hot Regions to the configured stores, one of which leads them all. [BalanceHotRegion] does
+/// not run while this is enabled.
 final class GrantHotRegion implements Search {
   private final LiveSettings<HotHome> settings;
 

@@ -5,7 +5,8 @@ import dev.cairn.pd.config.LiveSettings;
 import dev.cairn.pd.operator.Operator;
 import org.jspecify.annotations.Nullable;
 
-/// Gives chosen stores the leadership of every Region of which they have a voter, and lets none go.
+/// Transfers to the configured stores the leader of every Region they have a voter of, and keeps
+/// the leaders there.
 final class GrantLeader implements Search {
   private final LiveSettings<ChosenStores> settings;
   private final Turns turns = new Turns();
@@ -31,7 +32,7 @@ final class GrantLeader implements Search {
     return null;
   }
 
-  /// Two chosen stores do not take it from each other.
+  /// Never takes a leader from another configured store.
   private boolean canHaveIt(ClusterView view, RegionInfo region, long store) {
     var leader = region.leader();
     var peer = region.region().peerOn(store);

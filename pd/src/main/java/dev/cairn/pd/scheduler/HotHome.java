@@ -2,10 +2,10 @@ package dev.cairn.pd.scheduler;
 
 import java.util.List;
 
-/// What can be set about the scheduler that keeps much used Regions on chosen stores.
+/// The configuration of `grant-hot-region-scheduler`.
 ///
-/// @param storeLeaderId the store that leads them; 0: none is chosen yet
-/// @param storeId the stores that have their replicas
+/// @param storeLeaderId the store that leads the hot Regions, or 0 if not set
+/// @param storeId the stores that hold their replicas
 public record HotHome(long storeLeaderId, List<String> storeId) implements Pace {
   static final HotHome NONE = new HotHome(0, List.of());
 
@@ -13,7 +13,7 @@ public record HotHome(long storeLeaderId, List<String> storeId) implements Pace 
     storeId = List.copyOf(storeId);
     if (storeLeaderId != 0 && !ChosenStores.ids(storeId).contains(storeLeaderId)) {
       throw new IllegalArgumentException(
-          "store-leader-id %d is none of store-id %s".formatted(storeLeaderId, storeId));
+          "store-leader-id %d is not one of store-id %s".formatted(storeLeaderId, storeId));
     }
   }
 

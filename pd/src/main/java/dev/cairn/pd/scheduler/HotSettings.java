@@ -1,9 +1,9 @@
 package dev.cairn.pd.scheduler;
 
-/// What can be set about the scheduler of hot Regions.
+/// The configuration of `balance-hot-region-scheduler`.
 ///
-/// @param srcToleranceRatio a store gives Regions away if it bears so many times its share
-/// @param dstToleranceRatio a store gets one if it bears less than its share, divided by this
+/// @param srcToleranceRatio a source store's load must exceed the average times this
+/// @param dstToleranceRatio a target store's load must be below the average divided by this
 public record HotSettings(double srcToleranceRatio, double dstToleranceRatio) implements Pace {
   static final HotSettings DEFAULT = new HotSettings(1.05, 1.05);
 

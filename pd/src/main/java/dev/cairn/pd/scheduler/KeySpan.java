@@ -4,11 +4,10 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.Percent;
 
-/// What can be set about a scheduler that cares for a range of keys. In their texts `%HH` stands
-/// for any byte.
+/// The configuration of a scheduler for one key range. In the keys, `%HH` encodes any byte.
 ///
-/// @param startKey the first key
-/// @param endKey the first one behind them; empty: there is none
+/// @param startKey inclusive
+/// @param endKey exclusive; empty means unbounded
 public record KeySpan(String startKey, String endKey) implements Pace {
   /// All keys.
   static final KeySpan ALL = new KeySpan("", "");
@@ -17,7 +16,7 @@ public record KeySpan(String startKey, String endKey) implements Pace {
     var end = Key.of(Percent.decode(endKey));
     if (!end.isEmpty() && end.compareTo(Key.of(Percent.decode(startKey))) <= 0) {
       throw new IllegalArgumentException(
-          "end-key '%s' does not lie behind start-key '%s'".formatted(endKey, startKey));
+          "end-key '%s' must be greater than start-key '%s'".formatted(endKey, startKey));
     }
   }
 

@@ -4,7 +4,7 @@ import dev.cairn.pd.cluster.Store;
 import dev.cairn.pd.operator.Operator;
 import org.jspecify.annotations.Nullable;
 
-/// Takes the leaderships from stores whose labels say that they shall lead nothing.
+/// Evicts the leaders from stores that have a `reject-leader` label.
 final class Label implements Search {
   private final Eviction eviction = new Eviction("label-reject-leader");
 

@@ -4,11 +4,11 @@ import dev.cairn.pd.cluster.Regions.Tally;
 import dev.cairn.pd.cluster.Store;
 import dev.cairn.pd.config.ScheduleConfig.LeaderPolicy;
 
-/// How much stores lead, by count or by size.
+/// Scores stores by leader count or leader size.
 ///
-/// A leadership may go from one store to another only if the first has more even when it has given
-/// away, and the second has got, what is under way and a tolerance besides. So no move calls for
-/// the opposite one.
+/// A leader may move only if the source still scores higher than the target after allowing for
+/// running operators and a tolerance on both sides. No transfer therefore triggers the opposite
+/// one.
 final class LeaderScale {
   private static final double MEBIBYTE = 1 << 20;
   private static final double TOLERANT_COUNT = 5;

@@ -1,8 +1,8 @@
 package dev.cairn.pd.scheduler;
 
-/// What can be set about a scheduler that does not stop by itself.
+/// The configuration of a scheduler that never converges.
 ///
-/// @param limit how many operators are under way at most
+/// @param limit the maximum number of concurrent operators
 public record Limit(int limit) implements Pace {
   public Limit {
     if (limit < 0) {

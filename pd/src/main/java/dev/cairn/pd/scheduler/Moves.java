@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The operators that schedulers make.
+/// Creates the operators that schedulers use.
 final class Moves {
   private Moves() {}
 
@@ -17,7 +17,7 @@ final class Moves {
     return Operator.of(region, kind, description, List.of(new Step.TransferLeader(to)));
   }
 
-  /// The new replica is complete before the old one goes.
+  /// Moves a replica. The new one catches up before the old one is removed.
   static Operator replica(
       ClusterView view,
       RegionInfo region,
@@ -29,8 +29,7 @@ final class Moves {
     return Operator.of(region, kind, description, steps);
   }
 
-  /// The voter that does not lead, can, and whose store leads the fewest Regions; null if there is
-  /// none.
+  /// The eligible follower whose store has the fewest leaders, or null.
   static @Nullable Peer heir(ClusterView view, RegionInfo region) {
     return region.voters().stream()
         .filter(peer -> !region.isLeader(peer) && canLead(view, region, peer))

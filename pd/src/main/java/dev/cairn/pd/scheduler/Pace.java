@@ -1,8 +1,8 @@
 package dev.cairn.pd.scheduler;
 
-/// What can be set about every scheduler, and cannot where it has no such setting.
+/// The options common to all schedulers, with defaults for those that do not expose them.
 public interface Pace {
-  /// How many operators it starts in a row.
+  /// The maximum number of operators per scheduling run.
   default int batch() {
     return 1;
   }

@@ -2,21 +2,20 @@ package dev.cairn.pd.scheduler;
 
 import dev.cairn.pd.cluster.Store;
 
-/// How full stores are.
+/// Scores stores by Region size and free space.
 ///
-/// As long as there is space, a store weighs R * (1 + 256 * (ln C - ln(A - F + 1)) / (C - A + F -
-/// 1)) with R the size of its Regions in MiB, C its disk's capacity and A what is free of it in
-/// GiB, and F = max(50, C * (1 - low-space-ratio)): the last factor grows slowly as space goes, up
-/// to 1 + 256 * ln C / C at A = F. A replica may go from one store to another only if the first
-/// weighs more even when it has given away, and the second has got, what is under way and a
-/// tolerance besides.
+/// With enough free space, the score is `R * (1 + 256 * (ln C - ln(A - F + 1)) / (C - A + F - 1))`.
+/// R is the size of the store's Regions in MiB, C and A are its disk's capacity and free space in
+/// GiB, and `F = max(50, C * (1 - low-space-ratio))`. The factor grows slowly as the disk fills, up
+/// to `1 + 256 * ln C / C` at A = F. A replica may move only if the source still scores higher than
+/// the target after allowing for running operators and a tolerance on both sides.
 ///
-/// Where one of them has less than F, free space decides first: the replica goes if the other disk
-/// has notably more, and it never goes to one that has notably less. The two limits are apart, and
-/// what lies between them is more than noise, so that nothing goes back and forth between stores
-/// that share a disk or report at different moments.
+/// If either store has less than F free, free space decides first: the replica moves if the target
+/// has clearly more, and never if it has clearly less. The gap between these two thresholds exceeds
+/// the noise, so replicas do not oscillate between stores that share a disk or report at different
+/// times.
 final class RegionScale {
-  /// Of a store, lest one divides by nothing.
+  /// The minimum store weight, which avoids division by zero.
   static final double WEIGHT_MIN = 1e-6;
 
   private static final double MEBIBYTE = 1 << 20;
@@ -25,7 +24,7 @@ final class RegionScale {
   private static final double SPACE_WORRYING = 50;
   private static final double SPACE_FACTOR = 256;
 
-  /// What is under way counts for more: many small Regions shall not pass for one that is large.
+  /// Amplifies operator influence, so that many small Regions do not pass for one large one.
   private static final double PLEDGE_FACTOR = 5;
 
   private static final double TOLERANCE_PER_REGION = 0.005;
@@ -55,7 +54,7 @@ final class RegionScale {
     return peers == 0 ? 0 : bytes / MEBIBYTE / peers;
   }
 
-  /// What the store will weigh.
+  /// The store's score after the running operators finish.
   double score(Store store) {
     return weighed(store, view.pledged(store.id()).peerBytes() / MEBIBYTE);
   }
@@ -74,7 +73,7 @@ final class RegionScale {
         > weighed(target, PLEDGE_FACTOR * coming + tolerance);
   }
 
-  /// A disk that is not reported never gets full.
+  /// In GiB. A store that reports no capacity is treated as never full.
   private static double capacity(Store store) {
     return store.stats().capacity() / GIBIBYTE;
   }

@@ -5,29 +5,29 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/// Something that stores report of themselves and because of which they had better not lead; with
-/// the store that does not, at the moment.
+/// A condition that a store reports about itself and that makes it unfit to lead, together with the
+/// currently evicted store.
 interface Reported extends Pace {
-  /// That store, or none.
+  /// The evicted store's id, or an empty list.
   List<Long> evicted();
 
-  /// The change of settings that makes it another one, or none: the empty text.
+  /// The config change that sets the evicted store. An empty string clears it.
   Map<String, String> evicting(String store);
 
-  /// Whether a store reports it.
+  /// Whether the store reports the condition.
   boolean isSeenOn(Store store);
 
-  /// Whether it does so much that its leaderships must go.
+  /// Whether the condition is severe enough to evict the store's leaders.
   boolean isUnbearableOn(Store store, ClusterView view);
 
-  /// For how long it must do so.
+  /// How long the condition must last before eviction.
   default Duration confirmation() {
     return Duration.ZERO;
   }
 
-  /// Whether all is well again.
+  /// Whether the store no longer has the condition.
   boolean isOverOn(Store store);
 
-  /// For how long it must have been.
+  /// How long the store must be healthy before eviction ends.
   Duration recovery();
 }

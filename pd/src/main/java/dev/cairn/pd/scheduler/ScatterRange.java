@@ -6,10 +6,10 @@ import dev.cairn.pd.operator.Operator;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Evens out the Regions of one range of keys, as [BalanceLeader] and [BalanceRegion] do it with
-/// all: a table that is used much may lie on few stores although each holds as much as the others.
+/// Applies [BalanceLeader] and [BalanceRegion] to one key range. A busy table may sit on a few
+/// stores even when the cluster as a whole is balanced.
 final class ScatterRange implements Search {
-  /// Each look goes through all Regions of the range.
+  /// The delay after a run that finds nothing, because each run scans all Regions in the range.
   private static final long REST_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final LiveSettings<KeySpan> settings;
@@ -18,7 +18,7 @@ final class ScatterRange implements Search {
   private final BalanceRegion replicas;
   private @Nullable Long restsSinceNanos;
 
-  /// @param name of the range
+  /// @param name the name of the range
   ScatterRange(String name, LiveSettings<KeySpan> settings, Clock clock) {
     this.settings = settings;
     this.clock = clock;

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/// All schedulers there are.
+/// The available schedulers.
 public enum SchedulerType {
   BALANCE_HOT_REGION(true),
   BALANCE_LEADER(true),
@@ -15,7 +15,7 @@ public enum SchedulerType {
   GRANT_HOT_REGION(false),
   GRANT_LEADER(false),
   LABEL(false),
-  /// There may be several, each for a range of keys and named after it.
+  /// May have several instances, each named after its key range.
   SCATTER_RANGE(false),
   SHUFFLE_HOT_REGION(false),
   SHUFFLE_LEADER(false),
@@ -29,32 +29,32 @@ public enum SchedulerType {
     this.usual = usual;
   }
 
-  /// Whether it is on in a new cluster.
+  /// Whether it is enabled in a new cluster.
   boolean isUsual() {
     return usual;
   }
 
-  /// As tools call it, without its end.
+  /// The name without the `-scheduler` suffix.
   String stem() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /// As tools call it.
+  /// The name that tools use.
   public String text() {
     return stem() + END;
   }
 
-  /// The name of the range that a scheduler of the type [#SCATTER_RANGE] is for.
+  /// Extracts the range name from the name of a [#SCATTER_RANGE] scheduler.
   static String rangeOf(String name) {
     var range = name.substring(Math.min(name.length(), SCATTER_RANGE.stem().length() + 1));
     if (!range.matches("[A-Za-z0-9_.-]+")) {
       throw new IllegalArgumentException(
-          "a range needs a name of letters, digits and _.-, not '" + range + "'");
+          "a range name must consist of letters, digits and _.-, not '" + range + "'");
     }
     return range;
   }
 
-  /// Whether it is for chosen stores only.
+  /// Whether it is configured with a list of stores.
   public boolean isForChosenStores() {
     return this == EVICT_LEADER || this == GRANT_LEADER;
   }
@@ -68,7 +68,7 @@ public enum SchedulerType {
       }
     }
     throw new IllegalArgumentException(
-        "unknown scheduler '%s'; there are: %s"
+        "unknown scheduler '%s'; available schedulers: %s"
             .formatted(
                 name,
                 Arrays.stream(values())

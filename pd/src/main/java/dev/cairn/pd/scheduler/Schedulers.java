@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Which schedulers are on. What is added or removed is kept; a pause ends with this PD. Not
-/// thread-safe.
+/// Manages and runs the enabled schedulers. Additions and removals are persisted; pauses are lost
+/// when the PD leader changes. Not thread-safe.
 public final class Schedulers {
   private static final Logger log = LoggerFactory.getLogger(Schedulers.class);
 
@@ -33,7 +33,7 @@ public final class Schedulers {
   private final TreeMap<String, Scheduler> active = new TreeMap<>();
   private final Map<String, Long> pausedUntilNanos = new HashMap<>();
 
-  /// Those that `meta` says are on.
+  /// Loads the enabled schedulers from `meta`.
   public Schedulers(MetaStore meta, Clock clock) {
     this.meta = meta;
     this.clock = clock;
@@ -58,8 +58,10 @@ public final class Schedulers {
     try {
       active.put(name, make(name));
     } catch (IllegalArgumentException e) {
-      // Another version of PD has switched it on.
-      log.atWarn().addKeyValue("scheduler", name).log("a scheduler that is on is not known here");
+      // Enabled by another version of PD.
+      log.atWarn()
+          .addKeyValue("scheduler", name)
+          .log("ignoring unknown scheduler, probably enabled by another PD version");
     }
   }
 
@@ -128,18 +130,19 @@ public final class Schedulers {
     return new Scheduler(name, Set.of(Operator.Kind.HOT_REGION), settings, search);
   }
 
-  /// The names of those that are on.
+  /// The names of the enabled schedulers.
   public Set<String> names() {
     return Set.copyOf(active.keySet());
   }
 
-  /// The one with that name if it is on, or null.
+  /// The enabled scheduler with that name, or null.
   public @Nullable Scheduler get(String name) {
     return active.get(name);
   }
 
-  /// Switches one on with these settings, texts by key; if it is on, only they change. Durable when
-  /// this returns. Throws what is wrong with name or settings, and then changes nothing.
+  /// Enables a scheduler with `settings` (text values by key), or only updates them if it is
+  /// already enabled. Durable when this returns. An invalid name or setting throws and changes
+  /// nothing.
   public Scheduler add(String name, Map<String, String> settings) {
     var present = active.get(name);
     var scheduler = present == null ? make(name) : present;
@@ -147,21 +150,22 @@ public final class Schedulers {
     if (present == null) {
       meta.apply(new MetaBatch().put(MetaKeys.scheduler(name), ON));
       active.put(name, scheduler);
-      log.atInfo().addKeyValue("scheduler", name).log("scheduler is on");
+      log.atInfo().addKeyValue("scheduler", name).log("scheduler added");
     }
     scheduler.settings().change(settings);
     return scheduler;
   }
 
-  /// Has one of those that care for chosen stores care for that one too, and switches it on.
-  /// Durable when this returns.
+  /// Adds a store to a scheduler's store list, enabling the scheduler if needed. Durable when this
+  /// returns.
   public void choose(String name, long store) {
     var present = active.get(name);
     var stores = chosen(present == null ? make(name) : present);
     add(name, Map.of("stores", stores.with(store, true)));
   }
 
-  /// Has it care for that store no longer; without any store left it is off. Whether it did.
+  /// Removes a store from a scheduler's store list, and the scheduler with its last store. Returns
+  /// whether the store was listed.
   public boolean unchoose(String name, long store) {
     var scheduler = active.get(name);
     if (scheduler == null || !chosen(scheduler).ids().contains(store)) {
@@ -175,10 +179,11 @@ public final class Schedulers {
     if (scheduler.settings().get() instanceof ChosenStores stores) {
       return stores;
     }
-    throw new IllegalArgumentException(scheduler.name() + " is for all stores");
+    throw new IllegalArgumentException(scheduler.name() + " does not take a list of stores");
   }
 
-  /// Switches one off and forgets its settings; false if it is not on. Durable when this returns.
+  /// Disables a scheduler and resets its settings. Returns false if it is not enabled. Durable when
+  /// this returns.
   public boolean remove(String name) {
     var scheduler = active.get(name);
     if (scheduler == null) {
@@ -189,11 +194,11 @@ public final class Schedulers {
     meta.apply(SchedulerType.of(name).isUsual() ? batch.put(key, OFF) : batch.delete(key));
     scheduler.settings().reset();
     active.remove(name);
-    log.atInfo().addKeyValue("scheduler", name).log("scheduler is off");
+    log.atInfo().addKeyValue("scheduler", name).log("scheduler removed");
     return true;
   }
 
-  /// Lets one, or `all`, rest for a while; no time at all ends that. False if it is not on.
+  /// Pauses one scheduler, or `all`, for `time`; zero resumes. Returns false if it is not enabled.
   public boolean pause(String name, Duration time) {
     if (!name.equals("all") && !active.containsKey(name)) {
       return false;
@@ -205,23 +210,22 @@ public final class Schedulers {
     return true;
   }
 
-  /// Whether it rests.
   public boolean isPaused(String name) {
     var until = pausedUntilNanos.get(name);
     return until != null && clock.monotonicNanos() - until < 0;
   }
 
-  /// Whether that store may not get leaderships.
+  /// Whether a scheduler forbids transferring leaders to the store.
   public boolean keepLeadersFrom(long store) {
     return active.values().stream().anyMatch(one -> one.search().keepsLeadersFrom(store));
   }
 
-  /// Whether that store may not lose leaderships.
+  /// Whether a scheduler forbids transferring leaders away from the store.
   public boolean keepLeadersOn(long store) {
     return active.values().stream().anyMatch(one -> one.search().keepsLeadersOn(store));
   }
 
-  /// Asks each for what it has to do, and has that started; how much was.
+  /// Runs each scheduler and passes its operators to `start`. Returns the number started.
   public int run(ClusterView view, Predicate<Operator> start) {
     int started = 0;
     for (Scheduler scheduler : active.values()) {
@@ -236,7 +240,7 @@ public final class Schedulers {
     return started;
   }
 
-  /// What is spread and what is kept together would go to and fro.
+  /// Skips hot Region balancing while grant-hot-region is enabled, as they would undo each other.
   private boolean mayAct(Scheduler scheduler, ClusterView view) {
     boolean overruled =
         scheduler.name().equals(SchedulerType.BALANCE_HOT_REGION.text())

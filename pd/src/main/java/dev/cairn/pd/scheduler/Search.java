@@ -3,18 +3,18 @@ package dev.cairn.pd.scheduler;
 import dev.cairn.pd.operator.Operator;
 import org.jspecify.annotations.Nullable;
 
-/// Looks for one kind of unevenness. Not thread-safe.
+/// The algorithm of one scheduler. Not thread-safe.
 interface Search {
-  /// The operator that helps most, or null if all is well. It is started before this is asked
+  /// The most useful operator, or null if none is needed. The caller starts it before calling
   /// again.
   @Nullable Operator next(ClusterView view);
 
-  /// Whether no leadership shall come to that store.
+  /// Whether this scheduler forbids transferring leaders to the store.
   default boolean keepsLeadersFrom(long store) {
     return false;
   }
 
-  /// Whether no leadership shall go from that store.
+  /// Whether this scheduler forbids transferring leaders away from the store.
   default boolean keepsLeadersOn(long store) {
     return false;
   }

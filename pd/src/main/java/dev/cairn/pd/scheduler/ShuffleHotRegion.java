@@ -6,8 +6,7 @@ import java.util.ArrayList;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Moves leading replicas of Regions that are used much round all the time. For tests of what
-/// depends on their staying.
+/// Continuously moves the leader replicas of hot Regions between stores. For testing.
 final class ShuffleHotRegion implements Search {
   private final LiveSettings<Limit> settings;
   private long lastRegion;

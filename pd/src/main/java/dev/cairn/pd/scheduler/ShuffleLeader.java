@@ -4,8 +4,7 @@ import dev.cairn.pd.cluster.Store;
 import dev.cairn.pd.operator.Operator;
 import org.jspecify.annotations.Nullable;
 
-/// Hands leaderships round all the time, one store after the other getting one. For tests of what
-/// depends on leaders staying.
+/// Continuously transfers leaders, to each store in turn. For testing.
 final class ShuffleLeader implements Search {
   private final Turns turns = new Turns();
   private long last;

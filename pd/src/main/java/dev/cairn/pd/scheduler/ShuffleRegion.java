@@ -5,8 +5,7 @@ import dev.cairn.pd.cluster.Store;
 import dev.cairn.pd.operator.Operator;
 import org.jspecify.annotations.Nullable;
 
-/// Moves replicas round all the time, one store after the other getting one. For tests of what
-/// depends on replicas staying.
+/// Continuously moves replicas, to each store in turn. For testing.
 final class ShuffleRegion implements Search {
   private final Turns turns = new Turns();
   private long lastSource;

@@ -5,12 +5,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/// What can be set about the scheduler that evicts a store whose disk is slow. Such a store reports
-/// a score of up to 100; a healthy one 1.
+/// The configuration of `evict-slow-store-scheduler`. A store's slow score ranges from 1 (healthy)
+/// to 100.
 ///
-/// @param evictStores the one that is evicted now
-/// @param recoveryDuration for how many seconds it must be healthy before it leads again
-/// @param batch how many operators it starts in a row
+/// @param evictStores the currently evicted store
+/// @param recoveryDuration how many seconds the store must be healthy before it gets leaders again
+/// @param batch the maximum number of operators per scheduling run
 public record SlowStore(List<String> evictStores, long recoveryDuration, int batch)
     implements Reported {
   private static final long RECOVERY_SECONDS_MAX = Duration.ofDays(365).toSeconds();
@@ -59,7 +59,7 @@ public record SlowStore(List<String> evictStores, long recoveryDuration, int bat
     return Duration.ofSeconds(recoveryDuration);
   }
 
-  /// The store itself deals with a brief stall, which does not justify minutes without leaders.
+  /// The store handles a brief stall itself, and one does not justify minutes without leaders.
   @Override
   public Duration confirmation() {
     return Duration.ofSeconds(3);

@@ -5,10 +5,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/// What can be set about the scheduler that evicts a store which says that it is about to stop.
+/// The configuration of `evict-stopping-store-scheduler`, which evicts a store that reports it is
+/// about to stop.
 ///
-/// @param evictedStores the one that is evicted now
-/// @param batch how many operators it starts in a row
+/// @param evictedStores the currently evicted store
+/// @param batch the maximum number of operators per scheduling run
 public record StoppingStore(List<String> evictedStores, int batch) implements Reported {
   static final StoppingStore DEFAULT = new StoppingStore(List.of(), 3);
 

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// All stores, beginning behind the one that had its turn last.
+/// Iterates over the stores round-robin, starting after the last one picked.
 final class StoresInTurn {
   private StoresInTurn() {}
 
@@ -18,7 +18,7 @@ final class StoresInTurn {
     return turn;
   }
 
-  /// The first of them to which the Region's replica on `source` may move, or null.
+  /// The next store that the Region's replica on `source` may move to, or null.
   static @Nullable Store target(long last, ClusterView view, RegionInfo region, long source) {
     for (Store store : after(last, view)) {
       if (region.region().peerOn(store.id()) == null

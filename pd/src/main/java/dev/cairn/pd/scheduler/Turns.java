@@ -7,14 +7,14 @@ import java.util.NavigableSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Goes round the Regions of each store, some at a time, so that all of them have their turn and
-/// none costs much. Not thread-safe.
+/// Picks each store's Regions round-robin. A call tries only a few, so it stays cheap and every
+/// Region is eventually tried. Not thread-safe.
 final class Turns {
   private static final int TRIES = 10;
 
   private final Map<Long, Long> last = new HashMap<>();
 
-  /// The first of the store's next Regions that fits, or null.
+  /// The first of the store's next few Regions that matches the filter, or null.
   @Nullable RegionInfo next(
       long store, NavigableSet<Long> regions, ClusterView view, Predicate<RegionInfo> fits) {
     int tries = Math.min(TRIES, regions.size());

@@ -1,10 +1,9 @@
-/// What makes a cluster that is well a better one: each [dev.cairn.pd.scheduler.Search] looks for
-/// one kind of unevenness and says which operator lessens it; [dev.cairn.pd.scheduler.Schedulers]
-/// keeps which of them are on, and what is set about each. What is broken is mended by checkers,
-/// not here.
+/// Schedulers, which balance a healthy cluster; repair is left to the checkers. Each
+/// [dev.cairn.pd.scheduler.Search] finds one kind of imbalance and creates operators that reduce
+/// it. [dev.cairn.pd.scheduler.Schedulers] tracks which are enabled and their configuration.
 ///
-/// A new one is a search, a line in [dev.cairn.pd.scheduler.SchedulerType], and one in
-/// `Schedulers`. It must come to rest: an operator that it proposes must not call for the opposite
+/// To add a scheduler, implement the strategy and list it in [dev.cairn.pd.scheduler.SchedulerType]
+/// and [dev.cairn.pd.scheduler.Schedulers]. It must converge: no operator may trigger the opposite
 /// one.
 @NullMarked
 package dev.cairn.pd.scheduler;

@@ -5,27 +5,30 @@ import dev.cairn.pd.meta.MetaKeys;
 import dev.cairn.pd.meta.MetaNumbers;
 import dev.cairn.pd.meta.MetaStore;
 
-/// A timestamp that clients keep in PD for each other: who copies another cluster's data here says
-/// up to when it is whole, and who reads can read as of then. It only moves forward. Thread-safe.
+/// A timestamp that clients share through PD. A tool that replicates another cluster into this one
+/// sets it to the point up to which the copy is consistent, and readers read at it. It only
+/// increases. Thread-safe.
 ///
-/// Refusals have upstream's words, which tools look for.
+/// The error messages are upstream's, because tools match them.
 public final class ExternalTimestamp {
   private final MetaStore meta;
 
-  /// As `meta` remembers it.
+  /// Uses the value stored in `meta`.
   public ExternalTimestamp(MetaStore meta) {
     this.meta = meta;
   }
 
-  /// 0 before the first.
+  /// The current value, or 0 if it was never set.
   public long get() {
     return MetaNumbers.read(meta, MetaKeys.TSO_EXTERNAL, 0);
   }
 
-  /// Moves it to `timestamp`, which must not lie in the future. Blocks.
+  /// Advances the value to `timestamp`, which must not be in the future. Blocks until it is
+  /// durable.
   ///
-  /// @param now a timestamp that PD has just given out
-  /// @throws IllegalArgumentException with what is wrong
+  /// @param now a freshly allocated timestamp
+  /// @throws IllegalArgumentException if `timestamp` is in the future or not above the current
+  ///   value
   public synchronized void move(long timestamp, long now) {
     if (Long.compareUnsigned(timestamp, now) > 0) {
       throw new IllegalArgumentException(

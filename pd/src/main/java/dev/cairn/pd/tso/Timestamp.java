@@ -1,17 +1,17 @@
 package dev.cairn.pd.tso;
 
-/// A moment in the cluster's own time, greater than every one given out before.
+/// A TSO timestamp.
 ///
-/// @param physical milliseconds since 1970, roughly
-/// @param logical distinguishes within a millisecond, below 2^18
+/// @param physical approximately Unix milliseconds
+/// @param logical a counter within the millisecond, below 2^18
 public record Timestamp(long physical, long logical) {
-  /// Bits of the logical part.
+  /// The number of bits in the logical part.
   public static final int LOGICAL_BITS = 18;
 
-  /// Logical parts per millisecond.
+  /// The number of logical values per millisecond.
   public static final long LOGICAL_LIMIT = 1L << LOGICAL_BITS;
 
-  /// Both parts as one number, in the same order.
+  /// Both parts composed into one number that sorts the same way.
   public long value() {
     return (physical << LOGICAL_BITS) | logical;
   }

@@ -15,17 +15,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Gives out timestamps, each greater than every one before, over restarts, changes of the PD that
-/// leads, and whatever the wall clock does.
+/// The TSO allocator. Its timestamps strictly increase across restarts, PD leader changes and wall
+/// clock jumps.
 ///
-/// A physical time is used only while it is below a bound that is already durable; the bound is
-/// moved a window ahead in time. A start begins at the bound. While the wall clock is behind (after
-/// a restart, or set back), the physical part stands still and the logical part goes on; when that
-/// is used up, the physical part goes on by itself.
+/// A physical time is used only while it is below a durable bound, which is kept a window ahead. A
+/// new allocator starts at the bound. While the wall clock is behind (after a restart or a step
+/// backwards), the physical part stays fixed and the logical part increases; when that overflows,
+/// the physical part is incremented.
 ///
-/// So no two PDs ever give out the same one. That a later one is also greater takes the leader's
-/// word as well, asked after the timestamp was made: an old leader, who does not know yet that
-/// another one began at its bound, gives out none. Thread-safe.
+/// Two PDs therefore never allocate the same timestamp. Ordering also needs a leadership check
+/// after each allocation, so that a deposed leader returns nothing once its successor may have
+/// started at the bound. Thread-safe.
 public final class TimestampOracle {
   private static final Logger log = LoggerFactory.getLogger(TimestampOracle.class);
 
@@ -44,8 +44,8 @@ public final class TimestampOracle {
   private CompletableFuture<Void> moving = CompletableFuture.completedFuture(null);
   private boolean aheadLogged;
 
-  /// Starts after every timestamp given out before; `window` is how far ahead the bound is moved,
-  /// `leads` whether surely nobody else gives out timestamps at this moment.
+  /// Creates an allocator that starts above all earlier timestamps. `window` is how far ahead the
+  /// bound is kept, and `leads` returns whether this PD is certainly still the leader.
   public TimestampOracle(MetaStore meta, Clock clock, Duration window, BooleanSupplier leads) {
     this.meta = meta;
     this.clock = clock;
@@ -55,10 +55,11 @@ public final class TimestampOracle {
     this.physical = bound;
   }
 
-  /// The last of `count` consecutive timestamps, all new: they differ in the logical part only and
-  /// the first has `logical - count + 1`. Waits while the bound has to be moved first. Throws
+  /// Allocates `count` consecutive timestamps and returns the last. They share the physical part,
+  /// and the first has `logical - count + 1`. Blocks if the bound must be advanced first. Throws
   /// [IllegalArgumentException] if `count` is not between 1 and 2^18, and [CairnException] if the
-  /// bound cannot be saved, time is used up, or another PD may lead; nothing was given out then.
+  /// bound cannot be saved, timestamps are exhausted, or another PD may be leader; no timestamp is
+  /// issued then.
   public Timestamp next(int count) {
     while (true) {
       var now = tryNext(count);
@@ -69,7 +70,7 @@ public final class TimestampOracle {
     }
   }
 
-  /// The same, or null instead of waiting.
+  /// Like [#next], but returns null instead of blocking.
   public @Nullable Timestamp tryNext(int count) {
     if (count < 1 || count > Timestamp.LOGICAL_LIMIT) {
       throw new IllegalArgumentException(
@@ -80,7 +81,7 @@ public final class TimestampOracle {
     var made = make(count);
     if (made != null && !leads.getAsBoolean()) {
       throw new CairnException(
-          ErrorCode.PD_NOT_LEADING, "not leader: this PD cannot be sure that it leads");
+          ErrorCode.PD_NOT_LEADING, "not leader: this PD cannot confirm its leadership");
     }
     return made;
   }
@@ -105,28 +106,29 @@ public final class TimestampOracle {
     return new Timestamp(at, nextLogical - 1);
   }
 
-  /// Gives out only greater ones than `timestamp` from now on, whoever leads. Returns once that is
-  /// durable, or why it cannot be: it is over already, or more than a day ahead. With `isForced`
-  /// neither matters. Throws as [#next] does.
+  /// Durably ensures that all future timestamps, under any leader, are greater than `timestamp`.
+  /// Returns an error message if `timestamp` has already passed or is more than a day ahead, unless
+  /// `isForced`, or if it is too large to leave any timestamps. Throws like [#next].
   public Optional<String> goOnAfter(long timestamp, boolean isForced) {
     var latest = next(1);
     if (Long.compareUnsigned(timestamp, latest.value()) <= 0) {
       return isForced
           ? Optional.empty()
-          : Optional.of("timestamp " + timestamp + " is over already; all new ones are greater");
+          : Optional.of(
+              "timestamp " + timestamp + " has already passed; all new timestamps are greater");
     }
     long at = timestamp >>> Timestamp.LOGICAL_BITS;
     if (at + 1 >= PHYSICAL_LIMIT - windowMillis) {
-      return Optional.of("no timestamps are left behind " + Long.toUnsignedString(timestamp));
+      return Optional.of("no timestamps are left after " + Long.toUnsignedString(timestamp));
     }
     var ahead = Duration.ofMillis(at - latest.physical());
     if (!isForced && ahead.compareTo(SKIPPED_MAX) > 0) {
       return Optional.of(
-          "timestamp %d is %d hours ahead, and there is no way back; if it is right, send force-use-larger"
+          "timestamp %d is %d hours ahead, and the reset cannot be undone; if it is correct, send force-use-larger"
               .formatted(timestamp, ahead.toHours()));
     }
     skipTo(at, timestamp & (Timestamp.LOGICAL_LIMIT - 1));
-    // Nobody gets this one: that it is there, says that the bound lies behind it.
+    // Allocate and discard one, which forces the durable bound past the new time.
     var _ = next(1);
     return Optional.empty();
   }
@@ -138,8 +140,8 @@ public final class TimestampOracle {
     }
   }
 
-  /// Moves the bound on before it is reached, so that nobody waits for it; to be called several
-  /// times a window.
+  /// Advances the bound before it is reached, so that allocations do not block. Call several times
+  /// per window.
   public synchronized void keepAhead() {
     if (bound - Math.max(physical, clock.wallMillis()) < windowMillis / 2) {
       var _ = moveBound();
@@ -151,13 +153,15 @@ public final class TimestampOracle {
       return moving;
     }
     long now = clock.wallMillis();
-    // A logical part that is used up needs the millisecond behind this one.
+    // A logical overflow needs the next millisecond.
     long at = Math.max(physical + 1, now);
     if (at >= PHYSICAL_LIMIT - windowMillis) {
       return CompletableFuture.failedFuture(
           new CairnException(
               ErrorCode.REQUEST_FAILED,
-              "timestamps are used up: the clock says " + now + " ms since 1970"));
+              "timestamps are exhausted: the wall clock reads "
+                  + now
+                  + " ms since the Unix epoch"));
     }
     long newBound = Math.max(bound, at + windowMillis);
     moving =
@@ -178,7 +182,7 @@ public final class TimestampOracle {
       log.atWarn()
           .addKeyValue("ahead_ms", millis)
           .log(
-              "the wall clock is behind the timestamps given out; they go on growing, check this"
+              "the wall clock is behind the allocated timestamps; they still increase, but check this"
                   + " machine's clock");
     }
     aheadLogged = ahead;

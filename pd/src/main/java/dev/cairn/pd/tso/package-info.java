@@ -1,4 +1,5 @@
-/// Timestamps that only grow: [dev.cairn.pd.tso.TimestampOracle].
+/// The timestamp oracle (TSO). [dev.cairn.pd.tso.TimestampOracle] allocates strictly increasing
+/// timestamps.
 @NullMarked
 package dev.cairn.pd.tso;
 

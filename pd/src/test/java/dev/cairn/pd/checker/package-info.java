@@ -1,4 +1,4 @@
-/// Tests of the checkers' limits; what checkers do is told in the package of the driver.
+/// Tests of the merge limits. The checkers themselves are tested in the driver package.
 @NullMarked
 package dev.cairn.pd.checker;
 

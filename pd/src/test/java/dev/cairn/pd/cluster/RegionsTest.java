@@ -19,9 +19,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class RegionsTest {
   private final Regions regions = new Regions();
 
-  /// Regions split and merge in a model that knows the truth; their reports arrive late, twice and
-  /// out of order. What PD says must never be newer than the truth nor go back, no two of its
-  /// Regions may overlap, and once everybody has reported it must be the truth.
+  /// Regions split and merge in a reference model, and their reports arrive late, duplicated and
+  /// out of order. The cache must never be ahead of the model, go backwards or hold overlapping
+  /// Regions, and must equal the model once all Regions have reported.
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
   void reportsInAnyOrderNeverOverlapNeverGoBackAndEndAtTheTruth(long seed) {
@@ -38,7 +38,7 @@ final class RegionsTest {
           if (region.range().contains(middle) && !middle.equals(region.range().start())) {
             long version = region.epoch().version() + 1;
             var epoch = new Epoch(region.epoch().confVer(), version);
-            // The old id stays on the right.
+            // The right half keeps the old id.
             truth.set(at, with(region, new KeyRange(middle, region.range().end()), epoch));
             truth.add(
                 at,

@@ -43,7 +43,7 @@ final class KeeperTest {
                 throw new AssertionError(thrown);
               }));
 
-  /// What is spawned runs on the spot.
+  /// Runs spawned tasks on the calling thread.
   private static final class AtOnce implements Loops {
     @Override
     public Loop open(String name, Consumer<Throwable> onFatal) {

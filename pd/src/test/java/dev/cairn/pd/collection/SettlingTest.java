@@ -11,7 +11,7 @@ import kvproto.kvrpcpb.LockInfo;
 import kvproto.kvrpcpb.Op;
 import org.junit.jupiter.api.Test;
 
-/// Timestamps are written as the milliseconds in them.
+/// Timestamps are given by their physical part, in milliseconds.
 final class SettlingTest {
   private static final long TTL = 3_000;
 

@@ -25,8 +25,8 @@ import kvproto.kvrpcpb.ScanLockRequest;
 import kvproto.kvrpcpb.ScanLockResponse;
 import kvproto.kvrpcpb.TxnInfo;
 
-/// Regions that know of nothing but locks and of what became of transactions. The first begins at
-/// the first key, each other at the letter it is named after.
+/// Fake Regions that hold only locks and transaction outcomes. The first starts at the empty key,
+/// and each other at the letter it is named after.
 final class SmallCluster implements Leaders {
   private final TreeMap<Key, Region> regions = new TreeMap<>();
   private final TreeMap<String, LockInfo> locks = new TreeMap<>();
@@ -49,7 +49,7 @@ final class SmallCluster implements Leaders {
     return Key.of(MemComparable.encode(Key.of(key).bytes()));
   }
 
-  /// A lock of the transaction that began at `startTs` and decides at `primary`.
+  /// A lock of the transaction with the given primary key and start ts.
   static LockInfo.Builder lock(String primary, long startTs, long ttlMillis) {
     return LockInfo.newBuilder()
         .setPrimaryLock(ByteString.copyFromUtf8(primary))
@@ -62,12 +62,12 @@ final class SmallCluster implements Leaders {
     locks.put(key, lock.setKey(ByteString.copyFromUtf8(key)).build());
   }
 
-  /// The transaction was committed at its primary key; 0: rolled back.
+  /// Records the outcome at the primary key; a `commitTs` of 0 means rolled back.
   void decide(long startTs, long commitTs) {
     fates.put(startTs, commitTs);
   }
 
-  /// The Region that holds the key answers nobody; the empty text: all answer.
+  /// Makes the Region that contains the key unresponsive. An empty string restores it.
   void silence(String key) {
     silent = key;
   }
@@ -76,7 +76,7 @@ final class SmallCluster implements Leaders {
     return List.copyOf(locks.keySet());
   }
 
-  /// Each lock that went, as `key@commit timestamp`.
+  /// Each resolved lock, as `key@commit timestamp`.
   List<String> resolved() {
     return List.copyOf(resolved);
   }

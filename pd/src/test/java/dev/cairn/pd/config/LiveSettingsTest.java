@@ -42,7 +42,7 @@ final class LiveSettingsTest {
     refuses(
         settings,
         Map.of("region-schedule-limit", "1", "low-space-ratio", "2"),
-        "low-space-ratio must lie above 0 and up to 1");
+        "low-space-ratio must be greater than 0 and at most 1");
     assertThat(settings.get()).isEqualTo(start(8));
     assertThat(settings(8).get()).isEqualTo(start(8));
   }

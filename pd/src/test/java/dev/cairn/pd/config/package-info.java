@@ -1,4 +1,4 @@
-/// Tests of settings.
+/// Tests of the online configuration.
 @NullMarked
 package dev.cairn.pd.config;
 

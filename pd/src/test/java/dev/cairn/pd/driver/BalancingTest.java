@@ -13,7 +13,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Stores that do as they are told become even, and then nothing moves any more.
+/// Schedulers balance a simulated cluster and then converge.
 final class BalancingTest {
   private static final Duration A_WHILE = Duration.ofMinutes(10);
 
@@ -60,7 +60,7 @@ final class BalancingTest {
   void storesThatShareADiskAreEvenedByWhatTheyHold() {
     var fleet = new Fleet(5, 60, 10);
     for (long store = 1; store <= 5; store++) {
-      // All but full, and each says so at another moment.
+      /// The disks are nearly full, and each store reports at a different time.
       fleet.disk(store, 100, 20 + store % 2);
     }
     fleet.run(Duration.ofMinutes(30));
@@ -72,7 +72,7 @@ final class BalancingTest {
   @Tag("full")
   void disksThatAreAlmostFullAreEvenedByWhatIsFree() {
     var fleet = new Fleet(4, 400, 100).sharingNoDisk(100, 80);
-    // Something else is on the first, so that it can hold less.
+    // Other data takes up space on the first store's disk.
     fleet.disk(1, 100, 50);
     fleet.run(Duration.ofHours(2));
     assertThat(fleet.free(1)).isGreaterThan(39);

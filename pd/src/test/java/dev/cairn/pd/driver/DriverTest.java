@@ -22,7 +22,7 @@ import java.util.Objects;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/// Stories about stores and one Region.
+/// Scenarios with several stores and one Region.
 final class DriverTest {
   private static final Duration A_WHILE = Duration.ofMinutes(2);
 
@@ -154,7 +154,7 @@ final class DriverTest {
                 assertThat(taken.message())
                     .startsWith("duplicated store address")
                     .contains("may still lead region " + cluster.region().id()));
-    // Somebody else leads: so it does no more.
+    // Another peer now leads, so the old store no longer does.
     cluster.elect(stores[1]).report();
     assertThat(cluster.tryJoin(wrongAddress, "h1:20160")).isInstanceOf(StorePut.Accepted.class);
   }
@@ -347,9 +347,9 @@ final class DriverTest {
     assertThat(found).extracting(RegionInfo::region).containsExactly(left, right);
     assertThat(found.get(1).leader()).isEqualTo(leader);
     assertThat(Objects.requireNonNull(found.get(0).leader()).store())
-        .as("the new one is led where the divided one is")
+        .as("the new Region's leader is on the parent leader's store")
         .isEqualTo(Objects.requireNonNull(leader).store());
-    // A late report of the same changes nothing.
+    // A late duplicate report changes nothing.
     assertThat(cluster.driver().reportSplit(List.of(left, right))).isNull();
     assertThat(cluster.driver().scan(KeyRange.ALL, 0)).isEqualTo(found);
   }
@@ -384,7 +384,7 @@ final class DriverTest {
     long region = cluster.region().id();
     assertThatThrownBy(() -> cluster.driver().scheduling(one -> one.begin(region, wish)))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("store " + gone + " cannot lead");
+        .hasMessageContaining("store " + gone + " cannot become leader");
   }
 
   @Test
@@ -392,7 +392,7 @@ final class DriverTest {
     threeStores();
     var whole = cluster.region();
     var parts = List.of(part(whole, 70, "", "k"), part(whole, whole.id(), "m", ""));
-    assertThat(cluster.driver().reportSplit(parts)).contains("does not begin where");
+    assertThat(cluster.driver().reportSplit(parts)).contains("does not start where");
     assertThat(cluster.driver().scan(KeyRange.ALL, 0))
         .extracting(RegionInfo::region)
         .containsExactly(whole);

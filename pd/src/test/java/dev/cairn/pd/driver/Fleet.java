@@ -28,8 +28,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// A driver with many Regions on several stores that do what it orders, a snapshot taking a second.
-/// It is checked that no Region ever has fewer than its live quorum.
+/// A driver with many Regions on simulated stores that execute its commands; a snapshot takes one
+/// second. Asserts that no Region ever loses its live quorum.
 final class Fleet {
   private static final StoreStats HEALTHY =
       new StoreStats(
@@ -37,19 +37,19 @@ final class Fleet {
 
   private static final int MIB = 1 << 20;
 
-  /// How often a second PD is asked whether it has more to do.
+  /// How many times per second the schedulers are run again between ticks.
   private static final int HURRIES = 9;
 
   final TestClock clock = new TestClock();
   final MapMetaStore meta = new MapMetaStore();
 
-  /// How often each Region was told something, by what it was told.
+  /// The number of commands sent to each Region, by command.
   final Map<String, Integer> orders = new TreeMap<>();
 
-  /// How many replicas each Region was given.
+  /// The number of replicas added to each Region.
   final Map<Long, Integer> moves = new TreeMap<>();
 
-  /// Where Regions were to be divided; they are not.
+  /// The requested split keys. Splits are recorded but not executed.
   final TreeSet<Key> splits = new TreeSet<>();
 
   private final TreeMap<Long, StoreMeta> stores = new TreeMap<>();
@@ -65,7 +65,7 @@ final class Fleet {
   private Driver driver;
   private IdAllocator ids;
 
-  /// A cluster of `count` Regions on the first three of some stores, led by the first.
+  /// Creates `count` Regions on the first three stores, with all leaders on the first.
   Fleet(int storeCount, int count, int mebibytes) {
     ids = new IdAllocator(meta);
     driver = start();
@@ -118,7 +118,7 @@ final class Fleet {
     return id;
   }
 
-  /// The store has these labels, `name=value`.
+  /// Sets the store's labels, given as `name=value`.
   Fleet label(long store, String... labels) {
     var old = Objects.requireNonNull(stores.get(store));
     var meta =
@@ -140,7 +140,7 @@ final class Fleet {
     return this;
   }
 
-  /// What the store says of its disk from now on, in GiB.
+  /// Sets the disk capacity and free space that the store reports, in GiB.
   Fleet disk(long store, long capacity, long available) {
     stats.put(
         store,
@@ -158,14 +158,14 @@ final class Fleet {
     return this;
   }
 
-  /// Each store has a disk of its own, on which its replicas take of what is free.
+  /// Gives each store its own disk, whose free space its replicas use up.
   Fleet sharingNoDisk(long capacity, long available) {
     replicasTakeSpace = true;
     stores.keySet().forEach(store -> disk(store, capacity, available));
     return this;
   }
 
-  /// What is free on the store's disk now, in GiB.
+  /// The store's current free space, in GiB.
   double free(long store) {
     return stats(store).available() / (double) (1 << 30);
   }
@@ -189,7 +189,7 @@ final class Fleet {
         StoreLoad.UNKNOWN);
   }
 
-  /// What the store says of itself from now on.
+  /// Sets the slow score and stopping flag that the store reports.
   Fleet report(long store, long slowScore, boolean stopping) {
     var old = stats(store);
     stats.put(
@@ -227,7 +227,7 @@ final class Fleet {
     return this;
   }
 
-  /// Nothing moves any more, for an hour.
+  /// Asserts that nothing is scheduled for an hour.
   void rests() {
     int before = ordered();
     run(Duration.ofHours(1));
@@ -250,7 +250,7 @@ final class Fleet {
     return this;
   }
 
-  /// Another PD takes over what is kept.
+  /// Replaces PD with a new one that loads the persisted state.
   Fleet restartPd() {
     driver.save();
     ids = new IdAllocator(meta);
@@ -258,7 +258,7 @@ final class Fleet {
     return this;
   }
 
-  /// Time passes second by second; leaders report each minute, and what changes at once.
+  /// Advances time second by second. Leaders report every minute and after each change.
   Fleet run(Duration time) {
     for (long second = 0; second < time.toSeconds(); second++) {
       clock.pass(Duration.ofSeconds(1));
@@ -285,13 +285,13 @@ final class Fleet {
     return this;
   }
 
-  /// From now on so many bytes are written to the Region each minute.
+  /// Sets the bytes written to the Region per minute.
   Fleet write(RegionInfo info, long bytes) {
     written.put(info.id(), bytes);
     return this;
   }
 
-  /// From now on so many bytes are read from the Region each minute.
+  /// Sets the bytes read from the Region per minute.
   Fleet read(RegionInfo info, long bytes) {
     read.put(info.id(), bytes);
     return this;
@@ -401,12 +401,12 @@ final class Fleet {
     return info.region().peers().stream().filter(peer -> peer.id() != gone.id()).toList();
   }
 
-  /// The Regions, by key.
+  /// The Regions in key order.
   List<RegionInfo> regions() {
     return driver.scan(KeyRange.ALL, 0);
   }
 
-  /// The stores that have a peer in that role, for each Region.
+  /// For each Region, the stores that have a peer in that role.
   List<List<Long>> stores(Peer.Role role) {
     return regions().stream()
         .map(info ->

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class JournalTest {
-  /// A fake whose changes are durable only once the test says so.
+  /// A fake whose writes become durable only when the test completes them.
   private static final class SlowStore implements MetaStore {
     private final MapMetaStore map = new MapMetaStore();
     private final ArrayDeque<CompletableFuture<Void>> underWay = new ArrayDeque<>();

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Small Regions become parts of their neighbours.
+/// Small Regions are merged into their neighbours.
 final class MergesTest {
   private static final Duration INTERVAL = Duration.ofMinutes(1);
   private static final MergeLimits LIMITS = new MergeLimits(100, 1000, INTERVAL, 2);
@@ -137,7 +137,7 @@ final class MergesTest {
     label("merge_option", "deny", KeyRange.ALL);
     assertThat(report(MIDDLE, 50)).isNull();
     label("any", "thing", MIDDLE.range());
-    assertThat(report(MIDDLE, 50)).as("nobody but it has that label").isNull();
+    assertThat(report(MIDDLE, 50)).as("only this Region has the label").isNull();
     label("any", "thing", KeyRange.ALL);
     assertThat(command(report(MIDDLE, 50))).isEqualTo(new Order.Command.Merge(RIGHT));
   }

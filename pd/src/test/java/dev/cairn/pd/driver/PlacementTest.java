@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Replicas go where rules want them, and then nothing moves any more.
+/// Replicas move to satisfy the placement rules and then converge.
 final class PlacementTest {
   private static final Duration A_WHILE = Duration.ofMinutes(20);
 
@@ -50,7 +50,7 @@ final class PlacementTest {
   private static Fleet twoStoresInEachOfThreeZones(int regions) {
     var fleet = new Fleet(6, regions, 10);
     for (long store = 1; store <= 6; store++) {
-      // Each Region begins on 1, 2 and 3: two in a, one in b.
+      // Each Region starts on stores 1, 2 and 3: two in zone a, one in zone b.
       fleet.label(store, "zone=" + "aabbcc".charAt((int) store - 1), "host=h" + store);
     }
     return fleet;

@@ -18,7 +18,7 @@ final class PursuitTest {
   private final HandLoop loop = new HandLoop();
   private boolean ended;
 
-  /// Nobody knows the Region.
+  /// Scatters an unknown Region.
   private void scatterInVain(long retries) {
     var meta = new MapMetaStore();
     var driver =

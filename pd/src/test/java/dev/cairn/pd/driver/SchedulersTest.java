@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Each scheduler that is for something special reaches it, and then nothing moves any more.
+/// Each special-purpose scheduler reaches its goal and then converges.
 @Tag("full")
 final class SchedulersTest {
   private static final Duration A_WHILE = Duration.ofMinutes(10);

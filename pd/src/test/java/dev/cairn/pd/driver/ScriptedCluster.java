@@ -27,10 +27,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// A driver, and stores that do what it orders: they heartbeat, leaders change members, new peers
-/// are pending until told otherwise. After every order it is checked that a quorum is alive. One
-/// Region is enough for most stories, and every verb returns the cluster, so that tests read as
-/// such.
+/// A driver with one Region on simulated stores, which send heartbeats and execute its commands.
+/// New peers stay pending while snapshots are held. Asserts a live quorum after every command.
+/// Methods return the cluster for chaining.
 final class ScriptedCluster {
   final TestClock clock = new TestClock();
   final List<String> story = new ArrayList<>();
@@ -89,7 +88,7 @@ final class ScriptedCluster {
     return leader;
   }
 
-  /// Another store comes up; its id.
+  /// Registers a new store and returns its id.
   long join(String address) {
     long id = ids.next();
     assertThat(tryJoin(id, address)).isInstanceOf(StorePut.Accepted.class);
@@ -117,13 +116,13 @@ final class ScriptedCluster {
     return this;
   }
 
-  /// PD hears nothing of a store that lives, and leads what it led.
+  /// Partitions a store from PD. It keeps running and keeps its leaders.
   ScriptedCluster silence(long store) {
     dead.add(store);
     return this;
   }
 
-  /// The peer on that store leads from now on.
+  /// Makes the peer on that store the leader.
   ScriptedCluster elect(long store) {
     leader = Objects.requireNonNull(region.peerOn(store));
     term++;
@@ -140,7 +139,7 @@ final class ScriptedCluster {
     return this;
   }
 
-  /// PD dies and comes back with what it has kept.
+  /// Restarts PD from its persisted state.
   ScriptedCluster restartPd(int maxReplicas) {
     driver.save();
     ids = new IdAllocator(meta);
@@ -148,7 +147,7 @@ final class ScriptedCluster {
     return this;
   }
 
-  /// Time passes in steps of five seconds, with heartbeats and orders.
+  /// Advances time in steps of five seconds, with heartbeats and commands.
   ScriptedCluster run(Duration time) {
     for (long s = 0; s < time.toSeconds(); s += 5) {
       clock.pass(Duration.ofSeconds(5));
@@ -169,7 +168,7 @@ final class ScriptedCluster {
     return this;
   }
 
-  /// The leader reports, and does what it hears.
+  /// Sends a Region heartbeat and executes the resulting command.
   ScriptedCluster report() {
     if (dead.contains(leader.store())) {
       return this;
@@ -223,7 +222,7 @@ final class ScriptedCluster {
         leader = transfer.peer();
         term++;
       }
-      case Order.Command.Split _ -> throw new AssertionError("nobody wants a split here");
+      case Order.Command.Split _ -> throw new AssertionError("unexpected split");
     }
     long voters = region.peers().stream().filter(peer -> !peer.isLearner()).count();
     assertThat(liveVoters()).isGreaterThanOrEqualTo(voters / 2 + 1);

@@ -25,7 +25,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Wishes of clients, and a leader on the only store that does what it hears.
+/// Split and scatter jobs against a single store that executes its commands.
 final class WishTest {
   private static final long STORE = 1;
 
@@ -57,7 +57,7 @@ final class WishTest {
             region, region.peers().getFirst(), 6, List.of(), List.of(), RegionInfo.Traffic.NONE));
   }
 
-  /// Divides the Region as it is told, the last part going on as the Region that was.
+  /// Executes a split command. The last part keeps the parent's id.
   private void obey(Order order) {
     var split = (Order.Command.Split) order.command();
     assertThat(split.policy()).isEqualTo(SplitPolicy.USE_KEYS);

@@ -51,7 +51,7 @@ final class HotRegionsTest {
     assertThat(hot.hot(1)).as("after rest").doesNotContainKey(7L);
   }
 
-  /// Or Regions that were just filled would go on moving while they are read.
+  /// Otherwise freshly loaded Regions would keep moving while they are read.
   @Test
   void whatIsNoLongerWrittenIsNotHotForWriters() {
     for (int i = 0; i < 5; i++) {

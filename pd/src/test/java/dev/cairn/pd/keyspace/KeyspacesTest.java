@@ -49,7 +49,7 @@ final class KeyspacesTest {
   void itsStatesFollowEachOther() {
     keyspaces.create("shop", Map.of());
     assertThatThrownBy(() -> keyspaces.change(1, KeyspaceState.ARCHIVED))
-        .hasMessageContaining("shop is enabled, and cannot be archived after that")
+        .hasMessageContaining("shop is enabled and cannot become archived")
         .hasMessageContaining("DISABLED");
     assertThatThrownBy(() -> keyspaces.change(2, KeyspaceState.ENABLED))
         .hasMessageContaining("keyspace does not exist");

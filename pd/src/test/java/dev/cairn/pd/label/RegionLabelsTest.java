@@ -23,7 +23,7 @@ final class RegionLabelsTest {
     return new KeyRange(Key.of(start), Key.of(end));
   }
 
-  /// Keys from 61 to 63, that is a to c.
+  /// Adds a rule for the hexadecimal keys 61 to 63, that is a to c.
   private void put(String id, int index, String label) throws JsonProcessingException {
     var json =
         "{\"id\":\"%s\",\"index\":%d,\"labels\":[%s],\"rule_type\":\"key-range\",\"data\":[{\"start_key\":\"61\",\"end_key\":\"63\"}]}"
@@ -38,7 +38,7 @@ final class RegionLabelsTest {
     assertThat(labels.of(range("a", "b"))).isEqualTo(Map.of("schedule", "allow", "x", "y"));
     assertThat(labels.of(range("", "a"))).isEmpty();
     assertThat(labels.of(range("c", ""))).isEmpty();
-    assertThat(labels.of(KeyRange.ALL)).as("as long as it is not divided").hasSize(2);
+    assertThat(labels.of(KeyRange.ALL)).as("until the Region is split").hasSize(2);
     assertThat(labels.cuts(KeyRange.ALL)).containsExactly(Key.of("a"), Key.of("c"));
     assertThat(labels.cuts(range("a", "c"))).isEmpty();
     assertThat(labels.maySchedule(range("a", "b"))).isTrue();

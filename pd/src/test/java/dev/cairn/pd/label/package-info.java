@@ -1,4 +1,4 @@
-/// Tests of labels of Regions.
+/// Tests of Region labels.
 @NullMarked
 package dev.cairn.pd.label;
 

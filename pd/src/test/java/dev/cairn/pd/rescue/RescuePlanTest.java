@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/// Stores 4 and 5 are lost unless a test says otherwise. The peer on store s of a Region is s, too.
+/// Stores 4 and 5 have failed unless a test says otherwise. A peer's id equals its store's id.
 final class RescuePlanTest {
   private static final Set<Long> LOST = Set.of(4L, 5L);
   private static final Epoch FIRST = new Epoch(1, 1);
@@ -55,7 +55,7 @@ final class RescuePlanTest {
     assertThat(plan.holes()).isEmpty();
   }
 
-  /// Of equal logs, the same one every time: two peers are never told to lead.
+  /// Ties are broken deterministically, so that two peers never both become force leader.
   @Test
   void equalLogsAreNoReasonToHesitate() {
     var region = region(1, "", "", FIRST, 1, 2, 4, 5, 6);
@@ -68,7 +68,7 @@ final class RescuePlanTest {
         .isEqualTo(one);
   }
 
-  /// Store 1 has missed that the Region moved away from it, to stores that live.
+  /// Store 1 missed that the Region moved from it to surviving stores.
   @Test
   void whoIsNoMemberAnyMoreDoesNotCount() {
     var old = region(1, "", "", FIRST, 1, 4, 5);
@@ -76,7 +76,7 @@ final class RescuePlanTest {
     assertThat(plan(on(1, old, 7, 10), on(2, now, 9, 50), on(3, now, 9, 50)).isEmpty()).isTrue();
   }
 
-  /// The lost stores had divided the Region; store 2 has the left part, for it has moved there.
+  /// The failed stores split the Region, and the left half then moved to store 2.
   @Test
   void aPeerThatMissedASplitGivesWayToANewerPart() {
     var whole = region(1, "", "", FIRST, 1, 4, 5);

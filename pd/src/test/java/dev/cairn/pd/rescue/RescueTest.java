@@ -27,8 +27,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Stores 1 to 5; Region 11 has the keys up to "m" on stores 1, 4 and 5, Region 12 the others on 3,
-/// 4 and 5. Then 3, 4 and 5 burn.
+/// There are stores 1 to 5. Region 11 has the keys up to "m" on stores 1, 4 and 5, and Region 12
+/// the rest on 3, 4 and 5. Then stores 3, 4 and 5 fail permanently.
 final class RescueTest {
   private static final Set<Long> LOST = Set.of(3L, 4L, 5L);
 
@@ -90,8 +90,8 @@ final class RescueTest {
             region, region.peerOn(leader), 7, List.of(), List.of(), RegionInfo.Traffic.NONE));
   }
 
-  /// A second passes, in which the living stores do what they are told: a Region that is to be led
-  /// votes without the lost ones from then on.
+  /// Advances one second, in which the surviving stores execute their plans. A force leader removes
+  /// the peers on the failed stores.
   private void second() {
     clock.pass(Duration.ofSeconds(1));
     driver.tendRescue();
@@ -161,7 +161,7 @@ final class RescueTest {
   @Test
   void aPlanIsMadeOnlyForWhoAsksAndChangesNothing() {
     pass(20);
-    assertThat(driver.rescueOrder(1)).as("nobody has asked").isNull();
+    assertThat(driver.rescueOrder(1)).as("no dry run was requested").isNull();
     driver.rescue(rescue -> {
       rescue.suppose(LOST);
       return rescue;
@@ -207,7 +207,7 @@ final class RescueTest {
     assertThat(driver.withoutQuorum()).isEmpty();
   }
 
-  /// It holds everything up until it is given up too.
+  /// It blocks the recovery until it is declared failed too.
   @Test
   void anotherStoreThatIsLostOnTheWayIsAwaited() {
     disks.remove(2L);
@@ -232,7 +232,7 @@ final class RescueTest {
         .allMatch(region -> region.hasQuorumWithout(LOST::contains));
   }
 
-  /// The lost ones had divided Region 11, and PD had heard of it; store 1 had not.
+  /// The failed stores split Region 11 and reported it to PD, but store 1 missed the split.
   @Test
   void whatPdKnewBetterGivesWayToWhatIsLeft() {
     report(region(13, "", "c", 5, 3, 4, 5), 4);

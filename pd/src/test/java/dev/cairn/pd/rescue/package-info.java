@@ -1,4 +1,4 @@
-/// Tests of rescueing.
+/// Tests of unsafe recovery.
 @NullMarked
 package dev.cairn.pd.rescue;
 

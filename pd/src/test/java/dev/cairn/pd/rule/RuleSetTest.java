@@ -76,7 +76,9 @@ final class RuleSetTest {
   @Test
   void whatIsWrongWithARuleIsSaidWithItsName() throws JsonProcessingException {
     refuses("{\"group_id\":\"g\",\"count\":1}", "needs group_id and id");
-    refuses("{\"group_id\":\"g\",\"id\":\"r\",\"role\":\"king\"}", "rule g/r: role 'king' is none");
+    refuses(
+        "{\"group_id\":\"g\",\"id\":\"r\",\"role\":\"king\"}",
+        "rule g/r: role 'king' is not one of");
     refuses(
         "{\"group_id\":\"g\",\"id\":\"r\",\"role\":\"voter\",\"count\":0}",
         "rule g/r: count must lie between 1 and 15");
@@ -85,10 +87,10 @@ final class RuleSetTest {
         "rule g/r: start_key 'x' is not hexadecimal");
     refuses(
         "{\"group_id\":\"g\",\"id\":\"r\",\"role\":\"voter\",\"count\":1,\"start_key\":\"62\",\"end_key\":\"61\"}",
-        "rule g/r: range starts at b, after its end a");
+        "rule g/r: range start b is after its end a");
     refuses(
         "{\"group_id\":\"g\",\"id\":\"r\",\"role\":\"voter\",\"count\":1,\"isolation_level\":\"zone\"}",
-        "is none of the location labels");
+        "is not one of the location labels");
   }
 
   private static void refuses(String text, String reason) throws JsonProcessingException {

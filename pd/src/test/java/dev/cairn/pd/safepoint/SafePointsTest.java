@@ -123,7 +123,7 @@ final class SafePointsTest {
     assertThatThrownBy(() -> points.setBarrier("late", 19, 60)).hasMessageContaining("too late");
     assertThatThrownBy(() -> points.setBarrier("", 20, 60)).hasMessageContaining("name");
     assertThatThrownBy(() -> points.setBarrier(SafePoints.GC_WORKER, 20, 60))
-        .hasMessageContaining("taken");
+        .hasMessageContaining("reserved");
     assertThatThrownBy(() -> points.setBarrier("none", 20, 0)).hasMessageContaining("positive");
     assertThat(points.setBarrier("for ever", 20, Long.MAX_VALUE).ttlSeconds())
         .isEqualTo(Long.MAX_VALUE);

@@ -26,7 +26,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// Regions of three voters among some stores, scattered one after the other.
+/// Scatters Regions with three voters, one at a time.
 final class ScattererTest {
   private final TreeMap<Long, Store> stores = new TreeMap<>();
   private final TestClock clock = new TestClock();
@@ -75,7 +75,7 @@ final class ScattererTest {
     };
   }
 
-  /// Where the Region's voters are after the steps, and who leads; each step must make sense.
+  /// The Region after applying the steps. Asserts that each step is valid.
   private static RegionInfo after(RegionInfo before, List<Step> steps) {
     var peers = new TreeMap<Long, Peer>();
     before.region().peers().forEach(peer -> peers.put(peer.store(), peer));

@@ -74,7 +74,7 @@ final class TimestampOracleTest {
     long now = clock.wallMillis();
     oracle.next(1 << 18);
     assertThat(oracle.next(1)).isEqualTo(new Timestamp(now + 1, 0));
-    // A batch is never torn over two of them.
+    // A batch never spans two milliseconds.
     assertThat(oracle.next(1 << 18)).isEqualTo(new Timestamp(now + 2, (1 << 18) - 1));
   }
 
@@ -113,7 +113,7 @@ final class TimestampOracleTest {
     var successor = new TimestampOracle(meta, clock, WINDOW, () -> leads);
     assertThat(successor.next(1).value()).isGreaterThan(restored);
     assertThat(oracle.next(1).value()).isGreaterThan(restored);
-    assertThat(oracle.goOnAfter(restored, false)).get().asString().contains("over already");
+    assertThat(oracle.goOnAfter(restored, false)).get().asString().contains("has already passed");
     assertThat(oracle.goOnAfter(restored, true)).isEmpty();
   }
 
@@ -146,7 +146,7 @@ final class TimestampOracleTest {
     var oracle = new TimestampOracle(meta, clock, WINDOW, () -> leads);
     var before = oracle.next(1);
     clock.jump(1L << 46);
-    assertThatThrownBy(() -> oracle.next(1)).hasMessageContaining("used up");
+    assertThatThrownBy(() -> oracle.next(1)).hasMessageContaining("exhausted");
     clock.jump(-(1L << 46));
     assertThat(oracle.next(1).value()).isEqualTo(before.value() + 1);
   }
