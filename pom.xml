@@ -74,7 +74,7 @@
         <groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version>
         <type>pom</type><scope>import</scope>
       </dependency>
-      <!-- One Netty for gRPC, Armeria and the epoll transport: the one that this gRPC was built with. -->
+      <!-- gRPC, Armeria and the epoll transport share the Netty version that this gRPC was built with. -->
       <dependency>
         <groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version>
         <type>pom</type><scope>import</scope>

@@ -31,15 +31,15 @@ import picocli.CommandLine.Spec;
     versionProvider = Version.class,
     synopsisSubcommandLabel = "COMMAND",
     description = {
-      "A distributed key-value database that clients of TiKV can use unchanged.",
+      "A distributed key-value database compatible with TiKV clients.",
       "",
-      "Begin with a cluster on this machine, and talk to it from a second terminal:",
+      "Start a local cluster, then use it from a second terminal:",
       "",
       "  cairn playground",
       "  cairn raw put greeting hello",
       "  cairn raw get greeting",
       "",
-      "A cluster of processes is one PD and at least three stores:",
+      "To run the servers separately, start one PD and at least three stores:",
       "",
       "  cairn pd    --data-dir pd",
       "  cairn store --data-dir s1 --addr 127.0.0.1:20160 --status-addr 127.0.0.1:20180",
@@ -49,8 +49,8 @@ import picocli.CommandLine.Spec;
     },
     footer = {
       "",
-      "'cairn COMMAND --help' tells more. The launcher ./cairn also knows: test, format, build.",
-      "Exit codes: 0 done, 1 failed, 2 not understood."
+      "Run 'cairn COMMAND --help' for details. The ./cairn launcher adds: test, format, build.",
+      "Exit codes: 0 success, 1 failure, 2 usage error."
     })
 public final class Main implements Runnable {
   private static final List<Named> COMMANDS =
@@ -65,7 +65,7 @@ public final class Main implements Runnable {
           new Named("drill", DrillCommand.class),
           new Named("sim", SimCommand.class));
 
-  /// A command under the name that its annotation gives it, which takes a while to read.
+  /// A subcommand with its name, repeated here because reading the annotation is slow.
   private record Named(String name, Class<?> type) {}
 
   @SuppressWarnings("FieldCanBeFinal") // picocli sets it
@@ -81,23 +81,23 @@ public final class Main implements Runnable {
   @Option(
       names = "--debug",
       scope = ScopeType.INHERIT,
-      description = "Show the stack trace of a failure.")
+      description = "Print the stack trace on failure.")
   void debug(boolean on) {
     exit.showTraces(on);
   }
 
-  /// Runs the command that `args` name and ends the process with its exit code.
+  /// Runs the command line and exits the process with its exit code.
   public static void main(String[] args) {
     var code = run(Console.system(), args);
     Logs.flush();
     Runtime.getRuntime().exit(code);
   }
 
-  /// Runs the command that `args` name; the exit code.
+  /// Runs the command line and returns its exit code.
   public static int run(Console console, String... args) {
     var first = args.length == 0 ? "" : args[0];
     var named = COMMANDS.stream().filter(command -> command.name.equals(first)).toList();
-    // To look at all commands takes longer than most of them.
+    // Building the model of every command takes longer than most commands run.
     return commandLine(console, named.isEmpty() ? COMMANDS : named).execute(args);
   }
 
@@ -111,7 +111,7 @@ public final class Main implements Runnable {
         .setOut(console.out())
         .setErr(console.err())
         .setExecutionExceptionHandler((failure, command, parsed) -> {
-          // So that the error is the last line.
+          // Flush first, so that the error is the last line.
           Logs.flush();
           return exit.handleExecutionException(failure, command, parsed);
         })
@@ -121,7 +121,7 @@ public final class Main implements Runnable {
         .setUsageHelpWidth(100);
   }
 
-  /// Where the cluster is can be said before the subcommand, too; see [SaidBefore].
+  /// Accepts the connection flags before the subcommand too; see [SaidBefore].
   private static void takeBefore(CommandLine line) {
     for (var sub : line.getSubcommands().values()) {
       if (sub.getCommand() instanceof CommandGroup) {
@@ -133,10 +133,10 @@ public final class Main implements Runnable {
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "say which command");
+    throw new ParameterException(spec.commandLine(), "missing command");
   }
 
-  /// Makes commands: those that say something get the console.
+  /// Creates commands, passing the console to those whose constructor takes one.
   private record Commands(Console console) implements CommandLine.IFactory {
     @Override
     public <K> K create(Class<K> type) throws Exception {

@@ -3,7 +3,7 @@ package dev.cairn.cli;
 import dev.cairn.server.StoreServer;
 import picocli.CommandLine.IVersionProvider;
 
-/// What `--version` says.
+/// Provides the output of `--version`.
 final class Version implements IVersionProvider {
   private Version() {}
 
@@ -12,7 +12,7 @@ final class Version implements IVersionProvider {
     var version = Version.class.getPackage().getImplementationVersion();
     return new String[] {
       "cairn " + (version == null ? "(not packaged)" : version),
-      "speaks the protocol of TiKV " + StoreServer.REPORTED_VERSION,
+      "compatible with TiKV " + StoreServer.REPORTED_VERSION,
       "Java " + Runtime.version()
     };
   }

@@ -1,8 +1,8 @@
-/// The `cairn` command. Start with [dev.cairn.cli.Main]; each sub-command is a class in the package
-/// that its work is in.
+/// The `cairn` command line: argument parsing and output. Start with [dev.cairn.cli.Main]; each
+/// command has its own package.
 ///
-/// What a command says on success goes to standard output, everything else to standard error. Exit
-/// codes: 0 done, 1 failed, 2 not understood.
+/// Results go to standard output and everything else to standard error. Exit codes: 0 success, 1
+/// failure, 2 usage error.
 @NullMarked
 package dev.cairn.cli;
 

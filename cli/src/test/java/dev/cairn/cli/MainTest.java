@@ -154,7 +154,7 @@ final class MainTest {
   @Test
   void aMissingFileIsNamedWithItsFlag() {
     assertThat(cairn("pd", "--config", "no/such.toml")).isEqualTo(Exit.FAILED);
-    assertThat(err.toString()).contains("--config names no/such.toml, which does not exist");
+    assertThat(err.toString()).contains("--config no/such.toml does not exist");
   }
 
   @Test

@@ -21,17 +21,17 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Moves money between accounts, a transaction each, and adds all accounts up meanwhile: the"
-          + " sum must never change.",
+      "Runs concurrent transfers between accounts and checks that the total balance never"
+          + " changes.",
       ""
     },
     footer = {
       "",
       "Examples:",
-      "  cairn bench bank                          16 callers, 1000 accounts",
-      "  cairn bench bank --accounts 10 --lock     few accounts, locked before they are read",
+      "  cairn bench bank                          16 clients, 1000 accounts",
+      "  cairn bench bank --accounts 10 --lock     high contention, pessimistic locks",
       "",
-      "Exit codes: 0 the sum was always right, 1 it was not, or nothing was done."
+      "Exit codes: 0 the total was always correct, 1 it was not or no transfer committed."
     })
 public final class BenchBankCommand implements Callable<Integer> {
   private final Console console;
@@ -41,24 +41,27 @@ public final class BenchBankCommand implements Callable<Integer> {
   @Option(
       names = "--callers",
       paramLabel = "N",
-      description = "How many transfers go on at once. Default: 16.")
+      description = "Number of concurrent transfers. Default: 16.")
   private int callers = 16;
 
-  @Option(names = "--accounts", paramLabel = "N", description = "2 or more. Default: 1000.")
+  @Option(
+      names = "--accounts",
+      paramLabel = "N",
+      description = "Number of accounts, at least 2. Default: 1000.")
   private int accounts = 1000;
 
   @Option(
       names = "--lock",
-      description = "Lock accounts before they are read, instead of trying again after a conflict.")
+      description = "Use pessimistic locks instead of retrying after a conflict.")
   private boolean lock;
 
   @Option(
       names = "--duration",
       paramLabel = "TIME",
-      description = "How long to measure. Default: 20s.")
+      description = "Measurement time. Default: 20s.")
   private String duration = "20s";
 
-  @Option(names = "--quiet", description = "No line each second.")
+  @Option(names = "--quiet", description = "Do not print progress every second.")
   private boolean quiet;
 
   BenchBankCommand(Console console) {
@@ -69,7 +72,7 @@ public final class BenchBankCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     if (callers < 1 || accounts < 2) {
       throw new CairnException(
-          ErrorCode.CONFIG_INVALID, "--callers takes 1 or more, --accounts 2 or more");
+          ErrorCode.CONFIG_INVALID, "--callers must be at least 1 and --accounts at least 2");
     }
     Duration time;
     try {

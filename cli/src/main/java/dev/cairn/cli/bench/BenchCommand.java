@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
     name = "bench",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
-    description = "Puts load on a cluster and says what it did.",
+    description = "Runs benchmarks against a cluster.",
     subcommands = {
       BenchRawCommand.class,
       BenchBankCommand.class,

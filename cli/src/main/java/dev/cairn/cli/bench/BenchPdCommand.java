@@ -24,14 +24,15 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Lets a new PD believe in many stores and Regions, which report to it as real ones do, and"
-          + " measures how long it keeps them and clients waiting. PD must not have a cluster yet,"
-          + " and is of no use for a real one afterwards.",
+      "Measures PD's latency with many simulated stores and Regions.",
+      "",
+      "The simulated stores send heartbeats as real ones do. Use a new PD that is not"
+          + " bootstrapped; it cannot serve a real cluster afterwards.",
       ""
     },
     footer = {
       "",
-      "Example, to be watched while PD's leader is killed:",
+      "Example (kill the PD leader during the run to see the failover):",
       "  cairn bench pd --pd 127.0.0.1:2379,127.0.0.1:2382,127.0.0.1:2384 --duration 2m"
     })
 public final class BenchPdCommand implements Callable<Integer> {
@@ -42,37 +43,44 @@ public final class BenchPdCommand implements Callable<Integer> {
       paramLabel = "HOST:PORT[,...]",
       split = ",",
       hideParamSyntax = true,
-      description = "Where PD's members are. Default: 127.0.0.1:2379.")
+      description = "PD addresses. Default: 127.0.0.1:2379.")
   private List<String> pd = List.of("127.0.0.1:2379");
 
-  @Option(names = "--regions", paramLabel = "N", description = "Default: 100000.")
+  @Option(
+      names = "--regions",
+      paramLabel = "N",
+      description = "Number of simulated Regions. Default: 100000.")
   private int regions = 100_000;
 
-  @Option(names = "--stores", paramLabel = "N", description = "Default: 100.")
+  @Option(
+      names = "--stores",
+      paramLabel = "N",
+      description = "Number of simulated stores. Default: 100.")
   private int stores = 100;
 
   @Option(
       names = "--rate",
       paramLabel = "N",
-      description = "Region heartbeats a second, of all stores. Default: 2000.")
+      description = "Region heartbeats per second, over all stores. Default: 2000.")
   private int rate = 2_000;
 
   @Option(
       names = "--storm",
       paramLabel = "N",
-      description = "So many clients ask without a pause besides, whatever the answer. Default: 0.")
+      description =
+          "Number of extra clients that overload PD with requests and never back off. Default: 0.")
   private int storm;
 
   @Option(
       names = "--duration",
       paramLabel = "TIME",
-      description = "How long to measure, once PD knows all Regions. Default: 60s.")
+      description = "Measurement time, after all Regions are registered. Default: 60s.")
   private String duration = "60s";
 
-  @Option(names = "--json", description = "The figures as JSON.")
+  @Option(names = "--json", description = "Print the results as JSON.")
   private boolean json;
 
-  @Option(names = "--quiet", description = "No line each second.")
+  @Option(names = "--quiet", description = "Do not print progress every second.")
   private boolean quiet;
 
   BenchPdCommand(Console console) {
@@ -95,7 +103,7 @@ public final class BenchPdCommand implements Callable<Integer> {
       console.note(
           String.format(
               Locale.ROOT,
-              "PD knows %d Regions on %d stores after %.1f s",
+              "registered %d Regions on %d stores in %.1f s",
               regions,
               stores,
               (System.nanoTime() - begun) / 1e9));
@@ -113,7 +121,7 @@ public final class BenchPdCommand implements Callable<Integer> {
       console.note(
           String.format(
               Locale.ROOT,
-              "%3.0f s  answered, and the longest wait: timestamps %d, %.1f ms  regions %d, %.1f ms"
+              "%3.0f s  responses and max latency: timestamps %d, %.1f ms  regions %d, %.1f ms"
                   + "  heartbeats %d, %.1f ms  storm %d",
               since,
               latest.get(0).getTotalCount(),

@@ -29,24 +29,23 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Puts and gets single keys, in closed loops: each caller asks for the next when it has the"
-          + " answer.",
+      "Measures raw puts and gets of single keys.",
+      "",
+      "The load is a closed loop: each client sends its next request when it has the response.",
       ""
     },
     footer = {
       "",
       "Examples:",
-      "  cairn bench raw --callers 64                          puts for 20 s after a warm-up of 5"
-          + " s",
-      "  cairn bench raw --gets 100 --callers 256 --json       gets, the figures as JSON",
-      "  cairn bench raw --gets 50 --batch                     half and half, by BatchCommands",
+      "  cairn bench raw --callers 64                          puts for 20 s after a 5 s warm-up",
+      "  cairn bench raw --gets 100 --callers 256 --json       only gets, results as JSON",
+      "  cairn bench raw --gets 50 --batch                     half gets, over BatchCommands",
       "  cairn bench raw --target etcd --endpoints 127.0.0.1:12379,127.0.0.1:22379,127.0.0.1:32379"
     })
 public final class BenchRawCommand implements Callable<Integer> {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
   private static final Duration DRAIN_MAX = Duration.ofSeconds(10);
 
-  /// What can be measured.
   enum Peer {
     CAIRN,
     ETCD
@@ -56,8 +55,8 @@ public final class BenchRawCommand implements Callable<Integer> {
 
   @Option(
       names = "--target",
-      paramLabel = "WHAT",
-      description = "cairn (also TiKV) or etcd. Default: cairn.")
+      paramLabel = "SYSTEM",
+      description = "System to measure: cairn (also for TiKV) or etcd. Default: cairn.")
   private Peer target = Peer.CAIRN;
 
   @Option(
@@ -65,7 +64,7 @@ public final class BenchRawCommand implements Callable<Integer> {
       paramLabel = "HOST:PORT[,...]",
       split = ",",
       hideParamSyntax = true,
-      description = "Where PD is. Default: 127.0.0.1:2379.")
+      description = "PD addresses. Default: 127.0.0.1:2379.")
   private List<String> pd = List.of("127.0.0.1:2379");
 
   @Option(
@@ -73,63 +72,69 @@ public final class BenchRawCommand implements Callable<Integer> {
       paramLabel = "HOST:PORT[,...]",
       split = ",",
       hideParamSyntax = true,
-      description = "Where etcd's members are. Default: 127.0.0.1:2379.")
+      description = "etcd addresses, for --target etcd. Default: 127.0.0.1:2379.")
   private List<String> endpoints = List.of("127.0.0.1:2379");
 
   @Option(
       names = "--gets",
       paramLabel = "PERCENT",
-      description = "How many of 100 operations are gets. Default: 0, all puts.")
+      description = "Percentage of operations that are gets. Default: 0 (only puts).")
   private int gets;
 
-  @Option(names = "--callers", paramLabel = "N", description = "At once. Default: 64.")
+  @Option(
+      names = "--callers",
+      paramLabel = "N",
+      description = "Number of concurrent clients. Default: 64.")
   private int callers = 64;
 
   @Option(
       names = "--connections",
       paramLabel = "N",
-      description = "To each server of Cairn; to all of etcd. Default: 6.")
+      description = "Number of connections: per store for Cairn, in total for etcd. Default: 6.")
   private int connections = 6;
 
   @Option(
       names = "--client-threads",
       paramLabel = "N",
-      description = "Event loops of this client. Default: 1.")
+      description = "Number of client event loop threads. Default: 1.")
   private int clientThreads = 1;
 
-  @Option(names = "--batch", description = "By BatchCommands instead of a call for each.")
+  @Option(names = "--batch", description = "Use BatchCommands streams instead of unary calls.")
   private boolean batch;
 
   @Option(
       names = "--duration",
       paramLabel = "TIME",
-      description = "How long to measure. Default: 20s.")
+      description = "Measurement time. Default: 20s.")
   private String duration = "20s";
 
   @Option(
       names = "--warm-up",
       paramLabel = "TIME",
-      description = "How long to run before that. Default: 5s.")
+      description = "Warm-up time before the measurement. Default: 5s.")
   private String warmUp = "5s";
 
-  @Option(names = "--keys", paramLabel = "N", description = "Different keys. Default: 100000.")
+  @Option(
+      names = "--keys",
+      paramLabel = "N",
+      description = "Number of distinct keys. Default: 100000.")
   private int keys = 100_000;
 
-  @Option(names = "--key-size", paramLabel = "BYTES", description = "Default: 16.")
+  @Option(names = "--key-size", paramLabel = "BYTES", description = "Key size. Default: 16.")
   private int keySize = 16;
 
-  @Option(names = "--value-size", paramLabel = "BYTES", description = "Default: 256.")
+  @Option(names = "--value-size", paramLabel = "BYTES", description = "Value size. Default: 256.")
   private int valueSize = 256;
 
   @Option(
       names = "--no-load",
-      description = "Do not write all keys first, which gets need unless they are there.")
+      description = "Do not load the keys before running gets; they must exist already.")
   private boolean noLoad;
 
-  @Option(names = "--json", description = "The figures as JSON.")
+  @Option(names = "--json", description = "Print the results as JSON.")
   private boolean json;
 
-  @Option(names = "--quiet", description = "No line each second.")
+  @Option(names = "--quiet", description = "Do not print progress every second.")
   private boolean quiet;
 
   BenchRawCommand(Console console) {
@@ -202,7 +207,7 @@ public final class BenchRawCommand implements Callable<Integer> {
     };
   }
 
-  /// Lets time pass with a line each second; how many seconds it really was.
+  /// Prints progress every second for `time`, and returns the elapsed seconds.
   private double watch(String phase, Duration time, Tally puts, Tally getTally)
       throws InterruptedException {
     return EachSecond.pass(

@@ -31,16 +31,15 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "TPC-C: a wholesaler's orders, payments and deliveries, as transactions over keys and values.",
+      "Runs the TPC-C benchmark as key-value transactions.",
       "",
-      "Fills the tables (100 MB and 530,000 rows a warehouse), lets users work without a pause, and"
-          + " checks at the end that all tables agree with each other. tpmC is the number of"
-          + " New-Orders a minute. All keys begin with 'tpcc/'; what an earlier run has left there is"
-          + " replaced.",
+      "Loads the tables (100 MB and 530,000 rows per warehouse), runs terminals without think"
+          + " time, then checks that the tables are consistent. tpmC is New-Order transactions"
+          + " per minute. All keys start with 'tpcc/'; data from an earlier run is replaced.",
       "",
-      "Each warehouse and each district is one row that every payment changes. They are locked"
-          + " before they are read, so that users queue for them; with --optimistic all go ahead, and"
-          + " all but one must begin anew.",
+      "Every payment updates one warehouse row and one district row. By default these are"
+          + " locked before they are read, so transactions queue for them. With --optimistic,"
+          + " conflicting transactions retry instead.",
       ""
     },
     footer = {
@@ -48,9 +47,9 @@ import picocli.CommandLine.Option;
       "Examples:",
       "  cairn bench tpcc --warehouses 2 --duration 10m",
       "  cairn bench tpcc --warehouses 4 --prepare-only",
-      "  cairn bench tpcc --no-prepare --threads 32     with the warehouses that are there",
+      "  cairn bench tpcc --no-prepare --threads 32     reuse the loaded warehouses",
       "",
-      "Exit codes: 0 all tables agree, 1 they do not, or nothing was done."
+      "Exit codes: 0 the tables are consistent, 1 they are not or no New-Order committed."
     })
 public final class BenchTpccCommand implements Callable<Integer> {
   private static final int PREPARING_MIN = 16;
@@ -60,35 +59,35 @@ public final class BenchTpccCommand implements Callable<Integer> {
 
   @Mixin private final ClusterFlags flags = new ClusterFlags();
 
-  @Option(names = "--warehouses", paramLabel = "N", description = "Default: 1.")
+  @Option(
+      names = "--warehouses",
+      paramLabel = "N",
+      description = "Number of warehouses. Default: 1.")
   private int warehouses = 1;
 
   @Option(
       names = "--threads",
       paramLabel = "N",
-      description = "How many users work at once, spread over the warehouses. Default: 16.")
+      description = "Number of concurrent terminals, spread over the warehouses. Default: 16.")
   private int threads = 16;
 
-  @Option(
-      names = "--duration",
-      paramLabel = "TIME",
-      description = "How long they work. Default: 1m.")
+  @Option(names = "--duration", paramLabel = "TIME", description = "Measurement time. Default: 1m.")
   private String duration = "1m";
 
-  @Option(names = "--prepare-only", description = "Fill the tables and no more.")
+  @Option(names = "--prepare-only", description = "Load the tables and exit.")
   private boolean prepareOnly;
 
   @Option(
       names = "--no-prepare",
-      description = "Go on with the tables as the last run has left them.")
+      description = "Skip loading and use the tables from the last run.")
   private boolean noPrepare;
 
   @Option(
       names = "--optimistic",
-      description = "Lock no rows before they are read, and try again after a conflict.")
+      description = "Use optimistic transactions, which retry after a conflict.")
   private boolean optimistic;
 
-  @Option(names = "--quiet", description = "No line each second.")
+  @Option(names = "--quiet", description = "Do not print progress every second.")
   private boolean quiet;
 
   BenchTpccCommand(Console console) {
@@ -99,11 +98,11 @@ public final class BenchTpccCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     if (warehouses < 1 || threads < 1) {
       throw new CairnException(
-          ErrorCode.CONFIG_INVALID, "--warehouses and --threads take 1 or more");
+          ErrorCode.CONFIG_INVALID, "--warehouses and --threads must be at least 1");
     }
     if (prepareOnly && noPrepare) {
       throw new CairnException(
-          ErrorCode.CONFIG_INVALID, "--prepare-only and --no-prepare leave nothing to do");
+          ErrorCode.CONFIG_INVALID, "--prepare-only and --no-prepare cannot be combined");
     }
     Duration time;
     try {
@@ -135,7 +134,7 @@ public final class BenchTpccCommand implements Callable<Integer> {
     try (var teller = Executors.newSingleThreadScheduledExecutor()) {
       var _ =
           teller.scheduleAtFixedRate(
-              () -> note("%,12d rows are written".formatted(rows.getAsLong())),
+              () -> note("%,12d rows written".formatted(rows.getAsLong())),
               TELL_SECONDS,
               TELL_SECONDS,
               TimeUnit.SECONDS);
@@ -157,7 +156,7 @@ public final class BenchTpccCommand implements Callable<Integer> {
     int there = Population.warehouses(client);
     if (there == 0) {
       throw new CairnException(
-          ErrorCode.REQUEST_FAILED, "there is no warehouse: leave out --no-prepare");
+          ErrorCode.REQUEST_FAILED, "no warehouses found; run without --no-prepare to load them");
     }
     var run = new TpccRun();
     run.go(terminals(client, there), time, this::note);
@@ -166,7 +165,7 @@ public final class BenchTpccCommand implements Callable<Integer> {
             .formatted(
                 there, threads, DurationText.of(time), optimistic ? "optimistic" : "locking"));
     run.report().forEach(console::say);
-    note("reading all tables to check them");
+    note("checking the consistency of all tables");
     var broken = Audit.run(client, there, threads);
     Audit.lines(broken).forEach(console::say);
     var loss = run.loss();

@@ -22,15 +22,17 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Asks PD for timestamps as the official clients do: callers that want one at the same time"
-          + " share a request, and each stream has several requests under way.",
+      "Measures timestamp allocation (TSO) by PD.",
+      "",
+      "As in the official clients, concurrent callers share one request, and each stream has"
+          + " several requests in flight.",
       ""
     },
     footer = {
       "",
       "Examples:",
-      "  cairn bench tso                     10000 callers, 16 requests at a time",
-      "  cairn bench tso --callers 1         how long a single one takes"
+      "  cairn bench tso                     10000 clients, 16 requests in flight",
+      "  cairn bench tso --callers 1         latency of a single timestamp"
     })
 public final class BenchTsoCommand implements Callable<Integer> {
   private final Console console;
@@ -40,43 +42,43 @@ public final class BenchTsoCommand implements Callable<Integer> {
       paramLabel = "HOST:PORT[,...]",
       split = ",",
       hideParamSyntax = true,
-      description = "Where PD is. Default: 127.0.0.1:2379.")
+      description = "PD addresses. Default: 127.0.0.1:2379.")
   private List<String> pd = List.of("127.0.0.1:2379");
 
   @Option(
       names = "--callers",
       paramLabel = "N",
-      description = "Who want a timestamp at once, always. Default: 10000.")
+      description = "Number of concurrent TSO clients. Default: 10000.")
   private int callers = 10_000;
 
   @Option(
       names = "--streams",
       paramLabel = "N",
-      description = "Each on a connection of its own. Default: 4.")
+      description = "Number of streams, each on its own connection. Default: 4.")
   private int streams = 4;
 
   @Option(
       names = "--requests",
       paramLabel = "N",
-      description = "Under way on each stream, at most. Default: 4.")
+      description = "Maximum requests in flight per stream. Default: 4.")
   private int requests = 4;
 
   @Option(
       names = "--duration",
       paramLabel = "TIME",
-      description = "How long to measure. Default: 20s.")
+      description = "Measurement time. Default: 20s.")
   private String duration = "20s";
 
   @Option(
       names = "--warm-up",
       paramLabel = "TIME",
-      description = "How long to run before that. Default: 5s.")
+      description = "Warm-up time before the measurement. Default: 5s.")
   private String warmUp = "5s";
 
-  @Option(names = "--json", description = "The figures as JSON.")
+  @Option(names = "--json", description = "Print the results as JSON.")
   private boolean json;
 
-  @Option(names = "--quiet", description = "No line each second.")
+  @Option(names = "--quiet", description = "Do not print progress every second.")
   private boolean quiet;
 
   BenchTsoCommand(Console console) {
@@ -116,7 +118,7 @@ public final class BenchTsoCommand implements Callable<Integer> {
     console.say(
         String.format(
             Locale.ROOT,
-            "%,.0f timestamps/s: %d streams, %d requests under way on each, %d timestamps a"
+            "%,.0f timestamps/s: %d streams, %d requests in flight per stream, %d timestamps per"
                 + " request, %.1f s",
             perSecond,
             shape.streams(),

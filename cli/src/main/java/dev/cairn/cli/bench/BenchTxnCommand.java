@@ -24,25 +24,27 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "What transactions cost beside raw puts and gets. Both take turns, so that what else the"
-          + " machine does slows them alike; take the ratios, not the figures.",
+      "Compares the cost of transactions with raw puts and gets.",
       "",
-      "  put      a transaction of one key, which one request commits",
-      "  commit   the median latency of a commit in two Regions, locks and all, with 16 callers",
-      "           who take breaks: at full speed they would measure how long they queue for the",
-      "           processor",
-      "  get      the newest of ten versions",
-      "  scan     all pairs of one Region in the order of their keys, by one caller",
+      "The two alternate, so that background load affects both equally. Rely on the ratios"
+          + " rather than the absolute numbers.",
       "",
-      "Raw keys begin with 'bench-r/', those of transactions with 'bench-t/': a cluster can hold"
-          + " both kinds, but no range of keys can.",
+      "  put      single-key transactions, committed in one request",
+      "  commit   median latency of a commit across two Regions, including prewrite, with 16"
+          + " paced",
+      "           clients (unpaced clients would measure queueing for the CPU)",
+      "  get      reads of the newest of ten versions",
+      "  scan     an ordered scan of one Region by one client",
+      "",
+      "Raw keys start with 'bench-r/' and transactional keys with 'bench-t/', because the two"
+          + " kinds cannot share a key range.",
       ""
     },
     footer = {
       "",
       "Examples:",
-      "  cairn bench txn                       100,000 keys, 10 s for each figure",
-      "  cairn bench txn commit                only that one",
+      "  cairn bench txn                       100,000 keys, 10 s per measurement",
+      "  cairn bench txn commit                only the commit comparison",
       "  cairn bench txn --keys 1000000 --duration 30s"
     })
 public final class BenchTxnCommand implements Callable<Integer> {
@@ -53,33 +55,35 @@ public final class BenchTxnCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..*",
       paramLabel = "KIND",
-      description = "What to measure: put, commit, get or scan. Default: all.")
+      description = "Comparisons to run: put, commit, get or scan. Default: all.")
   private final List<String> kinds = new ArrayList<>();
 
   @Option(
       names = "--callers",
       paramLabel = "N",
-      description = "How many put and get at once. Default: 256.")
+      description = "Number of concurrent clients for put and get. Default: 256.")
   private int callers = 256;
 
-  @Option(names = "--keys", paramLabel = "N", description = "Of each kind. Default: 100000.")
+  @Option(
+      names = "--keys",
+      paramLabel = "N",
+      description = "Number of raw keys and of transactional keys. Default: 100000.")
   private int keys = 100_000;
 
-  @Option(names = "--value-size", paramLabel = "BYTES", description = "Default: 128.")
+  @Option(names = "--value-size", paramLabel = "BYTES", description = "Value size. Default: 128.")
   private int valueSize = 128;
 
   @Option(
       names = "--duration",
       paramLabel = "TIME",
-      description = "How long each figure is measured. Default: 10s.")
+      description = "Time of each measurement. Default: 10s.")
   private String duration = "10s";
 
   @Option(
       names = "--warm-up",
       paramLabel = "TIME",
       description =
-          "How long each runs before that, at full speed, and does not count: for so long Java"
-              + " compiles what is new to it, and takes the processor for that. Default: 30s.")
+          "Warm-up time at full speed before each measurement, for JIT compilation. Default: 30s.")
   private String warmUp = "30s";
 
   BenchTxnCommand(Console console) {
@@ -90,13 +94,13 @@ public final class BenchTxnCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     if (callers < 1 || keys < 1 || valueSize < 1) {
       throw new CairnException(
-          ErrorCode.CONFIG_INVALID, "--callers, --keys and --value-size take 1 or more");
+          ErrorCode.CONFIG_INVALID, "--callers, --keys and --value-size must be at least 1");
     }
     for (var kind : kinds) {
       if (!TxnBenchmark.KINDS.contains(kind)) {
         throw new CairnException(
             ErrorCode.CONFIG_INVALID,
-            "'%s' is none of %s".formatted(kind, String.join(", ", TxnBenchmark.KINDS)));
+            "'%s' is not one of %s".formatted(kind, String.join(", ", TxnBenchmark.KINDS)));
       }
     }
     TxnBenchmark.Times times;

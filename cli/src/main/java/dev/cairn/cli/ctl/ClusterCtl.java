@@ -12,9 +12,9 @@ import picocli.CommandLine.Mixin;
     name = "cluster",
     mixinStandardHelpOptions = true,
     description = {
-      "Shows the cluster as a whole: its id, since when there is data, and whether the first"
-          + " Region",
-      "has all its replicas.",
+      "Shows the cluster ID, version and bootstrap time.",
+      "",
+      "REPLICATED says whether the first Region has all its replicas.",
       ""
     })
 final class ClusterCtl implements Callable<Integer> {

@@ -21,17 +21,17 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     description = {
-      "Shows and changes how PD places Regions, or with --store how stores work, while they run.",
+      "Shows or changes the configuration of PD, or of stores with --store, at run time.",
       "",
-      "What is changed is kept, and holds whatever PD or the store is started with later. Limits",
-      "are numbers of changes of one kind that are under way at once; 0 stops that kind:",
+      "Changes are persistent and override the startup configuration. Each limit is the maximum"
+          + " number of concurrent operators of one kind; 0 disables that kind:",
       "",
-      "  leader-schedule-limit    leaderships moved to balance stores",
-      "  region-schedule-limit    replicas moved to balance stores",
-      "  replica-schedule-limit   replicas added or replaced where one is missing",
-      "  merge-schedule-limit     small Regions that become a part of their neighbours",
+      "  leader-schedule-limit    leader transfers that balance stores",
+      "  region-schedule-limit    replica moves that balance stores",
+      "  replica-schedule-limit   additions and replacements of missing replicas",
+      "  merge-schedule-limit     merges of small Regions into adjacent ones",
       "",
-      "For gc-life-time (10m) transactions can read what has been overwritten; 0: for ever.",
+      "gc-life-time (default 10m) is how long old versions stay readable; 0 keeps them forever.",
       ""
     },
     footer = {
@@ -65,7 +65,7 @@ final class ConfigCtl extends CommandGroup {
     @Option(
         names = "--store",
         paramLabel = "ID",
-        description = "That store's settings instead of PD's; * marks what was changed.")
+        description = "Show this store's settings instead of PD's; * marks changed settings.")
     private @Nullable Long store;
 
     @Override
@@ -113,27 +113,35 @@ final class ConfigCtl extends CommandGroup {
   @Command(
       name = "set",
       mixinStandardHelpOptions = true,
-      description = "Changes one setting, at once and for good, or for a while.")
+      description = "Changes one setting, permanently or for a limited time.")
   static final class Set extends PdChange {
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-    @Parameters(index = "0", paramLabel = "SETTING", description = "As 'config show' names it.")
+    @Parameters(
+        index = "0",
+        paramLabel = "SETTING",
+        description = "Setting name, as listed by 'config show'.")
     private String setting = "";
 
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-    @Parameters(index = "1", paramLabel = "VALUE", description = "As 45m, 54MiB, true or 8.")
+    @Parameters(
+        index = "1",
+        paramLabel = "VALUE",
+        description = "New value, such as 45m, 54MiB, true or 8.")
     private String value = "";
 
     @Option(
         names = "--for",
         paramLabel = "SECONDS",
         description =
-            "Only for so long; 0 ends what was set so. Settings of the group schedule only.")
+            "Apply the change for this long only; 0 removes a temporary change. Only for settings in"
+                + " the schedule group.")
     private @Nullable Long seconds;
 
     @Option(
         names = "--store",
         paramLabel = "ID|all",
-        description = "Change that store, or all, instead of PD; 'default' takes a change back.")
+        description =
+            "Change one store or all stores instead of PD. The value 'default' reverts a change.")
     private @Nullable String store;
 
     Set(Console console) {
@@ -148,14 +156,15 @@ final class ConfigCtl extends CommandGroup {
     private int changeStores(String which) {
       if (!which.equals("all") && !which.matches("[0-9]{1,18}")) {
         throw new CairnException(
-            ErrorCode.CONFIG_INVALID, "--store takes an id or all, not '" + which + "'");
+            ErrorCode.CONFIG_INVALID, "--store must be a store ID or 'all', not '" + which + "'");
       }
       var form = NODES.objectNode();
       form.put(setting, value.equals("default") ? null : value);
       for (var one : flags().stores(which.equals("all") ? null : Long.valueOf(which))) {
         var answer = PdHttp.parse(one.change("/config", form));
         boolean isLater = !answer.path("after_restart").isEmpty();
-        console().say("store " + one.id() + (isLater ? ": after its next start" : ": done"));
+        console()
+            .say("store " + one.id() + (isLater ? ": takes effect after a restart" : ": done"));
       }
       return Exit.OK;
     }

@@ -10,8 +10,7 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     description = {
-      "Shows what PD knows: stores, Regions, members; removes stores and members; checks and",
-      "divides Regions; brings back those whose majority is lost.",
+      "Inspects and administers a cluster: stores, Regions, PD members and scheduling.",
       ""
     },
     footer = {
@@ -53,12 +52,13 @@ public final class CtlCommand extends CommandGroup {
   @Option(
       names = "--host",
       paramLabel = "HOST:PORT",
-      description = "The store that transfer-region-leader is meant for.")
+      description =
+          "For transfer-region-leader: address of the store that must be the current leader.")
   private String host = "";
 
   CtlCommand() {}
 
-  /// The store that was named, empty if none was.
+  /// The value of `--host`; empty if not given.
   String host() {
     return host;
   }

@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// What all of `cairn ctl` takes.
+/// The flags common to all `cairn ctl` commands.
 final class CtlFlags {
   @Mixin private final ClusterFlags cluster = new ClusterFlags();
 
-  @Option(names = "--json", description = "The whole answer, as JSON.")
+  @Option(names = "--json", description = "Print the full response as JSON.")
   private boolean json;
 
   ClusterFlags cluster() {
@@ -31,12 +31,12 @@ final class CtlFlags {
     return new PdHttp(cluster.pd(), new JsonHttp(cluster.timeout(), cluster.tls()));
   }
 
-  /// The same, of that PD alone.
+  /// A client of the PD member at `endpoint` only.
   PdHttp http(String endpoint) {
     return new PdHttp(List.of(endpoint), new JsonHttp(cluster.timeout(), cluster.tls()));
   }
 
-  /// The store with that id, or all.
+  /// The store with this ID, or all stores if it is null.
   List<StoreHttp> stores(@Nullable Long id) {
     return StoreHttp.of(http(), new JsonHttp(cluster.timeout(), cluster.tls()), id);
   }

@@ -9,15 +9,15 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// Cuts a range of keys into parts of the same width, taking keys for fractions in base 256.
+/// Computes split keys that divide a range evenly, treating keys as base-256 fractions.
 final class Cuts {
   static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
   private static final int MORE_BYTES = 4;
 
   private Cuts() {}
 
-  /// The keys between the parts, ascending, without zeros at their ends; none if `from` is not
-  /// before `to`. An empty `to` has no end.
+  /// The split keys in ascending order, without trailing zeros; empty unless `from` is before `to`.
+  /// An empty `to` is unbounded.
   static List<ByteString> of(ByteString from, ByteString to, int parts) {
     int width = Math.max(from.size(), to.size()) + MORE_BYTES;
     var start = number(from, width);
@@ -30,8 +30,8 @@ final class Cuts {
     return cuts;
   }
 
-  /// Like [#of], for unencoded keys: each cut is moved to a decodable bound nearby or comes with
-  /// its guards ([RegionBounds]).
+  /// Like [#of], for unencoded keys: each split key is moved to a nearby decodable bound or comes
+  /// with its guards ([RegionBounds]).
   static List<ByteString> forRawKeys(ByteString from, ByteString to, int parts) {
     var cuts = of(from, to, parts);
     var bounds = new ArrayList<Key>();
@@ -55,7 +55,7 @@ final class Cuts {
   }
 
   private static ByteString key(BigInteger number, int width) {
-    // A leading one keeps the zeros behind it.
+    // A leading one bit preserves the leading zero bytes.
     byte[] bytes = number.setBit(Byte.SIZE * width).toByteArray();
     int end = bytes.length;
     while (end > 1 && bytes[end - 1] == 0) {

@@ -23,9 +23,9 @@ import picocli.CommandLine.Parameters;
     name = "gc",
     mixinStandardHelpOptions = true,
     description = {
-      "Shows who runs garbage collection, its safe points and its barriers.",
+      "Shows the owner, safe points and barriers of garbage collection (GC).",
       "",
-      "PD runs GC by gc-life-time until a client advances a safe point itself.",
+      "PD runs GC according to gc-life-time until a client advances a safe point itself.",
       ""
     },
     footer = {
@@ -83,14 +83,14 @@ final class GcCtl implements Callable<Integer> {
       name = "owner",
       mixinStandardHelpOptions = true,
       description = {
-        "Sets who runs GC.",
+        "Sets whether PD or a client runs GC.",
         "",
-        "With pd, history older than gc-life-time is deleted, starting at once.",
+        "With pd, versions older than gc-life-time are deleted, starting immediately.",
         "With client, the safe points stay where they are until a client advances them.",
         ""
       })
   static final class Owner extends PdChange {
-    @Parameters(paramLabel = "OWNER", description = "pd or client.")
+    @Parameters(paramLabel = "OWNER", description = "The new owner: pd or client.")
     private String owner = "";
 
     @Option(

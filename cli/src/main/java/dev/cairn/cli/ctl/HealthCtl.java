@@ -13,9 +13,9 @@ import picocli.CommandLine.Mixin;
     name = "health",
     mixinStandardHelpOptions = true,
     description = {
-      "Says which members of PD answer. Exit code 1 if one does not.",
+      "Shows which PD members respond. Exits with 1 if any does not.",
       "",
-      "PD works as long as more than half of them do.",
+      "PD is available while a majority of its members respond.",
       ""
     })
 final class HealthCtl implements Callable<Integer> {

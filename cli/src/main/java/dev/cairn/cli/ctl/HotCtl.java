@@ -18,12 +18,12 @@ import picocli.CommandLine.Spec;
     name = "hot",
     mixinStandardHelpOptions = true,
     description = {
-      "Shows the Regions that are written or read much, or what that makes for each store.",
+      "Shows hot Regions by writes or reads, or the load on each store.",
       "",
-      "A Region is hot once it was used much for half a minute; how long it takes, and how many"
-          + " are",
-      "moved at once, say hot-region-cache-hits-threshold and hot-region-schedule-limit in",
-      "'cairn ctl config show'.",
+      "A Region becomes hot after about 30 seconds of heavy use. The setting"
+          + " hot-region-cache-hits-threshold controls that delay, and"
+          + " hot-region-schedule-limit how many hot Regions move at a time; see 'cairn ctl"
+          + " config show'.",
       ""
     },
     footer = {
@@ -43,7 +43,10 @@ final class HotCtl implements Callable<Integer> {
   @Mixin private final CtlFlags flags = new CtlFlags();
 
   @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-  @Parameters(index = "0", paramLabel = "write|read|store", description = "What to show.")
+  @Parameters(
+      index = "0",
+      paramLabel = "write|read|store",
+      description = "Write-hot Regions, read-hot Regions, or load per store.")
   private String view = "";
 
   HotCtl(Console console) {
@@ -64,11 +67,11 @@ final class HotCtl implements Callable<Integer> {
       }
       default ->
           throw new ParameterException(
-              spec.commandLine(), "'" + view + "' is none of write, read, store");
+              spec.commandLine(), "'" + view + "' is not one of write, read, store");
     };
   }
 
-  /// Each Region once, where it is led.
+  /// One row per Region, from its leader's statistics.
   private static Table regions(JsonNode answer) {
     var table = new Table("REGION", "LEADER", "PEERS", "BYTES/S", "KEYS/S", "PERIODS");
     answer

@@ -17,10 +17,10 @@ import picocli.CommandLine.Parameters;
     name = "keyspace",
     mixinStandardHelpOptions = true,
     description = {
-      "Shows the keyspaces of the cluster, makes a new one, or changes the state of one.",
+      "Lists keyspaces, creates one, or changes the state of one.",
       "",
-      "A keyspace is for one tenant: clients of API V2 name theirs, and reach no other's keys. Who",
-      "names none is in DEFAULT.",
+      "A keyspace isolates one tenant: an API V2 client names its keyspace and cannot reach the"
+          + " keys of another. Clients that name none use DEFAULT.",
       ""
     },
     footer = {
@@ -57,9 +57,11 @@ final class KeyspaceCtl implements Callable<Integer> {
   }
 
   /// `cairn ctl keyspace create`.
-  @Command(name = "create", mixinStandardHelpOptions = true, description = "Makes a new one.")
+  @Command(name = "create", mixinStandardHelpOptions = true, description = "Creates a keyspace.")
   static final class Create extends PdChange {
-    @Parameters(paramLabel = "NAME", description = "1 to 20 letters, digits, - and _.")
+    @Parameters(
+        paramLabel = "NAME",
+        description = "Keyspace name: 1 to 20 letters, digits, - and _.")
     private String name = "";
 
     Create(Console console) {
@@ -77,13 +79,19 @@ final class KeyspaceCtl implements Callable<Integer> {
       name = "set",
       mixinStandardHelpOptions = true,
       description = {
-        "Changes its state: enabled or disabled; once disabled, archived; then tombstone, for good."
+        "Changes the state of a keyspace.",
+        "",
+        "A keyspace switches between enabled and disabled. A disabled one can become archived,"
+            + " and an archived one tombstone, which is final."
       })
   static final class Set extends PdChange {
-    @Parameters(index = "0", paramLabel = "NAME", description = "The keyspace.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Keyspace name.")
     private String name = "";
 
-    @Parameters(index = "1", paramLabel = "STATE", description = "Its next state.")
+    @Parameters(
+        index = "1",
+        paramLabel = "STATE",
+        description = "New state: enabled, disabled, archived or tombstone.")
     private String state = "";
 
     Set(Console console) {

@@ -4,9 +4,9 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/// How many requests took how long: added up from several stores, read as quantiles.
+/// A latency histogram summed over several stores.
 final class Latencies {
-  /// By upper bound in seconds: all that took no longer.
+  /// Cumulative counts by bucket upper bound in seconds.
   private final NavigableMap<Double, Double> upTo = new TreeMap<>();
 
   void add(Map<Double, Double> others) {
@@ -17,8 +17,8 @@ final class Latencies {
     return upTo.isEmpty() ? 0 : upTo.lastEntry().getValue();
   }
 
-  /// What that part of them took at most, in seconds: the bound of a bucket, as the buckets say no
-  /// more. Infinite beyond the last one, 0 if there were none.
+  /// The upper bound, in seconds, of the bucket that holds this quantile. Infinite beyond the last
+  /// bucket; 0 if the histogram is empty.
   double quantile(double part) {
     double wanted = count() * part;
     if (wanted == 0) {

@@ -18,10 +18,12 @@ import picocli.CommandLine.Parameters;
     name = "log",
     mixinStandardHelpOptions = true,
     description = {
-      "Shows or changes how much the PDs log, until each ends. For stores:",
-      "'cairn ctl config set --store all log.level LEVEL'.",
+      "Shows or changes the log level of all PD members.",
       "",
-      "A PD lets those change it who are on its machine, or have a certificate.",
+      "A change lasts until the member restarts. PD accepts it only from its own machine or"
+          + " from a client with a certificate.",
+      "",
+      "For stores, use 'cairn ctl config set --store all log.level LEVEL'.",
       ""
     },
     footer = {"", "Examples:", "  cairn ctl log", "  cairn ctl log debug"})
@@ -32,7 +34,10 @@ final class LogCtl implements Callable<Integer> {
 
   @Mixin private final CtlFlags flags = new CtlFlags();
 
-  @Parameters(arity = "0..1", paramLabel = "LEVEL", description = "debug, info, warn or error.")
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "LEVEL",
+      description = "New level: debug, info, warn or error.")
   private @Nullable String level;
 
   LogCtl(Console console) {

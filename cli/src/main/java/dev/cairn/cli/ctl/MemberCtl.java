@@ -25,15 +25,15 @@ import picocli.CommandLine.Spec;
     name = "member",
     mixinStandardHelpOptions = true,
     description = {
-      "Shows the members of PD, removes one, or says which of them shall lead.",
+      "Lists PD members, removes one, or controls which one is the leader.",
       "",
-      "A new one joins with 'cairn pd --join'. Until it has taken over what the others know, it",
-      "is a learner and does not count.",
+      "Add a member with 'cairn pd --join'. It is a learner, and does not count toward the"
+          + " quorum, until it has caught up.",
       ""
     },
     footer = {
       "",
-      "To replace a machine: let a new PD join, wait until it is a follower, remove the old one:",
+      "To replace a machine, join a new PD, wait until it is a follower, then remove the old one:",
       "  cairn ctl member delete name pd2"
     },
     subcommands = {MemberCtl.Delete.class, MemberCtl.Leader.class, MemberCtl.Priority.class})
@@ -98,9 +98,10 @@ final class MemberCtl implements Callable<Integer> {
       name = "delete",
       mixinStandardHelpOptions = true,
       description = {
-        "Removes a member of PD for good; its process stops by itself.",
+        "Removes a PD member permanently; its process then exits.",
         "",
-        "Refused if too few others are there to go on without it. A leader hands over first.",
+        "The request is rejected if the remaining members would have no quorum. A leader"
+            + " transfers its leadership first.",
         "The machine can join again as a new member, with an empty data directory.",
         ""
       },
@@ -117,10 +118,13 @@ final class MemberCtl implements Callable<Integer> {
 
     @Mixin private final CtlFlags flags = new CtlFlags();
 
-    @Parameters(index = "0", paramLabel = "name|id", description = "What follows.")
+    @Parameters(
+        index = "0",
+        paramLabel = "name|id",
+        description = "Whether MEMBER is a name or an ID.")
     private String kind = "";
 
-    @Parameters(index = "1", paramLabel = "MEMBER", description = "Its name, or its id.")
+    @Parameters(index = "1", paramLabel = "MEMBER", description = "Member name or ID.")
     private String member = "";
 
     Delete(Console console) {
@@ -131,7 +135,8 @@ final class MemberCtl implements Callable<Integer> {
     public Integer call() {
       if (!kind.equals("name") && !kind.equals("id")) {
         throw new ParameterException(
-            spec.commandLine(), "say by what: delete name " + kind + ", or delete id " + member);
+            spec.commandLine(),
+            "select the member by name or id: delete name " + kind + ", or delete id " + member);
       }
       var path = "/members/" + kind + "/" + escaped(member);
       return tell(console, flags, flags.http().send("DELETE", path, null));
@@ -143,8 +148,10 @@ final class MemberCtl implements Callable<Integer> {
       name = "leader",
       mixinStandardHelpOptions = true,
       description = {
-        "Shows which member of PD leads, or has it hand over: to whom it likes (resign), or to one",
-        "(transfer). A member with a higher priority leads again after half a minute.",
+        "Shows or changes the PD leader.",
+        "",
+        "'resign' lets PD choose the next leader; 'transfer' names it. A member with a higher"
+            + " priority takes the leadership back after 30 seconds.",
         ""
       },
       footer = {
@@ -165,14 +172,14 @@ final class MemberCtl implements Callable<Integer> {
         index = "0",
         arity = "0..1",
         paramLabel = "show|resign|transfer",
-        description = "What to do. Default: show.")
+        description = "Action. Default: show.")
     private String what = "show";
 
     @Parameters(
         index = "1",
         arity = "0..1",
         paramLabel = "NAME",
-        description = "To whom the leader hands over.")
+        description = "For transfer: name of the new leader.")
     private @Nullable String heir;
 
     Leader(Console console) {
@@ -195,7 +202,7 @@ final class MemberCtl implements Callable<Integer> {
         return tell(console, flags, http.send("POST", path, null));
       }
       throw new ParameterException(
-          spec.commandLine(), "say one of: leader show, leader resign, leader transfer NAME");
+          spec.commandLine(), "expected one of: leader show, leader resign, leader transfer NAME");
     }
   }
 
@@ -204,8 +211,10 @@ final class MemberCtl implements Callable<Integer> {
       name = "leader_priority",
       mixinStandardHelpOptions = true,
       description = {
-        "Has a member of PD lead rather than others: the one with the highest priority does, as",
-        "soon as it has been there for half a minute. Default: 0 for all.",
+        "Sets the leader priority of a PD member.",
+        "",
+        "The member with the highest priority becomes the leader once it has been up for 30"
+            + " seconds. All members start with priority 0.",
         ""
       },
       footer = {"", "Example:", "  cairn ctl member leader_priority pd2 5"})
@@ -214,10 +223,13 @@ final class MemberCtl implements Callable<Integer> {
 
     @Mixin private final CtlFlags flags = new CtlFlags();
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "The member.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Member name.")
     private String name = "";
 
-    @Parameters(index = "1", paramLabel = "PRIORITY", description = "A whole number.")
+    @Parameters(
+        index = "1",
+        paramLabel = "PRIORITY",
+        description = "Leader priority, an integer; higher wins.")
     private int priority;
 
     Priority(Console console) {

@@ -10,7 +10,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "min-resolved-ts",
     mixinStandardHelpOptions = true,
-    description = {"Shows up to which timestamp all transactions have ended, on all stores.", ""})
+    description = {"Shows the minimum resolved ts over all stores.", ""})
 final class MinResolvedCtl implements Callable<Integer> {
   private final Console console;
 
@@ -26,7 +26,7 @@ final class MinResolvedCtl implements Callable<Integer> {
     boolean told = answer.path("min_resolved_ts").asLong() != 0;
     var table =
         new Table("MIN RESOLVED TS")
-            .row(told ? answer.path("min_resolved_ts").asText() : "not told by all stores yet");
+            .row(told ? answer.path("min_resolved_ts").asText() : "not yet reported by all stores");
     return flags.show(console, answer, table);
   }
 }

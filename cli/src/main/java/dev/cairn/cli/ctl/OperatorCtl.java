@@ -22,17 +22,17 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     description = {
-      "Shows what PD is doing to Regions, and has something done to one.",
+      "Lists, adds or cancels operators, which are PD's scheduling tasks for one Region.",
       "",
-      "  transfer-leader REGION STORE     that store leads",
-      "  transfer-peer   REGION FROM TO   the replica moves from one store to the other",
-      "  add-peer        REGION STORE     another replica; also add-learner",
-      "  remove-peer     REGION STORE     one replica less",
-      "  merge-region    REGION OTHER     becomes a part of the one beside it",
-      "  scatter-region  REGION           replicas and leader go where there are few",
+      "  transfer-leader REGION STORE     transfer the leader to STORE",
+      "  transfer-peer   REGION FROM TO   move a replica from one store to another",
+      "  add-peer        REGION STORE     add a voter on STORE; add-learner adds a learner",
+      "  remove-peer     REGION STORE     remove the replica on STORE",
+      "  merge-region    REGION OTHER     merge REGION into the adjacent Region OTHER",
+      "  scatter-region  REGION           move replicas and leader to stores that have few",
       "",
-      "No operator leaves a Region without a live majority. PD may undo what does not fit its",
-      "settings: who wants more replicas for good sets max-replicas.",
+      "No operator leaves a Region without a live majority. PD may revert changes that conflict"
+          + " with its configuration; to keep more replicas, set max-replicas.",
       ""
     },
     footer = {
@@ -46,7 +46,7 @@ import picocli.CommandLine.Spec;
 final class OperatorCtl extends CommandGroup {
   private static final String PATH = "/operators";
 
-  /// What the numbers behind an operator's name mean.
+  /// The request fields for each operator's arguments, in order.
   private static final Map<String, List<String>> FORMS =
       Map.of(
           "transfer-leader", List.of("region_id", "to_store_id"),
@@ -63,7 +63,7 @@ final class OperatorCtl extends CommandGroup {
   @Command(
       name = "list",
       mixinStandardHelpOptions = true,
-      description = "Shows the operators under way.")
+      description = "Lists the running operators.")
   static final class ListAll implements Callable<Integer> {
     private final Console console;
 
@@ -92,21 +92,24 @@ final class OperatorCtl extends CommandGroup {
   @Command(
       name = "add",
       mixinStandardHelpOptions = true,
-      description = "Has something done to a Region, see 'cairn ctl operator --help'.")
+      description = "Adds an operator; 'cairn ctl operator --help' lists them.")
   static final class Add extends PdChange {
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-    @Parameters(index = "0", paramLabel = "OPERATOR", description = "What, as transfer-leader.")
+    @Parameters(
+        index = "0",
+        paramLabel = "OPERATOR",
+        description = "Operator name, such as transfer-leader.")
     private String name = "";
 
     @Parameters(
         index = "1..*",
         arity = "1..*",
         paramLabel = "ID",
-        description = "Region and stores, in that order.")
+        description = "The Region ID, then the operator's other IDs.")
     private final List<Long> ids = new ArrayList<>();
 
     Add(Console console) {
@@ -119,7 +122,7 @@ final class OperatorCtl extends CommandGroup {
       if (fields == null) {
         throw new ParameterException(
             spec.commandLine(),
-            "no operator '%s'; there are: %s"
+            "unknown operator '%s'; expected one of: %s"
                 .formatted(name, String.join(", ", FORMS.keySet().stream().sorted().toList())));
       }
       if (fields.size() != ids.size()) {
@@ -138,9 +141,9 @@ final class OperatorCtl extends CommandGroup {
   @Command(
       name = "remove",
       mixinStandardHelpOptions = true,
-      description = "Gives up what is being done to a Region.")
+      description = "Cancels the running operator of a Region.")
   static final class Remove extends PdChange {
-    @Parameters(index = "0", paramLabel = "REGION", description = "The Region's id.")
+    @Parameters(index = "0", paramLabel = "REGION", description = "Region ID.")
     private long region;
 
     Remove(Console console) {

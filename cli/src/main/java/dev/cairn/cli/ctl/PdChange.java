@@ -8,7 +8,7 @@ import dev.cairn.tools.io.PdHttp;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 
-/// A command that has PD change something, and says what PD answers.
+/// Base of commands that send one change to PD and print the response.
 abstract class PdChange implements Callable<Integer> {
   static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
@@ -28,7 +28,7 @@ abstract class PdChange implements Callable<Integer> {
     return flags;
   }
 
-  /// Does it; PD's answer.
+  /// Sends the change and returns PD's response.
   abstract JsonNode send(PdHttp pd);
 
   @Override

@@ -7,7 +7,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/// Which Regions to show, if not all: one of these.
+/// The mutually exclusive options that filter the list of Regions.
 final class RegionChoice {
   private static final List<String> STATES =
       List.of(
@@ -26,37 +26,42 @@ final class RegionChoice {
       names = "--state",
       paramLabel = "STATE",
       description = {
-        "Those with which that is the matter: miss-peer, extra-peer,",
-        "down-peer, pending-peer, offline-peer, learner-peer or empty-region."
+        "Only Regions in this state: miss-peer, extra-peer, down-peer, pending-peer,"
+            + " offline-peer, learner-peer or empty-region."
       })
   private @Nullable String state;
 
   @Option(
       names = "--top",
-      paramLabel = "WHAT",
+      paramLabel = "METRIC",
       description = {
-        "Those that have most of it: size, keys, writeflow, readflow,",
-        "version or confver."
+        "Only the top Regions by size, keys, writeflow, readflow, version or confver."
       })
   private @Nullable String top;
 
-  @Option(names = "--store", paramLabel = "ID", description = "Those with a peer on that store.")
+  @Option(
+      names = "--store",
+      paramLabel = "ID",
+      description = "Only Regions with a peer on this store.")
   private @Nullable Long store;
 
-  @Option(names = "--beside", paramLabel = "ID", description = "The two beside that Region.")
+  @Option(
+      names = "--beside",
+      paramLabel = "ID",
+      description = "Only the Regions adjacent to this Region.")
   private @Nullable Long beside;
 
   @Option(
       names = "--undecodable",
-      description = "Those with a bound that transactional clients cannot decode.")
+      description = "Only Regions with a bound that transactional clients cannot decode.")
   private boolean undecodable;
 
-  /// The chosen Regions among those that PD returned for [#path].
+  /// Filters the Regions that PD returned for [#path].
   JsonNode filter(JsonNode answer) {
     return undecodable ? UndecodableRegions.filter(answer) : answer;
   }
 
-  /// PD's path to them; `command` is to blame if there is none.
+  /// The PD API path for this filter. An invalid value is a usage error of `command`.
   String path(CommandLine command, int limit) {
     if (undecodable) {
       return "/regions";
@@ -73,7 +78,7 @@ final class RegionChoice {
   private static String oneOf(CommandLine command, List<String> known, String word) {
     if (!known.contains(word)) {
       throw new ParameterException(
-          command, "'" + word + "' is none of " + String.join(", ", known));
+          command, "'" + word + "' is not one of " + String.join(", ", known));
     }
     return word;
   }

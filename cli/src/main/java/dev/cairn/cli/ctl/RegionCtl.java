@@ -28,12 +28,12 @@ import picocli.CommandLine.Spec;
     name = "region",
     mixinStandardHelpOptions = true,
     description = {
-      "Shows the Regions, or one of them, or checks them.",
+      "Lists Regions, shows one, or checks their consistency.",
       "",
-      "--check asks PD and every store and says what does not fit: keys in no Region or in two,",
-      "peers that are missing, behind or left over, Regions without a leader; and it lets all",
-      "replicas of each Region take a checksum of their data at the same place of the log, and",
-      "compares these. It changes nothing. Exit code 1 if anything is wrong.",
+      "--check queries PD and every store and reports gaps and overlaps in the key space,"
+          + " missing, lagging and stale peers, and Regions without a leader. It also compares"
+          + " checksums that all replicas of a Region compute at the same log index. It changes"
+          + " no data, and exits with 1 if it finds a problem.",
       ""
     },
     footer = {
@@ -54,16 +54,17 @@ final class RegionCtl implements Callable<Integer> {
 
   @Mixin private final CtlFlags flags = new CtlFlags();
 
-  @Parameters(arity = "0..1", paramLabel = "ID", description = "One Region only.")
+  @Parameters(arity = "0..1", paramLabel = "ID", description = "Region ID. Default: all Regions.")
   private @Nullable Long id;
 
   @Option(
       names = "--key",
       paramLabel = "KEY",
-      description = "The Region that holds this key, as it is kept. \\xHH stands for any byte.")
+      description =
+          "Only the Region that contains this key, in its stored encoding. \\xHH stands for any byte.")
   private @Nullable String key;
 
-  @Option(names = "--hex", description = "The key is hexadecimal.")
+  @Option(names = "--hex", description = "Read --key as hexadecimal.")
   private boolean hex;
 
   @ArgGroup(exclusive = true, multiplicity = "0..1")
@@ -72,15 +73,15 @@ final class RegionCtl implements Callable<Integer> {
   @Option(
       names = "--limit",
       paramLabel = "COUNT",
-      description = "With --top: how many. Default: ${DEFAULT-VALUE}.")
+      description = "With --top: number of Regions to show. Default: ${DEFAULT-VALUE}.")
   private int limit = 16;
 
-  @Option(names = "--check", description = "Check the Regions instead of showing them.")
+  @Option(names = "--check", description = "Run the consistency check instead of listing.")
   private boolean check;
 
   @Option(
       names = "--no-data",
-      description = "With --check: only the maps; the replicas' data is not read.")
+      description = "With --check: check only metadata, without reading the replicas' data.")
   private boolean noData;
 
   RegionCtl(Console console) {
@@ -90,14 +91,14 @@ final class RegionCtl implements Callable<Integer> {
   @Override
   public Integer call() {
     if (key != null && id != null) {
-      throw new ParameterException(spec.commandLine(), "say either an ID or --key, not both");
+      throw new ParameterException(spec.commandLine(), "specify an ID or --key, not both");
     }
     if (choice != null && (key != null || id != null || check)) {
       throw new ParameterException(
-          spec.commandLine(), "an ID, --key or --check does not go with a choice of Regions");
+          spec.commandLine(), "a Region filter cannot be combined with an ID, --key or --check");
     }
     if (noData && !check) {
-      throw new ParameterException(spec.commandLine(), "--no-data goes with --check");
+      throw new ParameterException(spec.commandLine(), "--no-data requires --check");
     }
     return check ? check() : show();
   }

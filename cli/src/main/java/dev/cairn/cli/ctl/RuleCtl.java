@@ -32,10 +32,10 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     description = {
-      "Shows and changes the rules that say how many replicas which keys have, and where.",
+      "Shows or changes placement rules, which set the number and location of replicas.",
       "",
-      "The rule pd/default holds for all keys; its count is max-replicas. Others add replicas, or",
-      "override it where they reach.",
+      "The rule pd/default covers all keys; its count is max-replicas. Other rules add replicas"
+          + " or override it within their key ranges.",
       ""
     },
     footer = {
@@ -46,9 +46,7 @@ import picocli.CommandLine.Spec;
       "  cairn ctl rule set rules.json",
       "  cairn ctl rule remove mine ssd",
       "",
-      "rules.json, for one more replica, which does not vote, of the keys that begin with 'a', on"
-          + " a",
-      "store with the label disk=hdd:",
+      "This rules.json adds a learner on a store labelled disk=hdd for keys that start with 'a':",
       "  [{\"group_id\": \"mine\", \"id\": \"archive\", \"role\": \"learner\", \"count\": 1,",
       "    \"start_key\": \"61\", \"end_key\": \"62\",",
       "    \"label_constraints\": [{\"key\": \"disk\", \"op\": \"in\", \"values\": [\"hdd\"]}]}]"
@@ -63,20 +61,23 @@ final class RuleCtl implements Runnable {
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "say what to do: show, set or remove");
+    throw new ParameterException(spec.commandLine(), "missing subcommand: show, set or remove");
   }
 
   /// `cairn ctl rule show`.
   @Command(
       name = "show",
       mixinStandardHelpOptions = true,
-      description = "Shows all rules, or those that hold for a Region.")
+      description = "Lists all rules, or those that apply to a Region.")
   static final class Show implements Callable<Integer> {
     private final Console console;
 
     @Mixin private final CtlFlags flags = new CtlFlags();
 
-    @Option(names = "--region", paramLabel = "ID", description = "Only those that hold for it.")
+    @Option(
+        names = "--region",
+        paramLabel = "ID",
+        description = "Only rules that apply to this Region.")
     private @Nullable Long region;
 
     Show(Console console) {
@@ -126,8 +127,9 @@ final class RuleCtl implements Runnable {
       name = "set",
       mixinStandardHelpOptions = true,
       description = {
-        "Adds the rules of a file, or puts them in the place of those of the same group and name.",
-        "All of them or, if one cannot be, none.",
+        "Adds the rules in a file, replacing those with the same group and ID.",
+        "",
+        "The change is atomic: if one rule is rejected, none is applied.",
         ""
       })
   static final class Set implements Callable<Integer> {
@@ -138,7 +140,7 @@ final class RuleCtl implements Runnable {
     @Mixin private final CtlFlags flags = new CtlFlags();
 
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-    @Parameters(paramLabel = "FILE", description = "One rule as JSON, or a list of them.")
+    @Parameters(paramLabel = "FILE", description = "JSON file with one rule or an array of rules.")
     private Path file = Path.of("");
 
     Set(Console console) {
@@ -151,7 +153,8 @@ final class RuleCtl implements Runnable {
       var batch = JSON.createArrayNode();
       for (var rule : read.isArray() ? read : List.of(read)) {
         if (!rule.isObject()) {
-          throw new CairnException(ErrorCode.CONFIG_INVALID, file + ": " + rule + " is no rule");
+          throw new CairnException(
+              ErrorCode.CONFIG_INVALID, file + ": " + rule + " is not a rule object");
         }
         batch.addObject().put("action", "add").setAll((ObjectNode) rule);
       }
@@ -179,11 +182,17 @@ final class RuleCtl implements Runnable {
     @Mixin private final CtlFlags flags = new CtlFlags();
 
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-    @Parameters(index = "0", paramLabel = "GROUP", description = "As 'rule show' names it.")
+    @Parameters(
+        index = "0",
+        paramLabel = "GROUP",
+        description = "Group ID, as listed by 'rule show'.")
     private String group = "";
 
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-    @Parameters(index = "1", paramLabel = "RULE", description = "As 'rule show' names it.")
+    @Parameters(
+        index = "1",
+        paramLabel = "RULE",
+        description = "Rule ID, as listed by 'rule show'.")
     private String name = "";
 
     Remove(Console console) {

@@ -28,29 +28,29 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     description = {
-      "Shows and switches what PD does by itself to balance the stores. On by default:",
+      "Lists and configures the schedulers with which PD balances stores.",
       "",
-      "  balance-leader-scheduler        evens out how much stores lead",
-      "  balance-region-scheduler        evens out how full stores are",
-      "  balance-hot-region-scheduler    spreads the Regions that are used most",
-      "  evict-slow-store-scheduler      takes the leaderships from a store whose disk is slow",
-      "  evict-stopping-store-scheduler  the same from one that says it is about to stop",
+      "Enabled by default:",
       "",
-      "Others, with what they are told when they are added:",
+      "  balance-leader-scheduler        balances leaders across stores",
+      "  balance-region-scheduler        balances disk usage across stores",
+      "  balance-hot-region-scheduler    spreads hot Regions across stores",
+      "  evict-slow-store-scheduler      moves leaders off a store with a slow disk",
+      "  evict-stopping-store-scheduler  moves leaders off a store that is shutting down",
       "",
-      "  evict-leader-scheduler STORE    takes all leaderships from a store and lets none come",
-      "                                  back: before you stop it",
-      "  grant-leader-scheduler STORE    gives a store the leadership of all that it holds",
+      "Optional, with their arguments for 'add':",
+      "",
+      "  evict-leader-scheduler STORE    keeps all leaders off a store, e.g. for maintenance",
+      "  grant-leader-scheduler STORE    makes a store the leader of all its Regions",
       "  scatter-range-scheduler START END NAME",
-      "                                  evens out the Regions of a range of keys, as of one table",
+      "                                  balances the Regions of a key range, such as one table",
       "  grant-hot-region-scheduler LEADER STORE,STORE,...",
-      "                                  keeps the Regions that are used most on these stores",
-      "  label-scheduler                 takes the leaderships from stores whose labels reject"
-          + " them",
+      "                                  keeps hot Regions on these stores",
+      "  label-scheduler                 moves leaders off stores with a reject-leader label",
       "  shuffle-leader-scheduler, shuffle-region-scheduler, shuffle-hot-region-scheduler LIMIT",
-      "                                  move leaderships and replicas without end: for tests",
+      "                                  move leaders and replicas continuously, for tests",
       "",
-      "What is broken is mended in any case, whichever of these are on.",
+      "PD repairs missing and failed replicas whichever schedulers are enabled.",
       ""
     },
     footer = {
@@ -74,7 +74,7 @@ import picocli.CommandLine.Spec;
 final class SchedulerCtl extends CommandGroup {
   private static final String PATH = "/schedulers";
 
-  /// What the values behind a scheduler's name mean.
+  /// The request fields for each scheduler's arguments, in order.
   private static final Map<String, List<String>> FORMS =
       Map.of(
           "evict-leader-scheduler", List.of("store_id"),
@@ -89,7 +89,7 @@ final class SchedulerCtl extends CommandGroup {
   @Command(
       name = "list",
       mixinStandardHelpOptions = true,
-      description = "Shows the schedulers that are on, and what is set about each.")
+      description = "Lists the enabled schedulers and their configuration.")
   static final class ListAll implements Callable<Integer> {
     private final Console console;
 
@@ -118,7 +118,7 @@ final class SchedulerCtl extends CommandGroup {
   /// A command that changes one scheduler.
   abstract static class OneScheduler extends PdChange {
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-    @Parameters(index = "0", paramLabel = "SCHEDULER", description = "Its name.")
+    @Parameters(index = "0", paramLabel = "SCHEDULER", description = "Scheduler name.")
     private String name = "";
 
     OneScheduler(Console console) {
@@ -131,7 +131,7 @@ final class SchedulerCtl extends CommandGroup {
   }
 
   /// `cairn ctl scheduler add`.
-  @Command(name = "add", mixinStandardHelpOptions = true, description = "Switches one on.")
+  @Command(name = "add", mixinStandardHelpOptions = true, description = "Enables a scheduler.")
   static final class Add extends OneScheduler {
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
     @Spec
@@ -141,7 +141,7 @@ final class SchedulerCtl extends CommandGroup {
         index = "1..*",
         arity = "0..*",
         paramLabel = "VALUE",
-        description = "What it is for, see 'cairn ctl scheduler --help'.")
+        description = "Scheduler arguments; see 'cairn ctl scheduler --help'.")
     private final List<String> values = new ArrayList<>();
 
     Add(Console console) {
@@ -154,7 +154,7 @@ final class SchedulerCtl extends CommandGroup {
       if (values.size() > fields.size()) {
         throw new ParameterException(
             spec.commandLine(),
-            name() + " takes " + (fields.isEmpty() ? "no values" : String.join(", ", fields)));
+            name() + " takes " + (fields.isEmpty() ? "no arguments" : String.join(", ", fields)));
       }
       var form = NODES.objectNode().put("name", name());
       for (int i = 0; i < values.size(); i++) {
@@ -182,14 +182,17 @@ final class SchedulerCtl extends CommandGroup {
   @Command(
       name = "set",
       mixinStandardHelpOptions = true,
-      description = "Changes what is set about one.")
+      description = "Changes a scheduler's configuration.")
   static final class Set extends OneScheduler {
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-    @Parameters(index = "1", paramLabel = "SETTING", description = "As 'list' shows it.")
+    @Parameters(
+        index = "1",
+        paramLabel = "SETTING",
+        description = "Setting name, as listed by 'scheduler list'.")
     private String setting = "";
 
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-    @Parameters(index = "2", paramLabel = "VALUE", description = "As 8.")
+    @Parameters(index = "2", paramLabel = "VALUE", description = "New value, such as 8.")
     private String value = "";
 
     Set(Console console) {
@@ -204,13 +207,13 @@ final class SchedulerCtl extends CommandGroup {
   }
 
   /// `cairn ctl scheduler remove`.
-  @Command(name = "remove", mixinStandardHelpOptions = true, description = "Switches one off.")
+  @Command(name = "remove", mixinStandardHelpOptions = true, description = "Disables a scheduler.")
   static final class Remove extends OneScheduler {
     @Parameters(
         index = "1",
         arity = "0..1",
         paramLabel = "STORE",
-        description = "Only for that store.")
+        description = "Disable it for this store ID only.")
     private @Nullable Long store;
 
     Remove(Console console) {
@@ -227,9 +230,12 @@ final class SchedulerCtl extends CommandGroup {
   @Command(
       name = "pause",
       mixinStandardHelpOptions = true,
-      description = "Lets one, or all, rest for a while; 0 seconds end that.")
+      description = "Pauses a scheduler, or all of them with the name 'all'.")
   static final class Pause extends OneScheduler {
-    @Parameters(index = "1", paramLabel = "SECONDS", description = "For how long.")
+    @Parameters(
+        index = "1",
+        paramLabel = "SECONDS",
+        description = "Length of the pause; 0 resumes.")
     private long seconds;
 
     Pause(Console console) {

@@ -7,9 +7,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// A process's metrics at one moment, by name and labels as Prometheus writes them.
+/// One scrape of a process's metrics, keyed by name and labels in Prometheus text format.
 ///
-/// @param nanos when they were taken, on this machine's monotonic clock
+/// @param nanos the time of the scrape on the local monotonic clock
 record Scrape(long nanos, Map<String, Double> samples) {
   private static final String REQUESTS = "tikv_grpc_msg_duration_seconds";
   private static final double NANOS_PER_SECOND = 1e9;
@@ -37,13 +37,13 @@ record Scrape(long nanos, Map<String, Double> samples) {
     return samples.getOrDefault(sample, 0.0);
   }
 
-  /// How much a counter has grown a second since `before`.
+  /// The counter's rate per second since `before`.
   double perSecond(Scrape before, String sample) {
     double seconds = (nanos - before.nanos) / NANOS_PER_SECOND;
     return Math.max(0, value(sample) - before.value(sample)) / seconds;
   }
 
-  /// The kinds of requests that were answered so far.
+  /// The request types that the process has served.
   Set<String> requestTypes() {
     var types = new TreeSet<String>();
     var count = REQUESTS + "_count{type=\"";
@@ -55,8 +55,8 @@ record Scrape(long nanos, Map<String, Double> samples) {
     return types;
   }
 
-  /// How many requests of that type were answered since `before`, by what they took at most, in
-  /// seconds.
+  /// The cumulative latency buckets, by upper bound in seconds, of requests of this type since
+  /// `before`.
   NavigableMap<Double, Double> answered(Scrape before, String type) {
     var upTo = new TreeMap<Double, Double>();
     var bucket = REQUESTS + "_bucket{type=\"" + type + "\",le=\"";

@@ -27,14 +27,15 @@ import picocli.CommandLine.Spec;
     name = "split",
     mixinStandardHelpOptions = true,
     description = {
-      "Divides Regions at the given keys, or a range into parts of the same width.",
+      "Splits Regions at the given keys, or splits a key range into equal parts.",
       "",
-      "For a table or a load that is about to come: it need not begin on one Region. A key at",
-      "which a Region begins already counts as done, so the same command can be given again.",
-      "Small Regions that stay so are merged after a while (PD's split-merge-interval).",
+      "Split before a bulk load, so that it does not start on a single Region. A key that is"
+          + " already a Region bound is skipped, so the command is safe to repeat. Regions that"
+          + " stay small are merged again after PD's split-merge-interval.",
       "",
-      "Transactional clients can use only Regions whose bounds are encoded keys. Name their keys",
-      "with --txn. --parts chooses encoded bounds wherever the range has enough of them.",
+      "Transactional clients can use only Regions whose bounds are encoded keys, so pass their"
+          + " keys with --txn. --parts chooses encoded bounds wherever the range has enough of"
+          + " them.",
       ""
     },
     footer = {
@@ -63,33 +64,39 @@ final class SplitCtl implements Callable<Integer> {
   @Parameters(
       arity = "0..*",
       paramLabel = "KEY",
-      description = "Where a Region shall begin. \\xHH stands for any byte.")
+      description = "Keys to split at. \\xHH stands for any byte.")
   private final List<String> keys = new ArrayList<>();
 
-  @Option(names = "--hex", description = "The keys are hexadecimal.")
+  @Option(names = "--hex", description = "Read keys as hexadecimal.")
   private boolean hex;
 
-  @Option(names = "--parts", paramLabel = "N", description = "How many parts a range gets.")
+  @Option(
+      names = "--parts",
+      paramLabel = "N",
+      description = "Split the range into this many parts.")
   private int parts;
 
-  @Option(names = "--from", paramLabel = "KEY", description = "Where that range begins.")
+  @Option(names = "--from", paramLabel = "KEY", description = "With --parts: start of the range.")
   private String from = "";
 
-  @Option(names = "--to", paramLabel = "KEY", description = "Where it ends, that key excluded.")
+  @Option(
+      names = "--to",
+      paramLabel = "KEY",
+      description = "With --parts: end of the range, exclusive.")
   private String to = "";
 
   @Option(
       names = "--keyspace",
       paramLabel = "ID",
       description = {
-        "For a cluster of API V2: the keys belong to this keyspace (raw keys, unless --txn is given).",
-        "Without it, they must be encoded as stores keep them."
+        "API V2 only: keyspace of the keys, which are raw keys unless --txn is given. Without"
+            + " this option, pass keys in their stored encoding."
       })
   private @Nullable Integer keyspace;
 
   @Option(
       names = "--scatter",
-      description = "Also spread the new Regions and their leaders over the stores.")
+      description = "Also scatter the new Regions and their leaders across the stores.")
   private boolean scatter;
 
   @Option(names = "--txn", description = "The keys, --from and --to are transactional keys.")
@@ -121,7 +128,7 @@ final class SplitCtl implements Callable<Integer> {
         long percent = PdClient.await(cluster.pd().splitRegions(some, RETRIES, scatter));
         if (percent < 100) {
           console.note(
-              "divided at %,d of %,d keys, then PD could do only %d %% of %d more: look at 'cairn ctl region --check', then give the same command again"
+              "split at %,d of %,d keys, then PD completed only %d %% of the next %d; run 'cairn ctl region --check', then repeat this command"
                   .formatted(done, wanted.size(), percent, some.size()));
           return Exit.FAILED;
         }
@@ -131,7 +138,7 @@ final class SplitCtl implements Callable<Integer> {
         }
       }
     }
-    console.say("Regions begin at %,d keys".formatted(done));
+    console.say("Regions are split at %,d keys".formatted(done));
     return Exit.OK;
   }
 
@@ -171,10 +178,10 @@ final class SplitCtl implements Callable<Integer> {
       return repairKeys();
     }
     if (keys.isEmpty() == (parts == 0)) {
-      throw new ParameterException(spec.commandLine(), "say either keys or --parts");
+      throw new ParameterException(spec.commandLine(), "specify either keys or --parts");
     }
     if (parts == 0 && !(from.isEmpty() && to.isEmpty())) {
-      throw new ParameterException(spec.commandLine(), "--from and --to go with --parts");
+      throw new ParameterException(spec.commandLine(), "--from and --to require --parts");
     }
     var text = new KeyText(hex);
     if (parts == 0) {
@@ -182,13 +189,13 @@ final class SplitCtl implements Callable<Integer> {
     }
     if (parts < 2 || parts > PARTS_MAX) {
       throw new ParameterException(
-          spec.commandLine(), "--parts is between 2 and %,d".formatted(PARTS_MAX));
+          spec.commandLine(), "--parts must be between 2 and %,d".formatted(PARTS_MAX));
     }
     var start = text.parse(from, "--from");
     var end = text.parse(to, "--to");
     var cuts = isEncoding() ? Cuts.of(start, end, parts) : Cuts.forRawKeys(start, end, parts);
     if (cuts.isEmpty()) {
-      throw new ParameterException(spec.commandLine(), "--from must lie before --to");
+      throw new ParameterException(spec.commandLine(), "--from must be less than --to");
     }
     return cuts.stream().map(this::asKept).toList();
   }
@@ -199,7 +206,7 @@ final class SplitCtl implements Callable<Integer> {
     }
     if (keyspace < 0 || keyspace > KEYSPACE_MAX) {
       throw new ParameterException(
-          spec.commandLine(), "--keyspace is between 0 and %,d".formatted(KEYSPACE_MAX));
+          spec.commandLine(), "--keyspace must be between 0 and %,d".formatted(KEYSPACE_MAX));
     }
     int mode = txn ? TXN_MODE : RAW_MODE;
     byte[] prefix = ByteBuffer.allocate(Integer.BYTES).putInt(mode << 24 | keyspace).array();

@@ -19,8 +19,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// What `cairn ctl store` changes. Each says what follows from it, or, with `--json`, how the store
-/// is now.
+/// The subcommands of `cairn ctl store` that change stores. Each prints the effect or, with
+/// `--json`, the store's new state.
 final class StoreChanges {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
@@ -32,14 +32,14 @@ final class StoreChanges {
 
     @Mixin private final CtlFlags flags = new CtlFlags();
 
-    @Parameters(index = "0", paramLabel = "ID", description = "The store.")
+    @Parameters(index = "0", paramLabel = "ID", description = "Store ID.")
     private long id;
 
     OneStore(Console console) {
       this.console = console;
     }
 
-    /// Does it; answers what to tell people.
+    /// Applies the change and returns the message to print.
     abstract String change(PdHttp pd, String store);
 
     @Override
@@ -61,11 +61,10 @@ final class StoreChanges {
       name = "delete",
       mixinStandardHelpOptions = true,
       description = {
-        "Has a store leave the cluster: PD moves everything off it, then it is a Tombstone.",
+        "Removes a store: PD moves all its replicas away, then marks it Tombstone.",
         "",
-        "The store goes on serving meanwhile; do not stop it before it is a Tombstone. Enough"
-            + " stores",
-        "must be left for all replicas. 'cairn ctl store cancel-delete ID' takes it back.",
+        "The store keeps serving meanwhile; do not stop it before it is Tombstone. Enough stores"
+            + " must remain for all replicas. Undo with 'cairn ctl store cancel-delete ID'.",
         ""
       },
       footer = {
@@ -78,8 +77,8 @@ final class StoreChanges {
     @Option(
         names = "--force",
         description = {
-          "The machine or its disk is lost: nothing is read from it, it can never come back,",
-          "and nobody asks whether enough stores are left."
+          "The machine or its disk is lost. Nothing is read from the store, it can never rejoin,"
+              + " and PD does not check that enough stores remain."
         })
     private boolean force;
 
@@ -92,13 +91,16 @@ final class StoreChanges {
       pd.send("DELETE", store + (force ? "?force" : ""), null);
       var regions = pd.get(store).path("status").path("region_count").asText("0");
       return force
-          ? name() + " is given up; " + regions + " Regions get a new replica elsewhere"
-          : name()
-              + " is being emptied, "
+          ? name()
+              + " is marked as destroyed; "
               + regions
-              + " Regions to go: stop it once 'cairn ctl "
+              + " Regions will get a new replica on another store"
+          : name()
+              + " is going offline with "
+              + regions
+              + " Regions left to move; stop it when 'cairn ctl "
               + name()
-              + "' shows a Tombstone";
+              + "' shows Tombstone";
     }
   }
 
@@ -107,7 +109,7 @@ final class StoreChanges {
       name = "cancel-delete",
       mixinStandardHelpOptions = true,
       description = {
-        "Lets a store stay that was to leave. Not after --force, and not once it is a Tombstone.",
+        "Cancels the removal of a store. Not possible after --force or once it is Tombstone.",
         ""
       })
   static final class CancelDelete extends OneStore {
@@ -118,7 +120,7 @@ final class StoreChanges {
     @Override
     String change(PdHttp pd, String store) {
       pd.send("POST", store + "/state?state=Up", null);
-      return name() + " stays";
+      return name() + " is no longer being removed";
     }
   }
 
@@ -127,8 +129,9 @@ final class StoreChanges {
       name = "remove-tombstone",
       mixinStandardHelpOptions = true,
       description = {
-        "Removes the records of all stores that have left. PD remembers their ids, so that nobody",
-        "waits for them; an id is never given out again.",
+        "Deletes the records of all Tombstone stores.",
+        "",
+        "PD keeps their IDs, so that nothing waits for these stores and no ID is reused.",
         ""
       })
   static final class RemoveTombstone extends PdChange {
@@ -147,9 +150,9 @@ final class StoreChanges {
       name = "label",
       mixinStandardHelpOptions = true,
       description = {
-        "Says where a store stands, so that PD can keep replicas apart.",
+        "Sets a store's labels, which PD uses to isolate replicas by location.",
         "",
-        "A store's own --labels win over these when it starts.",
+        "When the store restarts, its own --labels override these.",
         ""
       },
       footer = {
@@ -163,10 +166,13 @@ final class StoreChanges {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(index = "1..*", paramLabel = "KEY=VALUE", description = "What is to be said.")
+    @Parameters(
+        index = "1..*",
+        paramLabel = "KEY=VALUE",
+        description = "Labels to set on the store.")
     private final Map<String, String> labels = new LinkedHashMap<>();
 
-    @Option(names = "--replace", description = "Forget all other labels of the store.")
+    @Option(names = "--replace", description = "Remove all other labels of the store.")
     private boolean replace;
 
     @Option(
@@ -174,7 +180,7 @@ final class StoreChanges {
         paramLabel = "KEY[,...]",
         split = ",",
         hideParamSyntax = true,
-        description = "Labels to forget.")
+        description = "Labels to remove.")
     private List<String> removed = List.of();
 
     Label(Console console) {
@@ -184,7 +190,7 @@ final class StoreChanges {
     @Override
     String change(PdHttp pd, String store) {
       if (labels.isEmpty() && removed.isEmpty() && !replace) {
-        throw new ParameterException(spec.commandLine(), "say KEY=VALUE, or --remove KEY");
+        throw new ParameterException(spec.commandLine(), "specify KEY=VALUE or --remove KEY");
       }
       for (var key : removed) {
         pd.send("DELETE", store + "/label", NODES.textNode(key));
@@ -203,15 +209,19 @@ final class StoreChanges {
       name = "weight",
       mixinStandardHelpOptions = true,
       description = {
-        "How many leaders and how many replicas a store shall have, against others. Default: 1 1.",
+        "Sets a store's share of leaders and replicas relative to other stores. Default: 1 1.",
         ""
       },
-      footer = {"", "A machine twice as large as the others:", "  cairn ctl store weight 4 2 2"})
+      footer = {
+        "",
+        "For a machine twice as large as the others:",
+        "  cairn ctl store weight 4 2 2"
+      })
   static final class Weight extends OneStore {
-    @Parameters(index = "1", paramLabel = "LEADERS", description = "Its weight for leaders.")
+    @Parameters(index = "1", paramLabel = "LEADERS", description = "Leader weight.")
     private double leaders;
 
-    @Parameters(index = "2", paramLabel = "REGIONS", description = "Its weight for replicas.")
+    @Parameters(index = "2", paramLabel = "REGIONS", description = "Region (replica) weight.")
     private double regions;
 
     Weight(Console console) {
@@ -224,7 +234,7 @@ final class StoreChanges {
           "POST",
           store + "/weight",
           NODES.objectNode().put("leader", leaders).put("region", regions));
-      return name() + " counts " + leaders + " for leaders and " + regions + " for replicas";
+      return name() + " has leader weight " + leaders + " and Region weight " + regions;
     }
   }
 
@@ -233,10 +243,9 @@ final class StoreChanges {
       name = "limit",
       mixinStandardHelpOptions = true,
       description = {
-        "Shows or sets how many replicas may come to a store, and leave it, in a minute.",
+        "Shows or sets how many peers PD may add to or remove from a store per minute.",
         "",
-        "A higher limit spreads or empties stores faster and takes more of their disks and"
-            + " network.",
+        "A higher limit fills or drains stores faster, and uses more disk and network bandwidth.",
         ""
       },
       footer = {
@@ -261,23 +270,29 @@ final class StoreChanges {
         index = "0",
         arity = "0..1",
         paramLabel = "ID|all|KEY=VALUE",
-        description = "One store; all, those to come too; or those that have the label now.")
+        description =
+            "One store, all current and future stores, or the stores that have this label now.")
     private @Nullable String which;
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "RATE", description = "In a minute.")
+    @Parameters(
+        index = "1",
+        arity = "0..1",
+        paramLabel = "RATE",
+        description = "Maximum peer additions or removals per minute.")
     private @Nullable Double rate;
 
     @Parameters(
         index = "2",
         arity = "0..1",
         paramLabel = "add-peer|remove-peer",
-        description = "Only those that come, or leave. Default: both.")
+        description = "Limit only additions or only removals. Default: both.")
     private @Nullable String kind;
 
     @Option(
         names = "--for",
         paramLabel = "SECONDS",
-        description = "Only for so long; 0 ends what was set so. Not with KEY=VALUE.")
+        description =
+            "Apply the limit for this long only; 0 removes a temporary limit. Not with KEY=VALUE.")
     private @Nullable Long seconds;
 
     Limit(Console console) {
@@ -290,7 +305,7 @@ final class StoreChanges {
       if (which != null) {
         if (rate == null) {
           throw new ParameterException(
-              spec.commandLine(), "say how many replicas a minute: limit " + which + " RATE");
+              spec.commandLine(), "missing rate in peers per minute: limit " + which + " RATE");
         }
         set(pd, which, rate);
       }
@@ -309,7 +324,7 @@ final class StoreChanges {
       } else if (!store.equals("all") && !store.matches("\\d+")) {
         throw new ParameterException(
             spec.commandLine(),
-            "'" + store + "' is neither the id of a store, nor 'all', nor a label as disk=hdd");
+            "'" + store + "' is not a store ID, 'all', or a label such as disk=hdd");
       }
       var path = store.matches("\\d+") ? "/store/" + store + "/limit" : "/stores/limit";
       pd.send("POST", path + (seconds == null ? "" : "?ttlSecond=" + seconds), form);

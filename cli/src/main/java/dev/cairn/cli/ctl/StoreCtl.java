@@ -17,20 +17,24 @@ import picocli.CommandLine.Parameters;
     name = "store",
     mixinStandardHelpOptions = true,
     description = {
-      "Shows the stores, or one of them, or changes what PD does with one.",
+      "Lists stores, shows one, removes one, or changes how PD schedules it.",
       "",
-      "A store is Up, Disconnected (silent for 20 s), Down (silent for PD's max-store-down-time, 30",
-      "minutes by default: its replicas are replaced), Offline (it was deleted and is being emptied)",
-      "or a Tombstone (it is empty and has left: its process can be stopped).",
+      "States:",
+      "  Up            serving",
+      "  Disconnected  no heartbeat for 20 s",
+      "  Down          no heartbeat for max-store-down-time (default 30m); PD replaces its"
+          + " replicas",
+      "  Offline       deleted; PD is moving its replicas away",
+      "  Tombstone     empty and removed; its process can be stopped",
       "",
       "SLOW-SCORE rates its disks from 1 (healthy) to 100 (slow or hung).",
       ""
     },
     footer = {
       "",
-      "To replace a machine: start a store on the new one, then delete the old one:",
+      "To replace a machine, start a store on the new one, then delete the old store:",
       "  cairn ctl store delete 4",
-      "  cairn ctl store 4                 until it is a Tombstone; then stop it",
+      "  cairn ctl store 4                 repeat until it is Tombstone, then stop it",
       "  cairn ctl store remove-tombstone"
     },
     subcommands = {
@@ -46,7 +50,7 @@ final class StoreCtl implements Callable<Integer> {
 
   @Mixin private final CtlFlags flags = new CtlFlags();
 
-  @Parameters(arity = "0..1", paramLabel = "ID", description = "One store only.")
+  @Parameters(arity = "0..1", paramLabel = "ID", description = "Store ID. Default: all stores.")
   private @Nullable Long id;
 
   @Option(
@@ -54,7 +58,7 @@ final class StoreCtl implements Callable<Integer> {
       paramLabel = "STATE[,...]",
       split = ",",
       hideParamSyntax = true,
-      description = "Only stores in these states. Default: all but tombstones.")
+      description = "Only stores in these states. Default: all except Tombstone.")
   private List<String> states = List.of();
 
   StoreCtl(Console console) {

@@ -11,12 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A store's status port.
-///
-/// @param id the store
-/// @param address where PD says it is
+/// A client of one store's HTTP status port, at the address registered with PD.
 record StoreHttp(long id, HostPort address, JsonHttp http) {
-  /// All stores of a cluster that are there, or the one with that id.
+  /// The store with this ID, or all stores that PD lists if it is null.
   static List<StoreHttp> of(PdHttp pd, JsonHttp http, @Nullable Long id) {
     var found = new ArrayList<StoreHttp>();
     for (var one : pd.get("/stores").path("stores")) {
@@ -28,20 +25,20 @@ record StoreHttp(long id, HostPort address, JsonHttp http) {
     if (found.isEmpty()) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED,
-          id == null ? "the cluster has no store yet" : "the cluster has no store " + id);
+          id == null ? "the cluster has no stores yet" : "the cluster has no store " + id);
     }
     return found;
   }
 
-  /// A store that tells others no address of its own cannot be asked: something else may be there
-  /// on the machine that asks.
+  /// Rejects a remote store's loopback status address: on this machine it may belong to another
+  /// process.
   private static HostPort statusAddress(JsonNode store) {
     var status = HostPort.parse(store.path("status_address").asText(), "a status address");
     var clients = HostPort.parse(store.path("address").asText(), "a store's address");
     if (isLoopback(status) && !isLoopback(clients)) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED,
-          "store %s says that its status port is %s, where only its own machine can reach it; start it with --status-addr %s:%d"
+          "store %s advertises the status address %s, which only its own machine can reach; start it with --status-addr %s:%d"
               .formatted(store.path("id").asText(), status, clients.host(), status.port()));
     }
     return status;
@@ -53,12 +50,13 @@ record StoreHttp(long id, HostPort address, JsonHttp http) {
         || address.host().equals("::1");
   }
 
-  /// What the store answers. Throws [CairnException] if it refuses, or is not there.
+  /// Sends a GET and returns the body. Throws [CairnException] on an error status or connection
+  /// failure.
   String ask(String path) {
     return send("GET", path, null);
   }
 
-  /// The same for a change.
+  /// Like [#ask], for a POST.
   String change(String path, JsonNode form) {
     return send("POST", path, form.toString());
   }
@@ -70,11 +68,11 @@ record StoreHttp(long id, HostPort address, JsonHttp http) {
         return answer.body();
       }
       throw new CairnException(
-          ErrorCode.REQUEST_FAILED, "store " + id + " says: " + answer.body().strip());
+          ErrorCode.REQUEST_FAILED, "store " + id + " returned: " + answer.body().strip());
     } catch (IOException failed) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED,
-          "store %d does not answer on %s: %s".formatted(id, address, failed),
+          "store %d is unreachable at %s: %s".formatted(id, address, failed),
           failed);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();

@@ -21,10 +21,11 @@ import picocli.CommandLine.Option;
     name = "top",
     mixinStandardHelpOptions = true,
     description = {
-      "Shows what the stores are busy with, anew every few seconds.",
+      "Shows the load and latency of each store, refreshed every few seconds.",
       "",
-      "COMMIT is the time from a write's proposal to a quorum having it, fdatasync included; APPLY",
-      "what it takes to write it to the engine. Both are means, P50 and P99 upper bounds.",
+      "COMMIT is the mean time from proposing a write until a quorum has it, including"
+          + " fdatasync. APPLY is the mean time to write it to the engine. P50 and P99 are"
+          + " histogram bucket upper bounds.",
       ""
     },
     footer = {"", "Examples:", "  cairn ctl top", "  cairn ctl top --interval 10 --rounds 1"})
@@ -40,13 +41,13 @@ final class TopCtl implements Callable<Integer> {
   @Option(
       names = "--interval",
       paramLabel = "SECONDS",
-      description = "Between two looks. Default: 2.")
+      description = "Refresh interval. Default: 2.")
   private int interval = 2;
 
   @Option(
       names = "--rounds",
       paramLabel = "N",
-      description = "End after so many. Default: go on until Ctrl-C.")
+      description = "Exit after this many refreshes. Default: run until Ctrl-C.")
   private int rounds = Integer.MAX_VALUE;
 
   TopCtl(Console console) {
@@ -88,7 +89,7 @@ final class TopCtl implements Callable<Integer> {
     }
   }
 
-  /// By store; null for one that does not answer.
+  /// Metrics by store ID; null for an unreachable store.
   private Map<Long, @Nullable Scrape> scrapes() {
     var found = new TreeMap<Long, @Nullable Scrape>();
     for (var store : flags.stores(null)) {

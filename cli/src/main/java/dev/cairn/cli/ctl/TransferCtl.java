@@ -18,11 +18,10 @@ import picocli.CommandLine.ParentCommand;
     name = "transfer-region-leader",
     mixinStandardHelpOptions = true,
     description = {
-      "Lets another store lead a Region.",
+      "Transfers a Region's leader to another store.",
       "",
-      "PD sees to it, so --pd must be right. With --host before the command it happens only if"
-          + " that",
-      "store leads the Region now.",
+      "The transfer goes through PD, so --pd must be set correctly. With --host before the"
+          + " command name, it happens only if that store is the current leader.",
       ""
     },
     footer = {"", "Example:", "  cairn ctl --host 10.0.1.11:20160 transfer-region-leader 4 2"})
@@ -35,10 +34,10 @@ final class TransferCtl implements Callable<Integer> {
 
   @Mixin private final CtlFlags flags = new CtlFlags();
 
-  @Parameters(index = "0", paramLabel = "REGION", description = "The Region's id.")
+  @Parameters(index = "0", paramLabel = "REGION", description = "Region ID.")
   private long region;
 
-  @Parameters(index = "1", paramLabel = "TARGET", description = "The id of the store to lead it.")
+  @Parameters(index = "1", paramLabel = "TARGET", description = "Store ID of the new leader.")
   private long target;
 
   TransferCtl(Console console) {
@@ -60,13 +59,13 @@ final class TransferCtl implements Callable<Integer> {
   private void mustLead(PdHttp http) {
     var leader = http.get("/region/id/" + region).path("leader").path("store_id").asLong();
     if (leader == 0) {
-      throw refused("PD knows no leader of Region " + region);
+      throw refused("PD has no known leader for Region " + region);
     }
     JsonNode store = http.get("/store/" + leader).path("store");
     var address = store.path("address").asText();
     if (!address.equals(ctl.host())) {
       throw refused(
-          "Region %d is led by store %d at %s, not by the one at %s"
+          "the leader of Region %d is store %d at %s, not the store at %s"
               .formatted(region, leader, address, ctl.host()));
     }
   }

@@ -16,10 +16,9 @@ import picocli.CommandLine.Parameters;
     name = "tso",
     mixinStandardHelpOptions = true,
     description = {
-      "Takes a new timestamp from PD, or says what a given one means.",
+      "Gets a new timestamp from PD, or decodes a given one.",
       "",
-      "A timestamp is a time in ms and, in its last 18 bits, a number that tells those of the same",
-      "millisecond apart.",
+      "A timestamp is a physical time in milliseconds, followed by an 18-bit logical counter.",
       ""
     },
     footer = {"", "Examples:", "  cairn ctl tso", "  cairn ctl tso 395181938313123110"})
@@ -30,7 +29,10 @@ final class TsoCtl implements Callable<Integer> {
 
   @Mixin private final CtlFlags flags = new CtlFlags();
 
-  @Parameters(arity = "0..1", paramLabel = "TIMESTAMP", description = "One that is known.")
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "TIMESTAMP",
+      description = "Timestamp to decode. Default: a new one.")
   private @Nullable Long given;
 
   TsoCtl(Console console) {

@@ -29,17 +29,16 @@ import picocli.CommandLine.Spec;
     name = "unsafe-recovery",
     mixinStandardHelpOptions = true,
     description = {
-      "Brings back Regions most of whose replicas are lost for good. Data may be lost.",
+      "Recovers Regions that have permanently lost their quorum. Committed writes may be lost.",
       "",
-      "First see whether the stores can be brought back: then nothing is lost, and nothing has to"
-          + " be",
-      "done. If they cannot, name all stores that are lost. PD asks the others what they have and",
-      "shows what it would do: a Region goes on with the longest log that is left, one of which",
-      "nothing is left begins without data. Only once you have confirmed that, the lost stores"
-          + " become",
-      "Tombstones and it is done. They must never be started again. Regions that still have a"
-          + " quorum",
-      "are left as they are. It can be interrupted: PD goes on, and 'show' tells how far it is.",
+      "First try to bring the failed stores back: that loses nothing and needs no recovery."
+          + " Otherwise list all failed stores. PD collects reports from the surviving stores"
+          + " and shows its plan: each affected Region continues from the longest surviving"
+          + " log, and a range with no surviving replica becomes an empty Region. Regions that"
+          + " still have a quorum are not changed.",
+      "",
+      "After you confirm, the failed stores become Tombstone and must never be started again."
+          + " If you interrupt this command, PD continues; 'show' reports its progress.",
       ""
     },
     footer = {
@@ -67,22 +66,22 @@ class UnsafeRecoveryCtl implements Callable<Integer> {
       split = ",",
       hideParamSyntax = true,
       arity = "1..*",
-      description = "The ids of all stores that are lost for good; or 'show'.")
+      description = "IDs of all permanently failed stores, or 'show'.")
   private List<String> stores = List.of();
 
-  @Option(names = "--yes", description = "Do it without asking.")
+  @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean yes;
 
   UnsafeRecoveryCtl(Console console) {
     this.console = console;
   }
 
-  /// `cairn ctl unsafe`, as upstream's tool has it.
+  /// `cairn ctl unsafe`, the spelling of `pd-ctl`.
   @Command(
       name = "unsafe",
       mixinStandardHelpOptions = true,
       subcommands = RemoveFailedStores.class,
-      description = "Another name for unsafe-recovery: unsafe remove-failed-stores STORE[,...]")
+      description = "Alias of unsafe-recovery: unsafe remove-failed-stores STORE[,...]")
   static final class Unsafe implements Runnable {
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
     @Spec
@@ -92,7 +91,7 @@ class UnsafeRecoveryCtl implements Callable<Integer> {
 
     @Override
     public void run() {
-      throw new ParameterException(spec.commandLine(), "say what to do: remove-failed-stores");
+      throw new ParameterException(spec.commandLine(), "missing subcommand: remove-failed-stores");
     }
   }
 
@@ -112,30 +111,30 @@ class UnsafeRecoveryCtl implements Callable<Integer> {
     }
     for (var store : stores) {
       if (!store.matches("[0-9]{1,18}")) {
-        throw new ParameterException(spec.commandLine(), "'" + store + "' is no id of a store");
+        throw new ParameterException(spec.commandLine(), "'" + store + "' is not a store ID");
       }
     }
     if (pd.get(UNSAFE + "/plan").path("state").asText().equals("running")) {
       if (!yes) {
         throw new CairnException(
             ErrorCode.REQUEST_FAILED,
-            "PD is at it already: see 'cairn ctl unsafe-recovery show'; to give up more stores"
-                + " meanwhile, add --yes, for there is no new plan");
+            "unsafe recovery is already running; see 'cairn ctl unsafe-recovery show'. To add more"
+                + " failed stores, pass --yes; no new plan is shown");
       }
       return giveUp(pd);
     }
     var plan = plan(pd);
     int regions = plan.path("regions").size() + plan.path("empty").size();
     if (regions == 0) {
-      console.say("Without these stores, every Region still has its quorum: nothing was done.");
+      console.say("Every Region still has a quorum without these stores; nothing was changed.");
       stores.forEach(store ->
           console.say(
-              "To have its replicas replaced: cairn ctl store delete " + store + " --force"));
+              "To replace the store's replicas: cairn ctl store delete " + store + " --force"));
       return Exit.OK;
     }
     show(plan);
     if (!yes && !confirmed(regions)) {
-      console.say("Nothing was done.");
+      console.say("Cancelled; nothing was changed.");
       return Exit.FAILED;
     }
     return giveUp(pd);
@@ -149,7 +148,7 @@ class UnsafeRecoveryCtl implements Callable<Integer> {
     return report(finished(pd));
   }
 
-  /// What PD would do, once all living stores have told what they have.
+  /// Waits until all surviving stores have reported, and returns PD's plan.
   private JsonNode plan(PdHttp pd) {
     var said = "";
     for (int i = 0; i < PLAN_PAUSES_MAX; i++) {
@@ -162,7 +161,7 @@ class UnsafeRecoveryCtl implements Callable<Integer> {
     }
     throw new CairnException(
         ErrorCode.REQUEST_FAILED,
-        "not all other stores tell what they have; start them, or name them too if they are lost. "
+        "some surviving stores have not reported; start them, or list them too if they are lost. "
             + said);
   }
 
@@ -170,11 +169,11 @@ class UnsafeRecoveryCtl implements Callable<Integer> {
     var names = new ArrayList<String>();
     answer.path("awaited").forEach(store -> names.add("store " + store.asText()));
     return names.isEmpty()
-        ? "All stores have told what they have"
-        : "Waiting to hear what is left on " + String.join(", ", names);
+        ? "All surviving stores have reported"
+        : "Waiting for reports from " + String.join(", ", names);
   }
 
-  /// Says it, unless it was said last.
+  /// Prints a status unless it equals the previous one.
   private String tell(String before, String now) {
     if (!now.equals(before)) {
       console.note(now);
@@ -183,24 +182,24 @@ class UnsafeRecoveryCtl implements Callable<Integer> {
   }
 
   private void show(JsonNode plan) {
-    console.note("Without stores " + String.join(", ", stores) + ", as things stand:");
+    console.note("Current recovery plan without stores " + String.join(", ", stores) + ":");
     plan.path("regions").forEach(region -> console.note("  " + region.path("what").asText()));
     for (var range : plan.path("empty")) {
       console.note(
-          "  Nothing is left of the keys [%s, %s) (hexadecimal): a Region begins there without data"
+          "  Keys [%s, %s) (hexadecimal) have no surviving replica: an empty Region will be created"
               .formatted(range.path("start_key").asText(), range.path("end_key").asText()));
     }
   }
 
   private boolean confirmed(int regions) {
     console.note(
-        "What is lost cannot be brought back afterwards, and these stores must never start again.");
-    console.note("Type the number of Regions concerned (%d) to do it:".formatted(regions));
+        "Lost data cannot be restored afterwards, and these stores must never be started again.");
+    console.note("To confirm, type the number of affected Regions (%d):".formatted(regions));
     try {
       var typed = new BufferedReader(new InputStreamReader(System.in, UTF_8)).readLine();
       return typed != null && typed.strip().equals(String.valueOf(regions));
     } catch (IOException e) {
-      throw new UncheckedIOException("nothing can be typed", e);
+      throw new UncheckedIOException("cannot read the confirmation from standard input", e);
     }
   }
 
@@ -219,8 +218,8 @@ class UnsafeRecoveryCtl implements Callable<Integer> {
   private static String left(JsonNode answer) {
     int regions = answer.path("regions").size() + answer.path("empty").size();
     return regions == 0
-        ? "No Region is left; making sure"
-        : regions + (regions == 1 ? " Region" : " Regions") + " to go";
+        ? "All Regions recovered; verifying"
+        : regions + (regions == 1 ? " Region" : " Regions") + " left to recover";
   }
 
   private int report(JsonNode answer) {
@@ -231,10 +230,12 @@ class UnsafeRecoveryCtl implements Callable<Integer> {
     answer.path("done").forEach(line -> console.say(line.asText()));
     console.say(
         switch (answer.path("state").asText()) {
-          case "finished" -> "Done: every Region has a quorum. PD now makes new replicas.";
+          case "finished" ->
+              "Unsafe recovery finished: every Region has a quorum. PD now adds the missing replicas.";
           case "running" ->
-              "PD is at it. " + (answer.has("regions") ? left(answer) : awaited(answer));
-          default -> "No stores were given up.";
+              "Unsafe recovery is running. "
+                  + (answer.has("regions") ? left(answer) : awaited(answer));
+          default -> "No unsafe recovery has been started.";
         });
     return Exit.OK;
   }
@@ -244,7 +245,10 @@ class UnsafeRecoveryCtl implements Callable<Integer> {
       Thread.sleep(PAUSE_MILLIS);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw new CairnException(ErrorCode.REQUEST_FAILED, "interrupted; PD goes on", interrupted);
+      throw new CairnException(
+          ErrorCode.REQUEST_FAILED,
+          "interrupted; a recovery that has started continues in PD",
+          interrupted);
     }
   }
 }

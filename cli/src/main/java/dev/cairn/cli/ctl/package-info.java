@@ -1,4 +1,4 @@
-/// What PD knows of its cluster, as tables or JSON.
+/// The `cairn ctl` commands, which inspect and administer a cluster and print tables or JSON.
 @NullMarked
 package dev.cairn.cli.ctl;
 

@@ -61,7 +61,7 @@ final class DiskDrillOptions {
     var _ = syncDelay();
     var library = preload;
     if (library != null && !Files.isRegularFile(library)) {
-      throw new IllegalArgumentException("--preload: there is no file " + library);
+      throw new IllegalArgumentException("--preload: no such file: " + library);
     }
     var chart = chartFile(kind).toAbsolutePath();
     var directory = chart.getParent();

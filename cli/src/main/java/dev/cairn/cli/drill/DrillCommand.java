@@ -34,32 +34,32 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Lets something fail on purpose while users are at work, and tells what they noticed.",
+      "Injects a fault under load and reports what clients observed.",
       "",
-      "  region-down      a Region's leader is taken from its store, by PD's order",
-      "  store-down       the store that leads most Regions is killed (SIGKILL)",
-      "  pd-down          the PD that leads is killed (SIGKILL)",
-      "  pd-pause         the PD that leads stands still (SIGSTOP), and goes on later",
-      "  pd-disk-hang     the disk of the PD that leads does not answer for a while",
-      "  partition        the store that leads most Regions is cut off from PD and the other"
+      "  region-down      PD moves a Region's leader off its store",
+      "  store-down       the store with the most leaders is killed (SIGKILL)",
+      "  pd-down          the PD leader is killed (SIGKILL)",
+      "  pd-pause         the PD leader is paused (SIGSTOP) and later resumed",
+      "  pd-disk-hang     the disk of the PD leader hangs for a while",
+      "  partition        the store with the most leaders is cut off from PD and the other"
           + " stores,",
-      "                   while users still reach it",
-      "  rolling-restart  all stores and PDs are restarted, one after another",
-      "  io-hang          the disk of the store that leads most Regions hangs",
+      "                   but not from clients",
+      "  rolling-restart  all stores and PD members are restarted one by one",
+      "  io-hang          the disk of the store with the most leaders hangs",
       "  slow-disk        every sync of that disk is delayed",
       "",
-      "Without --pd it happens to a cluster of its own: a process for each server, on free ports"
-          + " of",
-      "this machine, gone at the end. On a cluster of yours only region-down is possible: the"
-          + " drill",
-      "can ask PD, but does not touch processes and networks that it did not start.",
+      "Without --pd, the drill starts its own cluster, with one process per server on free"
+          + " local ports, and removes it at the end. With --pd, only region-down is available,"
+          + " because the drill never touches processes or networks that it did not start.",
       "",
-      "The users write and read keys that begin with 'cairn-drill/', which are removed at the end.",
-      "They repeat a call for up to 20 s, as the official clients do; what fails then is an error.",
-      "Every acknowledged write must be there, and timestamps must rise.",
+      "Clients read and write keys that start with 'cairn-drill/', which are deleted at the"
+          + " end. Like the official clients, they retry a request for up to 20 s before it"
+          + " counts as an error. Every acknowledged write must survive, and timestamps must"
+          + " increase.",
       "",
-      "Exit code 0 only if nothing was lost, no user saw an error, and all went on in time.",
-      "io-hang and slow-disk chart the throughput; in time means that 80 percent of it is back.",
+      "Exits with 0 only if no data was lost, no client saw an error, and service resumed"
+          + " within the limit. io-hang and slow-disk chart the throughput; for them, service"
+          + " has resumed when 80 percent of the throughput is back.",
       ""
     },
     footer = {
@@ -79,7 +79,7 @@ public final class DrillCommand implements Callable<Integer> {
   private CommandSpec spec = CommandSpec.create();
 
   @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-  @Parameters(paramLabel = "DRILL", description = "What fails, see above.")
+  @Parameters(paramLabel = "DRILL", description = "The drill to run, from the list above.")
   private String what = "";
 
   @Option(
@@ -87,38 +87,38 @@ public final class DrillCommand implements Callable<Integer> {
       paramLabel = "HOST:PORT[,...]",
       split = ",",
       hideParamSyntax = true,
-      description = "Where the PD of your cluster is. Default: a cluster of its own.")
+      description = "PD addresses of an existing cluster. Default: start a new cluster.")
   private List<String> pd = List.of();
 
   @Option(
       names = "--stores",
       paramLabel = "N",
-      description = "How many stores its own cluster has. Default: 3.")
+      description = "Number of stores in the drill's cluster. Default: 3.")
   private int stores = DrillRunner.REPLICAS;
 
   @Option(
       names = "--regions",
       paramLabel = "N",
       description =
-          "How many Regions its own cluster has; users write to every second. Default: 16.")
+          "Number of Regions in the drill's cluster; clients write to half of them. Default: 16.")
   private int regions = 16;
 
-  @Option(names = "--repeat", paramLabel = "N", description = "How many times. Default: once.")
+  @Option(names = "--repeat", paramLabel = "N", description = "Number of rounds. Default: 1.")
   private int repeat = 1;
 
   @Option(
       names = "--within",
       paramLabel = "SECONDS",
-      description = "How long anything may stand still for a good verdict. Default: 30.")
+      description = "Longest outage with which the drill passes. Default: 30.")
   private int withinSeconds = 30;
 
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
-      description = "Keep data and logs of its own cluster there. Default: removed at the end.")
+      description = "Keep the cluster's data and logs here. Default: a temporary directory.")
   private @Nullable Path dataDir;
 
-  @Option(names = "--json", description = "Only the verdict and the figures, as JSON.")
+  @Option(names = "--json", description = "Print only the result, as JSON.")
   private boolean json;
 
   @ArgGroup(exclusive = false, heading = "%nOptions of io-hang and slow-disk:%n")
@@ -155,13 +155,13 @@ public final class DrillCommand implements Callable<Integer> {
         || withinSeconds < 1) {
       throw new ParameterException(
           spec.commandLine(),
-          "--stores is at least 3, --regions 1 to 999, --repeat and --within at least 1");
+          "--stores must be at least 3, --regions 1 to 999, and --repeat and --within at least 1");
     }
     return Kind.of(what)
         .orElseThrow(() ->
             new ParameterException(
                 spec.commandLine(),
-                "no drill '%s'; there are: %s"
+                "unknown drill '%s'; expected one of: %s"
                     .formatted(
                         what,
                         Arrays.stream(Kind.values())
@@ -180,8 +180,8 @@ public final class DrillCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(),
           kind.label()
-              + " would have to touch processes or networks that the drill did not start: leave out"
-              + " --pd, and it happens to a cluster of the drill's own");
+              + " needs control over the cluster's processes or network; omit --pd to run it on a cluster"
+              + " that the drill starts");
     }
     return runner().runOnExistingCluster(pd, repeat);
   }

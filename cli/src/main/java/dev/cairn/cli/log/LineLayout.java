@@ -12,11 +12,11 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// One event, one line: `[time] [LEVEL] [thread] message key=value …`, and a stack trace below it
-/// if there is one. A value with blanks, quotes or equals signs is quoted.
+/// Formats an event as one line, `[time] [LEVEL] [thread] message key=value …`, followed by its
+/// stack trace if it has one. A value with spaces, quotes or equals signs is quoted.
 ///
-/// If the logger context's property [#REDACTS] is true, users' keys are left out: values that are
-/// keys or ranges, and whatever stands in marks, see [dev.cairn.base.bytes.Printable#marked].
+/// If the logger context's property [#REDACTS] is true, user keys are redacted: values that are
+/// keys or ranges, and text marked by [dev.cairn.base.bytes.Printable#marked].
 final class LineLayout extends LayoutBase<ILoggingEvent> {
   static final String REDACTS = "redacts";
 

@@ -5,16 +5,16 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.net.status.StatusReply;
 import dev.cairn.net.status.StatusRoute;
 
-/// How much a PD logs: told and changed while it runs, where `pd-ctl log` looks for it. Texts are
-/// in quotes, as JSON has them.
+/// The HTTP route that reads and sets PD's log level, at the path that `pd-ctl log` uses. Bodies
+/// are JSON strings.
 public final class LogPage {
   private static final String PATH = "/pd/api/v1/admin/log";
 
   private LogPage() {}
 
-  /// What is changed holds until the PD ends.
+  /// Creates the route. A change lasts until the process exits.
   ///
-  /// @param redacts whether users' keys are kept out of the log
+  /// @param redacts whether user keys are redacted from the log
   public static StatusRoute of(boolean redacts) {
     return new StatusRoute(PATH, _ -> json(200, Logs.level()))
         .with(asked -> change(asked.strip().replace("\"", ""), redacts));

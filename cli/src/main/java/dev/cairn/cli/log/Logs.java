@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sets up logging for the process. Until one of these is called, errors alone go to standard
-/// error: what a tool wants.
+/// Configures logging for the process. By default only errors are logged, to standard error, which
+/// suits the client commands.
 public final class Logs {
   private static final String FILE_SIZE_MAX = "128MB";
   private static final int FILES_KEPT = 5;
@@ -36,7 +36,7 @@ public final class Logs {
 
   private Logs() {}
 
-  /// A server's log on standard error. `level` is debug, info, warn or error.
+  /// Sends a server's log to standard error. `level` is debug, info, warn or error.
   public static void toStandardError(String level) {
     var context = context();
     var appender = new ConsoleAppender<ILoggingEvent>();
@@ -44,7 +44,7 @@ public final class Logs {
     useNonBlocking(context, appender, level(level));
   }
 
-  /// A server's log in `file`, which is renamed and begun anew at 128 MB; five old ones are kept.
+  /// Sends a server's log to `file`, rotating at 128 MB and keeping five old files.
   public static void toFile(Path file, String level) {
     var parsed = level(level);
     var context = context();
@@ -55,7 +55,7 @@ public final class Logs {
       }
     } catch (IOException failed) {
       throw new CairnException(
-          ErrorCode.CONFIG_INVALID, "--log-file " + file + " cannot be made: " + failed, failed);
+          ErrorCode.CONFIG_INVALID, "--log-file " + file + " cannot be created: " + failed, failed);
     }
     var appender = new RollingFileAppender<ILoggingEvent>();
     appender.setContext(context);
@@ -77,8 +77,7 @@ public final class Logs {
     useNonBlocking(context, appender, parsed);
   }
 
-  /// From now on what is at least as important as `level` is logged, without users' keys if
-  /// `redacts`.
+  /// Sets the log level and whether user keys are redacted.
   public static void adjust(String level, boolean redacts) {
     var parsed = level(level);
     var context = context();
@@ -87,7 +86,7 @@ public final class Logs {
     quieten(context, parsed);
   }
 
-  /// How important a line must be, in small letters.
+  /// The current log level, in lower case.
   static String level() {
     return context()
         .getLogger(Logger.ROOT_LOGGER_NAME)
@@ -96,12 +95,12 @@ public final class Logs {
         .toLowerCase(Locale.ROOT);
   }
 
-  /// Nothing at all is logged: for the simulator, whose stores fail a thousand times a second.
+  /// Disables logging, for the simulator, whose stores fail a thousand times a second.
   public static void silence() {
     context().getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.OFF);
   }
 
-  /// Writes out what a server has logged, waiting a few seconds at most. Call it before exiting.
+  /// Flushes a server's log, waiting a few seconds at most. Call it before exiting.
   public static void flush() {
     var appender = serverLog;
     if (appender != null) {
@@ -163,7 +162,7 @@ public final class Logs {
     quieten(context, level);
   }
 
-  /// Libraries speak only when something is wrong.
+  /// Limits libraries to warnings and errors.
   private static void quieten(LoggerContext context, Level level) {
     var library = level.isGreaterOrEqual(Level.WARN) ? level : Level.WARN;
     for (var name : new String[] {"io.grpc", "io.netty", "com.linecorp.armeria"}) {
@@ -180,7 +179,7 @@ public final class Logs {
       default ->
           throw new CairnException(
               ErrorCode.CONFIG_INVALID,
-              "log level \"" + name + "\" is none of debug, info, warn, error");
+              "log level \"" + name + "\" is not one of debug, info, warn, error");
     };
   }
 

@@ -15,8 +15,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Formats events on the caller's thread and writes them on its own, so that nobody waits for the
-/// disk under the log. Lines that do not fit its queue are dropped and counted in the log.
+/// Formats events on the caller's thread and writes them on its own, so that no caller waits for
+/// the log's disk. Lines that do not fit its queue are dropped and counted in the log.
 ///
 /// Logback's AsyncAppender formats late, when key-values may have changed, and cannot be flushed.
 final class NonBlockingAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {

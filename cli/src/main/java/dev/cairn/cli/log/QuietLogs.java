@@ -8,8 +8,8 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.joran.spi.ConsoleTarget;
 import ch.qos.logback.core.spi.ContextAwareBase;
 
-/// How logging begins, found by Logback through `META-INF/services`: errors alone, on standard
-/// error. In code and not in XML, because reading XML costs a tool a third of its start.
+/// The initial Logback configuration, found through `META-INF/services`: only errors, to standard
+/// error. It is code because parsing XML takes a third of a client command's startup time.
 public final class QuietLogs extends ContextAwareBase implements Configurator {
   /// For Logback.
   public QuietLogs() {}

@@ -1,5 +1,4 @@
-/// How log lines look and where they go: quiet for tools, one short line for each event of a
-/// server.
+/// Log format and destinations: only errors for client commands, one line per event for servers.
 @NullMarked
 package dev.cairn.cli.log;
 

@@ -13,7 +13,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// All parts in this process, on shared event loops.
+/// Runs all playground servers in this process, on shared event loops.
 final class InsideParts implements Parts {
   private final Plan plan;
   private final Env env = SystemEnv.create();

@@ -2,21 +2,21 @@ package dev.cairn.cli.playground;
 
 import java.util.concurrent.CompletableFuture;
 
-/// The running parts of a playground: PD and the stores.
+/// The running servers of a playground: PD and the stores.
 interface Parts {
-  /// Starts PD; returns when it serves or has been started as a process.
+  /// Starts PD; returns when it is serving or its process has started.
   void startPd();
 
-  /// Starts store `index` (from 0); returns when it serves or has been started as a process.
+  /// Starts store `index` (from 0); returns when it is serving or its process has started.
   void startStore(int index);
 
-  /// Completes, never exceptionally, with the reason when a part has died by itself.
+  /// Completes, never exceptionally, with the cause when a server fails.
   CompletableFuture<Throwable> broken();
 
-  /// Whether the playground ends when a part dies. Parts in one process do not outlive each other;
-  /// of processes the rest goes on, which is what they are for.
+  /// Whether the playground exits when a server fails. Servers in one process stop together;
+  /// separate processes keep running, so that users can test failures.
   boolean endsWhenBroken();
 
-  /// Stops all, stores first.
+  /// Stops all servers, stores first.
   void stop();
 }

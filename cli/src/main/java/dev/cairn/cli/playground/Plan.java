@@ -11,22 +11,19 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a playground consists of.
+/// The configuration of a playground's servers.
 ///
-/// @param dir where all data is
-/// @param pdAddress where clients reach PD
-/// @param pd PD's settings
-/// @param stores the stores' settings, store n at index n - 1
+/// @param stores store n is at index n - 1
 record Plan(Path dir, String pdAddress, PdSettings pd, List<StoreServerConfig> stores) {
   private static final String HOST = "127.0.0.1:";
 
-  /// Of the machine's memory, for what all stores together keep of their files.
+  /// The block caches of all stores together get one part in this many of the machine's memory.
   private static final int CACHE_SHARE = 4;
 
-  /// Where everything listens: store n takes port + n.
+  /// The listen ports; each further store takes the next port.
   record Ports(int pd, int store, int status) {}
 
-  /// Files whose settings hold for PD and for every store.
+  /// The configuration files for every store and for PD.
   record Files(@Nullable Path kv, @Nullable Path pd) {}
 
   static Plan of(Path dir, int stores, Ports ports, Files files) {
@@ -52,7 +49,7 @@ record Plan(Path dir, String pdAddress, PdSettings pd, List<StoreServerConfig> s
     return new Plan(dir, pdAddress, pd, List.copyOf(configs));
   }
 
-  /// All stores share one machine, and all stop together: nobody is there to take leaderships over.
+  /// The stores share one machine and stop together, so none waits to transfer its leaders.
   private static ConfigSource[] defaults(int stores) {
     long cacheMebibytes = (SystemMemory.read().totalBytes() >> 20) / CACHE_SHARE / stores;
     return new SettingsFile()
@@ -68,7 +65,7 @@ record Plan(Path dir, String pdAddress, PdSettings pd, List<StoreServerConfig> s
     return sources.toArray(ConfigSource[]::new);
   }
 
-  /// How many replicas the first Region will have.
+  /// The number of replicas that the first Region will have.
   int replicas() {
     return Math.min(stores.size(), pd.replication().maxReplicas());
   }

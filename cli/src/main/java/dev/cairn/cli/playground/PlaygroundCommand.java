@@ -22,68 +22,69 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Runs a whole cluster on this machine: PD and stores that replicate everything. Ctrl-C ends"
-          + " it.",
+      "Runs a complete cluster, PD and replicated stores, on this machine until Ctrl-C.",
       ""
     },
     footer = {
       "",
       "Examples:",
-      "  cairn playground                                three stores, gone when it ends",
-      "  cairn playground --data-dir here                the same data next time",
-      "  cairn playground --separate-processes           processes to kill",
+      "  cairn playground                                three stores, temporary data",
+      "  cairn playground --data-dir here                keep the data between runs",
+      "  cairn playground --separate-processes           one process per server, to test failures",
       "  cairn playground --pd-port 12379 --store-port 30160 --status-port 30180"
     })
 public final class PlaygroundCommand implements Callable<Integer> {
   private final Console console;
   private final long started = System.nanoTime();
 
-  @Option(names = "--stores", paramLabel = "N", description = "How many stores. Default: 3.")
+  @Option(names = "--stores", paramLabel = "N", description = "Number of stores. Default: 3.")
   private int stores = 3;
 
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
-      description = "Keep the data there. Default: a temporary directory, removed at the end.")
+      description = "Data directory. Default: a temporary directory, removed on exit.")
   private @Nullable Path dataDir;
 
   @Option(
       names = "--pd-port",
       paramLabel = "PORT",
-      description = "Where clients reach PD. Default: 2379.")
+      description = "PD's client port. Default: 2379.")
   private int pdPort = 2379;
 
   @Option(
       names = "--store-port",
       paramLabel = "PORT",
-      description = "The first store's port, the next take the next. Default: 20160.")
+      description = "Port of the first store; further stores take the next ports. Default: 20160.")
   private int storePort = 20_160;
 
   @Option(
       names = "--status-port",
       paramLabel = "PORT",
-      description = "The first store's status port. Default: 20180.")
+      description = "Status port of the first store. Default: 20180.")
   private int statusPort = 20_180;
 
   @Option(
       names = "--kv.config",
       paramLabel = "FILE",
-      description = "TOML settings for every store.")
+      description = "TOML configuration file for every store.")
   private @Nullable Path kvConfig;
 
-  @Option(names = "--pd.config", paramLabel = "FILE", description = "TOML settings for PD.")
+  @Option(
+      names = "--pd.config",
+      paramLabel = "FILE",
+      description = "TOML configuration file for PD.")
   private @Nullable Path pdConfig;
 
-  @Option(
-      names = "--separate-processes",
-      description = "PD and each store as a process of its own.")
+  @Option(names = "--separate-processes", description = "Run PD and each store in its own process.")
   private boolean separateProcesses;
 
   @Option(
       names = "--rehearse",
       paramLabel = "DIR",
       hidden = true,
-      description = "End after a little work, and leave native libraries there; see Rehearsal.")
+      description =
+          "Run a short AOT training workload, unpack native libraries into DIR, and exit.")
   private @Nullable Path rehearse;
 
   PlaygroundCommand(Console console) {
@@ -125,11 +126,11 @@ public final class PlaygroundCommand implements Callable<Integer> {
   }
 
   private int run(Plan plan, Parts parts) {
-    console.note("PD starts on " + plan.pdAddress());
+    console.note("starting PD on " + plan.pdAddress());
     parts.startPd();
     for (int n = 0; n < stores; n++) {
       var server = plan.stores().get(n).server();
-      console.note("store " + (n + 1) + " starts on " + server.addr());
+      console.note("starting store " + (n + 1) + " on " + server.addr());
       parts.startStore(n);
     }
     new Progress(plan, console, parts.broken()).await();
@@ -141,14 +142,14 @@ public final class PlaygroundCommand implements Callable<Integer> {
     var cause =
         (parts.endsWhenBroken() ? parts.broken() : new CompletableFuture<Throwable>()).join();
     throw new CairnException(
-        ErrorCode.REQUEST_FAILED, "the playground ends: " + ErrorLine.of(cause), cause);
+        ErrorCode.REQUEST_FAILED, "the playground stopped: " + ErrorLine.of(cause), cause);
   }
 
   private void sayReady(Plan plan) {
     var took = Duration.ofNanos(System.nanoTime() - started);
     console.say("");
     console.say(
-        "Cairn is ready after %d.%d s: %d stores, %d replicas of everything."
+        "Cairn is ready after %d.%d s: %d stores, %d replicas per Region."
             .formatted(took.toSeconds(), took.toMillisPart() / 100, stores, plan.replicas()));
     console.say("");
     console.say("  PD      " + plan.pdAddress() + "   (give this address to clients)");
@@ -159,13 +160,13 @@ public final class PlaygroundCommand implements Callable<Integer> {
               .formatted(n + 1, server.addr(), server.statusAddr()));
     }
     console.say(
-        "  data    " + plan.dir() + (dataDir == null ? "   (removed at the end)" : "   (kept)"));
+        "  data    " + plan.dir() + (dataDir == null ? "   (removed on exit)" : "   (kept)"));
     console.say("");
     console.say("Try, in another terminal:");
     var pd = pdPort == 2379 ? "" : " --pd " + plan.pdAddress();
     console.say("  ./cairn raw put" + pd + " greeting hello");
     console.say("  ./cairn raw get" + pd + " greeting");
     console.say("");
-    console.say("Ctrl-C ends it.");
+    console.say("Press Ctrl-C to stop.");
   }
 }

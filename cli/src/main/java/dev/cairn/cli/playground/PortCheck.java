@@ -7,7 +7,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 
-/// Finds out, before anything starts, whether all ports are free, so that the message can name the
+/// Checks that all ports are free before any server starts, so that the error can name the
 /// playground's own flag.
 final class PortCheck {
   private PortCheck() {}
@@ -18,7 +18,7 @@ final class PortCheck {
       free(ports.store() + n, "store " + (n + 1), "--store-port", ports.store());
       free(
           ports.status() + n,
-          "the status page of store " + (n + 1),
+          "the status server of store " + (n + 1),
           "--status-port",
           ports.status());
     }

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/// Each part a process of its own, with its settings and its log in files. A part that dies is
-/// reported and not started again: that is what people use this for.
+/// Runs each playground server as a child process, with its own configuration and log file. A
+/// server that dies is reported and not restarted, so that users can test failures.
 final class ProcessParts implements Parts {
   private final Plan plan;
   private final Console console;
@@ -52,7 +52,7 @@ final class ProcessParts implements Parts {
       var _ = child.onExit().thenAccept(ended -> died(name, ended, log));
     } catch (IOException failed) {
       throw new CairnException(
-          ErrorCode.REQUEST_FAILED, name + " cannot be started: " + failed.getMessage(), failed);
+          ErrorCode.REQUEST_FAILED, name + " failed to start: " + failed.getMessage(), failed);
     }
   }
 
@@ -60,7 +60,7 @@ final class ProcessParts implements Parts {
     if (stopping) {
       return;
     }
-    var what = name + " (process " + ended.pid() + ") ended with code " + ended.exitValue();
+    var what = name + " (process " + ended.pid() + ") exited with code " + ended.exitValue();
     console.note("cairn: " + what + " (see " + log + ")");
     broken.complete(new CairnException(ErrorCode.REQUEST_FAILED, what + "; see " + log));
   }

@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import kvproto.metapb.PeerRole;
 import kvproto.pdpb.Region;
 
-/// Waits until a cluster is ready: all stores known to PD, and the first Region with all its
-/// replicas and a leader.
+/// Waits until a cluster is ready: all stores are registered with PD, and the first Region has a
+/// leader and all its replicas.
 final class Progress {
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(100);
   private static final Duration SAY_INTERVAL = Duration.ofSeconds(2);
@@ -24,7 +24,7 @@ final class Progress {
   private final CompletableFuture<Throwable> broken;
   private String said = "";
 
-  /// `broken` completes if a part dies meanwhile.
+  /// `broken` completes if a server fails during the wait.
   Progress(Plan plan, Console console, CompletableFuture<Throwable> broken) {
     this.plan = plan;
     this.console = console;
@@ -47,7 +47,7 @@ final class Progress {
         }
         if (broken.isDone()) {
           throw new CairnException(
-              ErrorCode.REQUEST_FAILED, "a part of the playground died", broken.join());
+              ErrorCode.REQUEST_FAILED, "a playground server failed", broken.join());
         }
         Thread.sleep(LOOK_INTERVAL);
       }
@@ -60,13 +60,13 @@ final class Progress {
         "the playground was not ready after " + PATIENCE.toMinutes() + " minutes: " + said);
   }
 
-  /// What is missing, empty if nothing.
+  /// What the cluster still lacks; empty when it is ready.
   private String missing(PdClient pd) {
     try {
       return ask(pd);
     } catch (CairnException failed) {
       if (failed.code() == ErrorCode.PD_UNREACHABLE) {
-        return "PD starts";
+        return "PD is starting";
       }
       throw failed;
     }
@@ -74,7 +74,7 @@ final class Progress {
 
   private String ask(PdClient pd) {
     if (!PdClient.await(pd.isBootstrapped())) {
-      return "the first store founds the cluster";
+      return "the first store is bootstrapping the cluster";
     }
     int stores = PdClient.await(pd.stores(false)).size();
     if (stores < plan.stores().size()) {
@@ -82,7 +82,7 @@ final class Progress {
     }
     var region = PdClient.await(pd.region(ByteString.EMPTY));
     if (region.isEmpty() || !region.get().hasLeader() || region.get().getLeader().getId() == 0) {
-      return "a leader for the first Region";
+      return "the first Region has no leader yet";
     }
     long replicas = complete(region.get());
     return replicas >= plan.replicas()

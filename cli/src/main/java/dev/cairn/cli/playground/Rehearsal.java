@@ -13,15 +13,15 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 
-/// A little of everything that a store and its clients do, for the JVM to learn what it will need:
-/// `cairn optimize` writes that down (JEP 483, 514 and 515).
+/// The training workload from which `cairn optimize` records the JVM's AOT cache (JEP 483, 514 and
+/// 515).
 final class Rehearsal {
   private static final int PAIRS = 3_000;
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private Rehearsal() {}
 
-  /// Leaves native libraries in `libraries`, ready for use.
+  /// Runs the workload and unpacks the native libraries into `libraries`.
   static void run(String pdAddress, Path libraries) {
     try (var packed = RocksLibrary.open()) {
       if (packed != null) {

@@ -1,4 +1,4 @@
-/// A whole cluster with one command, in this process or as processes of their own. Start with
+/// Runs a whole cluster with one command, in this process or as child processes. Start with
 /// [dev.cairn.cli.playground.PlaygroundCommand].
 @NullMarked
 package dev.cairn.cli.playground;

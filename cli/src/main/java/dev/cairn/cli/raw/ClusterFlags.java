@@ -7,35 +7,38 @@ import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/// The flags of every command that talks to a cluster.
+/// The connection flags of every command that talks to a cluster.
 public final class ClusterFlags {
   @Option(
       names = "--pd",
       paramLabel = "HOST:PORT[,...]",
       split = ",",
       hideParamSyntax = true,
-      description = "Where PD is. Default: 127.0.0.1:2379.")
+      description = "PD addresses. Default: 127.0.0.1:2379.")
   private List<String> pd = List.of("127.0.0.1:2379");
 
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
-      description = "How long to try. Default: 10.")
+      description = "Request timeout, including retries. Default: 10.")
   private int timeoutSeconds = 10;
 
   @Option(
       names = "--ca-path",
       paramLabel = "FILE",
-      description = "Speak TLS, and trust servers with a certificate of this authority.")
+      description = "CA certificate (PEM) that verifies the servers. Enables TLS.")
   private String caPath = "";
 
   @Option(
       names = "--cert-path",
       paramLabel = "FILE",
-      description = "Show this certificate, where one is asked for.")
+      description = "Client certificate (PEM), for servers that require one.")
   private String certPath = "";
 
-  @Option(names = "--key-path", paramLabel = "FILE", description = "Its private key.")
+  @Option(
+      names = "--key-path",
+      paramLabel = "FILE",
+      description = "Private key (PEM) for --cert-path.")
   private String keyPath = "";
 
   /// For picocli.
@@ -46,23 +49,22 @@ public final class ClusterFlags {
     return pd;
   }
 
-  /// How long to try.
+  /// The request timeout, including retries.
   public Duration timeout() {
     return Duration.ofSeconds(timeoutSeconds);
   }
 
-  /// Connections to that cluster.
+  /// Connects to the cluster.
   public ClusterConnection connect(int eventLoopThreads) {
     return ClusterConnection.connect(pd, timeout(), eventLoopThreads, tls());
   }
 
-  /// The same for much work at once: half of the processors move bytes, the others have to say
-  /// what.
+  /// Connects for a benchmark: half of the processors run event loops, and the rest generate load.
   public ClusterConnection connectForLoad() {
     return connect(Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
   }
 
-  /// How connections are secured.
+  /// The TLS configuration.
   public Tls tls() {
     return Tls.once(new TlsConfig(caPath, certPath, keyPath, List.of()));
   }

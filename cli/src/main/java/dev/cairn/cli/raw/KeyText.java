@@ -8,14 +8,12 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
-/// Keys and values as people type and read them: text in UTF-8, where `\xHH` stands for any byte
-/// and `\\` for a backslash; or plain hexadecimal.
-///
-/// @param hex whether everything is hexadecimal
+/// Parses and formats keys and values for the command line: UTF-8 text in which `\xHH` is any byte
+/// and `\\` a backslash, or hexadecimal.
 public record KeyText(boolean hex) {
   private static final HexFormat HEX = HexFormat.of();
 
-  /// The bytes that `text` stands for; `what` names it in the error.
+  /// Parses `text`; `what` names the argument in an error.
   public ByteString parse(String text, String what) {
     try {
       return ByteString.copyFrom(hex ? HEX.parseHex(text) : unescape(text));
@@ -25,7 +23,7 @@ public record KeyText(boolean hex) {
     }
   }
 
-  /// The text that stands for `bytes`.
+  /// Formats `bytes` so that [#parse] accepts them.
   public String show(ByteString bytes) {
     var array = bytes.toByteArray();
     return hex ? HEX.formatHex(array) : Printable.of(array);
@@ -47,7 +45,7 @@ public record KeyText(boolean hex) {
           out.write(HexFormat.fromHexDigits(text, at + 2, at + 4));
           at += 4;
         } else {
-          throw new IllegalArgumentException("a backslash begins \\xHH or \\\\");
+          throw new IllegalArgumentException("a backslash must start \\xHH or \\\\");
         }
       }
     }

@@ -41,11 +41,11 @@ import picocli.CommandLine.Parameters;
 public final class RawCommand extends CommandGroup {
   private RawCommand() {}
 
-  /// What all of them take.
+  /// The flags common to all `cairn raw` commands.
   private static final class Flags {
     @Mixin private final ClusterFlags cluster = new ClusterFlags();
 
-    @Option(names = "--hex", description = "Keys and values are hexadecimal.")
+    @Option(names = "--hex", description = "Read and print keys and values as hexadecimal.")
     private boolean hex;
 
     ClusterConnection connect() {
@@ -65,14 +65,14 @@ public final class RawCommand extends CommandGroup {
   @Command(
       name = "get",
       mixinStandardHelpOptions = true,
-      description = "Prints the value of a key; exit code 1 if there is none.")
+      description = "Prints the value of a key; exits with 1 if it does not exist.")
   static final class Get implements Callable<Integer> {
     private final Console console;
 
     @Mixin private final Flags flags = new Flags();
 
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-    @Parameters(paramLabel = "KEY", description = "The key.")
+    @Parameters(paramLabel = "KEY", description = "Key to read.")
     private String key = "";
 
     Get(Console console) {
@@ -84,7 +84,7 @@ public final class RawCommand extends CommandGroup {
       try (var cluster = flags.connect()) {
         var value = flags.client(cluster).get(flags.text().parse(key, "KEY"));
         if (value.isEmpty()) {
-          console.note("cairn: there is no key \"" + key + "\"");
+          console.note("cairn: key not found: \"" + key + "\"");
           return Exit.FAILED;
         }
         console.say(flags.text().show(value.get()));
@@ -97,16 +97,16 @@ public final class RawCommand extends CommandGroup {
   @Command(
       name = "put",
       mixinStandardHelpOptions = true,
-      description = "Sets the value of a key; done when a quorum has it on disk.")
+      description = "Sets the value of a key; returns when a quorum has it on disk.")
   static final class Put implements Callable<Integer> {
     @Mixin private final Flags flags = new Flags();
 
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-    @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
+    @Parameters(index = "0", paramLabel = "KEY", description = "Key to write.")
     private String key = "";
 
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-    @Parameters(index = "1", paramLabel = "VALUE", description = "Its value.")
+    @Parameters(index = "1", paramLabel = "VALUE", description = "Value to write.")
     private String value = "";
 
     @Override
@@ -124,12 +124,12 @@ public final class RawCommand extends CommandGroup {
   @Command(
       name = "delete",
       mixinStandardHelpOptions = true,
-      description = "Removes a key if it is there.")
+      description = "Deletes a key if it exists.")
   static final class Delete implements Callable<Integer> {
     @Mixin private final Flags flags = new Flags();
 
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-    @Parameters(paramLabel = "KEY", description = "The key.")
+    @Parameters(paramLabel = "KEY", description = "Key to delete.")
     private String key = "";
 
     @Override
@@ -145,25 +145,37 @@ public final class RawCommand extends CommandGroup {
   @Command(
       name = "scan",
       mixinStandardHelpOptions = true,
-      description = "Prints pairs in the order of their keys: key, tab, value.")
+      description = "Prints tab-separated keys and values in key order.")
   static final class Scan implements Callable<Integer> {
     private final Console console;
 
     @Mixin private final Flags flags = new Flags();
 
-    @Option(names = "--from", paramLabel = "KEY", description = "The first key. Default: all.")
+    @Option(
+        names = "--from",
+        paramLabel = "KEY",
+        description = "Start key, inclusive. Default: the first key.")
     private String from = "";
 
-    @Option(names = "--to", paramLabel = "KEY", description = "The end, itself left out.")
+    @Option(
+        names = "--to",
+        paramLabel = "KEY",
+        description = "End key, exclusive. Default: no limit.")
     private String to = "";
 
-    @Option(names = "--prefix", paramLabel = "KEY", description = "Only keys that begin so.")
+    @Option(
+        names = "--prefix",
+        paramLabel = "KEY",
+        description = "Only keys with this prefix; overrides --from and --to.")
     private @Nullable String prefix;
 
-    @Option(names = "--limit", paramLabel = "N", description = "At most so many. Default: 100.")
+    @Option(
+        names = "--limit",
+        paramLabel = "N",
+        description = "Maximum number of keys. Default: 100.")
     private int limit = 100;
 
-    @Option(names = "--keys-only", description = "Without values.")
+    @Option(names = "--keys-only", description = "Print keys without values.")
     private boolean keysOnly;
 
     Scan(Console console) {
@@ -173,7 +185,7 @@ public final class RawCommand extends CommandGroup {
     @Override
     public Integer call() {
       var text = flags.text();
-      var begin = text.parse(prefix == null ? from : prefix, "the start");
+      var begin = text.parse(prefix == null ? from : prefix, "start key");
       var end = prefix == null ? text.parse(to, "--to") : PrefixRange.end(begin);
       try (var cluster = flags.connect()) {
         for (var pair : flags.client(cluster).scan(begin, end, limit, keysOnly)) {

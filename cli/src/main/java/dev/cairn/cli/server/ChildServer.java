@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// `cairn pd` and `cairn store` as children of this process, with its JVM's options. They end when
-/// this process does, however it ends: their standard input breaks.
+/// Starts `cairn pd` and `cairn store` as child processes with this JVM's options. They exit when
+/// this process does, even if it is killed, because their standard input closes.
 ///
-/// What Java has prepared for a process lies in a file for each command, `store.aot` (see `cairn
-/// optimize`): a child reads, or writes, its own.
+/// Each command has its own AOT cache, such as `store.aot` (see `cairn optimize`), which the child
+/// reads or writes.
 public final class ChildServer {
   private static final String MAIN_CLASS = "dev.cairn.cli.Main";
   private static final String WRITES_PREPARED = "-XX:AOTCacheOutput=";
@@ -22,21 +22,21 @@ public final class ChildServer {
 
   private ChildServer() {}
 
-  /// Starts one; what it writes is appended to `log`.
+  /// Starts a child whose output is appended to `log`.
   ///
-  /// @param options more of them for its JVM
-  /// @param arguments what follows `cairn`
+  /// @param options additional JVM options
+  /// @param arguments the command line after `cairn`
   public static Process start(Path log, List<String> options, List<String> arguments)
       throws IOException {
     return start(log, options, arguments, Map.of());
   }
 
-  /// The same with additional environment variables.
+  /// Starts a child with additional environment variables.
   public static Process start(
       Path log, List<String> options, List<String> arguments, Map<String, String> environment)
       throws IOException {
-    // RocksDB unpacks its library there, and who is killed leaves it behind: beside the logs, it
-    // goes with them.
+    // RocksDB unpacks its library into the temporary directory, and a killed process leaves it
+    // there. Next to the logs, it is removed with them.
     var unpacked = log.resolveSibling("unpacked").toAbsolutePath();
     Files.createDirectories(unpacked);
     var line = new ArrayList<String>();
@@ -62,7 +62,7 @@ public final class ChildServer {
     return ManagementFactory.getRuntimeMXBean().getInputArguments();
   }
 
-  /// Ends one gracefully, or after a while by force; returns when it has ended.
+  /// Stops a child gracefully, or by force after a timeout, and waits until it has exited.
   public static void end(Process child) {
     child.destroy();
     boolean writes = ownOptions().stream().anyMatch(option -> option.startsWith(WRITES_PREPARED));

@@ -11,20 +11,19 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A server process from its start to its end: it ends by a signal (SIGTERM, SIGINT: gracefully) or
-/// because the server cannot go on.
+/// Keeps a server process running until a signal (SIGTERM or SIGINT, graceful) or a fatal error.
 public final class Lifetime {
   private static final Logger LOG = LoggerFactory.getLogger(Lifetime.class);
 
   private Lifetime() {}
 
-  /// Waits for the end of `server`, closes it and returns the exit code. A signal does not return:
-  /// the server is closed on the way out. `fatal` completes when the server cannot go on.
+  /// Waits until `fatal` completes, closes the server and returns the exit code. On a signal it
+  /// does not return; a shutdown hook closes the server.
   public static int await(Runnable close, CompletableFuture<Throwable> fatal) {
     return await(close, fatal, _ -> false);
   }
 
-  /// The same of a server that may be `dismissed`, which is no failure.
+  /// As above, but a cause that `dismissed` accepts is a normal exit.
   static int await(
       Runnable close, CompletableFuture<Throwable> fatal, Predicate<Throwable> dismissed) {
     var closed = new AtomicBoolean();
@@ -40,29 +39,33 @@ public final class Lifetime {
     var inner = told instanceof CompletionException ? told.getCause() : null;
     var cause = inner == null ? told : inner;
     if (dismissed.test(cause)) {
-      LOG.atInfo().log("The process stops: {}", cause.getMessage());
+      LOG.atInfo().log("shutting down: {}", cause.getMessage());
       once.run();
       return Exit.OK;
     }
-    LOG.atError().setCause(cause).log("The process stops because its server cannot go on");
+    LOG.atError()
+        .setCause(cause)
+        .log("fatal server error; the process exits. Fix the cause below, then restart it");
     once.run();
     return Exit.FAILED;
   }
 
-  /// Ends the process gracefully when standard input ends, that is, when the process that started
-  /// this one is gone.
+  /// Shuts down gracefully when standard input closes, which means that the parent process has
+  /// exited.
   public static void endWithParent() {
     Thread.ofPlatform().daemon().name("parent").start(Lifetime::watchParent);
   }
 
-  @SuppressWarnings("SystemIn") // nobody else reads it
+  @SuppressWarnings("SystemIn") // its only reader
   private static void watchParent() {
     try (InputStream in = System.in) {
       while (in.read() >= 0) {
-        // whatever comes is no end
+        // Only the end of the input matters.
       }
     } catch (IOException ended) {
-      LOG.atDebug().setCause(ended).log("Standard input broke, as it does when a parent dies");
+      LOG.atDebug()
+          .setCause(ended)
+          .log("standard input failed; assuming that the parent process exited");
     }
     Runtime.getRuntime().exit(Exit.OK);
   }

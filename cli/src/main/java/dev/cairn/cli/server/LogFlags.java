@@ -5,18 +5,18 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// The flags about a server's log.
+/// The logging flags of a server.
 final class LogFlags {
   @Option(
       names = {"--log-file", "-f"},
       paramLabel = "FILE",
-      description = "Write the log there instead of to standard error.")
+      description = "Log file. Default: standard error.")
   private @Nullable Path file;
 
   @Option(
       names = {"-L", "--log-level"},
       paramLabel = "LEVEL",
-      description = "debug, info, warn or error. Default: info.")
+      description = "Log level: debug, info, warn or error. Default: info.")
   private @Nullable String level;
 
   LogFlags() {}

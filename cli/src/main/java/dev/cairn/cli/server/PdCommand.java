@@ -22,24 +22,26 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Runs a Placement Driver (PD): it knows the stores and Regions of a cluster and gives out"
-          + " timestamps. Clients are given its address.",
+      "Runs a member of the Placement Driver (PD).",
+      "",
+      "PD tracks the cluster's stores and Regions, schedules replicas and allocates timestamps."
+          + " Clients connect to its address.",
       ""
     },
     footer = {
       "",
-      "Example:",
+      "A single member:",
       "  cairn pd --data-dir /var/lib/cairn/pd --client-urls http://0.0.0.0:2379 \\",
       "           --advertise-client-urls http://10.0.1.10:2379",
       "",
-      "One of three, which survive the loss of any one; the others are started alike:",
+      "The first of three members, which tolerate one failure (start the others likewise):",
       "  cairn pd --name pd1 --client-urls http://10.0.1.1:2379 --peer-urls http://10.0.1.1:2380"
           + " \\",
       "    --initial-cluster"
           + " pd1=http://10.0.1.1:2380,pd2=http://10.0.1.2:2380,pd3=http://10.0.1.3:2380",
       "",
-      "One more for a cluster that runs; it counts once it has taken over what the others know.",
-      "'cairn ctl member' shows it, and 'cairn ctl member delete' removes one:",
+      "A new member of a running cluster; it votes once it has caught up. List members with",
+      "'cairn ctl member' and remove one with 'cairn ctl member delete':",
       "  cairn pd --name pd4 --client-urls http://10.0.1.4:2379 --peer-urls http://10.0.1.4:2380"
           + " \\",
       "    --join http://10.0.1.1:2379,http://10.0.1.2:2379"
@@ -47,75 +49,72 @@ import picocli.CommandLine.Option;
 public final class PdCommand implements Callable<Integer> {
   private final Console console;
 
-  @Option(
-      names = "--name",
-      paramLabel = "NAME",
-      description = "How people call this PD. Default: pd.")
+  @Option(names = "--name", paramLabel = "NAME", description = "Name of this member. Default: pd.")
   private @Nullable String name;
 
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
-      description = "A directory of its own, made if missing. Default: pd.")
+      description = "Data directory, created if missing. Default: pd.")
   private @Nullable Path dataDir;
 
   @Option(
       names = "--client-urls",
       paramLabel = "URL",
-      description = "Where it listens. Default: http://127.0.0.1:2379.")
+      description = "URL to listen on for clients and stores. Default: http://127.0.0.1:2379.")
   private @Nullable String clientUrls;
 
   @Option(
       names = "--advertise-client-urls",
       paramLabel = "URL",
-      description = "What it tells clients, reachable by them. Default: --client-urls.")
+      description = "Client URL advertised to clients and stores. Default: --client-urls.")
   private @Nullable String advertiseClientUrls;
 
   @Option(
       names = "--peer-urls",
       paramLabel = "URL",
-      description = "Where it listens for other PDs, if there are any.")
+      description = "URL to listen on for other PD members. Not needed for a single member.")
   private @Nullable String peerUrls;
 
   @Option(
       names = "--advertise-peer-urls",
       paramLabel = "URL",
-      description = "What it tells them, reachable by them. Default: --peer-urls.")
+      description = "Peer URL advertised to other PD members. Default: --peer-urls.")
   private @Nullable String advertisePeerUrls;
 
   @Option(
       names = "--initial-cluster",
       paramLabel = "NAME=URL[,...]",
       description =
-          "The PDs that found the cluster, by their --peer-urls. Default: this one alone.")
+          "Names and peer URLs of the members of a new cluster. Default: only this member.")
   private @Nullable String initialCluster;
 
   @Option(
       names = "--join",
       paramLabel = "URL[,...]",
       description = {
-        "Join the cluster of the PDs at these --client-urls. One that belongs to it already just",
-        "starts again."
+        "Client URLs of an existing PD cluster to join. A member that has already joined just"
+            + " restarts."
       })
   private @Nullable String join;
 
   @Option(
       names = {"--config", "-C"},
       paramLabel = "FILE",
-      description = "A TOML file; flags win over it. An unknown key is refused.")
+      description = "TOML configuration file. Flags override it; unknown keys are rejected.")
   private @Nullable Path config;
 
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
-      description = "Any key of the file, as schedule.max-store-down-time=1h.")
+      description = "Set any configuration key, such as schedule.max-store-down-time=1h.")
   private List<String> settings = List.of();
 
   @Mixin private final LogFlags log = new LogFlags();
 
   @Option(
       names = "--print-config",
-      description = "Print the settings that would be used, as TOML, and exit.")
+      description = "Print the effective configuration as TOML and exit.")
   private boolean printConfig;
 
   @Option(names = "--end-with-parent", hidden = true)

@@ -10,23 +10,21 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// Everything that can be set about a PD, with the keys of its TOML file.
+/// PD's configuration, structured like its TOML file.
 ///
-/// @param name how people call it
-/// @param dataDir a directory of its own
-/// @param clientUrls where it listens
-/// @param advertiseClientUrls what it tells clients instead
-/// @param peerUrls where it listens for other PDs
-/// @param advertisePeerUrls where they reach it instead
-/// @param initialCluster the PDs that found the cluster, `name=http://host:port,...`
-/// @param join PDs that run already, `http://host:port,...`, whose cluster it shall join
-/// @param tsoSaveInterval how far ahead the bound of timestamps is saved
+/// @param name the member's name
+/// @param dataDir the data directory
+/// @param clientUrls the URL to listen on for clients and stores
+/// @param advertiseClientUrls the client URL to advertise, if different
+/// @param peerUrls the URL to listen on for other members
+/// @param advertisePeerUrls the peer URL to advertise, if different
+/// @param initialCluster the members of a new cluster, `name=http://host:port,...`
+/// @param join members of an existing cluster to join, `http://host:port,...`
+/// @param tsoSaveInterval how far ahead the timestamp upper bound is persisted
 /// @param replication how Regions are replicated
-/// @param schedule how eagerly they are changed. Whatever of both is changed while PD runs wins
-///   over this from then on
-/// @param healthCheck how the stores' health is looked at, and whether anything follows
-/// @param log what is logged
-/// @param security who gets in, and what is told
+/// @param schedule scheduling limits. Run-time changes to this and to `replication` are persistent
+///   and override the file
+/// @param healthCheck how PD probes stores and reacts to unhealthy ones
 public record PdSettings(
     String name,
     Path dataDir,
@@ -43,19 +41,19 @@ public record PdSettings(
     Log log,
     Security security) {
 
-  /// What is logged.
+  /// Logging.
   ///
-  /// @param level the least important lines that are: debug, info, warn or error
+  /// @param level the minimum level: debug, info, warn or error
   public record Log(String level) {}
 
-  /// Who gets in, and what is told. With certificates all ports and connections are encrypted, and
-  /// all addresses begin with `https://`; see [TlsConfig].
+  /// TLS and log redaction. With certificates, all ports and connections are encrypted and all URLs
+  /// start with `https://`; see [TlsConfig].
   ///
-  /// @param cacertPath authorities that are trusted, PEM
+  /// @param cacertPath the trusted CA certificates, PEM
   /// @param certPath this PD's certificate, PEM
   /// @param keyPath its private key, PEM
-  /// @param certAllowedCn common names of the clients that are let in, empty for all
-  /// @param redactInfoLog whether users' keys are left out of the log
+  /// @param certAllowedCn the client certificate common names to accept; empty for all
+  /// @param redactInfoLog whether user keys are redacted from the log
   public record Security(
       String cacertPath,
       String certPath,
@@ -87,7 +85,7 @@ public record PdSettings(
         new Security("", "", "", List.of(), false));
   }
 
-  /// What the server is started with.
+  /// Converts to the server's configuration.
   public PdConfig toConfig() {
     return new PdConfig(
         name,

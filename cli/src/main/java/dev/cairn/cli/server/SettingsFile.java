@@ -11,14 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Where a server's settings come from: one TOML file if there is one, then flags.
+/// Collects a server's configuration sources: an optional TOML file, overridden by flags.
 public final class SettingsFile {
   private final List<ConfigSource.Flag> flags = new ArrayList<>();
 
-  /// No flag yet.
+  /// Starts without flags.
   public SettingsFile() {}
 
-  /// The text of `file`, which `flag` named; nothing if `file` is null.
+  /// Reads `file`, which was given with `flag`; empty if `file` is null.
   public static List<ConfigSource> read(@Nullable Path file, String flag) {
     if (file == null) {
       return List.of();
@@ -27,14 +27,14 @@ public final class SettingsFile {
       return List.of(ConfigSource.toml(file.toString(), Files.readString(file)));
     } catch (NoSuchFileException missing) {
       throw new CairnException(
-          ErrorCode.CONFIG_INVALID, flag + " names " + file + ", which does not exist", missing);
+          ErrorCode.CONFIG_INVALID, flag + " " + file + " does not exist", missing);
     } catch (IOException failed) {
       throw new CairnException(
-          ErrorCode.CONFIG_INVALID, flag + " names " + file + ", which cannot be read: " + failed);
+          ErrorCode.CONFIG_INVALID, flag + " " + file + " cannot be read: " + failed);
     }
   }
 
-  /// Adds `value` for `key` unless it is null, that is, unless the flag was not given.
+  /// Sets `key` unless `value` is null, which means that the flag was not given.
   public SettingsFile with(String flag, String key, @Nullable Object value) {
     if (value != null) {
       flags.add(new ConfigSource.Flag(flag, key, value.toString()));
@@ -42,7 +42,7 @@ public final class SettingsFile {
     return this;
   }
 
-  /// Adds settings of the form `key=value`, which `flag` gave.
+  /// Adds the `key=value` settings given with `flag`.
   public SettingsFile with(String flag, List<String> settings) {
     for (var setting : settings) {
       var equals = setting.indexOf('=');
@@ -57,7 +57,7 @@ public final class SettingsFile {
     return this;
   }
 
-  /// The file's settings, and the flags over them.
+  /// The sources in increasing precedence: the file, then the flags.
   public ConfigSource[] over(@Nullable Path file) {
     var sources = new ArrayList<>(read(file, "--config"));
     sources.add(ConfigSource.flags(flags));

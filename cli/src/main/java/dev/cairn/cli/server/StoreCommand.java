@@ -23,8 +23,9 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Runs a store: it keeps replicas of Regions on its disk and serves clients. A cluster needs"
-          + " three for three replicas.",
+      "Runs a store, which holds Region replicas and serves client requests.",
+      "",
+      "The default of three replicas needs at least three stores.",
       ""
     },
     footer = {
@@ -33,7 +34,7 @@ import picocli.CommandLine.Option;
       "  cairn store --data-dir /var/lib/cairn/store --pd 10.0.1.10:2379 \\",
       "              --addr 10.0.1.11:20160 --status-addr 10.0.1.11:20180 --labels zone=a,host=n1",
       "",
-      "SIGTERM hands leaderships over before the store stops."
+      "On SIGTERM the store transfers its leaders to other stores before it exits."
     })
 public final class StoreCommand implements Callable<Integer> {
   private final Console console;
@@ -41,62 +42,62 @@ public final class StoreCommand implements Callable<Integer> {
   @Option(
       names = {"--addr", "-A"},
       paramLabel = "HOST:PORT",
-      description = "Where it listens. Default: 127.0.0.1:20160.")
+      description = "Listen address for clients and stores. Default: 127.0.0.1:20160.")
   private @Nullable String addr;
 
   @Option(
       names = "--advertise-addr",
       paramLabel = "HOST:PORT",
-      description = "What PD, clients and stores are told. Default: --addr.")
+      description = "Address advertised to PD, clients and other stores. Default: --addr.")
   private @Nullable String advertiseAddr;
 
   @Option(
       names = "--status-addr",
       paramLabel = "HOST:PORT",
-      description = "Where /ready, /metrics and /config are. Default: 127.0.0.1:20180.")
+      description = "HTTP address for /ready, /metrics and /config. Default: 127.0.0.1:20180.")
   private @Nullable String statusAddr;
 
   @Option(
       names = "--advertise-status-addr",
       paramLabel = "HOST:PORT",
-      description = "What PD is told. Default: --status-addr.")
+      description = "Status address advertised to PD. Default: --status-addr.")
   private @Nullable String advertiseStatusAddr;
 
   @Option(
       names = {"--data-dir", "-s"},
       paramLabel = "DIR",
-      description = "A directory of its own, made if missing. Default: data.")
+      description = "Data directory, created if missing. Default: data.")
   private @Nullable Path dataDir;
 
   @Option(
       names = {"--pd-endpoints", "--pd"},
       paramLabel = "HOST:PORT[,...]",
-      description = "Where PD is. Default: 127.0.0.1:2379.")
+      description = "PD addresses. Default: 127.0.0.1:2379.")
   private @Nullable String pd;
 
   @Option(
       names = "--labels",
       paramLabel = "KEY=VALUE[,...]",
-      description = "Where the store stands, for PD.")
+      description = "Location labels, which PD uses to place replicas.")
   private @Nullable String labels;
 
   @Option(
       names = {"--config", "-C"},
       paramLabel = "FILE",
-      description = "A TOML file; flags win over it. An unknown key is refused.")
+      description = "TOML configuration file. Flags override it; unknown keys are rejected.")
   private @Nullable Path config;
 
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
-      description = "Any key of the file, as storage.block-cache.capacity=1GiB.")
+      description = "Set any configuration key, such as storage.block-cache.capacity=1GiB.")
   private List<String> settings = List.of();
 
   @Mixin private final LogFlags log = new LogFlags();
 
   @Option(
       names = "--print-config",
-      description = "Print the settings that would be used, as TOML, and exit.")
+      description = "Print the effective configuration as TOML and exit.")
   private boolean printConfig;
 
   @Option(names = "--end-with-parent", hidden = true)

@@ -1,5 +1,4 @@
-/// The servers as processes: `cairn pd` and `cairn store`, their flags and files, and how they
-/// stop.
+/// The `cairn pd` and `cairn store` commands: flags, configuration files and shutdown.
 @NullMarked
 package dev.cairn.cli.server;
 

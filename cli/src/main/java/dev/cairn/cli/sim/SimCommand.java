@@ -44,29 +44,29 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Runs a whole cluster (PD, stores, clients) in one thread and virtual time, lets faults"
-          + " strike, and checks what came of it. The seed decides everything: the same seed is the"
-          + " same run.",
+      "Runs a cluster in the deterministic simulator.",
+      "",
+      "PD, stores and clients run on one thread in virtual time, while the simulator injects"
+          + " faults and checks invariants. The same seed and options always produce the same"
+          + " run.",
       ""
     },
     footer = {
       "",
       "Examples:",
-      "  cairn sim                                  one run of a random seed",
-      "  cairn sim --seed 42                        that run, again and again",
-      "  cairn sim --seed 42 --trace - | less       every event as a line",
-      "  cairn sim --seed 42 --picture run.html     as a picture for a browser",
-      "  cairn sim --seed 42 --faults kill,one-way  with these faults only",
-      "  cairn sim --hours 24 --stores 5 --regions 10   a day of a larger cluster",
-      "  cairn sim --swarm --minutes 10             as many seeds as fit, on all cores",
-      "  cairn sim --swarm --workload txn           the same with transactions instead of raw"
-          + " pairs",
-      "  cairn sim --swarm --mistake lease-too-long until the checkers notice a known mistake",
-      "  cairn sim --swarm --crash-in merge --seed 0 --seeds 1500   a crash at each step of a"
-          + " merge",
-      "  cairn sim --list                           the faults and the mistakes there are",
+      "  cairn sim                                  one run with a random seed",
+      "  cairn sim --seed 42                        reproduce a run",
+      "  cairn sim --seed 42 --trace - | less       print every event",
+      "  cairn sim --seed 42 --picture run.html     draw the run as an HTML page",
+      "  cairn sim --seed 42 --faults kill,one-way  inject only these faults",
+      "  cairn sim --hours 24 --stores 5 --regions 10   simulate a day on a larger cluster",
+      "  cairn sim --swarm --minutes 10             run seeds on all cores for 10 minutes",
+      "  cairn sim --swarm --workload txn           run seeds with transactions",
+      "  cairn sim --swarm --mistake lease-too-long run until a checker catches this mutant",
+      "  cairn sim --swarm --crash-in merge --seed 0 --seeds 1500   crash at each step of a merge",
+      "  cairn sim --list                           list the faults and mutants",
       "",
-      "Exit codes: 0 nothing found, 1 an invariant did not hold, 2 not understood."
+      "Exit codes: 0 no violation, 1 an invariant was violated, 2 usage error."
     })
 public final class SimCommand implements Callable<Integer> {
   private static final double NANOS = 1e9;
@@ -79,87 +79,96 @@ public final class SimCommand implements Callable<Integer> {
   @Option(
       names = "--seed",
       paramLabel = "N",
-      description = "What decides the run, or the first of a swarm. Default: any.")
+      description = "Seed of the run, or first seed of a swarm. Default: random.")
   private @Nullable Long seed;
 
-  @Option(names = "--hours", paramLabel = "H", description = "How long, in virtual time.")
+  @Option(names = "--hours", paramLabel = "H", description = "Length of a run in virtual hours.")
   private @Nullable Double hours;
 
   @Option(
       names = "--seconds",
       paramLabel = "S",
-      description = "The same in seconds. Default: 60. Setting up and settling come on top.")
+      description =
+          "Length of a run in virtual seconds, excluding setup and final recovery. Default: 60.")
   private @Nullable Long seconds;
 
   @Option(
       names = "--faults",
       paramLabel = "LIST",
-      description = "These kinds, 'all' that go together, or 'none'. Default: a random subset.")
+      description =
+          "Comma-separated fault kinds, 'all' (all compatible kinds) or 'none'. Default: a random"
+              + " subset.")
   private @Nullable String faults;
 
   @Option(
       names = "--stores",
       paramLabel = "N",
-      description = "An ordinary cluster of 3 to 9 stores. Default: a random cluster.")
+      description = "Use a standard cluster with N stores (3 to 9). Default: a random cluster.")
   private @Nullable Integer stores;
 
   @Option(
       names = "--regions",
       paramLabel = "N",
-      description = "An ordinary cluster of 1 to 20 Regions. Default: a random cluster.")
+      description = "Use a standard cluster with N Regions (1 to 20). Default: a random cluster.")
   private @Nullable Integer regions;
 
   @Option(
       names = "--workload",
       paramLabel = "NAME",
-      description = "What clients ask for: raw (raw pairs; the default) or txn (transactions).")
+      description = "Client workload: raw or txn (transactions). Default: raw.")
   private String workload = Load.RAW.label();
 
   @Option(
       names = "--mistake",
       paramLabel = "NAME",
-      description = "Make a known mistake, to see that it is noticed.")
+      description = "Enable a mutant, a deliberate bug that the checkers must catch. See --list.")
   private @Nullable String mistake;
 
   @Option(
       names = "--crash-in",
       paramLabel = "CHANGE",
       description =
-          "A store dies in the middle of one split, merge, snapshot or commit, and nothing else goes wrong."
-              + " Seeds in a row go through all its steps.")
+          "Crash a store during one split, merge, snapshot or commit, with no other faults."
+              + " Consecutive seeds cover each step.")
   private @Nullable String crashIn;
 
   @Option(
       names = "--trace",
       paramLabel = "FILE",
-      description = "Write every event there, a line each; '-' is standard output.")
+      description = "Write one line per event to FILE; '-' is standard output.")
   private @Nullable String trace;
 
-  @Option(names = "--picture", paramLabel = "FILE", description = "Draw the run as an HTML page.")
+  @Option(
+      names = "--picture",
+      paramLabel = "FILE",
+      description = "Draw the run as an HTML page in FILE.")
   private @Nullable Path picture;
 
-  @Option(names = "--swarm", description = "Many seeds, until one fails.")
+  @Option(names = "--swarm", description = "Run consecutive seeds in parallel until one fails.")
   private boolean swarm;
 
   @Option(
       names = "--minutes",
       paramLabel = "M",
-      description = "How long a swarm goes on. Default: 1, or as long as --seeds needs.")
+      description = "With --swarm: time limit. Default: 1, or none with --seeds.")
   private @Nullable Double minutes;
 
-  @Option(names = "--seeds", paramLabel = "N", description = "How many seeds a swarm tries.")
+  @Option(
+      names = "--seeds",
+      paramLabel = "N",
+      description = "With --swarm: number of seeds to run.")
   private @Nullable Long seeds;
 
   @Option(
       names = "--threads",
       paramLabel = "N",
-      description = "Of a swarm. Default: as many as there are cores.")
+      description = "With --swarm: number of threads. Default: one per core.")
   private int threads = Runtime.getRuntime().availableProcessors();
 
-  @Option(names = "--list", description = "Say which faults and mistakes there are.")
+  @Option(names = "--list", description = "List the fault kinds and mutants.")
   private boolean list;
 
-  /// A command that speaks on `console`.
+  /// Creates the command.
   public SimCommand(Console console) {
     this.console = console;
   }
@@ -171,7 +180,7 @@ public final class SimCommand implements Callable<Integer> {
       return list();
     }
     if (threads < 1) {
-      throw refused("--threads takes 1 or more, not " + threads);
+      throw refused("--threads must be at least 1, not " + threads);
     }
     var settings = settings();
     if (swarm) {
@@ -186,9 +195,9 @@ public final class SimCommand implements Callable<Integer> {
       console.say(
           "  %-12s %s%s"
               .formatted(
-                  kind.label(), kind.what(), kind.isOnByDefault() ? "" : " (only if asked for)"));
+                  kind.label(), kind.what(), kind.isOnByDefault() ? "" : " (only with --faults)"));
     }
-    console.say("mistakes:");
+    console.say("mutants (for --mistake):");
     for (var mutation : Mutation.values()) {
       console.say("  %-26s %s".formatted(mutation.label(), mutation.mistake()));
     }
@@ -208,7 +217,7 @@ public final class SimCommand implements Callable<Integer> {
       settings = settings.lasting(Duration.ofSeconds(seconds));
     }
     if (settings.length().isNegative() || settings.length().isZero()) {
-      throw refused("a run must last longer than nothing");
+      throw refused("the length of a run must be positive");
     }
     var kinds = kinds();
     if (kinds.isPresent()) {
@@ -236,7 +245,7 @@ public final class SimCommand implements Callable<Integer> {
   }
 
   private ParameterException outside(String option, int least, int most, int given) {
-    return refused("%s takes %d to %d, not %d".formatted(option, least, most, given));
+    return refused("%s must be between %d and %d, not %d".formatted(option, least, most, given));
   }
 
   private ParameterException refused(String why) {
@@ -275,7 +284,7 @@ public final class SimCommand implements Callable<Integer> {
     console.note(
         String.format(
             Locale.ROOT,
-            "took %.2f s, %.0f times faster than it would be",
+            "took %.2f s, %.0f times faster than real time",
             took,
             result.tally().worldNanos() / NANOS / took));
     return judge(result);
@@ -307,11 +316,11 @@ public final class SimCommand implements Callable<Integer> {
   private int judge(Result result) {
     draw(result);
     if (result.violation().isEmpty()) {
-      console.note("nothing found");
+      console.note("no violations found");
       return Exit.OK;
     }
     Report.failure(result).forEach(console::say);
-    console.say("again: " + Report.again(result));
+    console.say("to reproduce: " + Report.again(result));
     return Exit.FAILED;
   }
 
@@ -333,22 +342,21 @@ public final class SimCommand implements Callable<Integer> {
             seeds != null ? seeds : Long.MAX_VALUE,
             (long) Math.min(last * 60e9, Long.MAX_VALUE / 2.0));
     console.note(
-        "swarm from seed %d on %d threads; again: cairn sim --seed N"
+        "swarm from seed %d on %d threads; to reproduce a run: cairn sim --seed N"
             .formatted(settings.seed(), threads));
     var progress = new SwarmProgress(console, SAY_EVERY);
     var outcome = new Swarm(SystemEnv.create(), settings, limit, progress::ran).run(threads);
     console.note(
         String.format(
             Locale.ROOT,
-            "%,d seeds from %d, %.1f h of virtual time in %.1f s: %.0f times faster than it would"
-                + " be",
+            "%,d seeds from %d, %.1f h of virtual time in %.1f s: %.0f times faster than real time",
             outcome.runs(),
             settings.seed(),
             outcome.worldNanos() / 3600e9,
             outcome.realNanos() / NANOS,
             (double) outcome.worldNanos() / outcome.realNanos()));
     if (outcome.failed().isEmpty()) {
-      console.note("nothing found");
+      console.note("no violations found");
       return Exit.OK;
     }
     var failed = outcome.failed().get();

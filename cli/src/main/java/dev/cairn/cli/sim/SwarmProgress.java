@@ -4,7 +4,7 @@ import dev.cairn.cli.terminal.Console;
 import dev.cairn.sim.run.Result;
 import java.util.Locale;
 
-/// Says now and then how far a swarm has come. Thread-safe.
+/// Prints a swarm's progress at intervals. Thread-safe.
 final class SwarmProgress {
   private final Console console;
   private final long every;
@@ -22,7 +22,6 @@ final class SwarmProgress {
     this.every = every;
   }
 
-  /// A run has ended.
   synchronized void ran(Result result) {
     var tally = result.tally();
     runs++;
@@ -48,7 +47,8 @@ final class SwarmProgress {
 
   private String work() {
     return transactions == 0
-        ? String.format(Locale.ROOT, "%,d operations (%,d of unknown fate)", operations, unknown)
+        ? String.format(
+            Locale.ROOT, "%,d operations (%,d with unknown outcome)", operations, unknown)
         : String.format(Locale.ROOT, "%,d transactions", transactions);
   }
 }

@@ -4,7 +4,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// A command that does nothing without one of its subcommands.
+/// Base of commands that require a subcommand.
 public abstract class CommandGroup implements Runnable {
   @SuppressWarnings("FieldCanBeFinal") // picocli sets it
   @Spec
@@ -16,6 +16,7 @@ public abstract class CommandGroup implements Runnable {
   @Override
   public void run() {
     throw new ParameterException(
-        spec.commandLine(), "say what to do: " + String.join(", ", spec.subcommands().keySet()));
+        spec.commandLine(),
+        "missing subcommand: " + String.join(", ", spec.subcommands().keySet()));
   }
 }

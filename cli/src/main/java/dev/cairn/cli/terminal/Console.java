@@ -3,10 +3,10 @@ package dev.cairn.cli.terminal;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 
-/// Where a command says what it has to say. Thread-safe.
+/// A command's output streams. Thread-safe.
 ///
-/// @param out what was asked for
-/// @param err everything else
+/// @param out results
+/// @param err progress, warnings and errors
 public record Console(PrintWriter out, PrintWriter err) {
   /// The process's own standard streams, in UTF-8.
   @SuppressWarnings("SystemOut") // the one place that owns them
@@ -16,13 +16,13 @@ public record Console(PrintWriter out, PrintWriter err) {
         new PrintWriter(System.err, true, StandardCharsets.UTF_8));
   }
 
-  /// One line of what was asked for.
+  /// Prints one line of results.
   public void say(String line) {
     out.println(line);
     out.flush();
   }
 
-  /// One line about what is going on.
+  /// Prints one line of progress, a warning or an error.
   public void note(String line) {
     err.println(line);
     err.flush();

@@ -9,27 +9,27 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/// How a command fails: one line on standard error that says what and what to do, and the exit
-/// code. The whole stack trace only with `--debug`.
+/// Exit codes and error reporting: one line on standard error, and the stack trace only with
+/// `--debug`.
 public final class Exit implements IExecutionExceptionHandler, IParameterExceptionHandler {
-  /// Done.
+  /// Success.
   public static final int OK = 0;
 
-  /// Understood, but failed.
+  /// The command was valid but failed.
   public static final int FAILED = 1;
 
-  /// Not understood.
+  /// Invalid command line.
   public static final int USAGE = 2;
 
   private final Console console;
   private boolean traces;
 
-  /// Failures are told on `console`.
+  /// Reports failures on `console`.
   public Exit(Console console) {
     this.console = console;
   }
 
-  /// Whether a failure shows its stack trace too.
+  /// Sets whether a failure also prints its stack trace.
   public void showTraces(boolean on) {
     traces = on;
   }

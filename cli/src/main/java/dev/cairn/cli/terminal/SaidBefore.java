@@ -5,8 +5,8 @@ import picocli.CommandLine.IDefaultValueProvider;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// An option that was given to a command holds for its subcommand too, if that has one of the same
-/// name: `cairn ctl --pd HOST:PORT store` is `cairn ctl store --pd HOST:PORT`.
+/// Passes an option on to a subcommand that has one of the same name: `cairn ctl --pd HOST:PORT
+/// store` means `cairn ctl store --pd HOST:PORT`.
 public final class SaidBefore implements IDefaultValueProvider {
   /// Stateless.
   public SaidBefore() {}

@@ -1,4 +1,4 @@
-/// What a command says and how it fails.
+/// Console output, exit codes and error reporting, shared by all commands.
 @NullMarked
 package dev.cairn.cli.terminal;
 

@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "demo",
     mixinStandardHelpOptions = true,
-    description = "Moves money between two accounts and tells each step, and what a conflict is.")
+    description = "Shows each step of a transfer between two accounts, and a write conflict.")
 final class DemoCommand implements Callable<Integer> {
   private static final ByteString ALICE = ByteString.copyFromUtf8("demo/alice");
   private static final ByteString BOB = ByteString.copyFromUtf8("demo/bob");
@@ -35,42 +35,45 @@ final class DemoCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    // Two phases, though one would do for so little: they are what is to be seen.
+    // Force two-phase commit, which the demo shows, although 1PC would do.
     var config = TxnConfig.DEFAULT.withPatience(flags.timeout()).inTwoPhases();
     try (var cluster = flags.connect(1);
         var port = new RemoteTxnCluster(cluster)) {
       var client = RemoteTxnCluster.client(new NarratedCluster(port, console), config);
 
-      console.say("1. Alice and Bob get " + OPENED + " each.");
+      console.say("1. Alice and Bob start with " + OPENED + " each.");
       var opening = client.begin();
       put(opening, ALICE, OPENED);
       put(opening, BOB, OPENED);
       expect(opening.commit());
 
       console.say(
-          "2. A transaction looks at Alice: from now on it sees what was committed until now.");
+          "2. A transaction reads Alice's balance. It sees a snapshot as of its start timestamp.");
       var transfer = client.begin();
       long alice = get(transfer, ALICE);
-      console.say("3. Somebody else does the same.");
+      console.say("3. A second transaction reads the same balance.");
       var other = client.begin();
       long seen = get(other, ALICE);
 
-      console.say("4. The first one moves " + AMOUNT + " from Alice to Bob.");
+      console.say("4. The first transaction moves " + AMOUNT + " from Alice to Bob.");
       long bob = get(transfer, BOB);
       put(transfer, ALICE, alice - AMOUNT);
       put(transfer, BOB, bob + AMOUNT);
-      console.say("   Nobody sees that yet: it is in the client's memory.");
-      console.say("5. It commits: all keys are locked first, then the first of them decides.");
+      console.say(
+          "   The writes are buffered in the client, so no other transaction sees them yet.");
+      console.say(
+          "5. It commits: prewrite locks all keys, then committing the primary key decides.");
       expect(transfer.commit());
 
-      console.say("6. The other one has seen " + seen + " at Alice's, and wants to spend it.");
+      console.say(
+          "6. The second transaction read " + seen + " as Alice's balance and tries to spend it.");
       put(other, ALICE, seen - OPENED);
       if (!(other.commit() instanceof CommitOutcome.RolledBack(var why))) {
-        throw new CairnException(ErrorCode.BUG, "two transactions have spent the same money");
+        throw new CairnException(ErrorCode.BUG, "two conflicting transactions both committed");
       }
-      console.say("   It is rolled back, for " + why + ". It would have to begin anew.");
+      console.say("   It is rolled back: " + why + ". An application would retry it.");
 
-      console.say("7. What is there now:");
+      console.say("7. Final balances:");
       var end = client.begin();
       console.say("   Alice %d, Bob %d".formatted(get(end, ALICE), get(end, BOB)));
       return Exit.OK;
@@ -81,9 +84,9 @@ final class DemoCommand implements Callable<Integer> {
     switch (outcome) {
       case CommitOutcome.Committed _ -> {}
       case CommitOutcome.RolledBack(var why) ->
-          throw new CairnException(ErrorCode.REQUEST_FAILED, "it was rolled back: " + why);
+          throw new CairnException(ErrorCode.REQUEST_FAILED, "transaction rolled back: " + why);
       case CommitOutcome.Unknown(var why) ->
-          throw new CairnException(ErrorCode.REQUEST_FAILED, "nobody knows the outcome: " + why);
+          throw new CairnException(ErrorCode.REQUEST_FAILED, "transaction outcome unknown: " + why);
     }
   }
 

@@ -21,12 +21,12 @@ import kvproto.kvrpcpb.PrewriteResponse;
 import kvproto.metapb.Peer;
 import org.jspecify.annotations.Nullable;
 
-/// Tells what passes between a client and the cluster.
+/// Prints the requests and responses between a client and the cluster, for the demo.
 record NarratedCluster(TxnCluster whole, Console console) implements TxnCluster {
   @Override
   public OptionalLong timestamp() {
     var timestamp = whole.timestamp();
-    timestamp.ifPresent(at -> console.say("    PD gives the timestamp " + at));
+    timestamp.ifPresent(at -> console.say("    PD allocates timestamp " + at));
     return timestamp;
   }
 
@@ -52,16 +52,15 @@ record NarratedCluster(TxnCluster whole, Console console) implements TxnCluster 
 
   private static @Nullable String request(Object request) {
     return switch (request) {
-      case GetRequest get -> "what is " + show(get.getKey()) + " at " + get.getVersion() + "?";
+      case GetRequest get -> "get " + show(get.getKey()) + " at " + get.getVersion() + ":";
       case PrewriteRequest prewrite ->
-          "lock %s with the new value; %s decides for all"
+          "prewrite %s; the primary key is %s"
               .formatted(
                   keys(prewrite.getMutationsList().stream().map(Mutation::getKey).toList()),
                   show(prewrite.getPrimaryLock()));
       case CommitRequest commit ->
-          "turn the lock on %s into a version of %d"
-              .formatted(keys(commit.getKeysList()), commit.getCommitVersion());
-      case BatchRollbackRequest rollback -> "give up %s".formatted(keys(rollback.getKeysList()));
+          "commit %s at %d".formatted(keys(commit.getKeysList()), commit.getCommitVersion());
+      case BatchRollbackRequest rollback -> "roll back %s".formatted(keys(rollback.getKeysList()));
       default -> null;
     };
   }
@@ -69,12 +68,12 @@ record NarratedCluster(TxnCluster whole, Console console) implements TxnCluster 
   private static String answer(Reply<?> reply) {
     return switch (reply) {
       case Reply.Answered<?>(GetResponse found) ->
-          " " + (found.getNotFound() ? "nothing" : show(found.getValue()));
+          " " + (found.getNotFound() ? "not found" : show(found.getValue()));
       case Reply.Answered<?>(PrewriteResponse locked) when locked.getErrorsCount() > 0 ->
-          " - refused";
+          " - rejected";
       case Reply.Answered<?> _ -> "";
-      case Reply.NotSent<?> _ -> " - it cannot be reached";
-      case Reply.Lost<?> _ -> " - no answer";
+      case Reply.NotSent<?> _ -> " - store unreachable";
+      case Reply.Lost<?> _ -> " - no response";
     };
   }
 
@@ -91,13 +90,13 @@ record NarratedCluster(TxnCluster whole, Console console) implements TxnCluster 
     whole.pause(time);
   }
 
-  /// One after the other, so that the story can be followed.
+  /// Runs the tasks in order, so that the output is readable.
   @Override
   public void atOnce(List<Runnable> tasks) {
     tasks.forEach(Runnable::run);
   }
 
-  /// The same.
+  /// Runs the task immediately, for the same reason.
   @Override
   public void later(Runnable task) {
     task.run();

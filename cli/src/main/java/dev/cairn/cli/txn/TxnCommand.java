@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     description = {
-      "Reads and writes keys of transactions, which are others than raw ones.",
+      "Reads and writes transactional keys, which are separate from raw keys.",
       "",
       "Keys and values are text in which \\xHH stands for any byte and \\\\ for a backslash.",
       ""
@@ -40,7 +40,7 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  cairn txn put greeting 'hello, world'",
       "  cairn txn get greeting",
-      "  cairn txn get greeting --at 449370113941962753   as it was then",
+      "  cairn txn get greeting --at 449370113941962753   read at a past timestamp",
       "  cairn txn demo                                   a transfer, step by step"
     },
     subcommands = {
@@ -53,19 +53,19 @@ import picocli.CommandLine.Parameters;
 public final class TxnCommand extends CommandGroup {
   private TxnCommand() {}
 
-  /// What all of them take.
+  /// The flags common to all `cairn txn` commands.
   private static final class Flags {
     @Mixin private final ClusterFlags cluster = new ClusterFlags();
 
-    @Option(names = "--hex", description = "Keys and values are hexadecimal.")
+    @Option(names = "--hex", description = "Read and print keys and values as hexadecimal.")
     private boolean hex;
 
     @Option(
         names = "--otlp-endpoint",
         paramLabel = "URL",
         description = {
-          "Tell an OpenTelemetry collector, as http://host:4318, where the time goes; stores that",
-          "have one themselves ([tracing] otlp-endpoint) add their part."
+          "Send traces to this OpenTelemetry collector, such as http://host:4318. Stores with"
+              + " tracing.otlp-endpoint set add their own spans."
         })
     private String otlpEndpoint = "";
 
@@ -101,23 +101,25 @@ public final class TxnCommand extends CommandGroup {
         return switch (transaction.commit()) {
           case CommitOutcome.Committed _ -> Exit.OK;
           case CommitOutcome.RolledBack(var why) ->
-              throw new CairnException(ErrorCode.REQUEST_FAILED, "nothing was written: " + why);
+              throw new CairnException(
+                  ErrorCode.REQUEST_FAILED, "transaction rolled back, nothing was written: " + why);
           case CommitOutcome.Unknown(var why) ->
               throw new CairnException(
-                  ErrorCode.REQUEST_FAILED, "it may or may not have been written: " + why);
+                  ErrorCode.REQUEST_FAILED,
+                  "transaction outcome unknown, it may or may not have committed: " + why);
         };
       });
     }
   }
 
-  /// What those take that read.
+  /// The flags of the commands that read.
   private static final class ReadFlags {
     @Mixin private final Flags flags = new Flags();
 
     @Option(
         names = "--at",
         paramLabel = "TIMESTAMP",
-        description = "As it was then, a timestamp of PD's. Default: now.")
+        description = "Read the snapshot at this PD timestamp. Default: now.")
     private @Nullable Long at;
 
     <T> T with(Function<Snapshot, T> work) {
@@ -129,14 +131,14 @@ public final class TxnCommand extends CommandGroup {
   @Command(
       name = "get",
       mixinStandardHelpOptions = true,
-      description = "Prints the value of a key; exit code 1 if there is none.")
+      description = "Prints the value of a key; exits with 1 if it does not exist.")
   static final class Get implements Callable<Integer> {
     private final Console console;
 
     @Mixin private final ReadFlags reads = new ReadFlags();
 
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-    @Parameters(paramLabel = "KEY", description = "The key.")
+    @Parameters(paramLabel = "KEY", description = "Key to read.")
     private String key = "";
 
     Get(Console console) {
@@ -149,7 +151,7 @@ public final class TxnCommand extends CommandGroup {
       var wanted = text.parse(key, "KEY");
       var value = reads.with(snapshot -> snapshot.get(wanted));
       if (value.isEmpty()) {
-        console.note("cairn: there is no key \"" + key + "\"");
+        console.note("cairn: key not found: \"" + key + "\"");
         return Exit.FAILED;
       }
       console.say(text.show(value.get()));
@@ -161,16 +163,16 @@ public final class TxnCommand extends CommandGroup {
   @Command(
       name = "put",
       mixinStandardHelpOptions = true,
-      description = "Sets the value of a key, in a transaction of its own.")
+      description = "Sets the value of a key in one transaction.")
   static final class Put implements Callable<Integer> {
     @Mixin private final Flags flags = new Flags();
 
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-    @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
+    @Parameters(index = "0", paramLabel = "KEY", description = "Key to write.")
     private String key = "";
 
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-    @Parameters(index = "1", paramLabel = "VALUE", description = "Its value.")
+    @Parameters(index = "1", paramLabel = "VALUE", description = "Value to write.")
     private String value = "";
 
     @Override
@@ -185,12 +187,12 @@ public final class TxnCommand extends CommandGroup {
   @Command(
       name = "delete",
       mixinStandardHelpOptions = true,
-      description = "Removes a key if it is there, in a transaction of its own.")
+      description = "Deletes a key, if it exists, in one transaction.")
   static final class Delete implements Callable<Integer> {
     @Mixin private final Flags flags = new Flags();
 
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-    @Parameters(paramLabel = "KEY", description = "The key.")
+    @Parameters(paramLabel = "KEY", description = "Key to delete.")
     private String key = "";
 
     @Override
@@ -204,22 +206,34 @@ public final class TxnCommand extends CommandGroup {
   @Command(
       name = "scan",
       mixinStandardHelpOptions = true,
-      description = "Prints pairs in the order of their keys, all of one moment: key, tab, value.")
+      description = "Prints tab-separated keys and values of one snapshot in key order.")
   static final class Scan implements Callable<Integer> {
     private final Console console;
 
     @Mixin private final ReadFlags reads = new ReadFlags();
 
-    @Option(names = "--from", paramLabel = "KEY", description = "The first key. Default: all.")
+    @Option(
+        names = "--from",
+        paramLabel = "KEY",
+        description = "Start key, inclusive. Default: the first key.")
     private String from = "";
 
-    @Option(names = "--to", paramLabel = "KEY", description = "The end, itself left out.")
+    @Option(
+        names = "--to",
+        paramLabel = "KEY",
+        description = "End key, exclusive. Default: no limit.")
     private String to = "";
 
-    @Option(names = "--prefix", paramLabel = "KEY", description = "Only keys that begin so.")
+    @Option(
+        names = "--prefix",
+        paramLabel = "KEY",
+        description = "Only keys with this prefix; overrides --from and --to.")
     private @Nullable String prefix;
 
-    @Option(names = "--limit", paramLabel = "N", description = "At most so many. Default: 100.")
+    @Option(
+        names = "--limit",
+        paramLabel = "N",
+        description = "Maximum number of keys. Default: 100.")
     private int limit = 100;
 
     Scan(Console console) {
@@ -229,7 +243,7 @@ public final class TxnCommand extends CommandGroup {
     @Override
     public Integer call() {
       var text = reads.flags.text();
-      var begin = text.parse(prefix == null ? from : prefix, "the start");
+      var begin = text.parse(prefix == null ? from : prefix, "start key");
       var end = prefix == null ? text.parse(to, "--to") : PrefixRange.end(begin);
       for (var pair : reads.with(snapshot -> snapshot.scan(begin, end, limit))) {
         console.say(text.show(pair.getKey()) + "\t" + text.show(pair.getValue()));

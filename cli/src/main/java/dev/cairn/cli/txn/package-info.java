@@ -1,5 +1,5 @@
-/// `cairn txn`: transactions from a terminal, and how the client of transactions reaches a real
-/// cluster ([dev.cairn.client.internal.RemoteTxnCluster]).
+/// The `cairn txn` commands, and a deprecated forwarder to
+/// [dev.cairn.client.internal.RemoteTxnCluster].
 @NullMarked
 package dev.cairn.cli.txn;
 

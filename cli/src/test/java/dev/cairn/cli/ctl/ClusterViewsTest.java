@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What `cairn ctl` shows of a cluster that has one store, on a real PD.
+/// Tests the output of `cairn ctl` on a real PD with one store.
 final class ClusterViewsTest {
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
@@ -79,7 +79,7 @@ final class ClusterViewsTest {
     assertThat(ctl(Exit.OK, "cluster"))
         .containsPattern(Long.toUnsignedString(pd.clusterId()) + " +8\\.5\\.0 +3 +20.* +not yet\n");
     assertThat(ctl(Exit.OK, "cluster", "--json")).contains("\"is_initialized\" : false");
-    assertThat(ctl(Exit.OK, "min-resolved-ts")).contains("not told by all stores yet");
+    assertThat(ctl(Exit.OK, "min-resolved-ts")).contains("not yet reported by all stores");
   }
 
   @Test
@@ -96,8 +96,8 @@ final class ClusterViewsTest {
     assertThat(ctl(Exit.OK, "region", "--top", "size", "--limit", "1")).contains("stores 1");
     assertThat(ctl(Exit.OK, "region", "--store", "7")).hasLineCount(1);
     assertThat(ctl(Exit.OK, "region", "--beside", "2")).hasLineCount(1);
-    assertThat(ctl(Exit.USAGE, "region", "--state", "x")).contains("none of miss-peer");
-    assertThat(ctl(Exit.USAGE, "region", "2", "--top", "size")).contains("does not go with");
+    assertThat(ctl(Exit.USAGE, "region", "--state", "x")).contains("not one of miss-peer");
+    assertThat(ctl(Exit.USAGE, "region", "2", "--top", "size")).contains("cannot be combined with");
   }
 
   @Test
@@ -106,7 +106,7 @@ final class ClusterViewsTest {
     assertThat(ctl(Exit.OK, "hot", "write")).startsWith("REGION  LEADER").hasLineCount(1);
     assertThat(ctl(Exit.OK, "hot", "read", "--json")).contains("\"as_leader\"");
     assertThat(ctl(Exit.OK, "hot", "store")).containsPattern("\n1 +0 +0 +0 +0\n");
-    assertThat(ctl(Exit.USAGE, "hot", "cold")).contains("'cold' is none of write, read, store");
+    assertThat(ctl(Exit.USAGE, "hot", "cold")).contains("'cold' is not one of write, read, store");
   }
 
   @Test
@@ -126,7 +126,8 @@ final class ClusterViewsTest {
     assertThat(ctl(Exit.OK, "rule", "show", "--region", "2"))
         .containsPattern("\nmine +archive +a +b +learner +1 +disk in hdd\n");
     Files.writeString(file, "{\"group_id\": \"mine\", \"id\": \"archive\", \"role\": \"king\"}");
-    assertThat(ctl(Exit.FAILED, "rule", "set", file.toString())).contains("role 'king' is none of");
+    assertThat(ctl(Exit.FAILED, "rule", "set", file.toString()))
+        .contains("role 'king' is not one of");
     Files.writeString(file, "king");
     assertThat(ctl(Exit.FAILED, "rule", "set", file.toString())).contains("rules.json is not JSON");
     ctl(Exit.OK, "rule", "remove", "mine", "archive");

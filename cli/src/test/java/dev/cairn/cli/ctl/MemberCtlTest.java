@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `cairn ctl member`, `log`, `gc` and `keyspace` on a real PD that is alone.
+/// Tests `cairn ctl member`, `log`, `gc` and `keyspace` on a single real PD.
 final class MemberCtlTest {
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
@@ -71,7 +71,8 @@ final class MemberCtlTest {
         .last()
         .asString()
         .matches("one +error");
-    assertThat(ctl(Exit.FAILED, "log", "loud")).contains("\"loud\" is none of debug, info, warn");
+    assertThat(ctl(Exit.FAILED, "log", "loud"))
+        .contains("\"loud\" is not one of debug, info, warn");
     assertThat(ctl(Exit.OK, "log").lines().toList()).last().asString().matches("one +error");
   }
 
@@ -99,9 +100,9 @@ final class MemberCtlTest {
   @Test
   void whatCannotBeSaysWhy() {
     assertThat(member(Exit.FAILED, "delete", "name", "one"))
-        .contains("PD 'one' is the only member that votes");
+        .contains("cannot remove PD 'one': it is the only voter");
     assertThat(member(Exit.FAILED, "delete", "id", "9")).contains("not found, pd: 9");
-    assertThat(member(Exit.FAILED, "leader", "resign")).contains("no other PD is there");
+    assertThat(member(Exit.FAILED, "leader", "resign")).contains("no other PD member is alive");
     assertThat(member(Exit.FAILED, "leader", "transfer", "two")).contains("not found, pd: two");
     assertThat(member(Exit.USAGE, "leader", "transfer")).contains("leader transfer NAME");
     assertThat(member(Exit.USAGE, "delete", "one", "two")).contains("delete name");

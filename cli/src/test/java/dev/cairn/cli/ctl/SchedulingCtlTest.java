@@ -73,9 +73,9 @@ final class SchedulingCtlTest {
         .contains("shuffle-leader-scheduler")
         .doesNotContain("balance-leader-scheduler");
     assertThat(ctl(Exit.FAILED, "scheduler", "add", "evict-leader-scheduler"))
-        .contains("needs store_id");
+        .contains("requires store_id");
     assertThat(ctl(Exit.USAGE, "scheduler", "add", "shuffle-region-scheduler", "7"))
-        .contains("shuffle-region-scheduler takes no values");
+        .contains("shuffle-region-scheduler takes no arguments");
   }
 
   @Test
@@ -86,7 +86,8 @@ final class SchedulingCtlTest {
     ctl(Exit.OK, "scheduler", "set", "scatter-range-t", "end-key", "u");
     assertThat(ctl(Exit.OK, "scheduler", "list")).contains("\"end-key\":\"u\"");
     ctl(Exit.OK, "scheduler", "remove", "scatter-range-t");
-    assertThat(ctl(Exit.FAILED, "scheduler", "remove", "scatter-range-t")).contains("is not on");
+    assertThat(ctl(Exit.FAILED, "scheduler", "remove", "scatter-range-t"))
+        .contains("is not enabled");
   }
 
   @Test
@@ -96,7 +97,7 @@ final class SchedulingCtlTest {
         .contains("region 2 not found");
     assertThat(ctl(Exit.USAGE, "operator", "add", "transfer-leader", "2"))
         .contains("transfer-leader needs region_id, to_store_id");
-    assertThat(ctl(Exit.USAGE, "operator", "add", "fly", "2")).contains("no operator 'fly'");
+    assertThat(ctl(Exit.USAGE, "operator", "add", "fly", "2")).contains("unknown operator 'fly'");
     assertThat(ctl(Exit.FAILED, "operator", "remove", "2")).contains("region 2 has no operator");
   }
 

@@ -72,7 +72,7 @@ final class SplitCtlTest {
     return output.toString();
   }
 
-  /// Waits until PD has heard of all parts of every split.
+  /// Waits until PD knows all Regions of every split.
   private NavigableSet<Key> bounds() throws IOException {
     JsonNode regions;
     do {

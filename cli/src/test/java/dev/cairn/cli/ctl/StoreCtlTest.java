@@ -26,8 +26,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `cairn ctl store` on a real PD, with stores that only announce themselves: 1 has a Region, 4
-/// none.
+/// Tests `cairn ctl store` on a real PD with stores that only register: store 1 has a Region, store
+/// 4 has none.
 final class StoreCtlTest {
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
@@ -79,13 +79,15 @@ final class StoreCtlTest {
   @Test
   void aStoreIsDeletedAndTakenBack() {
     assertThat(store(Exit.OK, "delete", "1"))
-        .startsWith("store 1 is being emptied, 1 Regions to go: stop it once");
+        .startsWith("store 1 is going offline with 1 Regions left to move; stop it when");
     assertThat(store(Exit.OK, "1")).contains("Offline");
-    assertThat(store(Exit.OK, "cancel-delete", "1")).startsWith("store 1 stays");
+    assertThat(store(Exit.OK, "cancel-delete", "1"))
+        .startsWith("store 1 is no longer being removed");
     assertThat(store(Exit.OK, "--state", "up")).contains("h1:20160").contains("h4:20160");
-    assertThat(store(Exit.OK, "delete", "1", "--force")).startsWith("store 1 is given up");
+    assertThat(store(Exit.OK, "delete", "1", "--force"))
+        .startsWith("store 1 is marked as destroyed");
     assertThat(store(Exit.FAILED, "cancel-delete", "1"))
-        .startsWith("cairn: PD says: store 1 has been physically destroyed")
+        .startsWith("cairn: PD rejected the request: store 1 has been physically destroyed")
         .hasLineCount(1);
     assertThat(store(Exit.FAILED, "delete", "4")).contains("add a store first");
     assertThat(store(Exit.FAILED, "delete", "9")).contains("store 9 not found");
@@ -109,9 +111,9 @@ final class StoreCtlTest {
     assertThat(store(Exit.OK, "limit", "4", "5", "add-peer").lines().toList().getLast())
         .isEqualTo("4      5             60");
     assertThat(store(Exit.FAILED, "limit", "4", "5", "x"))
-        .contains("none of add-peer, remove-peer");
+        .contains("must be one of add-peer, remove-peer");
     assertThat(store(Exit.USAGE, "limit", "every", "5"))
-        .contains("neither the id of a store, nor 'all', nor a label");
+        .contains("not a store ID, 'all', or a label");
     assertThat(store(Exit.OK, "limit", "zone=a", "7").lines().toList().getLast())
         .isEqualTo("4      7             7");
     assertThat(store(Exit.OK, "limit", "4", "9", "--for", "600").lines().toList().getLast())

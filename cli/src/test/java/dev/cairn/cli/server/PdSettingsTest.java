@@ -56,6 +56,6 @@ final class PdSettingsTest {
         .hasMessageContaining("did you mean 'schedule.region-schedule-limit'?");
     assertThatThrownBy(() -> bound("[schedule]\nmax-merge-region-size = 20"))
         .as("upstream's file has MiB there")
-        .hasMessageContaining("write a size with its unit");
+        .hasMessageContaining("give the size with a unit");
   }
 }

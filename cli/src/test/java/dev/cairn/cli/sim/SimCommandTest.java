@@ -30,7 +30,7 @@ final class SimCommandTest {
   @Test
   void aRunTellsWhatItDidAndThatNothingWasFound() {
     assertThat(sim("--seed 42 --seconds 5")).isEqualTo(Exit.OK);
-    assertThat(err.toString()).contains("seed 42: ", "trace hash ", "nothing found");
+    assertThat(err.toString()).contains("seed 42: ", "trace hash ", "no violations found");
   }
 
   @Test
@@ -57,7 +57,7 @@ final class SimCommandTest {
         .contains("client")
         .contains("last events before that:")
         .containsPattern(
-            "again: cairn sim --seed \\d+ --seconds 10 --faults transfer --mistake stale-read-after-transfer");
+            "to reproduce: cairn sim --seed \\d+ --seconds 10 --faults transfer --mistake stale-read-after-transfer");
     assertThat(picture).content().contains("<svg", "Violated: registers are linearizable");
   }
 
@@ -72,9 +72,9 @@ final class SimCommandTest {
     "--faults earthquake, earthquake",
     "'--faults wipe,bit-flip', bit-flip costs a replica",
     "--mistake optimism, optimism",
-    "--stores 2, 3 to 9",
-    "--regions 99, 1 to 20",
-    "--seconds 0, longer than nothing",
+    "--stores 2, between 3 and 9",
+    "--regions 99, between 1 and 20",
+    "--seconds 0, must be positive",
     "--threads 0, --threads",
   })
   void whatCannotBeIsRefusedInOneLine(String line, String named) {
