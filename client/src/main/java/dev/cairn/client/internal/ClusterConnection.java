@@ -12,7 +12,7 @@ import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;
 
-/// A tool's connections to one cluster. Thread-safe; connects when first used.
+/// The connections to one cluster's PD and stores. Thread-safe; connects on first use.
 public final class ClusterConnection implements AutoCloseable {
   private final EventLoops eventLoops;
   private final boolean ownsLoops;
@@ -31,21 +31,20 @@ public final class ClusterConnection implements AutoCloseable {
     this.regions = new RouteCache(pd);
   }
 
-  /// The cluster of the PD at `endpoints`; a call is repeated for at most `patience` while PD is
-  /// away.
+  /// Connects to the PD members at `endpoints`. Calls to PD are retried for at most `patience`.
   public static ClusterConnection connect(
       List<String> endpoints, Duration patience, int eventLoopThreads) {
     return connect(endpoints, patience, eventLoopThreads, Tls.NONE);
   }
 
-  /// The same, over secured connections.
+  /// Connects with TLS.
   public static ClusterConnection connect(
       List<String> endpoints, Duration patience, int eventLoopThreads, Tls tls) {
     var eventLoops = EventLoops.open("tool", eventLoopThreads);
     return connect(endpoints, patience, eventLoops, true, tls);
   }
 
-  /// The same on threads that are somebody else's, and stay.
+  /// Connects on the caller's event loops, which [#close] leaves open.
   public static ClusterConnection connect(
       List<String> endpoints, Duration patience, EventLoops eventLoops) {
     return connect(endpoints, patience, eventLoops, false, Tls.NONE);
@@ -64,29 +63,29 @@ public final class ClusterConnection implements AutoCloseable {
     return new ClusterConnection(eventLoops, ownsLoops, channels, pd);
   }
 
-  /// Its placement driver.
+  /// The PD client.
   public PdClient pd() {
     return pd;
   }
 
-  /// Where its keys are.
+  /// The Region cache.
   public RouteCache regions() {
     return regions;
   }
 
-  /// Connections to its stores.
+  /// The gRPC channels.
   public ChannelPool channels() {
     return channels;
   }
 
-  /// Sends a request to the store at `address`. A call that has no answer after `most`, give or
-  /// take a tenth of a second, ends with `CANCELLED`.
+  /// Sends a request to the store at `address`. The call fails with `CANCELLED` after `most`, to
+  /// within 100 ms.
   public <Q, R> ListenableFuture<R> call(
       String address, MethodDescriptor<Q, R> method, Q request, Duration most) {
     return calls.call(address, method, request, most);
   }
 
-  /// The threads that the connections live on.
+  /// The event loops that run the connections.
   public EventLoops eventLoops() {
     return eventLoops;
   }

@@ -32,19 +32,18 @@ import kvproto.kvrpcpb.RawScanResponse;
 import kvproto.tikvpb.TikvGrpc;
 import org.jspecify.annotations.Nullable;
 
-/// Raw keys of a cluster, one call at a time: for tools.
+/// A blocking client for raw keys. Thread-safe.
 ///
-/// A call is repeated, with back-off, while the cluster says that it did not happen (no leader yet,
-/// Region moved, busy), and a read also when its connection breaks; a write whose connection breaks
-/// is not, because it may have happened: the error says so. Thread-safe; every method waits.
-///
-/// One made by [#retryingWrites] repeats those too, as TiKV's official clients do.
+/// A request is retried with backoff while the cluster reports that it had no effect (no leader,
+/// stale Region, server busy). A read is also retried after a connection failure. A write is not,
+/// because it may have been applied, and the error says so; [#retryingWrites] retries it too, as
+/// TiKV's official clients do.
 public final class RawKvClient {
   private static final Duration ATTEMPT_MAX = Duration.ofSeconds(5);
   private static final Duration BACKOFF_FIRST = Duration.ofMillis(20);
   private static final Duration BACKOFF_MAX = Duration.ofMillis(500);
 
-  /// So that a question to PD ends by its own error, which says more.
+  /// Extra time for a PD request to fail with its own, more specific error.
   private static final Duration PD_GRACE = Duration.ofSeconds(4);
 
   private static final int SCAN_PAGE = 1024;
@@ -54,7 +53,7 @@ public final class RawKvClient {
   private final boolean repeatsWrites;
   private final Env env = SystemEnv.create();
 
-  /// A client of `cluster` whose calls fail after `patience`.
+  /// Creates a client whose calls fail after `patience`.
   public RawKvClient(ClusterConnection cluster, Duration patience) {
     this(cluster, patience, false);
   }
@@ -65,12 +64,13 @@ public final class RawKvClient {
     this.repeatsWrites = repeatsWrites;
   }
 
-  /// One that also repeats a write that may have happened: for keys that nobody else writes.
+  /// Creates a client that also retries writes whose outcome is unknown. Safe only for keys with a
+  /// single writer.
   public static RawKvClient retryingWrites(ClusterConnection cluster, Duration patience) {
     return new RawKvClient(cluster, patience, true);
   }
 
-  /// The value of `key`, if there is one.
+  /// The value of `key`, if it exists.
   public Optional<ByteString> get(ByteString key) {
     var answer =
         call(
@@ -105,7 +105,7 @@ public final class RawKvClient {
         key);
   }
 
-  /// Removes `key` if it is there.
+  /// Deletes `key` if it exists.
   public void delete(ByteString key) {
     call(
         new Call<>(
@@ -118,8 +118,8 @@ public final class RawKvClient {
         key);
   }
 
-  /// The first `limit` pairs from `from` (inclusive) to `to` (exclusive, empty for no end), in the
-  /// order of keys, over as many Regions as it takes.
+  /// The first `limit` pairs from `from` (inclusive) to `to` (exclusive; empty for unbounded), in
+  /// key order, across Regions.
   public List<KvPair> scan(ByteString from, ByteString to, int limit, boolean keysOnly) {
     var pairs = new ArrayList<KvPair>();
     var next = from;
@@ -171,14 +171,12 @@ public final class RawKvClient {
         : "";
   }
 
-  /// One kind of call.
+  /// Describes one kind of RPC.
   ///
-  /// @param name what it is called in an error
-  /// @param method where it goes
-  /// @param request made anew for each attempt
-  /// @param refusal the Region error in an answer
-  /// @param failure the other error in an answer, empty for none
-  /// @param write whether it changes anything
+  /// @param name the operation's name in errors
+  /// @param request builds the request for each attempt
+  /// @param refusal extracts the Region error from a response
+  /// @param failure extracts any other error; empty for none
   private record Call<Q, R>(
       String name,
       MethodDescriptor<Q, R> method,
@@ -213,7 +211,7 @@ public final class RawKvClient {
         if (refusal.hasUndeterminedResult() && isOnce(call)) {
           throw mayHaveHappened(call, refusal.getMessage(), null);
         }
-        last = location.address() + " says: " + refusal.getMessage();
+        last = location.address() + " returned: " + refusal.getMessage();
         refused(location, refusal);
       } catch (StatusRuntimeException broken) {
         if (isOnce(call) && !neverSent(broken)) {
@@ -231,10 +229,14 @@ public final class RawKvClient {
     }
     throw new CairnException(
         ErrorCode.REQUEST_FAILED,
-        call.name() + " did not succeed within " + patience.toSeconds() + " s; last: " + last);
+        call.name()
+            + " did not succeed within "
+            + patience.toSeconds()
+            + " s; last error: "
+            + last);
   }
 
-  /// Whether the call must not be made again once it may have happened.
+  /// Whether the call must not be retried once it may have been applied.
   private boolean isOnce(Call<?, ?> call) {
     return call.write() && !repeatsWrites;
   }
@@ -243,11 +245,15 @@ public final class RawKvClient {
       Call<?, ?> call, String why, @Nullable Throwable cause) {
     return new CairnException(
         ErrorCode.REQUEST_FAILED,
-        "the " + call.name() + " may or may not have happened: " + why + "; read the key to know",
+        "the "
+            + call.name()
+            + " may or may not have been applied: "
+            + why
+            + "; read the key to find out",
         cause);
   }
 
-  /// A call that did not even get a connection.
+  /// Whether the call failed before it had a connection.
   private static boolean neverSent(StatusRuntimeException broken) {
     for (Throwable cause = broken; cause != null; cause = cause.getCause()) {
       if (cause instanceof ConnectException) {
@@ -277,7 +283,7 @@ public final class RawKvClient {
         }
         throw known;
       }
-      throw new CairnException(ErrorCode.REQUEST_FAILED, "PD gave no location", failed);
+      throw new CairnException(ErrorCode.REQUEST_FAILED, "Region lookup in PD failed", failed);
     }
   }
 
@@ -303,7 +309,7 @@ public final class RawKvClient {
     } catch (InterruptedException interrupted) {
       throw interrupted(interrupted);
     } catch (TimeoutException late) {
-      throw new NotYet("PD did not say in time where the key is", late);
+      throw new NotYet("Region lookup in PD timed out", late);
     }
   }
 
@@ -320,7 +326,7 @@ public final class RawKvClient {
     return new CairnException(ErrorCode.REQUEST_FAILED, "interrupted", cause);
   }
 
-  /// Where the key is cannot be said now; later perhaps.
+  /// A Region lookup failed in a way that a retry may fix.
   private static final class NotYet extends RuntimeException {
     private static final long serialVersionUID = 1;
 

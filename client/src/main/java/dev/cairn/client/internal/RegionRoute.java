@@ -5,12 +5,7 @@ import kvproto.kvrpcpb.Context;
 import kvproto.metapb.Peer;
 import kvproto.metapb.Region;
 
-/// Where a Region is served.
-///
-/// @param region its range and peers
-/// @param leader the peer to ask
-/// @param address of the leader's store
-/// @param context what a request to it carries
+/// A Region, its leader, the address of the leader's store, and the context for requests to it.
 public record RegionRoute(Region region, Peer leader, String address, Context context) {
   static RegionRoute of(Region region, Peer leader, String address) {
     var context =

@@ -36,10 +36,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import kvproto.metapb.Peer;
 
-/// A real cluster as the client of transactions sees it. Thread-safe; closed before the connections
-/// that it uses.
+/// The gRPC transport of the transactional client. Thread-safe; close it before its connection.
 public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
-  /// How long what goes on beside the transactions may take when all else is done.
+  /// How long [#close] waits for background tasks.
   private static final Duration REST_MAX = Duration.ofSeconds(5);
 
   private final ClusterConnection cluster;
@@ -47,17 +46,17 @@ public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
   private final Map<Long, String> addresses = new ConcurrentHashMap<>();
   private int beside;
 
-  /// Over the connections of `cluster`.
+  /// Uses the connections of `cluster`.
   public RemoteTxnCluster(ClusterConnection cluster) {
     this.cluster = cluster;
   }
 
-  /// A client of transactions on `cluster`.
+  /// Creates a transactional client on `cluster`.
   public static TxnClient client(TxnCluster cluster, TxnConfig config) {
     return client(cluster, config, TracerProvider.noop().get(""));
   }
 
-  /// The same, which makes a span for each request.
+  /// Creates a transactional client that records a span for each request.
   public static TxnClient client(TxnCluster cluster, TxnConfig config, Tracer tracer) {
     Env env = SystemEnv.create();
     return new TxnClient(cluster, env.clock(), env.dice(), config, tracer);
@@ -87,8 +86,8 @@ public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
         : reply(to, address, cluster.call(address, rpc.method(), request, patience));
   }
 
-  /// Sends from the thread on which the timestamp arrives: to wake another one first would take as
-  /// long as PD does.
+  /// Sends from the thread that receives the timestamp, because waking another thread would take as
+  /// long as the call to PD.
   @Override
   public <Q, R> List<Reply<R>> open(
       List<Peer> to,
@@ -115,7 +114,7 @@ public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
               Runnable answered =
                   () -> {
                     if (open.decrementAndGet() == 0) {
-                      // Wakes whoever waits, before anything else is done here.
+                      // Wake the caller before running the callback.
                       all.completeAsync(() -> replies(to, at, calls), Runnable::run);
                       var _ = all.thenAccept(aside);
                     }
@@ -134,7 +133,7 @@ public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
     return replies;
   }
 
-  /// Empty if the store is gone.
+  /// The cached address of the peer's store; empty if the store was removed or is unknown.
   private String addressOf(Peer peer) {
     var address = addresses.computeIfAbsent(peer.getStoreId(), this::address);
     if (address.isEmpty()) {
@@ -161,7 +160,7 @@ public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
     }
   }
 
-  /// Empty if the store is gone.
+  /// Looks the address up in PD; empty if the store was removed or is unknown.
   private String address(long store) {
     return switch (PdClient.await(cluster.pd().store(store))) {
       case StoreLookup.Found(var known) -> known.getAddress();
@@ -187,7 +186,7 @@ public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
     };
   }
 
-  /// A call that did not even get a connection.
+  /// Whether the call failed before it had a connection.
   private static boolean neverSent(StatusRuntimeException broken) {
     for (Throwable cause = broken; cause != null; cause = cause.getCause()) {
       if (cause instanceof ConnectException) {
@@ -219,7 +218,7 @@ public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
       try {
         other.get();
       } catch (ExecutionException failed) {
-        throw new CairnException(ErrorCode.BUG, "a part of a transaction failed", failed);
+        throw new CairnException(ErrorCode.BUG, "a parallel task of a transaction failed", failed);
       } catch (InterruptedException interrupted) {
         throw interrupted(interrupted);
       }
@@ -245,7 +244,7 @@ public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
     notifyAll();
   }
 
-  /// Lets what is left be done, so that the next one to come finds no locks.
+  /// Waits for background commits and rollbacks, so that later transactions find no leftover locks.
   @Override
   public synchronized void close() {
     long end = System.nanoTime() + REST_MAX.toNanos();

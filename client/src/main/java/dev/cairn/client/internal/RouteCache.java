@@ -11,9 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import kvproto.metapb.Peer;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers which store serves which keys, until a store refuses. Thread-safe; asks PD one
-/// question at a time, so that many callers whom a failing leader refuses at once do not flood it,
-/// and learns of the neighbours too.
+/// The Region cache: maps keys to Region leaders until a store rejects a route. Thread-safe.
+///
+/// At most one PD lookup runs at a time, so that the many callers of a failed leader do not flood
+/// PD. A lookup also fetches the following Regions.
 public final class RouteCache {
   private static final int AT_ONCE = 16;
 
@@ -25,12 +26,12 @@ public final class RouteCache {
     this.pd = pd;
   }
 
-  /// Where `key` is, as far as is known here.
+  /// The cached route for `key`, or null.
   public @Nullable RegionRoute cached(ByteString key) {
     return locations.find(key);
   }
 
-  /// Where `key` is. Fails with [CairnException] if PD does not know a leader.
+  /// The route for `key`. Fails with [CairnException] if PD knows no leader.
   public CompletableFuture<RegionRoute> locate(ByteString key) {
     var hit = cached(key);
     if (hit != null) {
@@ -47,8 +48,8 @@ public final class RouteCache {
     }
   }
 
-  /// Forgets a location that turned out wrong; where another peer is named as the leader, `hint`
-  /// takes its place once its store's address is known.
+  /// Drops a stale route. If `hint` names the new leader, a route to it is cached once its store's
+  /// address is known.
   public void invalidate(RegionRoute wrong, @Nullable Peer hint) {
     if (locations.remove(wrong) && hint != null && hint.getStoreId() != 0) {
       synchronized (this) {
@@ -84,7 +85,7 @@ public final class RouteCache {
     var location = locations.find(key);
     if (location == null) {
       throw new CairnException(
-          ErrorCode.REQUEST_FAILED, "PD knows no leader for the Region of the key yet");
+          ErrorCode.REQUEST_FAILED, "PD has no leader for the key's Region yet");
     }
     return location;
   }
@@ -100,7 +101,7 @@ public final class RouteCache {
             switch (found) {
               case StoreLookup.Found(var known) -> known.getAddress();
               case StoreLookup.Tombstone _ -> throw gone(store, "was removed");
-              case StoreLookup.NotFound _ -> throw gone(store, "is not known to PD");
+              case StoreLookup.NotFound _ -> throw gone(store, "is not registered with PD");
             });
   }
 

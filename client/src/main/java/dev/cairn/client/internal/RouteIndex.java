@@ -4,8 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
-/// Locations of Regions by the keys they hold; no two of them overlap. Thread-safe; readers never
-/// wait.
+/// Non-overlapping Region routes, ordered by start key. Thread-safe; readers never block.
 final class RouteIndex {
   private final ConcurrentSkipListMap<ByteString, RegionRoute> byStart =
       new ConcurrentSkipListMap<>(ByteString.unsignedLexicographicalComparator());
@@ -15,8 +14,8 @@ final class RouteIndex {
     return entry != null && entry.getValue().contains(key) ? entry.getValue() : null;
   }
 
-  /// Adds `location` in place of all that it overlaps: after a merge, a Region that is no more
-  /// would otherwise hide the one that took it over.
+  /// Adds `location` and removes all routes that it overlaps. Otherwise a merged source Region
+  /// would hide the target.
   synchronized void keep(RegionRoute location) {
     var start = location.region().getStartKey();
     var before = byStart.lowerEntry(start);
@@ -28,7 +27,7 @@ final class RouteIndex {
     byStart.put(start, location);
   }
 
-  /// Whether `location` was there.
+  /// Returns whether `location` was present.
   synchronized boolean remove(RegionRoute location) {
     return byStart.remove(location.region().getStartKey(), location);
   }

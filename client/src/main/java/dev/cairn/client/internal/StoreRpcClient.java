@@ -11,29 +11,28 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/// Questions to stores, each with one answer. Thread-safe.
+/// Sends unary RPCs to stores. Thread-safe.
 ///
-/// They do without gRPC's deadlines, each of which wakes another thread here and sets a timer at
-/// the store.
+/// Timeouts use a timer wheel instead of gRPC deadlines, each of which wakes another thread here
+/// and sets a timer on the store.
 final class StoreRpcClient implements AutoCloseable {
   private final ChannelPool channels;
   private final HashedWheelTimer patience =
-      new HashedWheelTimer(new DefaultThreadFactory("tool-patience", true));
+      new HashedWheelTimer(new DefaultThreadFactory("tool-timeout", true));
 
-  /// Over the connections of `channels`, which stay the caller's.
+  /// The caller keeps ownership of `channels`.
   StoreRpcClient(ChannelPool channels) {
     this.channels = channels;
   }
 
-  /// Sends a request; a call that has no answer after `most`, give or take a tenth of a second,
-  /// ends with `CANCELLED`.
+  /// Sends a request. The call fails with `CANCELLED` after `most`, to within 100 ms.
   <Q, R> ListenableFuture<R> call(
       String address, MethodDescriptor<Q, R> method, Q request, Duration most) {
     var call = channels.channel(address).newCall(method, CallOptions.DEFAULT);
     var answer = ClientCalls.futureUnaryCall(call, request);
     var end =
         patience.newTimeout(
-            _ -> call.cancel("no answer for " + most.toMillis() + " ms", null),
+            _ -> call.cancel("no response within " + most.toMillis() + " ms", null),
             most.toNanos(),
             TimeUnit.NANOSECONDS);
     answer.addListener(end::cancel, MoreExecutors.directExecutor());

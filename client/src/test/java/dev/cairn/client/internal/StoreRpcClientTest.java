@@ -33,7 +33,7 @@ final class StoreRpcClientTest {
           .cause()
           .satisfies(broken ->
               assertThat(Status.fromThrowable(broken).getCode()).isEqualTo(Status.Code.CANCELLED))
-          .hasMessageContaining("no answer for 1 ms");
+          .hasMessageContaining("no response within 1 ms");
     } finally {
       eventLoops.close();
     }

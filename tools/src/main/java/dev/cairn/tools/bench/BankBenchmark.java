@@ -42,10 +42,10 @@ public final class BankBenchmark {
   /// Runs for `time` and writes the results to `report`. Returns whether the total was always right
   /// and at least one transfer committed.
   public boolean run(Duration time, Consumer<String> report) throws InterruptedException {
-    // Keys that no other run has.
+    // The timestamp makes the keys unique to this run.
     var load = new BankLoad(client, "bench-bank/%d/".formatted(client.now()), accounts, lock);
     load.open();
-    progress.accept("%d accounts are open".formatted(accounts));
+    progress.accept("created %d accounts".formatted(accounts));
     var run = new Run(load);
     double seconds = run.go(time);
     long missing = load.missing();
@@ -58,8 +58,8 @@ public final class BankBenchmark {
         missing == 0 && run.wrong.get() == 0 && run.transfers.total().getTotalCount() > 0;
     report.accept(
         missing == 0 && run.wrong.get() == 0
-            ? "the sum of all accounts was always right"
-            : "THE SUM WAS WRONG: %d are missing in the end, %d sums before were wrong"
+            ? "the total balance was always correct"
+            : "TOTAL BALANCE WRONG: %d missing at the end, %d earlier checks failed"
                 .formatted(missing, run.wrong.get()));
     if (good) {
       load.close();
@@ -67,7 +67,7 @@ public final class BankBenchmark {
     return good;
   }
 
-  /// Callers at work, and one who adds up.
+  /// The transferring clients and one client that checks the total.
   private final class Run {
     private final BankLoad load;
     private final Tally transfers = new Tally();
@@ -128,7 +128,7 @@ public final class BankBenchmark {
         progress.accept(
             String.format(
                 Locale.ROOT,
-                "%3.0f s %,8.0f transfers/s  p99 %6d µs  not done %d  sums %d, wrong %d",
+                "%3.0f s %,8.0f transfers/s  p99 %6d µs  failed %d  sums %d, wrong %d",
                 since,
                 done.getTotalCount() / passed,
                 done.getValueAtPercentile(99),

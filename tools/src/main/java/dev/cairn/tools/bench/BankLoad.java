@@ -12,12 +12,11 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
-/// Accounts, and transfers between them. Thread-safe.
+/// A set of accounts and transfers between them. Thread-safe.
 final class BankLoad {
-  /// What is in each account at first.
   static final long OPENED = 100;
 
-  /// Accounts that are opened or closed in one transaction.
+  /// Accounts created or deleted per transaction.
   private static final int AT_ONCE = 200;
 
   private static final long AMOUNT_MAX = 10;
@@ -27,18 +26,16 @@ final class BankLoad {
   private final int accounts;
   private final boolean locks;
 
-  /// What became of a transfer.
   enum Result {
-    /// The money is there.
     DONE,
-    /// Somebody else was faster.
+    /// Rolled back after a conflict.
     CONFLICT,
-    /// The cluster did not say in time.
+    /// The commit timed out.
     UNKNOWN
   }
 
-  /// @param prefix what keys begin with; nobody else uses it
-  /// @param locks whether accounts are locked before they are read
+  /// @param prefix a key prefix that nothing else uses
+  /// @param locks whether transfers use pessimistic locks
   BankLoad(TxnClient client, String prefix, int accounts, boolean locks) {
     this.client = client;
     this.prefix = ByteString.copyFromUtf8(prefix);
@@ -50,12 +47,10 @@ final class BankLoad {
     return prefix.concat(ByteString.copyFromUtf8("%08d".formatted(number)));
   }
 
-  /// Opens all accounts.
   void open() {
     inParts((transaction, account) -> put(transaction, account, OPENED));
   }
 
-  /// Removes them.
   void close() {
     inParts(Transaction::delete);
   }
@@ -81,11 +76,12 @@ final class BankLoad {
     work.accept(transaction);
     if (!(transaction.commit() instanceof CommitOutcome.Committed)) {
       throw new CairnException(
-          ErrorCode.REQUEST_FAILED, "accounts cannot be written; is the cluster well?");
+          ErrorCode.REQUEST_FAILED,
+          "cannot write the accounts; check the cluster with 'cairn ctl store'");
     }
   }
 
-  /// Moves some money from one account to another.
+  /// Moves a random amount between two random accounts.
   Result transfer() {
     var random = ThreadLocalRandom.current();
     int from = random.nextInt(accounts);
@@ -122,12 +118,12 @@ final class BankLoad {
 
   private static long amount(@org.jspecify.annotations.Nullable ByteString value) {
     if (value == null) {
-      throw new CairnException(ErrorCode.BUG, "an account is gone: a committed write was lost");
+      throw new CairnException(ErrorCode.BUG, "an account is missing: a committed write was lost");
     }
     return Long.parseLong(value.toStringUtf8());
   }
 
-  /// By how much the sum of all accounts is wrong at one moment.
+  /// The expected total balance minus the total in one snapshot.
   long missing() {
     Snapshot snapshot = client.at(client.now());
     var end = prefix.concat(ByteString.copyFromUtf8("~"));
@@ -139,7 +135,7 @@ final class BankLoad {
     }
     if (found != accounts) {
       throw new CairnException(
-          ErrorCode.BUG, "there are %d accounts, not %d".formatted(found, accounts));
+          ErrorCode.BUG, "found %d accounts, expected %d".formatted(found, accounts));
     }
     return OPENED * accounts - sum;
   }

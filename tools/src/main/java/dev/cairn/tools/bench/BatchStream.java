@@ -17,10 +17,10 @@ import kvproto.tikvpb.BatchCommandsResponse;
 import kvproto.tikvpb.TikvGrpc;
 import org.jspecify.annotations.Nullable;
 
-/// One stream of batches to one store.
+/// One `BatchCommands` stream to one store. Thread-safe.
 ///
-/// A request waits in the batch that is being built. The batch leaves at once unless answers are
-/// being handed out just now: then their callers' next requests are gathered first. Thread-safe.
+/// A request is sent immediately unless responses are being delivered; then the next requests of
+/// their callers are collected into one batch.
 final class BatchStream extends ClientCall.Listener<BatchCommandsResponse> {
   private static final int BATCH_MAX = 256;
 
@@ -70,7 +70,7 @@ final class BatchStream extends ClientCall.Listener<BatchCommandsResponse> {
     }
   }
 
-  /// Under the lock: gRPC's stream takes one message at a time.
+  /// Call with the lock held: a gRPC stream takes one message at a time.
   private void flush() {
     if (next.getRequestsCount() > 0) {
       call.sendMessage(next.build());
@@ -113,7 +113,7 @@ final class BatchStream extends ClientCall.Listener<BatchCommandsResponse> {
         refusal = get.hasRegionError() ? get.getRegionError() : null;
         failure = get.getNotFound() ? "key not found" : get.getError();
       }
-      default -> failure = "answer of another kind: " + answer.getCmdCase();
+      default -> failure = "unexpected response type: " + answer.getCmdCase();
     }
     if (refusal != null) {
       Refusals.learn(regions, caller.location, refusal);

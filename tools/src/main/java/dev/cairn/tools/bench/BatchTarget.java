@@ -11,8 +11,7 @@ import kvproto.kvrpcpb.RawGetRequest;
 import kvproto.kvrpcpb.RawPutRequest;
 import kvproto.tikvpb.BatchCommandsRequest;
 
-/// Cairn, or TiKV, by streams of batches: what is asked for while a batch is on its way goes with
-/// the next one.
+/// Runs raw operations on Cairn or TiKV over `BatchCommands` streams.
 public final class BatchTarget implements Target {
   private final ClusterConnection cluster;
   private final int connections;

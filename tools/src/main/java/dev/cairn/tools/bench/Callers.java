@@ -5,11 +5,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// Closed loops: each caller asks for the next thing when it has the answer to the last. A failed
-/// operation is counted and asked for again a little later; its latency counts from the first
-/// attempt.
+/// Closed-loop clients: each sends its next request when it has the last response. A failed
+/// operation is counted and retried after a pause; its latency counts from the first attempt.
 ///
-/// No caller has a thread: the answer to one operation sends the next.
+/// Clients have no threads: the callback of one operation sends the next.
 public final class Callers {
   private static final long RETRY_MILLIS = 20;
 
@@ -28,7 +27,7 @@ public final class Callers {
     this.values = workload.values(new SplittableRandom(seed));
   }
 
-  /// Writes every key once; returns when all are there.
+  /// Writes every key once and waits until all are written.
   public void load(int callers) throws InterruptedException {
     var next = new AtomicInteger();
     var left = new CountDownLatch(callers);
@@ -38,7 +37,7 @@ public final class Callers {
     left.await();
   }
 
-  /// Lets `callers` begin; the latch opens when all have ended after [#stop].
+  /// Starts `callers` clients. The latch opens when all have finished after [#stop].
   public CountDownLatch start(int callers, long seed) {
     var left = new CountDownLatch(callers);
     for (int i = 0; i < callers; i++) {

@@ -3,16 +3,16 @@ package dev.cairn.tools.bench;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/// What is done each second while a run lasts.
+/// A callback that runs once a second during a benchmark.
 @FunctionalInterface
 public interface EachSecond {
   /// Called after each second.
   ///
-  /// @param since the run began, in seconds
-  /// @param passed since the last call, in seconds: about one
+  /// @param since seconds since the run started
+  /// @param passed seconds since the last call, about one
   void tick(double since, double passed);
 
-  /// Lets `time` pass; how many seconds it really was.
+  /// Calls `work` every second for `time`, and returns the elapsed seconds.
   static double pass(Duration time, EachSecond work) throws InterruptedException {
     long begun = System.nanoTime();
     long end = begun + time.toNanos();

@@ -15,13 +15,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// etcd's version 3 API: `Put`, and `Range` of one key, which is linearizable unless asked not to
-/// be. Connections are spread evenly over the endpoints.
+/// Runs raw operations on etcd's v3 API: `Put`, and a linearizable `Range` of one key. Connections
+/// are spread evenly over the endpoints.
 ///
-/// The few fields that matter are written and read here and now, which is cheaper for this client
-/// than generated messages: if the comparison is unfair, it is in etcd's favour. Field numbers are
-/// those of etcd's published `rpc.proto`: PutRequest.key 1, value 2; RangeRequest.key 1;
-/// RangeResponse.count 4.
+/// The few fields needed are encoded by hand, which is cheaper than generated messages, so any bias
+/// favors etcd. Field numbers from etcd's `rpc.proto`: PutRequest.key 1, value 2; RangeRequest.key
+/// 1; RangeResponse.count 4.
 public final class EtcdTarget implements Target {
   private static final String SERVICE = "etcdserverpb.KV/";
   private static final int RANGE_COUNT = 4;

@@ -7,16 +7,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// What was measured of one kind of operation.
-///
-/// @param name of the operation
-/// @param tally its latencies and failures
-/// @param seconds for how long it was measured
+/// The latencies and failures of one kind of operation over `seconds` of measurement.
 public record Figures(String name, Tally tally, double seconds) {
   private static final String HEAD =
       "      operations     per second  mean µs   p50 µs   p99 µs p99.9 µs    max µs  errors";
 
-  /// A table of those that happened at all.
+  /// Formats a table, omitting operations that never ran.
   public static List<String> table(List<Figures> all) {
     int width = all.stream().mapToInt(one -> one.name.length()).max().orElse(0);
     var lines = new ArrayList<String>();

@@ -6,10 +6,10 @@ import io.grpc.Status;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Listens to a call that has one answer; with nothing around it, because at a hundred thousand
-/// calls a second everything around costs.
+/// A bare listener for a unary call. It avoids gRPC's stubs, whose overhead matters at 100,000
+/// calls a second.
 final class OneAnswer<R> extends ClientCall.Listener<R> {
-  /// How the error of a call begins that got no answer.
+  /// The prefix of the error for a call that failed with a gRPC status.
   static final String BROKEN = "gRPC ";
 
   private final Function<R, @Nullable String> judge;
@@ -21,7 +21,7 @@ final class OneAnswer<R> extends ClientCall.Listener<R> {
     this.done = done;
   }
 
-  /// Sends `request`; `judge` says what is wrong with the answer, null for nothing.
+  /// Sends `request`. `judge` returns the error in the response, or null.
   static <Q, R> void call(
       ClientCall<Q, R> call, Q request, Function<R, @Nullable String> judge, Target.Done done) {
     call.start(new OneAnswer<>(judge, done), new Metadata());

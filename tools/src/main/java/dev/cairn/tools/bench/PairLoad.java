@@ -19,12 +19,11 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
-/// The same pairs three times, each time in another Region: as raw ones, and twice as those of
-/// transactions. Thread-safe.
+/// The data and operations of [TxnBenchmark]: the same pairs under three prefixes in separate
+/// Regions, one raw and two transactional (near and far). Thread-safe.
 ///
-/// Both kinds are kept in one family of the engine, the latter as `encoded key + timestamp`. So
-/// that none is ever taken for the other, their keys differ within the first eight bytes, which
-/// encoding leaves as they are.
+/// Raw and transactional data share a column family, the latter as `encoded key + timestamp`. To
+/// keep them apart, their keys differ within the first eight bytes, which encoding does not change.
 final class PairLoad {
   private static final ByteString RAW = ByteString.copyFromUtf8("bench-r/");
   private static final ByteString TXN = ByteString.copyFromUtf8("bench-t/");
@@ -33,8 +32,8 @@ final class PairLoad {
   private static final int FILLERS = 16;
   private static final int SPLIT_RETRIES = 8;
 
-  /// So many reads share a timestamp. Few enough for a transaction to end before it has to ask PD
-  /// whether its versions are still there.
+  /// Reads per timestamp; few enough that a transaction ends before it must check the GC safe
+  /// point.
   private static final int READS_EACH = 100;
 
   private final RawKvClient raw;
@@ -47,10 +46,10 @@ final class PairLoad {
   private final int keys;
   private final ByteString value;
 
-  /// @param name what tells these keys from those of other loads
-  /// @param parts so many Regions with a leader on every store, instead of one, are given to raw
-  ///   pairs, and to those that are the first Region's of transactions otherwise
-  /// @param versions how many the keys of the latter begin with
+  /// @param name distinguishes these keys from those of other workloads
+  /// @param parts the number of Regions, with scattered leaders, for the raw prefix and for the
+  ///   near prefix
+  /// @param versions the initial number of versions of each near key
   PairLoad(
       RawKvClient raw,
       TxnClient txn,
@@ -62,7 +61,7 @@ final class PairLoad {
     this.raw = raw;
     this.txn = txn;
     this.parts = parts;
-    // All of one length, or it would make a difference of its own.
+    // Equal lengths, so that key size does not skew the comparison.
     this.rawPrefix = RAW.concat(ByteString.copyFromUtf8(name + "1/"));
     this.nearPrefix = TXN.concat(ByteString.copyFromUtf8(name + "1/"));
     this.farPrefix = TXN.concat(ByteString.copyFromUtf8(name + "2/"));
@@ -73,7 +72,7 @@ final class PairLoad {
     this.value = ByteString.copyFrom(bytes);
   }
 
-  /// Gives raw pairs a Region, and those of transactions two, or more.
+  /// Splits so that each prefix has its own Regions.
   void divide(ClusterConnection cluster) {
     // Encoded bounds around all raw keys of the benchmark, so that other Regions stay decodable.
     var guards = RegionBounds.guards(Key.of(rawPrefix.toByteArray()));
@@ -83,7 +82,7 @@ final class PairLoad {
         List.of(rawPrefix, PrefixRange.end(rawPrefix), stored(nearPrefix), stored(farPrefix)),
         false);
     if (parts > 1) {
-      // One after the other: what is spread at once is even only as a whole.
+      // Scatter separately: Regions scattered together are balanced only as a group.
       split(cluster, beginnings(rawPrefix), true);
       split(cluster, beginnings(nearPrefix).stream().map(PairLoad::stored).toList(), true);
     }
@@ -98,7 +97,8 @@ final class PairLoad {
   private static void split(ClusterConnection cluster, List<ByteString> bounds, boolean scatter) {
     if (PdClient.await(cluster.pd().splitRegions(bounds, SPLIT_RETRIES, scatter)) < 100) {
       throw new CairnException(
-          ErrorCode.REQUEST_FAILED, "Regions cannot be divided; is the cluster well?");
+          ErrorCode.REQUEST_FAILED,
+          "cannot split Regions; check the cluster with 'cairn ctl region --check'");
     }
   }
 
@@ -114,8 +114,7 @@ final class PairLoad {
     return key(prefix, ThreadLocalRandom.current().nextInt(keys));
   }
 
-  /// Writes all keys: once, but in the first Region of transactions as often as it is to have
-  /// versions.
+  /// Writes every key once, and each near key `versions` times.
   void fill() {
     var pieces = new ArrayList<Runnable>();
     for (int from = 0; from < keys; from += KEYS_AT_ONCE) {
@@ -150,8 +149,8 @@ final class PairLoad {
     }
   }
 
-  /// Removes all keys of transactions with their versions, of whichever load. Where there are none,
-  /// nothing is deleted: what is written there next would have to be read past a deleted range.
+  /// Deletes the transactional keys of all workloads, with their versions. Does nothing if there
+  /// are none, because a range tombstone would slow later reads.
   static void clear(TxnClient txn) {
     if (!txn.begin().scan(TXN, PrefixRange.end(TXN), 1).isEmpty()) {
       txn.deleteRange(TXN, PrefixRange.end(TXN));
@@ -162,14 +161,14 @@ final class PairLoad {
     raw.put(any(rawPrefix), value);
   }
 
-  /// One key: one request does it.
+  /// Commits one key, with 1PC.
   void putInTransaction() {
     var transaction = txn.begin();
     transaction.put(any(nearPrefix), value);
     commit(transaction);
   }
 
-  /// A key in each of two Regions; how long only the commit took.
+  /// Commits one key in each of two Regions and returns the nanoseconds of the commit alone.
   long commitInTwoRegions() {
     var transaction = txn.begin();
     transaction.put(any(nearPrefix), value);
@@ -183,7 +182,7 @@ final class PairLoad {
     expect(raw.get(any(rawPrefix)).isPresent());
   }
 
-  /// Reads one key whenever it is run, in one transaction after the other. For one thread.
+  /// A task that reads one key per run, reusing transactions. Not thread-safe.
   Runnable reader() {
     return new Runnable() {
       private Transaction transaction = txn.begin();
@@ -199,14 +198,14 @@ final class PairLoad {
     };
   }
 
-  /// Reads all keys of the second Region, in order.
+  /// Scans all far keys.
   void scan() {
     expect(txn.begin().scan(farPrefix, PrefixRange.end(farPrefix), keys).size() == keys);
   }
 
   private static void expect(boolean isThere) {
     if (!isThere) {
-      throw new CairnException(ErrorCode.BUG, "a pair is gone that was written before");
+      throw new CairnException(ErrorCode.BUG, "a key that was written is missing");
     }
   }
 }

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// What stores and clients want of PD in a cluster that is at work, and how long they wait for it.
-/// Thread: the tool's, but for what [#begin] leaves running.
+/// Generates the PD traffic of a busy cluster's stores and clients, and measures its latency. Call
+/// it from one thread; the traffic runs on event loops.
 public final class PlacementLoad implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final long TURN_MILLIS = 10;
@@ -21,7 +21,7 @@ public final class PlacementLoad implements AutoCloseable {
 
   private final PretendRegions all;
   private final ClusterConnection cluster;
-  private final EventLoops storeLoops = EventLoops.open("pretend", 1);
+  private final EventLoops storeLoops = EventLoops.open("simulated-stores", 1);
   private final List<PretendStore> stores = new ArrayList<>();
   private final SplittableRandom random = new SplittableRandom(1);
   private final Tally timestamps = new Tally();
@@ -42,7 +42,7 @@ public final class PlacementLoad implements AutoCloseable {
     }
   }
 
-  /// Founds the cluster; returns when PD knows all Regions.
+  /// Bootstraps the cluster and waits until PD knows all Regions.
   public void found() {
     PdClient.await(cluster.pd().bootstrap(all.store(1), all.first()));
     var known = stores.stream().map(PretendStore::join).toList();
@@ -50,9 +50,9 @@ public final class PlacementLoad implements AutoCloseable {
     known.forEach(CompletableFuture::join);
   }
 
-  /// Lets everybody talk to PD until this is closed.
+  /// Starts the traffic, which runs until [#close].
   ///
-  /// @param rate Region heartbeats a second
+  /// @param rate Region heartbeats per second
   public void begin(int rate) {
     long begun = System.nanoTime();
     every(TURN_MILLIS, () -> report(begun, rate));
@@ -61,7 +61,7 @@ public final class PlacementLoad implements AutoCloseable {
     every(QUESTION_MILLIS, () -> measure(reports, next(nextStore++).answered()));
   }
 
-  /// Lets clients ask without a pause, see [Storm].
+  /// Adds clients that overload PD; see [Storm].
   public void storm(int callers) {
     if (callers > 0) {
       storm.begin(callers);
@@ -101,7 +101,7 @@ public final class PlacementLoad implements AutoCloseable {
     }
   }
 
-  /// Asks until PD names the Region's leader, without which a client cannot go on.
+  /// Retries until PD returns the Region's leader, which a client needs to proceed.
   private void locate(long begun, int number) {
     var _ =
         cluster
@@ -121,7 +121,7 @@ public final class PlacementLoad implements AutoCloseable {
             });
   }
 
-  /// Who waited for what, in the order of [#figures].
+  /// The recorders, in the order of [#figures].
   public List<Tally> tallies() {
     return List.of(timestamps, lookups, reports, stormed);
   }

@@ -8,11 +8,11 @@ import kvproto.metapb.RegionEpoch;
 import kvproto.metapb.Store;
 import kvproto.pdpb.RegionHeartbeatRequest;
 
-/// Regions and stores that only PD believes in: three replicas each, spread evenly, neither so
-/// small that they were merged nor so large that they were divided, and all of them in use.
+/// Simulated Regions and stores that exist only in PD. Each Region has three evenly spread
+/// replicas, some traffic, and a size that triggers neither merge nor split.
 ///
-/// @param regions how many, numbered from 0 in the order of their keys
-/// @param stores how many, with ids from 1
+/// @param regions their number; they are indexed from 0 in key order
+/// @param stores their number; IDs start at 1
 public record PretendRegions(int regions, int stores) {
   private static final int REPLICAS = 3;
   private static final long FIRST_ID = 1_000_000;
@@ -21,7 +21,7 @@ public record PretendRegions(int regions, int stores) {
   public PretendRegions {
     if (regions < 1 || stores < REPLICAS) {
       throw new IllegalArgumentException(
-          "there must be a Region and " + REPLICAS + " stores at least");
+          "at least 1 Region and " + REPLICAS + " stores are required");
     }
   }
 
@@ -33,7 +33,7 @@ public record PretendRegions(int regions, int stores) {
         .build();
   }
 
-  /// The one that the cluster begins with. PD gives ids above its own.
+  /// The bootstrap Region. PD allocates IDs above those in it.
   Region first() {
     long id = FIRST_ID + (long) regions * IDS_EACH;
     return Region.newBuilder()
@@ -43,7 +43,7 @@ public record PretendRegions(int regions, int stores) {
         .build();
   }
 
-  /// The store whose replica leads.
+  /// The store ID of the Region's leader.
   int leader(int number) {
     return 1 + number % stores;
   }
@@ -52,7 +52,7 @@ public record PretendRegions(int regions, int stores) {
     return ByteString.copyFromUtf8(String.format(Locale.ROOT, "r%09d", number));
   }
 
-  /// What the leader says once a minute.
+  /// The heartbeat that the Region's leader sends once a minute.
   RegionHeartbeatRequest report(int number) {
     long id = FIRST_ID + (long) number * IDS_EACH;
     var region =

@@ -11,13 +11,13 @@ import kvproto.pdpb.RegionHeartbeatRequest;
 import kvproto.pdpb.RegionHeartbeatResponse;
 import kvproto.pdpb.StoreStats;
 
-/// A store without data that talks to PD as a real one does: on a connection of its own, with one
-/// stream of Region heartbeats, on which it reports all Regions that it leads whenever it has been
-/// opened anew. What PD orders is not done. Thread-safe.
+/// A store without data that talks to PD as a real one does: it has its own connection and one
+/// Region heartbeat stream, and reports all its leaders whenever that stream reopens. It ignores
+/// operators. Thread-safe.
 final class PretendStore implements RegionHeartbeats.Listener, AutoCloseable {
   private static final long CAPACITY = 4L << 40;
 
-  /// PD answers to what makes no sense, and by that to what came before on the stream.
+  /// An invalid heartbeat. PD responds to it, which shows that it has processed all earlier ones.
   private static final RegionHeartbeatRequest NONSENSE =
       RegionHeartbeatRequest.newBuilder().setRegion(Region.newBuilder().setId(1)).build();
 
@@ -34,7 +34,7 @@ final class PretendStore implements RegionHeartbeats.Listener, AutoCloseable {
     this.cluster = cluster;
   }
 
-  /// Joins the cluster and begins to report; completes when PD knows what the store leads.
+  /// Registers the store and starts reporting; completes when PD knows its Regions.
   CompletableFuture<Void> join() {
     return cluster
         .pd()
@@ -45,7 +45,6 @@ final class PretendStore implements RegionHeartbeats.Listener, AutoCloseable {
         });
   }
 
-  /// Says that it is there.
   void beat() {
     var stats =
         StoreStats.newBuilder()
@@ -57,7 +56,7 @@ final class PretendStore implements RegionHeartbeats.Listener, AutoCloseable {
     var _ = cluster.pd().storeHeartbeat(stats.build());
   }
 
-  /// Reports are made once, so that making them takes no time from a PD on the same machine.
+  /// Heartbeats are built once, to leave the CPU to a PD on the same machine.
   void report(int number) {
     send(reports.computeIfAbsent(number, all::report));
   }
@@ -66,7 +65,7 @@ final class PretendStore implements RegionHeartbeats.Listener, AutoCloseable {
     var _ = heartbeats.thenAccept(stream -> stream.report(report));
   }
 
-  /// Completes when PD has dealt with all that was reported before.
+  /// Completes when PD has processed all earlier heartbeats.
   synchronized CompletableFuture<Void> answered() {
     if (answer.isDone()) {
       answer = new CompletableFuture<>();

@@ -6,12 +6,12 @@ import kvproto.errorpb.Error;
 import kvproto.errorpb.NotLeader;
 import org.jspecify.annotations.Nullable;
 
-/// What a store's refusal is called in the report, and what is learnt from it.
+/// Names Region errors for the report, and updates the Region cache from them.
 final class Refusals {
   private Refusals() {}
 
-  /// Loads what telling refusals apart needs: the first one would otherwise keep all callers
-  /// waiting for half a second, and be taken for the cluster's.
+  /// Loads the classes that [#kind] needs. Otherwise the first error would stall all clients for
+  /// half a second, which would be blamed on the cluster.
   static void warmUp() {
     var _ = kind(Error.newBuilder().setNotLeader(NotLeader.getDefaultInstance()).build(), "");
   }

@@ -5,15 +5,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What a run measured.
+/// The results of a raw benchmark.
 ///
-/// @param target what was measured
-/// @param workload what was asked for
-/// @param callers how many asked at once
-/// @param connections over how many connections to a server
-/// @param seconds for how long, warm-up left out
-/// @param puts the puts
-/// @param gets the gets
+/// @param callers the number of concurrent clients
+/// @param seconds the measurement time, without the warm-up
 public record Report(
     String target,
     Workload workload,

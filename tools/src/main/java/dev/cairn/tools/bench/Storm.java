@@ -18,8 +18,8 @@ import kvproto.pdpb.ScanRegionsRequest;
 import kvproto.pdpb.ScanRegionsResponse;
 import org.jspecify.annotations.Nullable;
 
-/// Clients without patience: each asks PD where a key lives, for a store, or for some Regions in a
-/// row, and asks again at once, whatever the answer was.
+/// Overloads PD with clients that send `GetRegion`, `GetStore` and `ScanRegions` in a closed loop
+/// without backoff.
 final class Storm implements AutoCloseable {
   private static final int CONNECTIONS = 8;
   private static final int REGIONS_IN_A_ROW = 64;
@@ -34,14 +34,15 @@ final class Storm implements AutoCloseable {
 
   private record To(String address, RequestHeader header) {}
 
-  /// Over connections and on a thread of its own, so that nobody else waits for it here.
+  /// Uses its own connections and thread, so that other load does not queue behind it in this
+  /// process.
   Storm(List<String> pd, PretendRegions all, Tally tally) {
     this.cluster = ClusterConnection.connect(pd, PATIENCE, 1);
     this.all = all;
     this.tally = tally;
   }
 
-  /// Lets so many clients ask until this is closed.
+  /// Starts `callers` clients, which run until [#close].
   void begin(int callers) {
     look();
     for (int i = 0; i < callers; i++) {

@@ -7,10 +7,9 @@ import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
-/// Latencies and failures of one kind of operation. Recording is thread-safe; the rest is for one
-/// thread.
+/// Records the latencies and failures of one kind of operation. Only recording is thread-safe.
 ///
-/// Histograms have three significant digits and reach from a microsecond to a minute.
+/// Histograms have three significant digits and range from a microsecond to a minute.
 public final class Tally {
   private static final long MAX_MICROS = 60_000_000;
   private static final int DIGITS = 3;
@@ -28,14 +27,14 @@ public final class Tally {
     failures.computeIfAbsent(kind, _ -> new LongAdder()).increment();
   }
 
-  /// What happened since the last call, added to the total.
+  /// Returns the latencies since the last call and adds them to the total.
   public Histogram takeInterval() {
     interval = recorder.getIntervalHistogram(interval);
     total.add(interval);
     return interval;
   }
 
-  /// Everything that [#takeInterval] has taken.
+  /// The sum of all intervals from [#takeInterval].
   public Histogram total() {
     return total;
   }
@@ -50,7 +49,7 @@ public final class Tally {
     return failures().values().stream().mapToLong(Long::longValue).sum();
   }
 
-  /// Forgets everything: the warm-up is over.
+  /// Discards all measurements, as after a warm-up.
   public void reset() {
     recorder.reset();
     total.reset();

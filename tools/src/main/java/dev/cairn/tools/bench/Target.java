@@ -2,15 +2,15 @@ package dev.cairn.tools.bench;
 
 import org.jspecify.annotations.Nullable;
 
-/// A system under load. Thread-safe; nothing blocks but [#open] and [#close].
+/// A system under test. Thread-safe; only [#open] and [#close] block.
 public interface Target extends AutoCloseable {
   /// Connects, so that the first measured call does not have to.
   void open();
 
-  /// Writes a pair; `caller` (from 0) chooses the connection.
+  /// Writes a pair; `caller` (from 0) selects the connection.
   void put(int caller, byte[] key, byte[] value, Done done);
 
-  /// Reads a key as fresh as the system promises (linearizable).
+  /// Reads a key linearizably.
   void get(int caller, byte[] key, Done done);
 
   /// Runs `task` after `millis` milliseconds on a thread of the target.
@@ -19,10 +19,10 @@ public interface Target extends AutoCloseable {
   @Override
   void close();
 
-  /// Hears how a call ended, exactly once, on any thread; must not block.
+  /// Called exactly once when a call ends, on any thread; must not block.
   @FunctionalInterface
   interface Done {
-    /// `error` is null when the call succeeded, and otherwise the kind of failure in a few words.
+    /// `error` is null on success, and otherwise a short name for the failure.
     void done(@Nullable String error);
   }
 }

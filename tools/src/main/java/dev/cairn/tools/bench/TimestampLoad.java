@@ -11,11 +11,10 @@ import kvproto.pdpb.PDGrpc;
 import kvproto.pdpb.TsoRequest;
 import kvproto.pdpb.TsoResponse;
 
-/// One stream of timestamps, used as the official clients do: callers that want one at the same
-/// time share a request, and several requests are under way. Whoever is answered asks again at
-/// once.
+/// One TSO stream, used as the official clients do: concurrent callers share a request, and several
+/// requests are in flight. Each response triggers the next request.
 ///
-/// Thread: the channel's event loop, but for [#stop].
+/// Runs on the channel's event loop, except for [#stop].
 final class TimestampLoad extends ClientCall.Listener<TsoResponse> {
   private static final int LOGICAL_BITS = 18;
 
@@ -41,11 +40,9 @@ final class TimestampLoad extends ClientCall.Listener<TsoResponse> {
     this.left = left;
   }
 
-  /// Begins on a channel whose callbacks come on its event loop.
+  /// Opens a stream on a channel whose callbacks run on its event loop.
   ///
-  /// @param request what is asked for again and again
-  /// @param underWayMax so many requests at a time
-  /// @param left is counted down when the stream has ended
+  /// @param left counted down when the stream ends
   static TimestampLoad open(
       Channel channel, TsoRequest request, int underWayMax, Tally tally, CountDownLatch left) {
     var call = channel.newCall(PDGrpc.getTsoMethod(), CallOptions.DEFAULT);
@@ -77,7 +74,7 @@ final class TimestampLoad extends ClientCall.Listener<TsoResponse> {
     var given = answer.getTimestamp();
     long newest = (given.getPhysical() << LOGICAL_BITS) + given.getLogical();
     if (answer.getCount() != request.getCount() || newest - answer.getCount() < last) {
-      tally.failure("timestamps that do not grow, or not as many as wanted");
+      tally.failure("timestamps out of order, or wrong count");
     }
     last = newest;
     if (!stopping) {

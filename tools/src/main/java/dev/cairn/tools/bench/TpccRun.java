@@ -19,13 +19,13 @@ import java.util.function.Consumer;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
-/// Terminals at work, and what they have measured. A transaction is tried until it is done; its
+/// Runs TPC-C terminals and records their results. A transaction is retried until it finishes; its
 /// latency counts from the first attempt.
 public final class TpccRun {
   private static final Duration PAUSE_FIRST = Duration.ofMillis(1);
   private static final Duration PAUSE_MAX = Duration.ofMillis(50);
 
-  /// For how long one transaction is tried: stores that die come back or are replaced meanwhile.
+  /// How long one transaction is retried; long enough for a failed store to return or be replaced.
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   private final Map<Profile.Kind, Tally> tallies = new EnumMap<>(Profile.Kind.class);
@@ -42,9 +42,9 @@ public final class TpccRun {
     }
   }
 
-  /// Lets all work for that long.
+  /// Runs all terminals for `time`.
   ///
-  /// @param show takes a line each second
+  /// @param show receives a progress line every second
   public void go(List<Terminal> terminals, Duration time, Consumer<String> show)
       throws InterruptedException {
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -79,7 +79,7 @@ public final class TpccRun {
       long begun = System.nanoTime();
       while (!isDone(terminal, profile, begun)) {
         if (System.nanoTime() - begun > PATIENCE.toNanos()) {
-          tally.failure("given up");
+          tally.failure("timed out");
           abandoned.increment();
           break;
         }
@@ -109,9 +109,9 @@ public final class TpccRun {
           tally.failure("conflict");
           return false;
         }
-        // If it was tried again, it might be done twice.
+        // A retry could apply it twice.
         case UNKNOWN -> {
-          tally.failure("outcome unknown, not tried again");
+          tally.failure("outcome unknown, not retried");
           abandoned.increment();
         }
       }
@@ -152,12 +152,12 @@ public final class TpccRun {
         tallies.values().stream().mapToLong(Tally::failureCount).sum());
   }
 
-  /// What a transaction found missing that had been committed; null if nothing was.
+  /// The error of a transaction that found committed data missing; null if none did.
   public @Nullable CairnException loss() {
     return loss.get();
   }
 
-  /// New-Orders that were committed, a minute.
+  /// Committed New-Order transactions per minute.
   public double tpmC() {
     return tally(Profile.Kind.NEW_ORDER).total().getTotalCount() * 60 / seconds;
   }
@@ -182,7 +182,7 @@ public final class TpccRun {
               took.getMaxValue() / 1e3));
       tally.failures().forEach((why, count) -> lines.add("      " + count + " × " + why));
     });
-    lines.add("New-Orders rolled back as the specification wants it: " + withdrawn.sum());
+    lines.add("New-Orders rolled back as the specification requires: " + withdrawn.sum());
     lines.add(String.format(Locale.ROOT, "tpmC %.0f", tpmC()));
     return lines;
   }

@@ -17,27 +17,27 @@ import kvproto.pdpb.TsoRequest;
 public final class TsoBenchmark {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-  /// What PD gives at once at most.
+  /// The most timestamps that PD allocates per request.
   private static final int COUNT_MAX = 1 << 18;
 
   private final List<String> pd;
   private final Shape shape;
   private final Consumer<String> progress;
 
-  /// How the callers fall to requests: all carry the same number.
+  /// How callers map to streams and in-flight requests; each request asks for `count` timestamps.
   public record Shape(int streams, int requests, int count) {
     /// Throws [IllegalArgumentException] for invalid arguments.
     public static Shape of(int callers, int streams, int requests) {
       if (callers < 1 || streams < 1 || requests < 1) {
         throw new IllegalArgumentException(
-            "--callers, --streams and --requests must be 1 at least");
+            "--callers, --streams and --requests must be at least 1");
       }
       int some = Math.min(streams, callers);
       int each = Math.min(requests, callers / some);
       int count = callers / (some * each);
       if (count > COUNT_MAX) {
         throw new IllegalArgumentException(
-            "a request would want %d timestamps, and PD gives %d at most: take fewer --callers"
+            "each request would ask for %d timestamps, but PD allocates at most %d; reduce --callers"
                 .formatted(count, COUNT_MAX));
       }
       return new Shape(some, each, count);

@@ -24,16 +24,16 @@ public final class TxnBenchmark {
   private static final int COMMITTERS = 16;
   private static final Duration COMMITTERS_PACE = Duration.ofMillis(40);
 
-  /// Stores write their memtables out for a second or two at a time: whoever has his turn then pays
-  /// for both, so nobody's is as long.
+  /// Shorter than a memtable flush (a second or two), so that one side does not pay for the writes
+  /// of both.
   private static final Duration WRITERS_TURN = Duration.ofMillis(500);
 
-  /// With shorter ones, gets in transactions lose a tenth or more beside raw ones: most likely, the
-  /// processor's caches first have to take up what is read now.
+  /// With shorter turns, transactional gets lose 10% or more against raw gets, probably because CPU
+  /// caches must warm up again.
   private static final Duration READERS_TURN = Duration.ofSeconds(2);
 
-  /// One Region alone is read through one thread of its store, and what that can do is not what a
-  /// get costs. Ten versions soon are several Regions by themselves, and raw pairs are not.
+  /// Reads of one Region use one store thread, which would be the bottleneck. Also, ten versions
+  /// split into several Regions anyway, while raw pairs do not.
   private static final int READ_REGIONS = 6;
 
   private static final int VERSIONS = 10;
@@ -70,8 +70,8 @@ public final class TxnBenchmark {
   public void run(ClusterConnection cluster, RawKvClient raw, TxnClient client, Times times)
       throws InterruptedException {
     PairLoad.clear(client);
-    // Reads come last, and have keys of their own: stores divide Regions that are read much, and
-    // where one side has more Regions than the other, they no longer compare.
+    // Reads run last, on their own keys: load-based splits would leave the two sides with different
+    // numbers of Regions.
     var written = new PairLoad(raw, client, "put", 1, 1, keys, valueSize);
     var read = new PairLoad(raw, client, "get", READ_REGIONS, VERSIONS, keys, valueSize);
     var asked = new ArrayList<Question>();
@@ -83,11 +83,11 @@ public final class TxnBenchmark {
     PairLoad.clear(client);
   }
 
-  /// What is to be found out of one kind.
+  /// One comparison.
   ///
-  /// @param sides what takes turns
-  /// @param what the name of the figure that comes of them
-  /// @param aim what it should be
+  /// @param sides the operations that alternate
+  /// @param what the label of the result
+  /// @param aim the target value
   private record Question(
       String kind,
       Callers callers,
@@ -96,17 +96,17 @@ public final class TxnBenchmark {
       DoubleSupplier figure,
       String aim) {}
 
-  /// How long each side runs, before it counts and then.
+  /// How long each side warms up and is measured.
   public record Times(Duration warmUp, Duration measured) {}
 
-  /// Finds out what is wanted of `questions`, and returns those.
+  /// Runs the selected comparisons among `questions` and returns them.
   private List<Question> ask(
       ClusterConnection cluster, PairLoad load, List<Question> questions, Times times)
       throws InterruptedException {
     var wanted =
         questions.stream().filter(one -> kinds.isEmpty() || kinds.contains(one.kind)).toList();
     if (!wanted.isEmpty()) {
-      progress.accept("writing %,d keys of each kind".formatted(keys));
+      progress.accept("writing %,d raw and transactional keys".formatted(keys));
       load.divide(cluster);
       load.fill();
     }
@@ -133,7 +133,7 @@ public final class TxnBenchmark {
             "commit",
             new Callers(COMMITTERS, COMMITTERS_PACE, WRITERS_TURN),
             List.of(putFew, commit),
-            "commit: median latency / raw put's",
+            "commit: median latency / raw put",
             () -> commit.median() / putFew.median(),
             "1.3 or less"));
   }
@@ -154,7 +154,7 @@ public final class TxnBenchmark {
             "scan",
             new Callers(1, Duration.ZERO, READERS_TURN),
             List.of(scan),
-            "scan: pairs a second",
+            "scan: pairs per second",
             () -> scan.rate() * keys,
             "500,000 or more"));
   }
@@ -177,21 +177,21 @@ public final class TxnBenchmark {
     };
   }
 
-  /// Who calls.
+  /// The clients of a comparison.
   ///
-  /// @param pace from one call of a caller to its next at the earliest
-  /// @param turn how long they call before others do
+  /// @param pace the minimum interval between one client's requests
+  /// @param turn how long one side runs before the other
   private record Callers(int number, Duration pace, Duration turn) {
     Callers atFullSpeed() {
       return new Callers(number, Duration.ZERO, turn);
     }
   }
 
-  /// The warm-up takes turns, too: what Java has compiled for one side alone, it compiles again
-  /// when the others come in between.
+  /// The warm-up alternates too, because the JIT recompiles code that it optimized for one side
+  /// alone.
   private void compare(Callers callers, Times times, List<Side> sides) throws InterruptedException {
     var names = sides.stream().map(side -> side.name).collect(Collectors.joining(" and "));
-    progress.accept("%s, %d callers, to warm up".formatted(names, callers.number()));
+    progress.accept("%s, %d callers, warming up".formatted(names, callers.number()));
     takeTurns(callers.atFullSpeed(), times.warmUp, sides);
     sides.forEach(Side::forget);
     progress.accept("%s, %d callers".formatted(names, callers.number()));
@@ -207,14 +207,15 @@ public final class TxnBenchmark {
     } while (sides.getFirst().seconds * 1e9 < each.toNanos());
   }
 
-  /// One kind of operation, repeated by callers who wait for each answer.
+  /// One operation, repeated by closed-loop clients.
   private static final class Side {
     private final String name;
     private final Supplier<LongSupplier> work;
     private final Tally tally = new Tally();
     private double seconds;
 
-    /// @param work gives each caller what does it once, and says how many nanoseconds count
+    /// @param work creates, for each client, a task that runs the operation once and returns its
+    ///   latency in nanoseconds
     Side(String name, Supplier<LongSupplier> work) {
       this.name = name;
       this.work = work;
@@ -229,7 +230,7 @@ public final class TxnBenchmark {
       long begun = System.nanoTime();
       try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
         for (int i = 0; i < callers.number(); i++) {
-          // Who took breaks all at once would come back all at once, and queue.
+          // Stagger the clients, or they would all send at once and queue.
           var first = callers.pace().multipliedBy(i).dividedBy(callers.number());
           threads.execute(() -> repeat(first, callers.pace(), over));
         }
@@ -243,8 +244,8 @@ public final class TxnBenchmark {
       tally.takeInterval();
     }
 
-    /// Each caller keeps to its own moments: those that something has held up together would
-    /// otherwise stay together, and queue.
+    /// Each client keeps its own schedule. Otherwise clients that were delayed together would stay
+    /// together and queue.
     private void repeat(Duration first, Duration pace, AtomicBoolean over) {
       var mine = work.get();
       long next = System.nanoTime() + first.toNanos();

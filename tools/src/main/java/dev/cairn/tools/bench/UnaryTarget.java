@@ -14,7 +14,7 @@ import kvproto.kvrpcpb.RawPutRequest;
 import kvproto.tikvpb.TikvGrpc;
 import org.jspecify.annotations.Nullable;
 
-/// Cairn, or TiKV, by one gRPC call for each operation.
+/// Runs raw operations on Cairn or TiKV with one gRPC call each.
 public final class UnaryTarget implements Target {
   private final ClusterConnection cluster;
   private final int connections;

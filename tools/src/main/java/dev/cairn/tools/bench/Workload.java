@@ -2,18 +2,17 @@ package dev.cairn.tools.bench;
 
 import java.util.SplittableRandom;
 
-/// What callers ask for: keys are numbers with leading zeros, values are random bytes.
+/// The keys, values and operation mix of a raw benchmark. Keys are zero-padded numbers and values
+/// are random bytes.
 ///
-/// @param keys how many different keys
-/// @param keySize bytes of a key, at least enough for the largest number
-/// @param valueSize bytes of a value
-/// @param getPercent how many of 100 operations are gets, the rest are puts
+/// @param keySize bytes per key; must fit the largest number
+/// @param getPercent the percentage of gets; the rest are puts
 public record Workload(int keys, int keySize, int valueSize, int getPercent) {
   private static final int VALUES = 64;
 
   public Workload {
     require(keys >= 1, "--keys must be at least 1");
-    require(getPercent >= 0 && getPercent <= 100, "--gets must lie between 0 and 100");
+    require(getPercent >= 0 && getPercent <= 100, "--gets must be between 0 and 100");
     require(valueSize >= 0, "--value-size must not be negative");
     require(
         Integer.toString(keys - 1).length() <= keySize,
@@ -36,7 +35,7 @@ public record Workload(int keys, int keySize, int valueSize, int getPercent) {
     return key;
   }
 
-  /// A few values that callers share: what is measured is the system, not the making of values.
+  /// A few values shared by all clients, so that generating values is not measured.
   byte[][] values(SplittableRandom random) {
     var values = new byte[VALUES][valueSize];
     for (var value : values) {

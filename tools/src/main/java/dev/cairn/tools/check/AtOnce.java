@@ -7,12 +7,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 
-/// Runs tasks that wait, some of them at once.
+/// Runs blocking tasks with bounded parallelism.
 public final class AtOnce {
   private AtOnce() {}
 
-  /// Runs all, at most `atOnce` at a time; returns when all have ended. What the first failing one
-  /// in the list threw is thrown.
+  /// Runs all tasks, at most `atOnce` at a time, and waits for them. Rethrows the exception of the
+  /// first failed task in list order.
   public static void run(List<Runnable> tasks, int atOnce) {
     var room = new Semaphore(atOnce);
     List<? extends Future<?>> running;

@@ -9,24 +9,23 @@ import java.util.TreeMap;
 import kvproto.raft_serverpb.PeerState;
 import org.jspecify.annotations.Nullable;
 
-/// What PD and the stores said within a short while.
+/// The state reported by PD and the stores in one scan; not an atomic snapshot.
 ///
-/// @param regions what PD knows, in the order of keys
-/// @param stores by id
+/// @param regions PD's Regions, in key order
+/// @param stores by store ID
 record ClusterView(List<PdRegion> regions, Map<Long, StoreView> stores) {
   ClusterView {
     regions = List.copyOf(regions);
     stores = new TreeMap<>(stores);
   }
 
-  /// A Region as PD knows it, with the leader that reported last.
+  /// A Region in PD, with the leader that last reported it.
   record PdRegion(Region region, @Nullable Peer leader) {}
 
-  /// A store.
+  /// A store and its peers.
   ///
-  /// @param address where it is
-  /// @param peers what it holds, by Region
-  /// @param silence why it told nothing, null if it did
+  /// @param peers by Region ID
+  /// @param silence why the store could not be queried; null on success
   record StoreView(long id, String address, Map<Long, PeerView> peers, @Nullable String silence) {
     StoreView {
       peers = new TreeMap<>(peers);
@@ -35,26 +34,25 @@ record ClusterView(List<PdRegion> regions, Map<Long, StoreView> stores) {
 
   /// A peer on a store.
   ///
-  /// @param id its own id, 0 if the store does not say
-  /// @param region as it describes it, null if it has no data
-  /// @param phase where it is in its life
-  /// @param applied how far it has applied its log
-  /// @param properties what it is at the moment
+  /// @param id the peer ID; 0 if the store does not report it
+  /// @param region the peer's Region metadata; null if it has no data
+  /// @param applied its applied index
+  /// @param properties its in-memory state
   record PeerView(
       long id, @Nullable Region region, PeerState phase, long applied, PeerProperties properties) {
-    /// Whether it takes itself for its Region's leader.
+    /// Whether the peer considers itself the leader.
     boolean leads() {
       return region != null && properties.leads();
     }
   }
 
-  /// What that store holds of a Region, null if nothing or if it did not tell.
+  /// The store's peer of a Region; null if it has none or did not respond.
   @Nullable PeerView peer(long store, long region) {
     var view = stores.get(store);
     return view == null ? null : view.peers().get(region);
   }
 
-  /// Whether the store told what it holds.
+  /// Whether the store reported its peers.
   boolean hasTold(long store) {
     var view = stores.get(store);
     return view != null && view.silence() == null;

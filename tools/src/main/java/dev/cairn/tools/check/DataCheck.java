@@ -19,16 +19,16 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Compares the data of replicas: a Region's leader puts an entry into the log at which every peer
-/// takes a checksum of what it has, so all are of the same moment; then all are asked for it.
+/// Compares the data of replicas. A Region's leader proposes a log entry at which every peer
+/// computes a checksum, and the checksums are then collected.
 ///
-/// Replicas on stores that do not answer are left out: that is a problem of its own. For one
-/// thread, once.
+/// Replicas on unreachable stores are skipped; that is reported separately. Single use, from one
+/// thread.
 final class DataCheck {
   private static final int REGIONS_AT_ONCE = 8;
   private static final int ATTEMPTS = 5;
 
-  /// Longer than an election, or a leader that hands over, keeps a Region from answering.
+  /// Longer than an election or a leader transfer makes a Region unavailable.
   private static final Duration REFUSES_AT_MOST = Duration.ofSeconds(6);
 
   private static final Duration PAUSE_FIRST = Duration.ofMillis(5);
@@ -43,10 +43,10 @@ final class DataCheck {
   private final AtomicLong replicas = new AtomicLong();
   private final AtomicLong pairs = new AtomicLong();
 
-  /// Compares what is in the view.
+  /// Creates a check of the Regions in `view`.
   ///
-  /// @param debug whom to ask about a store
-  /// @param pd what PD knows of a Region by now
+  /// @param debug the Debug client for a store ID
+  /// @param pd looks up a Region's current metadata in PD
   /// @param patience how long to wait for one Region's checksums
   DataCheck(
       ClusterView view,
@@ -59,7 +59,7 @@ final class DataCheck {
     this.patience = patience;
   }
 
-  /// Compares all Regions; `progress` hears how many are done, on any thread.
+  /// Compares all Regions. `progress` receives the number finished, on any thread.
   List<Problem> run(LongConsumer progress) {
     var done = new AtomicLong();
     var tasks = new ArrayList<Runnable>();
@@ -73,17 +73,17 @@ final class DataCheck {
     return problems.stream().sorted((a, b) -> Long.compare(a.region(), b.region())).toList();
   }
 
-  /// How many Regions were compared.
+  /// The number of Regions compared.
   long regions() {
     return regions.get();
   }
 
-  /// How many replicas were.
+  /// The number of replicas compared.
   long replicas() {
     return replicas.get();
   }
 
-  /// How many pairs they hold, each counted once.
+  /// The number of pairs in them, counting each once.
   long pairs() {
     return pairs.get();
   }
@@ -99,7 +99,7 @@ final class DataCheck {
       if (!why.isEmpty()) {
         var now = pd.apply(region.id());
         if (now.isEmpty()) {
-          // Merged into another one meanwhile.
+          // Merged into another Region since the scan.
           return;
         }
         region = now.get().region();
@@ -116,7 +116,7 @@ final class DataCheck {
           incomplete++;
           continue;
         }
-        why = "no peer takes itself for the leader";
+        why = "no peer is the leader";
       } catch (StatusRuntimeException refused) {
         why = Refusal.text(refused);
       }
@@ -141,7 +141,7 @@ final class DataCheck {
     found.difference().ifPresent(problems::add);
   }
 
-  /// The peers that can be asked.
+  /// The peers on stores that responded.
   private List<Peer> reachable(Region region) {
     return region.peers().stream().filter(peer -> view.hasTold(peer.store())).toList();
   }
@@ -208,10 +208,10 @@ final class DataCheck {
     var here = debug.apply(peer.store()).peer(region.id());
     return String.format(
         Locale.ROOT,
-        "%s has no checksum of the Region%s; it has applied its log up to %s",
+        "%s has no checksum of the Region%s; its applied index is %s",
         view.name(peer.store()),
         index == 0 ? "" : " at log index " + index,
-        here.map(known -> Long.toString(known.applied())).orElse("nothing"));
+        here.map(known -> Long.toString(known.applied())).orElse("unknown"));
   }
 
   private static long newestIndex(PeerProperties properties) {
@@ -226,8 +226,8 @@ final class DataCheck {
     return checksums.stream().filter(one -> one.at().index() == index).findFirst();
   }
 
-  /// Asks a peer until it has the checksum, or it will not come any more: the peer got past that
-  /// place of the log by a snapshot, or it had too many to count.
+  /// Polls a peer for the checksum until this attempt's time is up. It may never come: the peer may
+  /// have skipped that index with a snapshot, or had too many checksums pending.
   private Optional<RegionChecksum> await(
       Peer peer,
       Region region,

@@ -15,11 +15,11 @@ import java.util.Map;
 import kvproto.raft_serverpb.PeerState;
 import org.jspecify.annotations.Nullable;
 
-/// Whether PD's map and what the stores hold fit together: every key in one Region, in PD and among
-/// the leaders; every peer where PD says; equal descriptions; nothing left over.
+/// Checks Region metadata in PD against the stores: each key is in exactly one Region, both in PD
+/// and among leaders; every peer is where PD expects it, with the same metadata; and there are no
+/// stale peers.
 ///
-/// One view of a cluster at work is not one moment, so what is found may be gone at the next look.
-/// For one thread, once.
+/// A view is not atomic, so a finding may be transient. Single use, from one thread.
 final class MapCheck {
   private final ClusterView view;
   private final List<Problem> problems = new ArrayList<>();
@@ -29,9 +29,9 @@ final class MapCheck {
     this.view = view;
   }
 
-  /// What does not fit.
+  /// Returns the inconsistencies in `view`.
   ///
-  /// @param whole whether the view is of all Regions there are, so that they must cover all keys
+  /// @param whole whether the view has all Regions, which must then cover the key space
   static List<Problem> problems(ClusterView view, boolean whole) {
     var check = new MapCheck(view);
     check.run(whole);
@@ -58,7 +58,7 @@ final class MapCheck {
     problems.add(new Problem(kind, region, store, what));
   }
 
-  // Cover
+  // Key space coverage
 
   private void cover(List<Region> ordered, Kind gap, Kind overlap) {
     @Nullable Region before = null;
@@ -88,7 +88,7 @@ final class MapCheck {
         before == null && after == null
             ? "there is no Region"
             : "after " + nameOf(before, "nothing") + ", before " + nameOf(after, "nothing");
-    var who = kind == Kind.PD_GAP ? "PD knows no Region for " : "no leader answers for ";
+    var who = kind == Kind.PD_GAP ? "PD has no Region for " : "no leader serves ";
     long region = after != null ? after.id() : before != null ? before.id() : 0;
     found(kind, region, 0, who + RangeText.of(from, to) + " (" + neighbours + ")");
   }
@@ -104,12 +104,12 @@ final class MapCheck {
                     && first.range().end().compareTo(second.range().end()) < 0)
             ? first.range().end()
             : second.range().end();
-    var who = kind == Kind.PD_OVERLAP ? "in PD" : "two leaders answer:";
+    var who = kind == Kind.PD_OVERLAP ? "in PD" : "among leaders,";
     found(
         kind,
         second.id(),
         0,
-        "%s Region %d (epoch %s) and Region %d (epoch %s) both have %s"
+        "%s Region %d (epoch %s) and Region %d (epoch %s) overlap in %s"
             .formatted(
                 who,
                 first.id(),
@@ -119,7 +119,7 @@ final class MapCheck {
                 RangeText.of(second.range().start(), end)));
   }
 
-  /// Where a Region has no leader, which is a problem of its own, PD's description stands in.
+  /// Uses PD's metadata for a Region without a leader, which is reported separately.
   private void coverOfLeaders() {
     var byId = new HashMap<Long, Region>();
     view.regions().forEach(known -> byId.put(known.region().id(), known.region()));
@@ -129,7 +129,7 @@ final class MapCheck {
     cover(ordered, Kind.LEADERS_GAP, Kind.LEADERS_OVERLAP);
   }
 
-  // Peers that PD knows
+  // Peers known to PD
 
   private void region(PdRegion known) {
     var region = known.region();
@@ -155,13 +155,13 @@ final class MapCheck {
           Kind.PEER_MISSING,
           region.id(),
           peer.store(),
-          where + "PD counts on peer " + peer.id() + ", which is not there");
+          where + "PD expects peer " + peer.id() + ", which is missing");
     } else if (here.id() != 0 && here.id() != peer.id()) {
       found(
           Kind.PEER_OTHER,
           region.id(),
           peer.store(),
-          where + "PD counts on peer " + peer.id() + ", there is peer " + here.id());
+          where + "PD expects peer " + peer.id() + ", but found peer " + here.id());
     } else if (here.region() == null) {
       found(
           Kind.PEER_WITHOUT_DATA,
@@ -173,13 +173,13 @@ final class MapCheck {
           Kind.PEER_UNSETTLED,
           region.id(),
           peer.store(),
-          where + "peer " + peer.id() + " is in the state " + here.phase());
+          where + "peer " + peer.id() + " is in state " + here.phase());
     } else if (here.properties().peer() == 0) {
       found(
           Kind.PEER_NOT_AT_WORK,
           region.id(),
           peer.store(),
-          where + "peer " + peer.id() + " has data but is not at work");
+          where + "peer " + peer.id() + " has data but is not running");
     } else {
       describe(region, peer, here.region(), where);
     }
@@ -266,11 +266,11 @@ final class MapCheck {
           Kind.PD_OLD_LEADER,
           id,
           newest.store(),
-          "Region %d is led by %s, PD names %s"
+          "Region %d is led by %s, but PD has %s"
               .formatted(
                   id,
                   view.name(newest.store()),
-                  reported == null ? "nobody" : view.name(reported.store())));
+                  reported == null ? "no leader" : view.name(reported.store())));
     }
   }
 
@@ -282,11 +282,11 @@ final class MapCheck {
             .map(view::name)
             .toList();
     return silent.isEmpty()
-        ? "; all its stores answer"
-        : " on the stores that answer; not heard: " + String.join(", ", silent);
+        ? "; all its stores respond"
+        : " on the stores that respond; unreachable: " + String.join(", ", silent);
   }
 
-  // What PD does not know
+  // Peers unknown to PD
 
   private void leftOver(StoreView store) {
     var byId = new HashMap<Long, Region>();
@@ -319,6 +319,6 @@ final class MapCheck {
                 peer.id(),
                 id,
                 data,
-                pd == null ? "knows no such Region" : "knows the Region without that peer"));
+                pd == null ? "has no such Region" : "does not list that peer"));
   }
 }

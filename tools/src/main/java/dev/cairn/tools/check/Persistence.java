@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Tells what lasts from what only was so at one look: a cluster at work changes while it is looked
-/// at, one part of it after the other.
+/// Separates persistent problems from transient ones, which appear because a live cluster changes
+/// during a scan.
 ///
-/// A problem is there for certain once every look found it for [#LASTS_NANOS] and at least
-/// [#LOOKS_MIN] times. For one thread.
+/// A problem is confirmed once every scan has found it for [#LASTS_NANOS] and at least [#LOOKS_MIN]
+/// times. Not thread-safe.
 final class Persistence {
   static final long LASTS_NANOS = 4_000_000_000L;
   static final int LOOKS_MIN = 3;
@@ -21,7 +21,7 @@ final class Persistence {
 
   private record Seen(long sinceNanos, int looks, boolean certain) {}
 
-  /// What a look at that time has found.
+  /// Records the findings of one scan.
   void look(Collection<Problem> problems, long nowNanos) {
     Set<Problem.Identity> found =
         problems.stream().map(Problem::identity).collect(Collectors.toSet());
@@ -35,17 +35,17 @@ final class Persistence {
     last = List.copyOf(problems);
   }
 
-  /// Whether another look would tell nothing new: nothing was found, or only what is certain.
+  /// Whether no unconfirmed findings remain.
   boolean isDecided() {
     return seen.values().stream().allMatch(Seen::certain);
   }
 
-  /// What lasts.
+  /// The confirmed problems.
   List<Problem> certain() {
     return last.stream().filter(this::isCertain).toList();
   }
 
-  /// What the last look found and an earlier one did not.
+  /// The findings of the last scan that are not confirmed yet.
   List<Problem> passing() {
     return last.stream().filter(problem -> !isCertain(problem)).toList();
   }

@@ -3,62 +3,60 @@ package dev.cairn.tools.check;
 import java.util.List;
 import java.util.Locale;
 
-/// Something that is not as it should be.
+/// One finding of the consistency check.
 ///
-/// @param kind what it is
-/// @param region the Region it is about, 0 if it is about none alone
-/// @param store the store it is about, 0 if it is about none alone
-/// @param what it, in a sentence
-/// @param details more lines
+/// @param region the affected Region; 0 if not specific to one
+/// @param store the affected store; 0 if not specific to one
+/// @param what a one-line description
 record Problem(Kind kind, long region, long store, String what, List<String> details) {
   private static final String BY_ITSELF =
-      "This mends itself within some minutes. If it is still there then, look into the log of the"
-          + " store.";
+      "This normally resolves within a few minutes. If it persists, check the store's log.";
   private static final String BUG =
-      "This must not happen. Keep the logs of PD and of the stores named, and report it.";
+      "This indicates a bug. Keep the logs of PD and of these stores, and report it.";
 
-  /// What can be wrong, and what to do about it.
+  /// The kinds of problem, each with advice. Their names appear in JSON output.
   enum Kind {
-    STORE_SILENT("Start the store, or see in its log why it does not answer, and check again."),
+    STORE_SILENT(
+        "Start the store, or find out from its log why it does not respond, and check again."),
     STORE_UNKNOWN("A Region has a peer on a store that PD does not know. " + BUG),
     PD_GAP(
-        "Wait until the leaders of the Regions there have reported to PD (a minute at most). If the"
-            + " gap stays, the Regions there have no leader: start the stores that hold them."),
+        "Wait up to a minute for the leaders of this range to report to PD. If the gap persists,"
+            + " its Regions have no leader: start the stores that hold them."),
     PD_OVERLAP(BUG),
     NO_LEADER(
-        "Start the stores that hold its other peers: most of the voters must be there. If they are"
-            + " lost for good, see 'cairn ctl unsafe-recovery --help'."),
+        "Start the stores that hold its other peers; a majority of voters must be up. If they are"
+            + " permanently lost, see 'cairn ctl unsafe-recovery --help'."),
     TWO_LEADERS(
-        "For a moment this is harmless: the older leader does not know yet. If it lasts: " + BUG),
+        "This is harmless for a moment, until the old leader learns of the new term. If it"
+            + " persists: "
+            + BUG),
     PD_OLD_LEADER(BY_ITSELF),
-    LEADERS_OVERLAP("Two leaders answer for the same keys. " + BUG),
-    LEADERS_GAP("No leader answers for these keys. " + BUG),
+    LEADERS_OVERLAP("Two leaders serve the same keys. " + BUG),
+    LEADERS_GAP("No leader serves these keys. " + BUG),
     PEER_MISSING(BY_ITSELF),
     PEER_WITHOUT_DATA(
-        "It waits for a snapshot of the leader's. If that lasts, look into the logs of both"
-            + " stores."),
+        "The peer is waiting for a snapshot from the leader. If this persists, check the logs of"
+            + " both stores."),
     PEER_NOT_AT_WORK(
-        "Restart the store. If the peer is still not at work then, report it with the store's"
-            + " log."),
+        "Restart the store. If the peer still does not run, report it with the store's log."),
     PEER_OTHER(BY_ITSELF),
     PEER_UNSETTLED(BY_ITSELF),
     PEER_BEHIND(
-        "The peer has not applied yet what the others have. If it does not catch up, look into the"
-            + " log of its store."),
+        "The peer is behind in applying the log. If it does not catch up, check its store's log."),
     PD_BEHIND(
-        "PD has not heard yet of the newest change. Leaders report at least once a minute; if it"
-            + " stays, see whether the leader's store reaches PD."),
-    PEER_DIFFERENT("A peer and PD describe the same epoch differently. " + BUG),
+        "PD has not received the latest change yet. Leaders report at least once a minute; if"
+            + " this persists, check that the leader's store can reach PD."),
+    PEER_DIFFERENT("A peer and PD have different metadata for the same epoch. " + BUG),
     ORPHAN(
-        "The store holds data that PD does not count on. A peer that was removed asks PD and goes,"
-            + " within some minutes; if it stays, look into the log of the store."),
+        "The store holds a stale peer. A removed peer checks with PD and destroys itself within a"
+            + " few minutes; if it persists, check the store's log."),
     DATA_DIFFERS(
-        "One replica holds other data than the others: reads would depend on who leads. Keep the"
-            + " disk of the store whose replica stands alone for study, and let PD make the replica"
-            + " anew: stop that store, give it an empty data directory, start it, and remove the"
-            + " old store's id from PD. Check again afterwards."),
+        "One replica has different data, so reads depend on which peer leads. Keep the disk of"
+            + " the differing store for analysis, and let PD rebuild the replica: stop that"
+            + " store, start it with an empty data directory, and delete the old store ID from"
+            + " PD. Then check again."),
     DATA_NOT_COMPARED(
-        "The replicas may be equal or not. Check again when the peers named have caught up.");
+        "It is unknown whether the replicas match. Check again when these peers have caught up.");
 
     private final String advice;
 
@@ -66,12 +64,11 @@ record Problem(Kind kind, long region, long store, String what, List<String> det
       this.advice = advice;
     }
 
-    /// What to do.
     String advice() {
       return advice;
     }
 
-    /// As JSON has it: `data-differs`.
+    /// The name in JSON output, such as `data-differs`.
     String label() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
@@ -85,7 +82,7 @@ record Problem(Kind kind, long region, long store, String what, List<String> det
     this(kind, region, store, what, List.of());
   }
 
-  /// What makes two findings the same problem.
+  /// Identifies the same problem across scans.
   record Identity(Kind kind, long region, long store) {}
 
   Identity identity() {

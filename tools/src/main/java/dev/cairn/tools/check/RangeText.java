@@ -4,7 +4,7 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.Printable;
 
-/// Ranges of keys in words.
+/// Formats key ranges for messages.
 final class RangeText {
   private RangeText() {}
 
@@ -13,7 +13,6 @@ final class RangeText {
     return of(range.start(), range.end());
   }
 
-  /// The same, of ends.
   static String of(Key start, Key end) {
     return (start.isEmpty() ? "keys from the first" : "keys from " + quoted(start))
         + (end.isEmpty() ? " to the last" : " to before " + quoted(end));

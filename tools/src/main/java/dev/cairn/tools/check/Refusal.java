@@ -2,7 +2,7 @@ package dev.cairn.tools.check;
 
 import io.grpc.StatusRuntimeException;
 
-/// Why a store did not answer, in words.
+/// Formats a failed gRPC call for messages.
 final class Refusal {
   private Refusal() {}
 

@@ -13,8 +13,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Looks whether PD and the stores agree, again and again until that is decided or the time is
-/// over; then compares the replicas' data. For one thread, once.
+/// The cluster consistency check. It compares the metadata of PD and the stores until the result is
+/// stable or the timeout expires, then compares the replicas' data. Single use, from one thread.
 public final class RegionCheck {
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(700);
   private static final Duration SAY_INTERVAL = Duration.ofSeconds(2);
@@ -26,11 +26,9 @@ public final class RegionCheck {
   private final @Nullable Long only;
   private final AtomicLong saidNanos = new AtomicLong(System.nanoTime());
 
-  /// What was found.
+  /// The result, as text and as JSON.
   ///
-  /// @param isWell whether nothing is wrong
-  /// @param lines for people
-  /// @param json for programs
+  /// @param isWell whether no problem was found
   public record Answer(boolean isWell, List<String> lines, JsonNode json) {
     /// Copies the list.
     public Answer {
@@ -38,10 +36,10 @@ public final class RegionCheck {
     }
   }
 
-  /// Checks that cluster.
+  /// Creates a check.
   ///
-  /// @param patience how long to wait for PD and the stores to agree, and for one answer
-  /// @param only one Region, null for all
+  /// @param patience how long to wait for PD and the stores to agree, and for each response
+  /// @param only a Region ID, or null for all Regions
   public RegionCheck(
       ClusterConnection cluster,
       Consumer<String> progress,
@@ -53,9 +51,7 @@ public final class RegionCheck {
     this.only = only;
   }
 
-  /// Checks.
-  ///
-  /// @param withData whether the replicas' data is compared too
+  /// Runs the check; `withData` also compares the replicas' data.
   public Answer run(boolean withData) {
     var persistence = new Persistence();
     var view = look(persistence);
@@ -90,7 +86,7 @@ public final class RegionCheck {
         return view;
       }
       if (isTimeToSay()) {
-        progress.accept("  PD and the stores do not agree yet; looking again");
+        progress.accept("  PD and the stores do not agree yet; checking again");
       }
       pause();
     }

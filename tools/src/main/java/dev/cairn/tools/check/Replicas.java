@@ -9,23 +9,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Checksums of a Region's replicas, all taken at the same place of the log.
-///
-/// @param region as PD knows it
-/// @param sums by replica
+/// The checksums of a Region's replicas at one log index.
 record Replicas(Region region, List<Sum> sums) {
-  /// What one replica has.
+  /// One replica's checksum.
   ///
-  /// @param store the store it is on, in words
-  /// @param leads whether it led when asked
+  /// @param store the store's name for messages
   record Sum(long storeId, String store, long peer, boolean leads, RegionChecksum checksum) {}
 
   Replicas {
     sums = List.copyOf(sums);
   }
 
-  /// What is wrong if they are not all equal. The problem's store is the one whose replica stands
-  /// alone against all others, if there is one.
+  /// The problem if the checksums differ. It names a store if exactly one replica differs from a
+  /// majority.
   Optional<Problem> difference() {
     Map<RegionChecksum, List<Sum>> alike = new LinkedHashMap<>();
     sums.forEach(sum -> alike.computeIfAbsent(sum.checksum(), _ -> new ArrayList<>()).add(sum));
@@ -46,7 +42,7 @@ record Replicas(Region region, List<Sum> sums) {
       what.append(String.join(" and ", odd.stream().map(Sum::store).toList()));
       what.append(odd.size() == 1 ? " differs from the others" : " differ from the others");
     } else {
-      what.append("none of the versions is that of most replicas");
+      what.append("no version is on a majority of replicas");
     }
     var details = new ArrayList<String>();
     for (var sum : sums) {

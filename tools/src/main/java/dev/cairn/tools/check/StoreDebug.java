@@ -16,8 +16,8 @@ import kvproto.debugpb.RegionConsistencyCheckRequest;
 import kvproto.debugpb.RegionInfoRequest;
 import kvproto.raft_serverpb.PeerState;
 
-/// Asks one store about its peers. Blocks; thread-safe. What the store refuses or does not answer
-/// in time is thrown as `StatusRuntimeException`.
+/// A blocking client of one store's Debug service. Thread-safe. Errors and timeouts throw
+/// `StatusRuntimeException`.
 final class StoreDebug {
   private final ManagedChannel channel;
   private final Duration callTimeout;
@@ -32,14 +32,14 @@ final class StoreDebug {
         .withDeadlineAfter(callTimeout.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /// The Regions of which it has a peer.
+  /// The IDs of the Regions with a peer on this store.
   List<Long> regions() {
     return calls()
         .getAllRegionsInStore(GetAllRegionsInStoreRequest.getDefaultInstance())
         .getRegionsList();
   }
 
-  /// What its peer of that Region is; empty if it has none (any more).
+  /// The store's peer of a Region; empty if it has none.
   Optional<ClusterView.PeerView> peer(long region) {
     try {
       var info = calls().regionInfo(RegionInfoRequest.newBuilder().setRegionId(region).build());
@@ -65,7 +65,7 @@ final class StoreDebug {
     }
   }
 
-  /// What its peer of that Region says of itself.
+  /// The in-memory state of the store's peer of a Region.
   PeerProperties properties(long region) {
     return PeerProperties.fromProto(
         calls()
@@ -73,8 +73,8 @@ final class StoreDebug {
                 GetRegionPropertiesRequest.newBuilder().setRegionId(region).build()));
   }
 
-  /// Lets all peers of a Region that this store leads take a checksum at the same place of the log;
-  /// returns when that is applied here.
+  /// Makes all peers of a Region that this store leads compute a checksum at one log index. Returns
+  /// when the leader has applied that entry.
   void takeChecksum(long region) {
     var _ =
         calls()

@@ -19,7 +19,7 @@ import kvproto.metapb.Store;
 import kvproto.pdpb.Region;
 import org.jspecify.annotations.Nullable;
 
-/// Looks at PD, then at every store, many questions at once. For one thread.
+/// Collects a [ClusterView] from PD and then, in parallel, from every store. Not thread-safe.
 final class Survey {
   private static final int PAGE = 1_000;
   private static final int QUESTIONS_AT_ONCE = 32;
@@ -32,12 +32,12 @@ final class Survey {
     this.callTimeout = callTimeout;
   }
 
-  /// Whom to ask about the peers on the store at `address`.
+  /// A Debug client for the store at `address`.
   StoreDebug debug(String address) {
     return new StoreDebug(cluster.channels().channel(address), callTimeout);
   }
 
-  /// What all of them say about all Regions, or about one.
+  /// Collects the state of one Region, or of all if `only` is null.
   ClusterView look(@Nullable Long only) {
     var regions = only == null ? allRegions() : region(only).stream().toList();
     Map<Long, StoreView> stores = new ConcurrentHashMap<>();
@@ -62,7 +62,7 @@ final class Survey {
     }
   }
 
-  /// What PD knows of a Region.
+  /// Looks a Region up in PD.
   Optional<PdRegion> region(long id) {
     return PdClient.await(cluster.pd().region(id)).map(Survey::known);
   }
@@ -98,7 +98,7 @@ final class Survey {
       }
       return new StoreView(store.getId(), store.getAddress(), peers, null);
     } catch (StatusRuntimeException failed) {
-      var why = "does not tell what it holds: " + Refusal.text(failed);
+      var why = "cannot list its peers: " + Refusal.text(failed);
       return new StoreView(store.getId(), store.getAddress(), Map.of(), why);
     }
   }

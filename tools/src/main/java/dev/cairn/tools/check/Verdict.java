@@ -6,20 +6,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// What a check has found.
+/// The result of a consistency check.
 ///
-/// @param extent what was looked at
-/// @param problems what is wrong
-/// @param passing what the last look at the maps found and an earlier one did not: the cluster was
+/// @param problems the confirmed problems
+/// @param passing findings of the last scan that were not confirmed because the cluster was
 ///   changing
 record Verdict(Extent extent, List<Problem> problems, List<Problem> passing) {
-  /// How much was looked at.
+  /// How much was checked.
   ///
-  /// @param regions that PD knows
-  /// @param stores that PD knows
-  /// @param comparedRegions whose replicas' data was compared
-  /// @param comparedReplicas how many those are
-  /// @param pairs in them, each counted once
+  /// @param pairs the pairs in the compared Regions, counting each once
   record Extent(int regions, int stores, long comparedRegions, long comparedReplicas, long pairs) {}
 
   Verdict {
@@ -27,20 +22,19 @@ record Verdict(Extent extent, List<Problem> problems, List<Problem> passing) {
     passing = List.copyOf(passing);
   }
 
-  /// Whether nothing is wrong for all that was found.
+  /// Whether there are no findings, confirmed or not.
   boolean isWell() {
     return problems.isEmpty() && passing.isEmpty();
   }
 
-  /// For people.
   List<String> lines() {
     var lines = new ArrayList<String>();
     problems.forEach(problem -> describe(problem, lines));
     for (var problem : passing) {
-      lines.add("Not certain: " + problem.what());
+      lines.add("Unconfirmed: " + problem.what());
     }
     if (!passing.isEmpty()) {
-      lines.add("    What to do: the cluster was changing while it was looked at; check again.");
+      lines.add("    What to do: the cluster changed during the check; run it again.");
     }
     if (!isWell()) {
       lines.add("");
@@ -60,13 +54,13 @@ record Verdict(Extent extent, List<Problem> problems, List<Problem> passing) {
     var compared =
         extent.comparedRegions() == 0
             ? "No data was compared."
-            : "Compared: the data of %s, %s, %s in all."
+            : "Compared the data of %s (%s, %s)."
                 .formatted(
                     count(extent.comparedRegions(), "Region"),
                     count(extent.comparedReplicas(), "replica"),
                     count(extent.pairs(), "pair"));
     return isWell()
-        ? "All is well: PD and the stores agree on %s. %s".formatted(looked, compared)
+        ? "No problems: PD and the stores agree on %s. %s".formatted(looked, compared)
         : "%s in %s. %s"
             .formatted(count((long) problems.size() + passing.size(), "problem"), looked, compared);
   }
@@ -75,7 +69,6 @@ record Verdict(Extent extent, List<Problem> problems, List<Problem> passing) {
     return String.format(Locale.ROOT, "%,d %s%s", count, one, count == 1 ? "" : "s");
   }
 
-  /// For programs.
   JsonNode json() {
     var root = JsonNodeFactory.instance.objectNode();
     root.put("ok", isWell());

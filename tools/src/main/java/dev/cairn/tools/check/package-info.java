@@ -1,11 +1,10 @@
-/// Whether a cluster is what it should be: `cairn ctl region --check`.
+/// The cluster consistency check behind `cairn ctl region --check`.
 ///
-/// [dev.cairn.tools.check.Survey] looks at PD and the stores, [dev.cairn.tools.check.MapCheck] says
-/// what in that view does not fit, [dev.cairn.tools.check.Persistence] tells what lasts from what
-/// only happened to change meanwhile, [dev.cairn.tools.check.DataCheck] lets replicas take
-/// checksums and compares them, [dev.cairn.tools.check.RegionCheck] does one after the other. All
-/// of it reads; the only thing that a cluster does for it is one entry in each Region's log that
-/// changes nothing.
+/// [dev.cairn.tools.check.RegionCheck] runs the steps: [dev.cairn.tools.check.Survey] collects the
+/// state of PD and the stores, [dev.cairn.tools.check.MapCheck] finds inconsistent metadata,
+/// [dev.cairn.tools.check.Persistence] drops transient findings, and
+/// [dev.cairn.tools.check.DataCheck] compares replica checksums. The only write is one log entry
+/// per Region, which changes no data.
 @NullMarked
 package dev.cairn.tools.check;
 

@@ -5,8 +5,8 @@ import dev.cairn.client.internal.RawKvClient;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// A key with one writer, whose value counts up. So a read is wrong if it finds less than was
-/// acknowledged, or read by anybody, before it began, or more than was ever tried.
+/// A counter with a single writer. A read is wrong if it returns less than was acknowledged or read
+/// before it started, or more than was ever attempted.
 ///
 /// Thread-safe, with one writer at a time.
 final class CountedKey {
@@ -22,8 +22,8 @@ final class CountedKey {
     return key;
   }
 
-  /// Writes the next number. If this throws, it may have happened or not, now or later: the key is
-  /// not to be written again.
+  /// Writes the next number. If this throws, the write may still be applied, so do not write the
+  /// key again.
   void write(RawKvClient client) {
     long next = tried + 1;
     tried = next;
@@ -31,7 +31,7 @@ final class CountedKey {
     known.accumulateAndGet(next, Math::max);
   }
 
-  /// Reads it, and tells what is wrong with what is read.
+  /// Reads the key and returns a description of the violation, or null.
   @Nullable String check(RawKvClient client) {
     long atLeast = known.get();
     var value = client.get(key);

@@ -100,7 +100,7 @@ final class DiskDrill {
   }
 
   private void inject(Target target) {
-    // Planned first: the leader must get the order before it notices the fault.
+    // Plan first: the leader must receive the operator before it detects the fault.
     var move = options.pendingConfChange() ? planMove(target) : null;
     var disk = fleet.disk(target.server());
     restartSample();

@@ -11,9 +11,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A server whose disk does not answer any more, as it looks from inside: the one thread that
-/// writes its log stands still, all others go on. A debugger can do that, so the server needs to
-/// know nothing of it. For one thread.
+/// Simulates a hung disk by suspending a server's log writer thread through the debugger interface,
+/// so the server needs no support for it. Not thread-safe.
 final class DiskHang {
   private static final String CONNECTOR = "com.sun.jdi.SocketAttach";
   private static final String WRITES_LOG = "-log";
@@ -21,12 +20,12 @@ final class DiskHang {
   private final int port;
   private @Nullable VirtualMachine attached;
 
-  /// For a server that has a port for debuggers.
+  /// @param port the server's debugger port
   DiskHang(int port) {
     this.port = port;
   }
 
-  /// With these the server's JVM lets a debugger of this machine in.
+  /// The JVM options that let a local debugger attach.
   List<String> jvmOptions() {
     return List.of(
         "-agentlib:jdwp=transport=dt_socket,server=y,suspend=n,address=127.0.0.1:" + port);
@@ -51,11 +50,11 @@ final class DiskHang {
           .suspend();
     } catch (IOException | IllegalConnectorArgumentsException failed) {
       throw new CairnException(
-          ErrorCode.REQUEST_FAILED, "the thread that writes the log cannot be stopped", failed);
+          ErrorCode.REQUEST_FAILED, "cannot suspend the log writer thread", failed);
     }
   }
 
-  /// The disk answers again.
+  /// Resumes the thread.
   void end() {
     if (attached != null) {
       attached.dispose();

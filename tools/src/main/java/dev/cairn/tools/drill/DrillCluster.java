@@ -42,7 +42,9 @@ final class DrillCluster implements AutoCloseable {
   /// Starts all processes, then splits at these keys and scatters the Regions.
   void start(List<ByteString> splitKeys, Consumer<String> show) {
     Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "shutdown"));
-    show.accept("%d PDs and %d stores start".formatted(fleet.pds().size(), fleet.stores().size()));
+    show.accept(
+        "Starting %d PD members and %d stores"
+            .formatted(fleet.pds().size(), fleet.stores().size()));
     fleet.startPds();
     health.awaitPds();
     fleet.start();

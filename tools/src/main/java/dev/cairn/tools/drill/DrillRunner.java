@@ -18,7 +18,7 @@ public final class DrillRunner {
   /// The replicas of each Region, and so the minimum number of stores.
   public static final int REPLICAS = 3;
 
-  /// How many users write to a cluster that is not the drill's own.
+  /// The number of writers on an existing cluster.
   private static final int FOREIGN_PLACES = 4;
 
   private final ServerLauncher launcher;

@@ -4,15 +4,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/// What one round of a drill came to.
+/// The result of one drill round.
 ///
-/// @param struck what was done, and to whom
-/// @param leaders until every Region that lost its leader had another
-/// @param writes how long the writes to one Region stood still, at most
-/// @param timestamps how long PD gave out none, at most
-/// @param acknowledged how many writes were acknowledged
-/// @param errors how many calls failed for users in spite of all repeating
-/// @param problems what was wrong, the first few
+/// @param struck describes the injected fault
+/// @param leaders the longest time until a Region had a new leader
+/// @param writes the longest write outage of any Region
+/// @param timestamps the longest timestamp outage
+/// @param acknowledged the number of acknowledged writes
+/// @param errors the number of requests that failed after all retries
+/// @param problems the first few violations
 public record Figures(
     String struck,
     Duration leaders,

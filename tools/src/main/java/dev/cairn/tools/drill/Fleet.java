@@ -16,7 +16,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A cluster of the drill's own: each server a process, on free ports of this machine.
+/// The server processes of a drill's own cluster, on free local ports.
 final class Fleet implements AutoCloseable {
   private static final String HOST = "127.0.0.1:";
 
@@ -30,9 +30,9 @@ final class Fleet implements AutoCloseable {
   private final Map<Server, DiskHang> disks = new HashMap<>();
   private final Map<Server, DiskFault> storeDisks = new HashMap<>();
 
-  /// Servers that are not started yet, prepared for what shall happen to them.
+  /// Configures the servers for the drill's fault without starting them.
   ///
-  /// @param dir for their data and logs
+  /// @param dir the directory for data and logs
   /// @param preload see [DiskFault]
   Fleet(ServerLauncher launcher, Path dir, Kind kind, int storeCount, @Nullable Path preload) {
     this.launcher = launcher;
@@ -44,7 +44,7 @@ final class Fleet implements AutoCloseable {
     }
   }
 
-  /// All held at once, so that none is given out twice.
+  /// Holds all ports at once, so that none is returned twice.
   private static Deque<Integer> freePorts(int count) {
     var held = new ArrayList<ServerSocket>();
     var free = new ArrayDeque<Integer>();
@@ -59,7 +59,7 @@ final class Fleet implements AutoCloseable {
       }
       return free;
     } catch (IOException failed) {
-      throw new CairnException(ErrorCode.REQUEST_FAILED, "no ports are free", failed);
+      throw new CairnException(ErrorCode.REQUEST_FAILED, "no free local ports", failed);
     }
   }
 
@@ -128,44 +128,43 @@ final class Fleet implements AutoCloseable {
     return List.copyOf(stores);
   }
 
-  /// Where PD is, as clients and stores are told.
   List<String> pdAddresses() {
     return pds.stream().map(Server::address).toList();
   }
 
-  /// Where the stores tell how they are.
   List<String> statusAddresses() {
     return List.copyOf(statusAddresses);
   }
 
-  /// Where clients reach all servers.
+  /// The client addresses of all servers.
   List<String> addresses() {
     return all().map(Server::address).toList();
   }
 
-  /// The server that clients reach at `address`.
+  /// The server with this client address.
   Server at(String address) {
     return all()
         .filter(server -> server.address().equals(address))
         .findFirst()
-        .orElseThrow(() -> new IllegalStateException("PD names " + address + ", which is unknown"));
+        .orElseThrow(() ->
+            new IllegalStateException("PD returned the address " + address + ", which is unknown"));
   }
 
   private Stream<Server> all() {
     return Stream.concat(pds.stream(), stores.stream());
   }
 
-  /// Starts the PDs; stores need one that leads.
+  /// Starts the PD members; stores need a PD leader to start.
   void startPds() {
     pds.forEach(Server::start);
   }
 
-  /// Starts all that are not alive.
+  /// Starts every server that is not running.
   void start() {
     all().forEach(Server::start);
   }
 
-  /// Throws if a server has ended by itself.
+  /// Throws if a server has exited unexpectedly.
   void mustLive() {
     all()
         .filter(Server::hasEnded)
@@ -173,26 +172,26 @@ final class Fleet implements AutoCloseable {
         .ifPresent(dead -> {
           throw new CairnException(
               ErrorCode.REQUEST_FAILED,
-              dead + " has ended by itself; with --data-dir its log stays there");
+              dead + " exited unexpectedly; run with --data-dir to keep its log");
         });
   }
 
-  /// Cuts a store off from PD and from all other stores, in both directions. Clients reach it.
+  /// Partitions a store from PD and the other stores, in both directions. Clients still reach it.
   void cutOff(Server store) {
     outlets.forEach((caller, outlet) ->
         outlet.cut(called -> caller == store || called.equals(store.address())));
   }
 
-  /// Lets the disk of a PD answer no more.
+  /// Hangs the disk of a PD member.
   void hangDisk(Server pd) {
-    Objects.requireNonNull(disks.get(pd), "only a drill about disks prepares for that").begin();
+    Objects.requireNonNull(disks.get(pd), "only pd-disk-hang opens a debugger port").begin();
   }
 
   DiskFault disk(Server store) {
     return Objects.requireNonNull(storeDisks.get(store));
   }
 
-  /// Undoes all that was done: what was cut is joined, what stood still goes on, who is dead lives.
+  /// Reverts all faults: heals partitions, resumes paused servers and restarts dead ones.
   void mend() {
     outlets.values().forEach(Outlet::open);
     disks.values().forEach(DiskHang::end);
@@ -200,7 +199,7 @@ final class Fleet implements AutoCloseable {
     start();
   }
 
-  /// Ends all processes at once.
+  /// Kills all processes.
   @Override
   public void close() {
     all().forEach(Server::end);

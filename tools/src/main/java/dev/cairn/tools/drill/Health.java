@@ -20,7 +20,7 @@ import java.util.function.BooleanSupplier;
 import kvproto.pdpb.GetMembersRequest;
 import kvproto.pdpb.PDGrpc;
 
-/// Waits until the drill's own cluster is as it should be. For one thread.
+/// Waits for health conditions of a drill's own cluster. Not thread-safe.
 final class Health {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final Duration CALL_MAX = Duration.ofSeconds(1);
@@ -38,11 +38,11 @@ final class Health {
     this.cluster = cluster;
   }
 
-  /// Waits until every server serves, and every Region has all its replicas and none is behind;
-  /// with `data`, also compares what they hold.
+  /// Waits until every server is serving and every Region has all its replicas caught up. With
+  /// `data`, also compares their checksums.
   void awaitWhole(boolean data) {
     awaitPds();
-    fleet.stores().forEach(store -> await(store + " serves", () -> serves(store)));
+    fleet.stores().forEach(store -> await(store + " is serving", () -> serves(store)));
     long begun = System.nanoTime();
     while (true) {
       var found = new RegionCheck(cluster, _ -> {}, CALL_MAX.multipliedBy(10), null).run(data);
@@ -52,13 +52,12 @@ final class Health {
       if (System.nanoTime() - begun > PATIENCE.toNanos()) {
         throw new CairnException(
             ErrorCode.REQUEST_FAILED,
-            "the cluster is not whole again: " + String.join("; ", found.lines()));
+            "the cluster did not recover: " + String.join("; ", found.lines()));
       }
     }
   }
 
-  /// Waits until all servers say that they have caught up, and nothing more: what any tool that
-  /// restarts one after another can do.
+  /// Waits only until all servers report ready, as any rolling restart tool could.
   void awaitReady() {
     var places = new ArrayList<>(fleet.statusAddresses());
     fleet.pds().forEach(pd -> places.add(pd.address()));
@@ -73,20 +72,20 @@ final class Health {
       call.setReadTimeout(Math.toIntExact(CALL_MAX.toMillis()));
       return call.getResponseCode() == HttpURLConnection.HTTP_OK;
     } catch (IOException _) {
-      // It is not there yet.
+      // Not listening yet.
       return false;
     }
   }
 
-  /// Waits until all PDs know who leads them.
+  /// Waits until every PD member knows the leader.
   void awaitPds() {
-    fleet.pds().forEach(pd -> await(pd + " knows who leads", () -> knowsLeader(pd)));
+    fleet.pds().forEach(pd -> await(pd + " knows the PD leader", () -> knowsLeader(pd)));
   }
 
-  /// Waits until so many Regions rest on all stores.
+  /// Waits until this many Regions hibernate on all stores.
   void awaitRest(int regions) {
     await(
-        regions + " Regions rest",
+        regions + " Regions hibernate",
         () ->
             fleet.statusAddresses().stream().mapToInt(Health::resting).sum() >= REPLICAS * regions);
   }
@@ -105,7 +104,7 @@ final class Health {
           .sum();
     } catch (IOException failed) {
       throw new CairnException(
-          ErrorCode.REQUEST_FAILED, statusAddress + " gives no metrics: " + failed, failed);
+          ErrorCode.REQUEST_FAILED, statusAddress + " did not return metrics: " + failed, failed);
     }
   }
 
@@ -140,11 +139,11 @@ final class Health {
     if (!met) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED,
-          "waited in vain for %d s until %s".formatted(PATIENCE.toSeconds(), what));
+          "timed out after %d s waiting until %s".formatted(PATIENCE.toSeconds(), what));
     }
   }
 
-  /// Looks again and again; whether the condition was met in time.
+  /// Polls `condition` and returns whether it was met in time.
   static boolean await(Duration atMost, BooleanSupplier condition) {
     long begun = System.nanoTime();
     while (!condition.getAsBoolean()) {
@@ -156,7 +155,7 @@ final class Health {
     return true;
   }
 
-  /// The time between two looks.
+  /// Sleeps for one poll interval.
   static void pause() {
     try {
       Thread.sleep(LOOK_INTERVAL);

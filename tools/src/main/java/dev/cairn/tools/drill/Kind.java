@@ -3,7 +3,7 @@ package dev.cairn.tools.drill;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// What goes wrong in a drill.
+/// The fault that a drill injects.
 public enum Kind {
   REGION_DOWN("region-down"),
   STORE_DOWN("store-down"),
@@ -23,7 +23,7 @@ public enum Kind {
     this.label = label;
   }
 
-  /// How people write it.
+  /// The name on the command line.
   public String label() {
     return label;
   }
@@ -42,7 +42,7 @@ public enum Kind {
     return this != PD_DOWN && this != PD_PAUSE && this != PD_DISK_HANG;
   }
 
-  /// How many PDs a cluster of the drill's own has.
+  /// The number of PD members in the drill's own cluster.
   int pds() {
     return switch (this) {
       case REGION_DOWN, STORE_DOWN, PARTITION, IO_HANG, SLOW_DISK -> 1;

@@ -9,12 +9,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 
-/// Which Regions have lost the leader they had, until they have another and, if they are used, are
-/// written to. Times are those of `System.nanoTime`. Thread-safe.
+/// Tracks Regions from the loss of their leader until they have a new one and, if clients use them,
+/// accept writes. Times are from `System.nanoTime`. Thread-safe.
 final class LeaderTable {
   static final String HEADER = "REGION  OLD STORE  NEW STORE  STATE      SECONDS";
 
-  /// What has become of a Region.
+  /// A Region's recovery state.
   enum State {
     NO_LEADER("no leader"),
     LED("led"),
@@ -27,11 +27,11 @@ final class LeaderTable {
     }
   }
 
-  /// A line: what has changed.
+  /// One state change.
   ///
-  /// @param from the store that led
-  /// @param to the one that leads, 0 for none
-  /// @param after how long after the leader was lost
+  /// @param from the old leader's store
+  /// @param to the new leader's store; 0 for none
+  /// @param after the time since the leader was lost
   record Row(long region, long from, long to, State state, Duration after) {
     @Override
     public String toString() {
@@ -53,16 +53,16 @@ final class LeaderTable {
   private Map<Long, Long> leaders;
   private Duration longest = Duration.ZERO;
 
-  /// Regions as they are before anything happens.
+  /// Starts from the state before the fault.
   ///
-  /// @param leaders the stores of their leaders
-  /// @param used those that somebody writes to
+  /// @param leaders the leader's store by Region ID
+  /// @param used the Regions that clients write to
   LeaderTable(Map<Long, Long> leaders, Set<Long> used) {
     this.leaders = Map.copyOf(leaders);
     this.used = Set.copyOf(used);
   }
 
-  /// That store leads no more from now on.
+  /// Records that a store lost all its leaders.
   synchronized List<Row> storeLost(long store, long nowNanos) {
     return leaders.entrySet().stream()
         .filter(leader -> leader.getValue() == store)
@@ -70,17 +70,16 @@ final class LeaderTable {
         .toList();
   }
 
-  /// That Region's leader leads no more from now on.
+  /// Records that a Region lost its leader.
   synchronized Row regionLost(long region, long nowNanos) {
     long from = leaders.getOrDefault(region, 0L);
     losses.put(region, new Loss(from, nowNanos, false));
     return new Row(region, from, 0, State.NO_LEADER, Duration.ZERO);
   }
 
-  /// Looks at who leads now.
+  /// Updates the current leaders and returns the state changes.
   ///
-  /// @param written whether a Region takes writes that were begun after a time
-  /// @return what has changed since the last look
+  /// @param written whether a Region has accepted writes that started after a given time
   synchronized List<Row> look(Map<Long, Long> now, BiPredicate<Long, Long> written, long nowNanos) {
     leaders = Map.copyOf(now);
     var rows = new ArrayList<Row>();
@@ -105,12 +104,12 @@ final class LeaderTable {
     return rows;
   }
 
-  /// Whether every Region is well again.
+  /// Whether every Region has recovered.
   synchronized boolean isSettled() {
     return losses.isEmpty();
   }
 
-  /// How long it took at most until a Region had a leader again.
+  /// The longest time until a Region had a new leader.
   synchronized Duration longest() {
     return longest;
   }

@@ -13,14 +13,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Users at work: in each place one that writes, and some that read everywhere and know another way
-/// to the stores. A call is repeated for as long as the official clients do; what fails after that
-/// is an error that a user sees. Thread-safe.
+/// The clients of a drill: one writer per key prefix, and several readers of all keys on separate
+/// connections. Requests are retried as long as in the official clients; a failure after that
+/// counts as a client error. Thread-safe.
 final class Load implements AutoCloseable {
-  /// Everything that drills write begins so.
+  /// The prefix of all keys that drills write.
   static final String PREFIX = "cairn-drill/";
 
-  /// How long the official clients repeat a call.
+  /// How long the official clients retry a request.
   static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private static final Duration PAUSE = Duration.ofMillis(10);
@@ -39,13 +39,12 @@ final class Load implements AutoCloseable {
   private final AtomicLong errors = new AtomicLong();
   private volatile boolean stopping;
 
-  /// Users that begin at once.
+  /// Starts the clients.
   ///
-  /// @param writing their connections for writes
-  /// @param reading for reads: what one has learnt the other has not
-  /// @param places what the keys begin with, one writer for each
-  /// @param name different for each load
-  /// @param writes is told when a write succeeds, by place
+  /// @param reading a separate connection, so that readers do not share the writers' Region cache
+  /// @param places the key prefixes, one per writer
+  /// @param name unique to this load
+  /// @param writes records each successful write, by prefix
   Load(
       ClusterConnection writing,
       ClusterConnection reading,
@@ -63,12 +62,12 @@ final class Load implements AutoCloseable {
     }
   }
 
-  /// Where keys of that number lie: a cluster may keep each place in a Region of its own.
+  /// The key prefix with this number; each may get its own Region.
   static String place(int number) {
     return "%s%03d/".formatted(PREFIX, number);
   }
 
-  /// The first so many places.
+  /// The first `count` prefixes.
   static List<String> places(int count) {
     var places = new ArrayList<String>();
     for (int i = 0; i < count; i++) {
@@ -77,7 +76,7 @@ final class Load implements AutoCloseable {
     return places;
   }
 
-  /// The boundaries that give each of the first `count` places its own Region.
+  /// The split keys that give each of the first `count` prefixes its own Region.
   static List<ByteString> splitKeys(int count) {
     return places(count).stream().skip(1).map(ByteString::copyFromUtf8).toList();
   }
@@ -131,7 +130,7 @@ final class Load implements AutoCloseable {
 
   private void failed(CairnException failure) {
     errors.incrementAndGet();
-    problem("a user saw: " + ErrorLine.of(failure));
+    problem("a client saw: " + ErrorLine.of(failure));
   }
 
   private void problem(String what) {
@@ -148,7 +147,7 @@ final class Load implements AutoCloseable {
     }
   }
 
-  /// Lets the calls under way end, then reads every key that was ever written.
+  /// Waits for running requests, then reads every key that was written.
   void stopAndCheck() {
     stopping = true;
     for (var thread : threads) {
@@ -161,12 +160,12 @@ final class Load implements AutoCloseable {
     keys.forEach(this::check);
   }
 
-  /// Removes every key that was ever written.
+  /// Deletes every key that was written.
   void removeAll() {
     keys.forEach(key -> writing.delete(key.key()));
   }
 
-  /// Calls under way fail.
+  /// Aborts running requests.
   @Override
   public void close() {
     stopping = true;
@@ -177,12 +176,12 @@ final class Load implements AutoCloseable {
     return acknowledged.get();
   }
 
-  /// How many calls failed for good.
+  /// The number of requests that failed after all retries.
   long errors() {
     return errors.get();
   }
 
-  /// What was wrong, the first few.
+  /// The first few violations.
   List<String> problems() {
     return List.copyOf(problems);
   }

@@ -16,11 +16,11 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 
-/// A server's way out to the others, which can be cut without root: a proxy (HTTP CONNECT) of its
-/// own, which gRPC uses because the JVM is told to. So it is known who calls whom.
+/// An HTTP CONNECT proxy for one server's outgoing gRPC connections, which can partition them
+/// without root. With a proxy per server, both ends of each connection are known.
 ///
-/// What is cut falls silent, as in a network that loses everything: bytes stand still, and go on
-/// when it is open again. Thread-safe.
+/// A partitioned connection stalls, as with total packet loss, and continues when the partition
+/// heals. Thread-safe.
 final class Outlet implements AutoCloseable {
   private static final InetAddress HERE = InetAddress.ofLiteral("127.0.0.1");
   private static final String END_OF_REQUEST = "\r\n\r\n";
@@ -39,10 +39,10 @@ final class Outlet implements AutoCloseable {
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }
-    Thread.ofPlatform().daemon().name("outlet-" + listener.getLocalPort()).start(this::accept);
+    Thread.ofPlatform().daemon().name("proxy-" + listener.getLocalPort()).start(this::accept);
   }
 
-  /// With these a JVM's gRPC goes this way, also to this machine.
+  /// The JVM options that route gRPC through this proxy, even to local addresses.
   List<String> jvmOptions() {
     return List.of(
         "-Dhttps.proxyHost=" + HERE.getHostAddress(),
@@ -50,7 +50,7 @@ final class Outlet implements AutoCloseable {
         "-Dhttp.nonProxyHosts=");
   }
 
-  /// From now on nothing passes to or from the addresses (`host:port`) that it called.
+  /// Blocks traffic to and from the targets (`host:port`) that match.
   void cut(Predicate<String> called) {
     lock.lock();
     try {
@@ -61,7 +61,7 @@ final class Outlet implements AutoCloseable {
     }
   }
 
-  /// Everything passes again.
+  /// Unblocks all traffic.
   void open() {
     cut(_ -> false);
   }
@@ -79,7 +79,7 @@ final class Outlet implements AutoCloseable {
         var caller = listener.accept();
         Thread.ofVirtual().start(() -> join(caller));
       } catch (IOException _) {
-        // Closed, which ends the loop, or a caller that has gone already.
+        // The listener was closed, which ends the loop, or the client disconnected.
       }
     }
   }
@@ -108,13 +108,13 @@ final class Outlet implements AutoCloseable {
     while (request.indexOf(END_OF_REQUEST) < 0) {
       int next = in.read();
       if (next < 0 || request.length() == REQUEST_BYTES_MAX) {
-        throw new IOException("no request");
+        throw new IOException("incomplete or oversized CONNECT request");
       }
       request.append((char) next);
     }
     var words = request.toString().split(" ", 3);
     if (!words[0].equals("CONNECT")) {
-      throw new IOException("asked for " + words[0]);
+      throw new IOException("expected CONNECT, got " + words[0]);
     }
     return words[1];
   }
@@ -129,7 +129,7 @@ final class Outlet implements AutoCloseable {
         out.write(buffer, 0, length);
       }
     } catch (IOException _) {
-      // One side has gone; the other hears of it below.
+      // One side disconnected; the other is closed below.
     }
     end(from, to);
   }
@@ -156,7 +156,7 @@ final class Outlet implements AutoCloseable {
     try {
       socket.close();
     } catch (Exception _) {
-      // Closed on its other side at the same moment.
+      // The other side closed it concurrently.
     }
   }
 }

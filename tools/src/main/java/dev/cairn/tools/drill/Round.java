@@ -6,19 +6,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// One round of a drill: users get to work, something is struck, all wait until users notice
-/// nothing of it any more, what was struck is mended, and what users wrote is read. For one thread,
-/// once.
+/// One round of a drill: starts clients, injects the fault, waits until service resumes, reverts
+/// the fault, and verifies the data. Single use, from one thread.
 final class Round {
   private static final Duration CALM_MAX = Duration.ofSeconds(60);
 
-  /// A cluster and its users.
+  /// The settings shared by all rounds.
   ///
-  /// @param writers connections of those who write
-  /// @param others connections of all others
-  /// @param places where users write
-  /// @param within how long it may take until users notice nothing any more
-  /// @param show takes lines about what happens
+  /// @param others the connection for everything but writes
+  /// @param places the key prefixes that clients write to
+  /// @param within how long service may take to resume
+  /// @param show receives progress lines
   record Scene(
       ClusterConnection writers,
       ClusterConnection others,
@@ -35,13 +33,11 @@ final class Round {
     this.scene = scene;
   }
 
-  /// Runs it.
-  ///
-  /// @param name different for each
+  /// Runs the round; `name` must be unique.
   Figures run(String name, Site site) {
     try (var load = new Load(scene.writers, scene.others, scene.places, name, writes);
         var clocks = new Timestamps(scene.others, timestamps)) {
-      awaitFlow("before anything was struck", CALM_MAX);
+      awaitFlow("before the fault", CALM_MAX);
       site.awaitRest();
       writes.forget();
       timestamps.forget();
@@ -49,13 +45,13 @@ final class Round {
       String what;
       try (var watch = new Watch(scene.others, scene.places, writes, scene.show)) {
         what = site.strike(new Strike(scene.others, watch, scene.show));
-        awaitFlow("after that", scene.within);
+        awaitFlow("after the fault", scene.within);
         if (!Health.await(scene.within, watch.table()::isSettled)) {
-          problems.add("PD did not hear in time of a new leader for every Region");
+          problems.add("PD did not learn of a new leader for every Region in time");
         }
         leaders = watch.table().longest();
         site.mend();
-        awaitFlow("when all was mended", CALM_MAX);
+        awaitFlow("after the fault was reverted", CALM_MAX);
       }
       long now = System.nanoTime();
       var stood = writes.longest(now);
@@ -70,7 +66,7 @@ final class Round {
     }
   }
 
-  /// Waits until users have written in every place, and PD has given out a timestamp, since now.
+  /// Waits for a new successful write under every prefix and a new timestamp.
   private void awaitFlow(String when, Duration atMost) {
     long now = System.nanoTime();
     boolean flows =
@@ -81,7 +77,7 @@ final class Round {
                     && scene.places.stream().allMatch(place -> writes.goesOnSince(place, now)));
     if (!flows) {
       problems.add(
-          "%s, users could not write everywhere or had no timestamps for %d s"
+          "%s, some writes or timestamp requests did not succeed for %d s"
               .formatted(when, atMost.toSeconds()));
     }
   }

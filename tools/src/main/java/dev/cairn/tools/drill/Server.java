@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A PD or a store of the drill's own cluster: a process that can be treated badly. Thread-safe.
+/// A PD or store process of a drill's own cluster. Thread-safe.
 final class Server {
   private final ServerLauncher launcher;
   private final String name;
@@ -20,12 +20,11 @@ final class Server {
   private @Nullable Process process;
   private boolean ended;
 
-  /// One that is not started yet.
+  /// Describes a server without starting it.
   ///
-  /// @param address where clients reach it
-  /// @param options for its JVM
-  /// @param arguments what follows `cairn`
-  /// @param environment additional variables
+  /// @param address its client address
+  /// @param options JVM options
+  /// @param arguments the command line after `cairn`
   Server(
       ServerLauncher launcher,
       String name,
@@ -53,7 +52,7 @@ final class Server {
     return name + " at " + address;
   }
 
-  /// Starts it unless it is alive.
+  /// Starts the process unless it is running.
   synchronized void start() {
     if (ended) {
       throw new CairnException(ErrorCode.REQUEST_FAILED, "the drill is being stopped");
@@ -65,7 +64,7 @@ final class Server {
       process = launcher.start(log, options, arguments, environment);
     } catch (IOException failed) {
       throw new CairnException(
-          ErrorCode.REQUEST_FAILED, name + " cannot be started: " + failed.getMessage(), failed);
+          ErrorCode.REQUEST_FAILED, name + " failed to start: " + failed.getMessage(), failed);
     }
   }
 
@@ -73,32 +72,32 @@ final class Server {
     return process != null && process.isAlive();
   }
 
-  /// Whether it was started and is dead.
+  /// Whether the process was started and has exited.
   synchronized boolean hasEnded() {
     return process != null && !process.isAlive();
   }
 
-  /// SIGKILL; when this returns it is dead.
+  /// Sends SIGKILL and waits for the exit.
   void kill() {
     await(running().destroyForcibly());
   }
 
-  /// SIGTERM; when this returns it has ended.
+  /// Sends SIGTERM and waits for the exit.
   void stop() {
     launcher.stop(running());
   }
 
-  /// SIGSTOP: it stands still, connections and all.
+  /// Sends SIGSTOP; connections stay open.
   void pause() {
     signal("STOP");
   }
 
-  /// SIGCONT: it goes on, if it stood still.
+  /// Sends SIGCONT.
   void resume() {
     signal("CONT");
   }
 
-  /// SIGKILL, for good: it can be started no more.
+  /// Kills the process and prevents restarts.
   synchronized void end() {
     ended = true;
     if (process != null) {
@@ -122,7 +121,7 @@ final class Server {
       }
     } catch (IOException failed) {
       throw new CairnException(
-          ErrorCode.REQUEST_FAILED, "there is no command 'kill' to signal " + name, failed);
+          ErrorCode.REQUEST_FAILED, "cannot run 'kill' to signal " + name, failed);
     } catch (InterruptedException interrupted) {
       throw interrupted(interrupted);
     }

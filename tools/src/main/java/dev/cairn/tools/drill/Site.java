@@ -2,24 +2,24 @@ package dev.cairn.tools.drill;
 
 import dev.cairn.tools.io.PdHttp;
 
-/// The cluster that a drill strikes.
+/// The cluster into which a drill injects its fault.
 interface Site {
-  /// Returns when the Regions that nobody uses rest, as most of a cluster's Regions do, if that
-  /// matters.
+  /// Waits until unused Regions hibernate, as most do in a real cluster, if the drill depends on
+  /// it.
   void awaitRest();
 
-  /// Strikes, and answers what was done.
+  /// Injects the fault and returns its description.
   String strike(Strike how);
 
-  /// Undoes that; returns when the cluster is whole again.
+  /// Reverts the fault and waits until the cluster is healthy.
   void mend();
 
-  /// Throws unless all replicas of each Region hold the same.
+  /// Throws unless all replicas of each Region have the same data.
   void compareReplicas();
 
-  /// The drill's own cluster.
+  /// A cluster that the drill started.
   ///
-  /// @param unused how many Regions nobody uses
+  /// @param unused the number of Regions without load
   record Own(Kind kind, Fleet fleet, Health health, int unused) implements Site {
     @Override
     public void awaitRest() {
@@ -45,11 +45,11 @@ interface Site {
     }
   }
 
-  /// Somebody's cluster, whose processes are none of the drill's business.
+  /// An existing cluster, whose processes the drill does not touch.
   record Foreign(PdHttp pd) implements Site {
     @Override
     public void awaitRest() {
-      // Whether its Regions rest is not known.
+      // The drill cannot tell whether its Regions hibernate.
     }
 
     @Override
@@ -59,12 +59,12 @@ interface Site {
 
     @Override
     public void mend() {
-      // Nothing is broken when a Region's leader has changed.
+      // A leader transfer leaves nothing to repair.
     }
 
     @Override
     public void compareReplicas() {
-      // 'cairn ctl region --check' does, when its owner wants that.
+      // Left to the operator: 'cairn ctl region --check'.
     }
   }
 }

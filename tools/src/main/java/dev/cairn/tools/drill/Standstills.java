@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// How long things that ought to go on all the time stood still. Times are those of
+/// Measures the longest gap between successes of named activities. Times are from
 /// `System.nanoTime`. Thread-safe.
 final class Standstills {
   private static final class Thing {
@@ -15,7 +15,7 @@ final class Standstills {
 
   private final Map<String, Thing> things = new TreeMap<>();
 
-  /// `what` went on: something that was begun and done then.
+  /// Records a successful operation of `what`.
   synchronized void wentOn(String what, long begunNanos, long doneNanos) {
     var thing = things.get(what);
     if (thing == null) {
@@ -28,18 +28,18 @@ final class Standstills {
     thing.doneNanos = doneNanos;
   }
 
-  /// Forgets what was until now: from here on it counts.
+  /// Discards the gaps measured so far.
   synchronized void forget() {
     things.values().forEach(thing -> thing.longestNanos = 0);
   }
 
-  /// Whether `what` has gone on with something that was begun after that time.
+  /// Whether an operation of `what` that started after `nanos` has succeeded.
   synchronized boolean goesOnSince(String what, long nanos) {
     var thing = things.get(what);
     return thing != null && thing.begunNanos - nanos > 0;
   }
 
-  /// The longest of all, one that lasts until now included.
+  /// The longest gap of any activity, including one still open.
   synchronized Duration longest(long nowNanos) {
     return Duration.ofNanos(
         things.values().stream()

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import kvproto.metapb.Store;
 import org.jspecify.annotations.Nullable;
 
-/// Brings about what a drill is about, and says what was done and to whom. For one thread.
+/// Injects a drill's fault and describes it. Not thread-safe.
 final class Strike {
   private static final Duration ELECTION_MAX = Duration.ofSeconds(60);
 
@@ -25,14 +25,14 @@ final class Strike {
   private final Watch watch;
   private final Consumer<String> say;
 
-  /// `say` takes what is done, as soon as it is.
+  /// `say` receives each action as it happens.
   Strike(ClusterConnection cluster, Watch watch, Consumer<String> say) {
     this.cluster = cluster;
     this.watch = watch;
     this.say = say;
   }
 
-  /// Takes the leader from the first of the Regions that are watched; any cluster lets that happen.
+  /// Transfers the leader of the first watched Region; works on any cluster.
   String region(PdHttp pd) {
     var region = watch.regions().getFirst();
     long id = region.getRegion().getId();
@@ -46,7 +46,7 @@ final class Strike {
                 new CairnException(
                     ErrorCode.REQUEST_FAILED,
                     "no other store that is Up has a replica of Region " + id));
-    var what = "Region %d is taken from store %d".formatted(id, from);
+    var what = "the leader of Region %d is moved off store %d".formatted(id, from);
     say.accept(what);
     watch.regionLost(id);
     var wish = JsonNodeFactory.instance.objectNode().put("name", "transfer-leader");
@@ -58,7 +58,7 @@ final class Strike {
     return pd.get("/store/" + store).path("store").path("state_name").asText().equals("Up");
   }
 
-  /// Does it to a cluster of the drill's own.
+  /// Injects the fault into a cluster that the drill started.
   String own(Kind kind, Fleet fleet, Health health) {
     return switch (kind) {
       case REGION_DOWN ->
@@ -76,18 +76,18 @@ final class Strike {
       case PD_DOWN -> {
         var leader = pdLeader(fleet, null);
         leader.kill();
-        yield announced(leader + ", which leads, is killed (SIGKILL)");
+        yield announced(leader + ", the PD leader, is killed (SIGKILL)");
       }
       case PD_PAUSE -> {
         var leader = pdLeader(fleet, null);
         leader.pause();
-        yield announced(leader + ", which leads, stands still (SIGSTOP)");
+        yield announced(leader + ", the PD leader, is paused (SIGSTOP)");
       }
       case PD_DISK_HANG -> {
         var leader = pdLeader(fleet, null);
         fleet.hangDisk(leader);
-        var what = announced("the disk of " + leader + ", which leads, does not answer");
-        // Until then users notice nothing: timestamps come from memory for a while.
+        var what = announced("the disk of " + leader + ", the PD leader, hangs");
+        // Wait for a new leader: until then, timestamps are served from memory.
         var _ = pdLeader(fleet, leader);
         yield what;
       }
@@ -98,7 +98,7 @@ final class Strike {
 
   private record Victim(Server server, long id) {}
 
-  /// The store that leads most of the Regions that are watched.
+  /// The store that leads the most watched Regions.
   private Victim busiest(Fleet fleet) {
     var led =
         watch.regions().stream()
@@ -115,7 +115,7 @@ final class Strike {
     return new Victim(fleet.at(address), id);
   }
 
-  /// The PD that leads, once one does and it is not `old`.
+  /// Waits for a PD leader other than `old`.
   private Server pdLeader(Fleet fleet, @Nullable Server old) {
     long begun = System.nanoTime();
     while (System.nanoTime() - begun < ELECTION_MAX.toNanos()) {
@@ -128,12 +128,12 @@ final class Strike {
     }
     throw new CairnException(
         ErrorCode.REQUEST_FAILED,
-        "%s PD leads after %d s"
+        "%s PD leader after %d s"
             .formatted(old == null ? "no" : "no other", ELECTION_MAX.toSeconds()));
   }
 
-  /// As one does for a new version: one after another, PD's leader last, and each only when all
-  /// before it are well again.
+  /// Restarts as in an upgrade: one server at a time, the PD leader last, each after all others are
+  /// ready.
   private String restartAll(Fleet fleet, Health health) {
     var ids =
         PdClient.await(cluster.pd().stores(false)).stream()

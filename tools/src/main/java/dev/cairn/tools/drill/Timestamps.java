@@ -16,10 +16,10 @@ import kvproto.pdpb.RequestHeader;
 import kvproto.pdpb.TsoRequest;
 import org.jspecify.annotations.Nullable;
 
-/// Asks every PD for timestamps all the time, whether it leads or not: each must be greater than
-/// all that were given out before it was asked for, whoever gave them. Thread-safe.
+/// Continuously requests timestamps from every PD member, leader or not, and checks that each is
+/// greater than all returned before its request. Thread-safe.
 final class Timestamps implements AutoCloseable {
-  /// What [Standstills] calls them.
+  /// The activity name in [Standstills].
   static final String NAME = "timestamps";
 
   private static final int LOGICAL_BITS = 18;
@@ -34,7 +34,7 @@ final class Timestamps implements AutoCloseable {
   private final List<Thread> threads = new ArrayList<>();
   private volatile boolean stopping;
 
-  /// Begins. `flow` is told of each timestamp.
+  /// Starts the requests; `flow` records each success.
   Timestamps(ClusterConnection cluster, Standstills flow) {
     this.cluster = cluster;
     this.flow = flow;
@@ -55,12 +55,12 @@ final class Timestamps implements AutoCloseable {
         if (timestamp <= before) {
           wrong.compareAndSet(
               null,
-              "PD at %s gave the timestamp %d after %d".formatted(address, timestamp, before));
+              "PD at %s returned timestamp %d after %d".formatted(address, timestamp, before));
         }
         newest.accumulateAndGet(timestamp, Math::max);
         flow.wentOn(NAME, begun, System.nanoTime());
       } catch (StatusRuntimeException _) {
-        // It does not lead, or is not there.
+        // Not the leader, or down.
         cluster.channels().retryNow(address);
       }
       try {
@@ -82,7 +82,7 @@ final class Timestamps implements AutoCloseable {
     return (timestamp.getPhysical() << LOGICAL_BITS) + timestamp.getLogical();
   }
 
-  /// What was wrong, if anything.
+  /// The first violation, if any.
   List<String> problems() {
     var found = wrong.get();
     return found == null ? List.of() : List.of(found);

@@ -11,11 +11,10 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Whether a drill went well: nothing was lost or wrong, no user saw an error, and nothing stood
-/// still for longer than allowed.
+/// The result of a drill. It passes if no data was lost or wrong, no client saw an error, and no
+/// outage exceeded the limit.
 ///
-/// @param kind what went wrong on purpose
-/// @param within how long things may stand still
+/// @param within the longest allowed outage
 /// @param rounds at least one
 public record Verdict(Kind kind, Duration within, List<Figures> rounds) {
   public Verdict {
@@ -31,18 +30,17 @@ public record Verdict(Kind kind, Duration within, List<Figures> rounds) {
       return String.join("\n    ", round.problems());
     }
     if (round.errors() > 0) {
-      return "users saw %d errors".formatted(round.errors());
+      return "clients saw %d errors".formatted(round.errors());
     }
     for (var time : List.of(round.leaders(), round.writes(), round.timestamps())) {
       if (time.compareTo(within) > 0) {
-        return "it took %s s, allowed are %s s (--within)"
+        return "recovery took %s s; the limit is %s s (--within)"
             .formatted(seconds(time), seconds(within));
       }
     }
     return null;
   }
 
-  /// For people.
   public List<String> lines() {
     var lines = new ArrayList<String>();
     var table = new Table("ROUND", "LEADERS", "WRITES", "TIMESTAMPS", "ERRORS", "WRITTEN", "WHAT");
@@ -69,9 +67,9 @@ public record Verdict(Kind kind, Duration within, List<Figures> rounds) {
     }
     lines.addAll(table.lines());
     lines.add("");
-    lines.add("LEADERS     until every Region that lost its leader had another");
-    lines.add("WRITES      how long writes to one Region stood still, at most");
-    lines.add("TIMESTAMPS  how long PD gave out none, at most");
+    lines.add("LEADERS     longest time until a Region that lost its leader had a new one");
+    lines.add("WRITES      longest write outage of any Region");
+    lines.add("TIMESTAMPS  longest timestamp outage");
     lines.add("");
     for (int i = 0; i < rounds.size(); i++) {
       var complaint = complaint(rounds.get(i));
@@ -81,13 +79,12 @@ public record Verdict(Kind kind, Duration within, List<Figures> rounds) {
     }
     lines.add(
         isGood()
-            ? "Good: all %,d acknowledged writes are there, and no user saw an error."
+            ? "Passed: all %,d acknowledged writes survived, and no client saw an error."
                 .formatted(rounds.stream().mapToLong(Figures::acknowledged).sum())
-            : "Not good.");
+            : "FAILED.");
     return lines;
   }
 
-  /// For programs.
   public ObjectNode json() {
     var out = JsonNodeFactory.instance.objectNode();
     out.put("drill", kind.label()).put("good", isGood());
@@ -109,7 +106,6 @@ public record Verdict(Kind kind, Duration within, List<Figures> rounds) {
     return out;
   }
 
-  /// The middle one, or what lies between the two in the middle.
   private Duration median(Function<Figures, Duration> figure) {
     var sorted = rounds.stream().map(figure).sorted().toList();
     int half = sorted.size() / 2;

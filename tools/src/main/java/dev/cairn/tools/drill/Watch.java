@@ -11,8 +11,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import kvproto.pdpb.Region;
 
-/// Looks all the time who leads the Regions that are there for drills, and shows what changes.
-/// Thread-safe.
+/// Polls PD for the leaders of the drill's Regions and prints changes. Thread-safe.
 final class Watch implements AutoCloseable {
   private static final ByteString FROM = ByteString.copyFromUtf8(Load.PREFIX);
   private static final ByteString TO = ByteString.copyFromUtf8("cairn-drill0");
@@ -27,11 +26,10 @@ final class Watch implements AutoCloseable {
   private volatile boolean stopping;
   private boolean begun;
 
-  /// Begins to look.
+  /// Starts polling.
   ///
-  /// @param places where users write
-  /// @param writes what they have written
-  /// @param show takes the lines of the table
+  /// @param places the key prefixes that clients write to
+  /// @param show receives the table's lines
   Watch(ClusterConnection cluster, List<String> places, Standstills writes, Consumer<String> show) {
     this.cluster = cluster;
     this.places = List.copyOf(places);
@@ -59,17 +57,17 @@ final class Watch implements AutoCloseable {
     return leaders;
   }
 
-  /// The Regions, with the leaders that PD heard of last.
+  /// The Regions, with the leaders last reported to PD.
   List<Region> regions() {
     return regions;
   }
 
-  /// That store leads no more from now on.
+  /// Records that a store lost all its leaders.
   void storeLost(long store) {
     show(table.storeLost(store, System.nanoTime()));
   }
 
-  /// That Region's leader leads no more from now on.
+  /// Records that a Region lost its leader.
   void regionLost(long region) {
     show(List.of(table.regionLost(region, System.nanoTime())));
   }
@@ -93,7 +91,7 @@ final class Watch implements AutoCloseable {
         show(table.look(leaders(regions), this::isWritten, System.nanoTime()));
         Health.pause();
       } catch (CairnException _) {
-        // PD is what was struck, or this is the end: then the loop knows.
+        // PD is the drill's target, or the watcher is closing; the loop condition decides.
       }
     }
   }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public final class ErrorLine {
   private ErrorLine() {}
 
-  /// The failure in one line, with its causes unless the message says all.
+  /// The message with its causes, except for a [CairnException], whose message is complete.
   public static String of(Throwable thrown) {
     var message = message(thrown);
     if (thrown instanceof CairnException) {

@@ -12,17 +12,16 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Asks processes over HTTP/1.1, sending JSON if anything.
+/// An HTTP/1.1 client for requests with optional JSON bodies.
 ///
-/// @param timeout for one question
-/// @param tls how it is secured
+/// @param timeout per request
 public record JsonHttp(Duration timeout, Tls tls) {
-  /// Where that is.
+  /// The URI of `path` at `address`, with the scheme that the TLS setting implies.
   public URI uri(HostPort address, String path) {
     return URI.create(tls.scheme() + "://" + address + path);
   }
 
-  /// Asks, and waits for the answer, whatever it is.
+  /// Sends a request and returns the response, whatever its status.
   public HttpResponse<String> send(String method, URI uri, @Nullable String json)
       throws IOException, InterruptedException {
     var builder =

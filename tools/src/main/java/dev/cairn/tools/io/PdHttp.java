@@ -10,26 +10,26 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// PD's JSON interface.
+/// A client of PD's HTTP API.
 public final class PdHttp {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final List<String> endpoints;
   private final JsonHttp http;
 
-  /// Asks these PDs (`host:port`) one after the other.
+  /// Tries these PD members (`host:port`) in order.
   public PdHttp(List<String> endpoints, JsonHttp http) {
     this.endpoints = List.copyOf(endpoints);
     this.http = http;
   }
 
-  /// What the first PD that can be reached answers to `GET /pd/api/v1` + `path`, or to a whole path
-  /// that begins with `/pd/`.
+  /// Sends a GET to the first reachable member. `path` is relative to `/pd/api/v1` unless it starts
+  /// with `/pd/`.
   public JsonNode get(String path) {
     return send("GET", path, null);
   }
 
-  /// The same for any method, with a body if there is one.
+  /// Like [#get], with any method and an optional body.
   public JsonNode send(String method, String path, @Nullable JsonNode body) {
     var form = body == null ? null : body.toString();
     var refusals = new StringBuilder();
@@ -40,16 +40,18 @@ public final class PdHttp {
         var answer = http.send(method, uri, form);
         if (answer.statusCode() == 403) {
           throw new CairnException(
-              ErrorCode.REQUEST_FAILED, address + " says: " + answer.body().strip());
+              ErrorCode.REQUEST_FAILED,
+              address + " rejected the request: " + answer.body().strip());
         }
         var said = JSON.readTree(answer.body());
         if (answer.statusCode() == 200) {
           return said;
         }
-        throw new CairnException(ErrorCode.REQUEST_FAILED, "PD says: " + said.asText());
+        throw new CairnException(
+            ErrorCode.REQUEST_FAILED, "PD rejected the request: " + said.asText());
       } catch (JsonProcessingException notJson) {
         throw new CairnException(
-            ErrorCode.PD_UNREACHABLE, uri + " is not a PD: its answer is not JSON", notJson);
+            ErrorCode.PD_UNREACHABLE, uri + " is not a PD: its response is not JSON", notJson);
       } catch (IOException failed) {
         refusals.append(refusals.isEmpty() ? "" : "; ").append(address).append(": ");
         refusals.append(failed.getMessage() == null ? "no connection" : failed.getMessage());
@@ -58,24 +60,24 @@ public final class PdHttp {
         throw new CairnException(ErrorCode.REQUEST_FAILED, "interrupted", interrupted);
       }
     }
-    throw new CairnException(ErrorCode.PD_UNREACHABLE, "PD does not answer: " + refusals);
+    throw new CairnException(ErrorCode.PD_UNREACHABLE, "PD is unreachable: " + refusals);
   }
 
-  /// JSON that a process has answered with.
+  /// Parses a response body.
   public static JsonNode parse(String answer) {
     try {
       return JSON.readTree(answer);
     } catch (JsonProcessingException e) {
-      throw new CairnException(ErrorCode.REQUEST_FAILED, "the answer is not JSON: " + answer, e);
+      throw new CairnException(ErrorCode.REQUEST_FAILED, "the response is not JSON: " + answer, e);
     }
   }
 
-  /// JSON for people and programs.
+  /// Formats JSON with indentation.
   public static String pretty(JsonNode node) {
     try {
       return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(node);
     } catch (JsonProcessingException e) {
-      throw new CairnException(ErrorCode.BUG, "an answer cannot be written as JSON", e);
+      throw new CairnException(ErrorCode.BUG, "cannot format the response as JSON", e);
     }
   }
 }

@@ -8,21 +8,21 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.function.Consumer;
 
-/// Temporary directories for servers that somebody tries out.
+/// Creates and removes temporary data directories.
 public final class Scratch {
   private Scratch() {}
 
-  /// A new one whose name begins with `prefix`.
+  /// Creates a directory whose name starts with `prefix`.
   public static Path make(String prefix) {
     try {
       return Files.createTempDirectory(prefix);
     } catch (IOException failed) {
       throw new CairnException(
-          ErrorCode.DISK_FAILED, "no temporary directory can be made; use --data-dir", failed);
+          ErrorCode.DISK_FAILED, "cannot create a temporary directory; use --data-dir", failed);
     }
   }
 
-  /// Removes `dir` and all that is in it, or says why not.
+  /// Removes `dir` recursively, and reports a failure to `warn`.
   public static void remove(Path dir, Consumer<String> warn) {
     try (var files = Files.walk(dir)) {
       for (var file : files.sorted(Comparator.reverseOrder()).toList()) {

@@ -3,13 +3,13 @@ package dev.cairn.tools.io;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Rows in columns as wide as they need to be.
+/// Formats rows as left-aligned text columns.
 public final class Table {
   private static final String GAP = "  ";
 
   private final List<List<String>> rows = new ArrayList<>();
 
-  /// A table with these titles and no row yet.
+  /// Creates a table with these column headers.
   public Table(String... titles) {
     rows.add(List.of(titles));
   }
@@ -24,7 +24,7 @@ public final class Table {
     return this;
   }
 
-  /// The titles, then the rows.
+  /// The header line, then the rows.
   public List<String> lines() {
     var widths = new int[rows.getFirst().size()];
     for (var row : rows) {

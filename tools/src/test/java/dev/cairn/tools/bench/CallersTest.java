@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 final class CallersTest {
-  /// Keeps pairs on one thread and fails every `failEvery`-th operation.
+  /// An in-memory target on one thread that fails every `failEvery`-th operation.
   private static final class MapTarget implements Target {
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
     private final Map<String, byte[]> pairs = new HashMap<>();

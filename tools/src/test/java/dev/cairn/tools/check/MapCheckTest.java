@@ -32,7 +32,7 @@ final class MapCheckTest {
     assertThat(views.found()).containsExactly("pd-gap 2/0", "leaders-gap 2/0");
     assertThat(views.problems().getFirst().what())
         .isEqualTo(
-            "PD knows no Region for keys from the first to before \"m\" (after nothing, before"
+            "PD has no Region for keys from the first to before \"m\" (after nothing, before"
                 + " Region 2)");
   }
 
@@ -54,7 +54,7 @@ final class MapCheckTest {
     assertThat(views.found()).containsExactly("pd-overlap 2/0", "leaders-overlap 2/0");
     assertThat(views.problems().getFirst().what())
         .isEqualTo(
-            "in PD Region 1 (epoch v5 c3) and Region 2 (epoch v5 c3) both have keys from \"m\" to"
+            "in PD Region 1 (epoch v5 c3) and Region 2 (epoch v5 c3) overlap in keys from \"m\" to"
                 + " before \"q\"");
   }
 
@@ -131,7 +131,7 @@ final class MapCheckTest {
     assertThat(views.problems().getFirst().what())
         .isEqualTo(
             "store 3 at host:3 holds peer 93 of Region 9, with keys from \"c\" to before \"d\"; PD"
-                + " knows no such Region");
+                + " has no such Region");
   }
 
   @Test
@@ -152,7 +152,7 @@ final class MapCheckTest {
     assertThat(views.problems().get(1).what())
         .isEqualTo(
             "Region 1 (keys from the first to before \"m\") has no leader on the stores that"
-                + " answer; not heard: store 1 at host:1");
+                + " respond; unreachable: store 1 at host:1");
   }
 
   @Test

@@ -65,7 +65,7 @@ final class ReplicasTest {
             of(SUM, SUM, sum(1, 1), sum(1, 1)))) {
       var problem = replicas.difference().orElseThrow();
       assertThat(problem.store()).isZero();
-      assertThat(problem.what()).endsWith("none of the versions is that of most replicas");
+      assertThat(problem.what()).endsWith("no version is on a majority of replicas");
       assertThat(problem.details()).noneMatch(line -> line.contains("differs"));
     }
   }

@@ -17,8 +17,8 @@ final class VerdictTest {
     assertThat(verdict.isWell()).isTrue();
     assertThat(verdict.lines())
         .containsExactly(
-            "All is well: PD and the stores agree on 2 Regions on 3 stores."
-                + " Compared: the data of 2 Regions, 6 replicas, 1,234 pairs in all.");
+            "No problems: PD and the stores agree on 2 Regions on 3 stores."
+                + " Compared the data of 2 Regions (6 replicas, 1,234 pairs).");
     assertThat(verdict.json().path("ok").asBoolean()).isTrue();
   }
 
@@ -28,7 +28,7 @@ final class VerdictTest {
     assertThat(verdict.isWell()).isFalse();
     assertThat(verdict.lines())
         .startsWith("Region 4 differs", "    one", "    other")
-        .contains("    What to do: " + Kind.DATA_DIFFERS.advice(), "Not certain: a gap")
+        .contains("    What to do: " + Kind.DATA_DIFFERS.advice(), "Unconfirmed: a gap")
         .endsWith("", "2 problems in 1 Region on 3 stores. No data was compared.");
     var problems = verdict.json().path("problems");
     assertThat(problems.get(0).path("kind").asText()).isEqualTo("data-differs");

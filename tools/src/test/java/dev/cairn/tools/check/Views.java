@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import kvproto.raft_serverpb.PeerState;
 import org.jspecify.annotations.Nullable;
 
-/// A healthy cluster of three stores, which a test then spoils: Region 1 has the keys up to "m",
-/// Region 2 the others; the peer of Region R on store S is 10 R + S; store 1 leads both in term 6.
+/// Builds a healthy three-store cluster for a test to break. Region 1 has the keys before "m" and
+/// Region 2 the rest; the peer of Region R on store S has ID 10R + S; store 1 leads both in term 6.
 final class Views {
   static final Region FIRST = region(1, "", "m");
   static final Region SECOND = region(2, "m", "");
@@ -48,7 +48,7 @@ final class Views {
     return new Peer(10 * region + store, store, Peer.Role.VOTER);
   }
 
-  /// PD and the stores know it.
+  /// Adds a Region to PD and to the stores.
   void know(Region region) {
     regions.add(new PdRegion(region, peer(region.id(), 1)));
     for (long store = 1; store <= 3; store++) {
@@ -56,7 +56,7 @@ final class Views {
     }
   }
 
-  /// What a store has.
+  /// Sets a store's peer of a Region.
   void put(long store, Region region, PeerState phase, long leader) {
     put(store, region, phase, leader, TERM);
   }
@@ -88,7 +88,7 @@ final class Views {
     return MapCheck.problems(new ClusterView(regions, stores), true);
   }
 
-  /// As `kind region/store`.
+  /// The problems, as `kind region/store`.
   List<String> found() {
     return problems().stream()
         .map(problem -> problem.kind().label() + " " + problem.region() + "/" + problem.store())

@@ -20,7 +20,7 @@ final class LeaderTableTest {
     assertThat(table.storeLost(1, 0)).extracting(Row::region).containsExactlyInAnyOrder(4L, 12L);
     assertThat(table.isSettled()).isFalse();
 
-    // PD still names the dead one, then the first new leader.
+    // PD first still reports the dead leader, then the first new one.
     assertThat(table.look(Map.of(4L, 1L, 8L, 2L, 12L, 1L), (_, _) -> false, SECOND)).isEmpty();
     assertThat(table.look(Map.of(4L, 2L, 8L, 2L, 12L, 1L), (_, _) -> false, 2 * SECOND))
         .containsExactly(new Row(4, 1, 2, State.LED, Duration.ofSeconds(2)));

@@ -30,7 +30,7 @@ final class VerdictTest {
         .contains("1       1.00 s   2.00 s  0.02 s      0       500      store-1 is killed")
         .contains("median  1.50 s   3.00 s  0.02 s")
         .last()
-        .isEqualTo("Good: all 1,000 acknowledged writes are there, and no user saw an error.");
+        .isEqualTo("Passed: all 1,000 acknowledged writes survived, and no client saw an error.");
   }
 
   @Test
@@ -38,9 +38,9 @@ final class VerdictTest {
     var verdict = verdict(round(2000, 0), round(5010, 0), round(2000, 0));
     assertThat(verdict.isGood()).isFalse();
     assertThat(verdict.lines())
-        .contains("Round 2: it took 5.01 s, allowed are 5.00 s (--within)")
+        .contains("Round 2: recovery took 5.01 s; the limit is 5.00 s (--within)")
         .last()
-        .isEqualTo("Not good.");
+        .isEqualTo("FAILED.");
   }
 
   @Test

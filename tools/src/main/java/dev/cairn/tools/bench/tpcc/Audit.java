@@ -22,8 +22,8 @@ import java.util.stream.IntStream;
 import kvproto.kvrpcpb.KvPair;
 import org.jspecify.annotations.Nullable;
 
-/// Whether the tables agree with each other, as of one moment. Whatever was running, and whoever
-/// died, they must.
+/// Checks the TPC-C consistency conditions on one snapshot. They must hold regardless of concurrent
+/// transactions and failures.
 public final class Audit {
   private static final int PAGE = 2_048;
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
@@ -33,48 +33,48 @@ public final class Audit {
   private final int warehouses;
   private final Map<Condition, String> broken = new EnumMap<>(Condition.class);
 
-  /// What each customer has paid, and what was delivered to each, by [#index].
+  /// The amounts paid by and delivered to each customer, by [#index].
   private final AtomicLongArray paid;
 
   private final AtomicLongArray delivered;
 
-  /// How much each warehouse has sold since the tables were filled.
+  /// The quantity that each warehouse has sold since loading.
   private final AtomicLongArray sold;
 
   private final AtomicLongArray receivedByDistricts;
   private final AtomicLongArray receivedByHistory;
 
-  /// How many orders of a district are no longer new.
+  /// The number of delivered orders in each district.
   private final Map<Place, Integer> handedOut = new ConcurrentHashMap<>();
 
-  /// The conditions of clause 3.3.2, and one that it lacks: it says nothing of what is sold.
+  /// The conditions of clause 3.3.2, and an extra one for stock.
   public enum Condition {
     /// 3.3.2.1.
-    WAREHOUSE_RECEIVED("1", "a warehouse has received what its districts have"),
+    WAREHOUSE_RECEIVED("1", "warehouse YTD equals the sum of its districts' YTD"),
     /// 3.3.2.2.
-    NEXT_ORDER("2", "the next order follows the newest one, which is also the newest new one"),
+    NEXT_ORDER("2", "the next order ID follows the highest order and new-order IDs"),
     /// 3.3.2.3.
-    NEW_ORDERS("3", "new orders have no gaps"),
+    NEW_ORDERS("3", "new-order IDs have no gaps"),
     /// 3.3.2.4.
-    LINES("4", "there are as many lines as orders say"),
+    LINES("4", "a district's order lines match its orders' line counts"),
     /// 3.3.2.5.
-    CARRIER("5", "an order has no carrier as long as it is new"),
+    CARRIER("5", "an order has no carrier exactly while it is new"),
     /// 3.3.2.6.
-    LINES_EACH("6", "... in each single order"),
+    LINES_EACH("6", "each order's lines match its line count"),
     /// 3.3.2.7.
-    LINE_DELIVERED("7", "a line is delivered if its order is"),
+    LINE_DELIVERED("7", "an order line is delivered exactly when its order is"),
     /// 3.3.2.8.
-    WAREHOUSE_HISTORY("8", "a warehouse has received all payments made there"),
+    WAREHOUSE_HISTORY("8", "warehouse YTD equals the sum of its payment history"),
     /// 3.3.2.9.
-    DISTRICT_HISTORY("9", "a district has received all payments made there"),
+    DISTRICT_HISTORY("9", "district YTD equals the sum of its payment history"),
     /// 3.3.2.10.
-    BALANCE("10", "a customer's balance is what was delivered less what was paid"),
-    /// 3.3.2.11, which counts no deliveries: they are taken into account here.
-    DELIVERIES("11", "all orders are new, delivered to somebody, or delivered from the beginning"),
+    BALANCE("10", "a customer's balance equals deliveries minus payments"),
+    /// 3.3.2.11, extended to account for deliveries during the run.
+    DELIVERIES("11", "delivered orders equal the initial ones plus customers' delivery counts"),
     /// 3.3.2.12.
-    BALANCE_PAID("12", "balance and payments of a customer make what was delivered"),
-    /// None of the specification.
-    STOCK("+", "stock has gone down by what was ordered");
+    BALANCE_PAID("12", "a customer's balance plus YTD payments equals deliveries"),
+    /// Not in the specification.
+    STOCK("+", "stock sold equals the quantity ordered");
 
     private final String number;
     private final String text;
@@ -97,13 +97,13 @@ public final class Audit {
     this.receivedByHistory = new AtomicLongArray(warehouses + 1);
   }
 
-  /// Reads all tables but ITEM; the conditions that do not hold, each with an example.
+  /// Reads all tables except ITEM and returns the violated conditions, each with an example.
   ///
-  /// @param atOnce so many districts at a time
+  /// @param atOnce the number of districts checked in parallel
   public static Map<Condition, String> run(TxnClient client, int warehouses, int atOnce) {
     var audit = new Audit(client, warehouses);
     audit.everywhere(atOnce, audit::orders);
-    // Customers pay in other warehouses, too.
+    // A second pass, because customers also pay at other warehouses.
     audit.everywhere(atOnce, audit::customers);
     AtOnce.run(
         IntStream.rangeClosed(1, warehouses)
@@ -133,7 +133,7 @@ public final class Audit {
     return Printable.of(key.toByteArray());
   }
 
-  /// What a transaction sees must make sense already.
+  /// Checks a condition that must hold within any transaction's snapshot.
   static void expect(boolean holds, String otherwise) {
     if (!holds) {
       throw new CairnException(ErrorCode.BUG, otherwise);
@@ -170,7 +170,7 @@ public final class Audit {
     }
   }
 
-  /// Shows all rows whose keys begin with `prefix`.
+  /// Visits all rows whose keys start with `prefix`.
   private void each(ByteString prefix, Consumer<KvPair> work) {
     var snapshot = client.at(timestamp);
     var end = Keys.behind(prefix);
@@ -193,7 +193,7 @@ public final class Audit {
         .at(timestamp)
         .get(key)
         .map(bytes -> Row.District.read(new RowInput(bytes)))
-        .orElseThrow(() -> new CairnException(ErrorCode.BUG, at + " is gone"));
+        .orElseThrow(() -> new CairnException(ErrorCode.BUG, at + " is missing"));
   }
 
   private void orders(Place at) {
@@ -228,7 +228,7 @@ public final class Audit {
         fresh.size() + " new orders");
     long said = orders.values().stream().mapToLong(Row.Order::lines).sum();
     long found = lines.values().stream().mapToLong(Integer::longValue).sum();
-    check(Condition.LINES, said == found, at, "%d lines, not %d".formatted(found, said));
+    check(Condition.LINES, said == found, at, "%d lines, expected %d".formatted(found, said));
     orders.forEach((number, order) -> {
       check(Condition.CARRIER, (order.carrier() == 0) == fresh.contains(number), at, order);
       check(Condition.LINES_EACH, lines.getOrDefault(number, 0) == order.lines(), at, order);
@@ -239,11 +239,7 @@ public final class Audit {
 
   private void line(Place at, int number, Row.@Nullable Order order, Row.Line line) {
     if (order == null) {
-      check(
-          Condition.LINES_EACH,
-          false,
-          at,
-          "a line of order %d, which is not there".formatted(number));
+      check(Condition.LINES_EACH, false, at, "a line of the missing order %d".formatted(number));
       return;
     }
     boolean isDelivered = line.deliveredAt() != 0;
@@ -296,7 +292,7 @@ public final class Audit {
         Condition.DELIVERIES,
         gone == Population.DELIVERED + deliveries.get(),
         at,
-        "%d orders are delivered, %d since the beginning".formatted(gone, deliveries.get()));
+        "%d orders are delivered, %d of them since loading".formatted(gone, deliveries.get()));
   }
 
   private void warehouse(int number) {
@@ -306,7 +302,7 @@ public final class Audit {
             .at(timestamp)
             .get(Keys.warehouse(number))
             .map(bytes -> Row.Warehouse.read(new RowInput(bytes)).received())
-            .orElseThrow(() -> new CairnException(ErrorCode.BUG, at + " is gone"));
+            .orElseThrow(() -> new CairnException(ErrorCode.BUG, at + " is missing"));
     long ofDistricts = receivedByDistricts.get(number);
     long ofHistory = receivedByHistory.get(number);
     check(
@@ -325,6 +321,6 @@ public final class Audit {
         Condition.STOCK,
         gone.get() == sold.get(number),
         at,
-        "%d gone, %d ordered".formatted(gone.get(), sold.get(number)));
+        "%d sold from stock, %d ordered".formatted(gone.get(), sold.get(number)));
   }
 }

@@ -1,8 +1,8 @@
 package dev.cairn.tools.bench.tpcc;
 
-/// A customer as somebody asks for one: in 60 of 100 cases by last name.
+/// Selects a customer, by last name in 60% of cases and otherwise by number.
 ///
-/// @param last empty if the number is known
+/// @param last empty when selecting by number
 record Buyer(int warehouse, int district, int number, String last) {
   static Buyer draw(Draws draws, int warehouse, int district) {
     return draws.happens(60)
@@ -10,7 +10,8 @@ record Buyer(int warehouse, int district, int number, String last) {
         : new Buyer(warehouse, district, draws.customer(), "");
   }
 
-  /// The number: of several with the same name, the one in the middle by first name.
+  /// The customer's number. Among customers with the same last name, picks the median by first
+  /// name.
   int find(Rows rows) {
     if (last.isEmpty()) {
       return number;

@@ -5,13 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 import kvproto.kvrpcpb.KvPair;
 
-/// Clause 2.7: the oldest order of each district is delivered; all of them in one transaction.
+/// The Delivery transaction (clause 2.7): delivers the oldest new order of each district.
 record Delivery(int warehouse, int carrier, long deliveredAt) implements Profile {
   static Delivery draw(Draws draws, int warehouse) {
     return new Delivery(warehouse, draws.between(1, 10), System.currentTimeMillis());
   }
 
-  /// An order that goes out.
+  /// An order to deliver.
   private record Parcel(int district, int number, Row.Order order) {}
 
   @Override
@@ -24,7 +24,7 @@ record Delivery(int warehouse, int carrier, long deliveredAt) implements Profile
     var parcels = oldest(rows);
     var claimed = new ArrayList<ByteString>();
     parcels.forEach(one -> claimed.add(Keys.newOrder(warehouse, one.district, one.number)));
-    // Customers after orders, as all who claim both.
+    // Lock customers after orders, the order that all transactions use.
     parcels.forEach(one -> claimed.add(customer(one)));
     if (!parcels.isEmpty() && !rows.claim(claimed)) {
       return Step.AGAIN;

@@ -3,15 +3,15 @@ package dev.cairn.tools.bench.tpcc;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/// The specification's random numbers and texts. For one thread.
+/// The specification's random numbers and strings. Not thread-safe.
 record Draws(RandomGenerator random) {
   private static final String LETTERS =
       "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
   private static final List<String> SYLLABLES =
       List.of("BAR", "OUGHT", "ABLE", "PRI", "PRES", "ESE", "ANTI", "CALLY", "ATION", "EING");
 
-  /// The constants C of clause 2.1.6. Those for last names differ between loading and running by
-  /// what 2.1.6.1 demands.
+  /// The constants C of clause 2.1.6. Those for last names differ between loading and running as
+  /// clause 2.1.6.1 requires.
   private static final int SHIFT_ITEM = 5_987;
 
   private static final int SHIFT_CUSTOMER = 259;
@@ -20,17 +20,17 @@ record Draws(RandomGenerator random) {
 
   private static final int LAST_NAMES = 1000;
 
-  /// Both bounds are possible.
+  /// Both bounds are inclusive.
   int between(int least, int most) {
     return random.nextInt(least, most + 1);
   }
 
-  /// Whether something happens that does so in `percent` of 100 cases.
+  /// True with a probability of `percent` percent.
   boolean happens(int percent) {
     return random.nextInt(100) < percent;
   }
 
-  /// NURand: some numbers come far more often than others.
+  /// The specification's non-uniform distribution, NURand.
   private int uneven(int bits, int shift, int least, int most) {
     int drawn = between(0, bits) | between(least, most);
     return (drawn + shift) % (most - least + 1) + least;
@@ -44,12 +44,12 @@ record Draws(RandomGenerator random) {
     return uneven(1023, SHIFT_CUSTOMER, 1, Population.CUSTOMERS);
   }
 
-  /// A last name to look for.
+  /// A last name to query.
   String lastName() {
     return lastName(uneven(255, SHIFT_NAME, 0, LAST_NAMES - 1));
   }
 
-  /// That of a customer who is being loaded: each name occurs at least once.
+  /// The last name of a customer being loaded; each name occurs at least once.
   String lastNameOf(int customer) {
     return lastName(
         customer <= LAST_NAMES ? customer - 1 : uneven(255, SHIFT_NAME_LOADED, 0, LAST_NAMES - 1));
@@ -77,7 +77,7 @@ record Draws(RandomGenerator random) {
     return text.toString();
   }
 
-  /// What is said of items and stock, in a tenth of all cases with the word that marks originals.
+  /// I_DATA or S_DATA; 10% contain "ORIGINAL".
   String description() {
     var text = text(26, 50);
     if (!happens(10)) {

@@ -5,8 +5,8 @@ import dev.cairn.client.internal.PrefixRange;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/// The keys of all rows. What belongs to a warehouse lies together, so that most transactions
-/// concern one Region:
+/// Builds the keys of all rows. A warehouse's rows are contiguous, so that most transactions touch
+/// one Region:
 ///
 /// ```
 /// key = "tpcc/" warehouse table number*     numbers are four bytes each, big-endian
@@ -35,7 +35,7 @@ final class Keys {
     return ALL;
   }
 
-  /// The first key behind all that begin with `prefix`.
+  /// The first key after all keys that start with `prefix`.
   static ByteString behind(ByteString prefix) {
     return PrefixRange.end(prefix);
   }
@@ -122,7 +122,7 @@ final class Keys {
     return key(warehouse, 'p', district, customer, ~order);
   }
 
-  /// The order of a key made by [#orderOf].
+  /// The order number in a key built by [#orderOf].
   static int orderOf(ByteString key) {
     return ~lastNumber(key);
   }

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 
-/// Clause 2.4: somebody orders 5 to 15 items. In one of a hundred orders the last item does not
-/// exist, and nothing may remain of it.
+/// The New-Order transaction (clause 2.4): orders 5 to 15 items. In 1% of orders the last item does
+/// not exist, and the transaction rolls back.
 record NewOrder(int warehouse, int district, int customer, long enteredAt, List<Wanted> wanted)
     implements Profile {
   private static final int NO_ITEM = Population.ITEMS + 1;
@@ -43,7 +43,7 @@ record NewOrder(int warehouse, int district, int customer, long enteredAt, List<
       keys.add(Keys.stock(one.supplier, one.item));
     }
     rows.fetch(keys);
-    // Last, for all who order here want it.
+    // Lock the district last: all its orders contend for it.
     if (!rows.claim(List.of(districtKey))) {
       return Step.AGAIN;
     }
@@ -66,12 +66,12 @@ record NewOrder(int warehouse, int district, int customer, long enteredAt, List<
     rows.put(Keys.newOrder(warehouse, district, order), new Row.Entry());
     var terms = rows.get(customerKey, Row.Customer::read).terms();
     long tax = rows.get(warehouseKey, Row.Warehouse::read).tax() + from.tax();
-    // What the customer would be told.
+    // The total that a terminal would display.
     var _ = total(sum, terms.discount(), tax);
     return Step.COMMIT;
   }
 
-  /// The amount of one line.
+  /// Writes one order line and returns its amount.
   private long order(Rows rows, int order, int index, Row.Item item) {
     var one = wanted.get(index);
     var stockKey = Keys.stock(one.supplier, one.item);

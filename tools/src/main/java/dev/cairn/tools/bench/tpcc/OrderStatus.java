@@ -2,7 +2,7 @@ package dev.cairn.tools.bench.tpcc;
 
 import java.util.List;
 
-/// Clause 2.6: a customer asks for the last order.
+/// The Order-Status transaction (clause 2.6): reads a customer's last order.
 record OrderStatus(Buyer buyer) implements Profile {
   static OrderStatus draw(Draws draws, int warehouse) {
     return new OrderStatus(Buyer.draw(draws, warehouse, draws.between(1, Population.DISTRICTS)));
@@ -28,7 +28,7 @@ record OrderStatus(Buyer buyer) implements Profile {
     Audit.expect(
         rows.first(Keys.lines(warehouse, district, number), Integer.MAX_VALUE).size()
             == order.lines(),
-        "lines of an order are gone");
+        "lines of an order are missing");
     return Step.COMMIT;
   }
 }

@@ -2,7 +2,8 @@ package dev.cairn.tools.bench.tpcc;
 
 import java.util.List;
 
-/// Clause 2.5: a customer, perhaps of another warehouse, pays at this one.
+/// The Payment transaction (clause 2.5): a customer, possibly of another warehouse, pays at this
+/// one.
 record Payment(int warehouse, int district, Buyer buyer, long amount, long paidAt)
     implements Profile {
   private static final int DATA_MAX = 500;
@@ -55,7 +56,7 @@ record Payment(int warehouse, int district, Buyer buyer, long amount, long paidA
     return Step.COMMIT;
   }
 
-  /// What is remembered of customers with bad credit: the newest first, and no more than fits.
+  /// C_DATA for a customer with bad credit: the newest payment first, truncated to fit.
   private String note(Row.Customer payer, int customer) {
     var note =
         "%d %d %d %d %d %d|"

@@ -17,22 +17,21 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 
-/// What the tables hold before the first transaction (clause 4.3.3). Written in many transactions
-/// of about a thousand rows each, several at once.
+/// Loads the initial TPC-C data (clause 4.3.3) in parallel transactions of about 1,000 rows.
 ///
-/// The rows of WAREHOUSE come last: where they are, everything else is.
+/// WAREHOUSE rows are written last, so their presence shows that the load completed.
 public final class Population {
   static final int ITEMS = 100_000;
   static final int DISTRICTS = 10;
   static final int CUSTOMERS = 3_000;
 
-  /// How many orders a district has, a different customer's each.
+  /// Orders per district, one for each customer.
   static final int ORDERS = 3_000;
 
-  /// Those up to here are delivered.
+  /// Orders up to this number start out delivered.
   static final int DELIVERED = 2_100;
 
-  /// What each customer has paid: 10.00.
+  /// Each customer's initial payment, in cents.
   private static final long PAID = 1_000;
 
   private static final int ROWS_AT_ONCE = 1_000;
@@ -46,13 +45,13 @@ public final class Population {
   private final LongAdder rows = new LongAdder();
   private volatile boolean failed;
 
-  /// For so many warehouses.
+  /// Creates a loader for this many warehouses.
   public Population(TxnClient client, int warehouses) {
     this.client = client;
     this.warehouses = warehouses;
   }
 
-  /// How many warehouses there are.
+  /// Counts the loaded warehouses.
   public static int warehouses(TxnClient client) {
     var snapshot = client.at(client.now());
     int last = 0;
@@ -67,9 +66,9 @@ public final class Population {
     return rows.sum();
   }
 
-  /// Removes what an earlier run has left, and writes everything.
+  /// Deletes the data of an earlier run and loads all tables.
   ///
-  /// @param atOnce so many transactions at a time
+  /// @param atOnce the number of parallel transactions
   public void load(int atOnce) {
     client.deleteRange(Keys.all(), Keys.behind(Keys.all()));
     var pieces = new ArrayList<Runnable>();
@@ -98,7 +97,7 @@ public final class Population {
     AtOnce.run(last, atOnce);
   }
 
-  /// Makes the rows that go with one number.
+  /// Generates the rows for one item, customer, order or warehouse.
   private interface Maker {
     Map<ByteString, Row> make(Draws draws, int number);
   }
@@ -118,7 +117,7 @@ public final class Population {
     }
   }
 
-  /// Writes the same rows again and again until it is known that they are there.
+  /// Retries the write until it is known to be committed.
   private void write(Map<ByteString, ByteString> all) {
     long begun = System.nanoTime();
     while (!failed) {
@@ -197,7 +196,7 @@ public final class Population {
             new Row.History(warehouse, district, customer, now, PAID, draws.text(12, 24)));
   }
 
-  /// Who has which order: everybody one.
+  /// A permutation that assigns one order to each customer.
   private static List<Integer> buyers(int warehouse, int district) {
     var buyers = new ArrayList<>(IntStream.rangeClosed(1, CUSTOMERS).boxed().toList());
     Collections.shuffle(buyers, new Random((long) warehouse * DISTRICTS + district));
@@ -230,7 +229,7 @@ public final class Population {
     return made;
   }
 
-  /// Up to `count` ascending keys that divide the first warehouse: by table, then within its stock.
+  /// Up to `count` ascending split keys for the first warehouse: by table, then within its stock.
   public static List<ByteString> splitKeys(int count) {
     var tables =
         List.of(

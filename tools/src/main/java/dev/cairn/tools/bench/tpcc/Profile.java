@@ -1,19 +1,18 @@
 package dev.cairn.tools.bench.tpcc;
 
-/// One of the five transactions with what it was given, which stays the same however often it is
-/// tried.
+/// One of the five TPC-C transactions with its input, which stays the same across retries.
 public sealed interface Profile permits NewOrder, Payment, OrderStatus, Delivery, StockLevel {
-  /// The five, and how many of 100 are of each kind.
+  /// The transaction types and their percentages of the mix.
   enum Kind {
-    /// An order of 5 to 15 items; what is measured.
+    /// Orders 5 to 15 items; tpmC counts these.
     NEW_ORDER("New-Order", 45),
-    /// A customer pays.
+    /// Records a customer's payment.
     PAYMENT("Payment", 43),
-    /// Where is a customer's last order?
+    /// Reads a customer's last order.
     ORDER_STATUS("Order-Status", 4),
-    /// The oldest order of each district is delivered.
+    /// Delivers the oldest new order of each district.
     DELIVERY("Delivery", 4),
-    /// What of the last orders' items runs short?
+    /// Counts recently ordered items with low stock.
     STOCK_LEVEL("Stock-Level", 4);
 
     private final String label;
@@ -24,24 +23,23 @@ public sealed interface Profile permits NewOrder, Payment, OrderStatus, Delivery
       this.percent = percent;
     }
 
-    /// As the specification writes it.
+    /// The name in the specification.
     public String label() {
       return label;
     }
   }
 
-  /// What is to become of the transaction.
+  /// How to end the transaction.
   enum Step {
     COMMIT,
-    /// As the specification wants it: a user has made a mistake.
+    /// An invalid input, which the specification requires.
     ROLL_BACK,
-    /// Somebody else was faster.
+    /// A conflict; retry.
     AGAIN
   }
 
-  /// Which of the five it is.
   Kind kind();
 
-  /// Does it.
+  /// Runs the transaction's reads and writes.
   Step run(Rows rows);
 }

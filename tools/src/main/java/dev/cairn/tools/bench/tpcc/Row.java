@@ -2,7 +2,7 @@ package dev.cairn.tools.bench.tpcc;
 
 import com.google.protobuf.ByteString;
 
-/// A row, without what its key says already. Columns are written in the order of the records below.
+/// The columns of a row that are not in its key, encoded in the order of the record components.
 sealed interface Row {
   void write(RowOutput to);
 
@@ -12,7 +12,7 @@ sealed interface Row {
     return output.done();
   }
 
-  /// A name and an address, as several tables have them.
+  /// A name and an address, shared by several tables.
   record Contact(
       String name, String street1, String street2, String city, String state, String zip) {
     static Contact read(RowInput from) {
@@ -63,7 +63,7 @@ sealed interface Row {
     }
   }
 
-  /// @param contact of which the name is the last name
+  /// @param contact its name is the last name
   record Person(Contact contact, String first, String middle, String phone, long since) {
     static Person read(RowInput from) {
       return new Person(Contact.read(from), from.text(), from.text(), from.text(), from.number());
@@ -75,7 +75,7 @@ sealed interface Row {
     }
   }
 
-  /// What a customer is granted.
+  /// A customer's credit and discount.
   record Terms(String credit, long creditLimit, long discount) {
     static Terms read(RowInput from) {
       return new Terms(from.text(), from.number(), from.number());
@@ -159,7 +159,7 @@ sealed interface Row {
     }
   }
 
-  /// Of which the key says all. Its one column is there because a value must not be empty.
+  /// A row with all its data in its key. It has one dummy column because a value must not be empty.
   record Entry() implements Row {
     static Entry read(RowInput from) {
       from.number();
@@ -240,7 +240,7 @@ sealed interface Row {
       to.number(orders).number(remoteOrders).text(data);
     }
 
-    /// What is told with an order of that district.
+    /// S_DIST_xx for this district.
     String info(int district) {
       int length = infos.length() / Population.DISTRICTS;
       return infos.substring((district - 1) * length, district * length);

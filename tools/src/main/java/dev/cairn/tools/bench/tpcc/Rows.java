@@ -13,31 +13,31 @@ import java.util.Optional;
 import java.util.function.Function;
 import kvproto.kvrpcpb.KvPair;
 
-/// The rows that one transaction works on. A row is fetched or claimed before it is looked at, so
-/// that all of a step come with one request. For one thread.
+/// The rows of one transaction. Rows are fetched or locked before they are read, so that each step
+/// needs one batched request. Not thread-safe.
 final class Rows {
   private final Transaction transaction;
   private final boolean locks;
   private final Map<ByteString, ByteString> known = new HashMap<>();
 
-  /// @param locks whether rows are locked that are claimed
+  /// @param locks whether [#claim] takes pessimistic locks
   Rows(Transaction transaction, boolean locks) {
     this.transaction = transaction;
     this.locks = locks;
   }
 
-  /// When the transaction began.
+  /// The transaction's start timestamp.
   long timestamp() {
     return transaction.startTs();
   }
 
-  /// Rows that are only read, or that hardly anybody else writes.
+  /// Fetches rows that are read-only or rarely contended.
   void fetch(Collection<ByteString> keys) {
     known.putAll(transaction.getAll(keys));
   }
 
-  /// Rows that others want to write, too: the newest there are, and nobody else writes them before
-  /// the transaction has ended. False if they cannot be had.
+  /// Fetches contended rows. With pessimistic locks, it reads their latest values and locks them
+  /// until the transaction ends. Returns false if locking fails.
   boolean claim(List<ByteString> keys) {
     if (!locks) {
       fetch(keys);
@@ -57,19 +57,19 @@ final class Rows {
     return Optional.ofNullable(known.get(key)).map(bytes -> form.apply(new RowInput(bytes)));
   }
 
-  /// A row that nobody ever removes.
+  /// Reads a row that must exist.
   <R> R get(ByteString key, Function<RowInput, R> form) {
     return find(key, form)
         .orElseThrow(() ->
-            new CairnException(ErrorCode.BUG, "the row %s is gone".formatted(Audit.show(key))));
+            new CairnException(ErrorCode.BUG, "row %s is missing".formatted(Audit.show(key))));
   }
 
-  /// The first rows whose keys begin with `prefix`.
+  /// The first `limit` rows whose keys start with `prefix`.
   List<KvPair> first(ByteString prefix, int limit) {
     return transaction.scan(prefix, Keys.behind(prefix), limit);
   }
 
-  /// The rows from `from` up to the end of those whose keys begin with `prefix`.
+  /// The rows from `from` to the end of `prefix`.
   List<KvPair> from(ByteString from, ByteString prefix) {
     return transaction.scan(from, Keys.behind(prefix), Integer.MAX_VALUE);
   }

@@ -2,7 +2,7 @@ package dev.cairn.tools.bench.tpcc;
 
 import java.util.List;
 
-/// Clause 2.8: which items of the last 20 orders run short?
+/// The Stock-Level transaction (clause 2.8): counts items of the last 20 orders with low stock.
 record StockLevel(int warehouse, int district, int threshold) implements Profile {
   private static final int ORDERS = 20;
 
@@ -29,7 +29,7 @@ record StockLevel(int warehouse, int district, int threshold) implements Profile
             .map(item -> Keys.stock(warehouse, item))
             .toList();
     rows.fetch(stocks);
-    // What the user would be told.
+    // The count that a terminal would display.
     var _ =
         stocks.stream()
             .filter(key -> rows.get(key, Row.Stock::read).quantity() < threshold)

@@ -4,7 +4,7 @@ import dev.cairn.client.txn.CommitOutcome;
 import dev.cairn.client.txn.TxnClient;
 import java.util.random.RandomGenerator;
 
-/// Somebody at work in one warehouse. For one thread.
+/// A TPC-C terminal: generates and runs transactions for one home warehouse. Not thread-safe.
 public final class Terminal {
   private final TxnClient client;
   private final boolean locks;
@@ -12,21 +12,20 @@ public final class Terminal {
   private final int home;
   private final int warehouses;
 
-  /// What came of an attempt.
+  /// The outcome of one attempt.
   public enum Ending {
-    /// It is committed.
     DONE,
-    /// It was rolled back, as the specification wants it.
+    /// Rolled back for an invalid input, as the specification requires.
     WITHDRAWN,
-    /// Somebody else was faster: it can be tried again.
+    /// Rolled back after a conflict; it can be retried.
     CONFLICT,
-    /// The cluster did not say in time whether it is committed.
+    /// The commit timed out.
     UNKNOWN
   }
 
-  /// @param locks whether rows are locked before they are read that many want to write
-  /// @param home where it works
-  /// @param warehouses how many there are
+  /// @param locks whether contended rows are locked before they are read
+  /// @param home the home warehouse
+  /// @param warehouses the total number of warehouses
   public Terminal(
       TxnClient client, boolean locks, RandomGenerator random, int home, int warehouses) {
     this.client = client;
@@ -41,7 +40,7 @@ public final class Terminal {
     return other < warehouse ? other : other + 1;
   }
 
-  /// What is to be done next.
+  /// Generates the next transaction.
   public Profile next() {
     return switch (nextKind()) {
       case NEW_ORDER -> NewOrder.draw(draws, home, warehouses);
@@ -60,11 +59,10 @@ public final class Terminal {
         return kind;
       }
     }
-    throw new IllegalStateException("the shares of all transactions make 100");
+    throw new IllegalStateException("the transaction percentages must add up to 100");
   }
 
-  /// Tries it once. What the cluster does not do in time fails with a
-  /// [dev.cairn.base.error.CairnException].
+  /// Runs one attempt. A timeout throws [dev.cairn.base.error.CairnException].
   public Ending attempt(Profile profile) {
     var transaction = client.begin();
     try {

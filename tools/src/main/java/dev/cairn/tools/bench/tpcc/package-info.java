@@ -1,15 +1,9 @@
-/// TPC-C over transactions of keys and values: its tables, its five transactions and its conditions
-/// of consistency, after revision 5.11 of the specification. Without the terminals: nobody thinks
-/// or types, so the figures compare with each other, not with published results.
+/// TPC-C (revision 5.11) on key-value transactions: its tables, five transactions and consistency
+/// conditions. There is no keying or think time, so results are not comparable with published ones.
 ///
-/// | what | where |
-/// |---|---|
-/// | which keys a table has | `Keys` |
-/// | what is in a row, and its bytes | `Row`, `RowOutput` |
-/// | the transactions | `NewOrder`, `Payment`, `OrderStatus`, `Delivery`, `StockLevel` |
-/// | what the tables hold at first | [dev.cairn.tools.bench.tpcc.Population] |
-/// | who chooses and what | [dev.cairn.tools.bench.tpcc.Terminal] |
-/// | whether the data are consistent | [dev.cairn.tools.bench.tpcc.Audit] |
+/// [dev.cairn.tools.bench.tpcc.Population] loads the tables, [dev.cairn.tools.bench.tpcc.Terminal]
+/// generates and runs transactions, and [dev.cairn.tools.bench.tpcc.Audit] checks consistency.
+/// [dev.cairn.tools.bench.tpcc.Keys] and [dev.cairn.tools.bench.tpcc.Row] define the encoding.
 @NullMarked
 package dev.cairn.tools.bench.tpcc;
 
