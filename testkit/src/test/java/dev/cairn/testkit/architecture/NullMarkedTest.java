@@ -11,14 +11,14 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
-/// Law 7: every package says in its package-info what it is for, and is marked as free of nulls.
+/// Checks that every package has a `package-info` with `@NullMarked`.
 final class NullMarkedTest {
-  private static ArchRule law(String root) {
+  private static ArchRule rule(String root) {
     return classes()
         .that()
         .resideInAPackage(root + "..")
         .should(
-            new ArchCondition<>("lie in a package with a package-info with @NullMarked") {
+            new ArchCondition<>("be in a package with a package-info with @NullMarked") {
               @Override
               public void check(JavaClass member, ConditionEvents events) {
                 if (!member.getPackage().isAnnotatedWith(NullMarked.class)) {
@@ -32,12 +32,14 @@ final class NullMarkedTest {
 
   @Test
   void everyPackageIsMarked() {
-    Houses.keeps(law(Houses.ROOT));
+    ArchitectureClasses.checkProduct(rule(ArchitectureClasses.ROOT));
   }
 
   @Test
-  void anUnmarkedPackageIsNoticed() {
-    assertThat(Houses.complaints(law(Houses.broken("marks")), "marks"))
-        .anyMatch(complaint -> complaint.contains("marks.store.Unmarked"));
+  void anUnmarkedPackageIsReported() {
+    assertThat(
+            ArchitectureClasses.violations(
+                rule(ArchitectureClasses.fixture("nullness")), "nullness"))
+        .anyMatch(violation -> violation.contains("nullness.store.Unmarked"));
   }
 }

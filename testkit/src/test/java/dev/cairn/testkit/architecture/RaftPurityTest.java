@@ -14,8 +14,8 @@ import com.tngtech.archunit.lang.CompositeArchRule;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// Law 2: the algorithm is a pure function of its input. Of java.base it uses values and
-/// collections: neither threads, clocks, files, sockets, chance, nor anything concurrent.
+/// Checks that `raft` is a pure function of its input: from `java.base` it uses only values and
+/// collections, and no threads, clocks, files, sockets, randomness or concurrency.
 final class RaftPurityTest {
   private static final Set<String> PACKAGES =
       Set.of(
@@ -26,7 +26,7 @@ final class RaftPurityTest {
           "java.util",
           "java.util.function",
           "java.util.stream",
-          // Annotations, without effect when the program runs.
+          // Annotations, which have no effect at run time.
           "org.jspecify.annotations");
 
   private static final Set<String> BANNED =
@@ -47,7 +47,7 @@ final class RaftPurityTest {
           "java.util.TimerTask",
           "java.util.Scanner");
 
-  private static ArchRule law(String root) {
+  private static ArchRule rule(String root) {
     String raft = root + ".raft..";
     var pure =
         new DescribedPredicate<JavaClass>("values and collections of java.base, and itself") {
@@ -61,8 +61,8 @@ final class RaftPurityTest {
                 || (PACKAGES.contains(name) && !BANNED.contains(outermost(type)));
           }
         };
-    var outside =
-        new DescribedPredicate<JavaAccess<?>>("calls of the outside through java.lang") {
+    var environment =
+        new DescribedPredicate<JavaAccess<?>>("access to the environment through java.lang") {
           @Override
           public boolean test(JavaAccess<?> access) {
             String owner = access.getTargetOwner().getName();
@@ -79,7 +79,7 @@ final class RaftPurityTest {
         };
     return CompositeArchRule.of(
             classes().that().resideInAPackage(raft).should().onlyDependOnClassesThat(pure))
-        .and(noClasses().that().resideInAPackage(raft).should().accessTargetWhere(outside))
+        .and(noClasses().that().resideInAPackage(raft).should().accessTargetWhere(environment))
         .and(
             noMethods()
                 .that()
@@ -97,12 +97,13 @@ final class RaftPurityTest {
 
   @Test
   void theAlgorithmIsPure() {
-    Houses.keeps(law(Houses.ROOT));
+    ArchitectureClasses.checkProduct(rule(ArchitectureClasses.ROOT));
   }
 
   @Test
-  void clocksChanceThreadsFilesAndLocksAreNoticed() {
-    var complaints = Houses.complaints(law(Houses.broken("purity")), "purity");
+  void clocksRandomnessThreadsFilesAndLocksAreReported() {
+    var violations =
+        ArchitectureClasses.violations(rule(ArchitectureClasses.fixture("purity")), "purity");
     for (String found :
         new String[] {
           "java.lang.System.nanoTime()",
@@ -115,7 +116,7 @@ final class RaftPurityTest {
           "java.time.Instant",
           "SYNCHRONIZED"
         }) {
-      assertThat(complaints).anyMatch(complaint -> complaint.contains(found));
+      assertThat(violations).anyMatch(violation -> violation.contains(found));
     }
   }
 }

@@ -1,8 +1,7 @@
-/// The laws of the house, each as a test over the compiled classes of all modules but `cli`, with a
-/// proof that the test would notice: classes below `broken` that break exactly that law.
+/// Architecture rules, checked on the compiled main classes of all modules except `cli`.
 ///
-/// A law is a method that takes the package below which the modules lie, `dev.cairn` for the
-/// product, a package of `broken` for the proof.
+/// Each rule is a method that takes the root package of the modules: `dev.cairn` for the product,
+/// or a package under `broken`, whose classes violate that rule to show that the check works.
 @NullMarked
 package dev.cairn.testkit.architecture;
 

@@ -1,4 +1,4 @@
-/// Breaks a law.
+/// Fixture for an architecture rule.
 @NullMarked
 package dev.cairn.testkit.architecture.broken.names.store;
 

@@ -4,6 +4,6 @@ import dev.cairn.testkit.architecture.broken.cycles.store.One;
 
 /// Uses the first.
 public interface Three {
-  /// Closes the circle.
+  /// Closes the cycle.
   One one();
 }

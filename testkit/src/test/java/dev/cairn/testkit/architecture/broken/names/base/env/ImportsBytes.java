@@ -2,5 +2,5 @@ package dev.cairn.testkit.architecture.broken.names.base.env;
 
 import dev.cairn.testkit.architecture.broken.names.base.bytes.Bytes;
 
-/// May.
+/// Uses `bytes`, which is allowed.
 record ImportsBytes(Bytes bytes) {}

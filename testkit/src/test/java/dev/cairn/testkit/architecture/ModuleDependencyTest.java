@@ -1,0 +1,161 @@
+package dev.cairn.testkit.architecture;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.lang.ArchCondition;
+import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.ConditionEvents;
+import com.tngtech.archunit.lang.SimpleConditionEvent;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/// Checks that each module uses only the modules that the table allows.
+final class ModuleDependencyTest {
+  private static final String[] SERVER = {
+    "base", "raft", "engine", "net", "multiraft", "mvcc", "store", "coprocessor", "cdc", "backup"
+  };
+
+  /// The modules that each module may use. Generated code is covered by [LibraryBoundaryTest].
+  private static final Map<String, Set<String>> TABLE = table();
+
+  private static Map<String, Set<String>> table() {
+    var table = new TreeMap<String, Set<String>>();
+    table.put("base", Set.of());
+    table.put("raft", Set.of());
+    table.put("engine", Set.of("base"));
+    table.put("net", Set.of("base"));
+    table.put("multiraft", Set.of("raft", "engine", "net", "base"));
+    table.put("mvcc", Set.of("engine", "base"));
+    table.put("store", Set.of("multiraft", "raft", "engine", "base"));
+    table.put("pd", Set.of("multiraft", "raft", "engine", "net", "base"));
+    table.put("coprocessor", Set.of("mvcc", "engine", "base"));
+    table.put("client", Set.of("net", "base"));
+    table.put("cdc", Set.of("store", "mvcc", "engine", "base"));
+    table.put("backup", Set.of("cdc", "store", "mvcc", "engine", "base"));
+    table.put("server", Set.of(SERVER));
+    var all = new ArrayList<>(table.keySet());
+    table.put("sim", Set.copyOf(all));
+    table.put("testkit", Set.copyOf(all));
+    // Only the consistency check may use the last three, see below.
+    table.put("tools", Set.of("client", "net", "base", "server", "store", "engine"));
+    all.add("sim");
+    all.add("tools");
+    table.put("cli", Set.copyOf(all));
+    all.add("cli");
+    table.put("it", Set.copyOf(all));
+    table.put("benchmarks", Set.copyOf(all));
+    return table;
+  }
+
+  private static ArchRule rule(String root) {
+    return classes()
+        .that()
+        .resideInAPackage(root + "..")
+        .should(
+            new ArchCondition<>("use only the modules that the table allows") {
+              @Override
+              public void check(JavaClass user, ConditionEvents events) {
+                checkDependencies(root, user, events);
+              }
+            });
+  }
+
+  private static void checkDependencies(String root, JavaClass user, ConditionEvents events) {
+    String from = module(root, user);
+    var allowed = TABLE.get(from);
+    if (allowed == null) {
+      events.add(
+          SimpleConditionEvent.violated(
+              user, user.getName() + " is in module '" + from + "', which the table lacks"));
+      return;
+    }
+    for (var dependency : user.getDirectDependenciesFromSelf()) {
+      var used = dependency.getTargetClass().getBaseComponentType();
+      if (isUnder(root, used)) {
+        String to = module(root, used);
+        if (!to.equals(from) && !allowed.contains(to)) {
+          events.add(
+              SimpleConditionEvent.violated(
+                  user, from + " must not use " + to + ": " + dependency.getDescription()));
+        }
+      }
+    }
+  }
+
+  private static boolean isUnder(String root, JavaClass used) {
+    return used.getPackageName().startsWith(root + ".");
+  }
+
+  private static String module(String root, JavaClass owner) {
+    String below = owner.getPackageName().substring(root.length());
+    return below.isEmpty() ? "" : below.substring(1).split("\\.", -1)[0];
+  }
+
+  @Test
+  void modulesUseOnlyTheModulesThatTheTableAllows() {
+    ArchitectureClasses.checkProduct(rule(ArchitectureClasses.ROOT));
+  }
+
+  @Test
+  void inToolsOnlyTheConsistencyCheckUsesServerSideModules() {
+    ArchitectureClasses.checkProduct(
+        noClasses()
+            .that()
+            .resideInAPackage("dev.cairn.tools..")
+            .and()
+            .resideOutsideOfPackage("dev.cairn.tools.check")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("dev.cairn.server..", "dev.cairn.store..", "dev.cairn.engine.."));
+  }
+
+  @Test
+  void aForbiddenDependencyAndAnUnknownModuleAreReported() {
+    assertThat(
+            ArchitectureClasses.violations(rule(ArchitectureClasses.fixture("modules")), "modules"))
+        .anyMatch(violation -> violation.contains("base must not use raft"))
+        .anyMatch(violation -> violation.contains("module 'unlisted', which the table lacks"))
+        .noneMatch(violation -> violation.contains("raft must not"));
+  }
+
+  @Test
+  void allModulesExceptCliAreChecked() {
+    var seen = new TreeSet<String>();
+    ArchitectureClasses.PRODUCT.forEach(
+        javaClass -> seen.add(module(ArchitectureClasses.ROOT, javaClass)));
+    assertThat(seen)
+        .containsAll(
+            Arrays.asList(
+                "base",
+                "raft",
+                "engine",
+                "net",
+                "multiraft",
+                "store",
+                "pd",
+                "server",
+                "client",
+                "sim",
+                "tools",
+                "testkit"));
+  }
+
+  @Test
+  void theTableHasNoCycle() {
+    for (var row : TABLE.entrySet()) {
+      for (String used : row.getValue()) {
+        assertThat(TABLE.getOrDefault(used, Set.of()))
+            .as(used + ", which " + row.getKey() + " uses")
+            .doesNotContain(row.getKey());
+      }
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/// Fixture for an architecture rule.
+@NullMarked
+package dev.cairn.testkit.architecture.broken.environment.store;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-package dev.cairn.testkit.architecture.broken.marks.store;
-
-/// Lies in a package that is not marked.
-record Unmarked(int value) {}

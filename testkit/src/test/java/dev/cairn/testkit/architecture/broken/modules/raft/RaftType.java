@@ -1,0 +1,6 @@
+package dev.cairn.testkit.architecture.broken.modules.raft;
+
+/// A type that `base` must not use.
+public final class RaftType {
+  private RaftType() {}
+}

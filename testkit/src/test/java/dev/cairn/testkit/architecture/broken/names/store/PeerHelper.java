@@ -1,0 +1,4 @@
+package dev.cairn.testkit.architecture.broken.names.store;
+
+/// Has a catch-all name.
+record PeerHelper(int peers) {}

@@ -1,0 +1,4 @@
+package dev.cairn.testkit.architecture.broken.nullness.store;
+
+/// Is in a package without `@NullMarked`.
+record Unmarked(int value) {}
