@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A loop that runs when the test says so, with a clock that the test moves.
+/// A loop whose tasks and clock the test drives manually.
 public final class HandLoop implements Loop {
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
   private final List<HandTimer> timers = new ArrayList<>();
@@ -16,22 +16,22 @@ public final class HandLoop implements Loop {
   private @Nullable RuntimeException failure;
   private boolean ended;
 
-  /// The time.
+  /// The current time.
   public Duration now() {
     return Duration.ofNanos(nowNanos);
   }
 
-  /// Lets time pass while a task runs.
+  /// Advances the clock without running tasks, to simulate a slow task.
   public void pass(Duration time) {
     nowNanos += time.toNanos();
   }
 
-  /// How many tasks wait.
+  /// The number of queued tasks.
   public int waiting() {
     return tasks.size();
   }
 
-  /// What ended the loop, if something did.
+  /// The failure that stopped the loop, if any.
   public @Nullable RuntimeException failure() {
     return failure;
   }
@@ -53,14 +53,14 @@ public final class HandLoop implements Loop {
     return true;
   }
 
-  /// Runs tasks until none waits.
+  /// Runs tasks until the queue is empty.
   public void run() {
     while (runOne()) {
-      // The next one.
+      // Keep draining.
     }
   }
 
-  /// Lets time pass, and runs what becomes due, each timer at its time or later.
+  /// Advances the clock and runs each timer that becomes due, at its deadline or later.
   public void advance(Duration time) {
     long until = nowNanos + time.toNanos();
     run();

@@ -5,9 +5,9 @@ import dev.cairn.engine.WriteBatch;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One round of an apply worker: a batch that the tasks of the round share.
+/// Holds the write batch that the tasks of an apply round share.
 ///
-/// Thread: its worker.
+/// Thread: the apply worker.
 public final class ApplyContext {
   private static final long ROUND_BYTES_MAX = 4L << 20;
 
@@ -20,23 +20,22 @@ public final class ApplyContext {
     this.batch = engine.batch();
   }
 
-  /// Where changes go.
+  /// The batch in which tasks stage their changes.
   public WriteBatch batch() {
     return batch;
   }
 
-  /// The engine; does not show what is still in the batch, see [#writeNow].
+  /// The engine. It does not reflect staged changes until [#writeNow].
   public Engine engine() {
     return engine;
   }
 
-  /// Runs `action` once what is in the batch now has been written.
+  /// Runs `action` after the current batch is written.
   public void afterWrite(Runnable action) {
     afterWrite.add(action);
   }
 
-  /// Writes the batch and runs what waits for it: for a command that reads what earlier ones have
-  /// done.
+  /// Writes the batch and runs its callbacks. Call before a command that reads earlier results.
   public void writeNow() {
     if (batch.count() > 0) {
       engine.write(batch);

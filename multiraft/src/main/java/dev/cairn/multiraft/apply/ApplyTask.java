@@ -1,9 +1,8 @@
 package dev.cairn.multiraft.apply;
 
-/// Committed entries of one group, with what their proposers wait for. Runs on the group's apply
+/// Applies committed entries of one group and completes their proposals. Runs on the group's apply
 /// worker.
 public interface ApplyTask {
-  /// Stages the entries' changes into the context's batch, and what must follow once that is
-  /// written.
+  /// Stages the entries' changes and post-write callbacks in `context`.
   void run(ApplyContext context);
 }

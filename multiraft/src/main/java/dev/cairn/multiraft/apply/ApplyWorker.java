@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jctools.queues.MpscUnboundedArrayQueue;
 import org.jspecify.annotations.Nullable;
 
-/// One thread that applies, in the order of submission. A group always uses the same worker.
+/// Runs apply tasks on one thread, in submission order. A group always uses the same worker.
 public final class ApplyWorker {
   private static final int CHUNK = 256;
   private static final int TASKS_PER_ROUND = 1024;
@@ -19,25 +19,25 @@ public final class ApplyWorker {
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private @Nullable ApplyContext context;
 
-  /// Applies to `engine` on `loop`.
+  /// Creates a worker that applies to `engine` on `loop`.
   public ApplyWorker(Loop loop, Engine engine, StepTimes times) {
     this.loop = loop;
     this.engine = engine;
     this.times = times;
   }
 
-  /// Runs the task after all submitted before. Any thread may call it.
+  /// Queues the task and wakes the worker. Thread-safe.
   public void submit(ApplyTask task) {
     add(task);
     schedule();
   }
 
-  /// The same, but the task may wait for [#wake].
+  /// Queues the task, which may not run until [#wake].
   public void add(ApplyTask task) {
     tasks.offer(task);
   }
 
-  /// Lets what was submitted so far be run. Any thread may call it.
+  /// Schedules the queued tasks. Thread-safe.
   public void wake() {
     if (!tasks.isEmpty()) {
       schedule();
@@ -73,7 +73,7 @@ public final class ApplyWorker {
     }
   }
 
-  /// Applies what was submitted so far, then stops.
+  /// Runs the submitted tasks, then stops.
   public void close() {
     loop.close();
     if (context != null) {

@@ -1,5 +1,5 @@
-/// Runs committed entries through the owner's state machine: a few workers, each with one engine
-/// batch for the entries of many groups.
+/// Applies committed entries to the state machine on a few workers. Each worker batches the entries
+/// of many groups into one engine write.
 @NullMarked
 package dev.cairn.multiraft.apply;
 

@@ -1,15 +1,15 @@
 package dev.cairn.multiraft.poll;
 
-/// Something that a poller turns. All methods are called on the poller's thread.
+/// A state machine driven by a [Poller]. All methods are called on the poller's thread.
 ///
-/// @param <M> the kind of mail it gets
+/// @param <M> the message type
 public interface Actor<M> {
-  /// One piece of mail. What it leads to may wait for [#endTurn].
+  /// Handles one message. Follow-up work may be deferred to [#endTurn].
   void receive(M mail);
 
-  /// All mail that was there has been received; now act on it.
+  /// Called after a batch of messages or a tick, to do the deferred work.
   void endTurn();
 
-  /// A tick of the poller's wheel has passed; [#endTurn] follows.
+  /// Called once per tick interval; [#endTurn] follows.
   void tick();
 }

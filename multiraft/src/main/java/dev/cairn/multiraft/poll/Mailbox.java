@@ -3,9 +3,9 @@ package dev.cairn.multiraft.poll;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jctools.queues.MpscUnboundedArrayQueue;
 
-/// The mail of one actor. Anybody may post; the actor's poller takes.
+/// The message queue of one actor. Any thread may post; only the actor's poller consumes.
 ///
-/// @param <M> the kind of mail
+/// @param <M> the message type
 public final class Mailbox<M> {
   private static final int CHUNK = 64;
 
@@ -21,7 +21,7 @@ public final class Mailbox<M> {
     this.poller = poller;
   }
 
-  /// Posts mail that must arrive, such as the answer to something the actor asked for.
+  /// Posts a message that must not be dropped, such as a response that the actor awaits.
   public void post(M item) {
     mail.offer(item);
     if (!waiting.get() && waiting.compareAndSet(false, true)) {
@@ -29,8 +29,7 @@ public final class Mailbox<M> {
     }
   }
 
-  /// Posts unless `limit` pieces are waiting already or the mailbox is closed; false means that it
-  /// was not posted.
+  /// Posts a message, or returns false if `limit` are already queued or the mailbox is closed.
   public boolean tryPost(M item, int limit) {
     if (closed || mail.size() >= limit) {
       return false;
@@ -39,20 +38,19 @@ public final class Mailbox<M> {
     return true;
   }
 
-  /// No more ticks. Mail that still comes is handed over all the same, so that whoever waits for an
-  /// answer gets one.
+  /// Stops ticks. Late messages are still delivered, so that their senders get a response.
   public void close() {
     closed = true;
     poller.remove(this);
   }
 
-  /// On the actor's thread: time stands still for the actor.
+  /// Suspends ticks. Call on the actor's thread.
   public void pauseTicks() {
     paused = true;
     poller.pause(this);
   }
 
-  /// On the actor's thread: time goes on.
+  /// Resumes ticks. Call on the actor's thread.
   public void resumeTicks() {
     paused = false;
     if (!closed) {
@@ -60,7 +58,7 @@ public final class Mailbox<M> {
     }
   }
 
-  /// Hands all mail that is waiting to the actor. Returns whether there may be more.
+  /// Delivers up to `limit` queued messages to the actor. Returns whether more may be queued.
   boolean turn(int limit) {
     waiting.set(false);
     for (int i = 0; i < limit; i++) {

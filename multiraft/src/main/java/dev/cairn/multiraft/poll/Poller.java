@@ -8,22 +8,21 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jctools.queues.MpscUnboundedArrayQueue;
 
-/// Turns the actors that have mail, in rounds, on one loop.
+/// Drives actors in rounds on one loop.
 ///
-/// A round takes every actor that has mail, and a few that get some meanwhile, hands each its mail,
-/// and ends with `endOfRound`, where what all of them want written is handed over together.
+/// A round delivers messages to every ready actor, and to a few that become ready meanwhile. It
+/// ends with `endOfRound`, which submits their writes together.
 ///
-/// Ticks are driven from here for all actors of the poller: a tick is never closer than the
-/// interval to the one before, also after the thread was held up, because leases rest on followers
-/// not counting faster than time.
+/// The poller also ticks its actors. Two ticks are always at least one interval apart, even after a
+/// thread stall, because leases rely on followers not ticking faster than real time.
 ///
-/// @param <M> the kind of mail
+/// @param <M> the message type
 public final class Poller<M> {
   private static final int MAIL_PER_TURN = 4096;
   private static final int CHUNK = 256;
 
-  /// What belongs together, as the two writes of a commit in two Regions, does not always arrive at
-  /// the same moment.
+  /// How many late actors may join a round. Related messages, such as a commit's writes to two
+  /// Regions, do not always arrive together.
   private static final int LATE_MAX = 16;
 
   private final Loop loop;
@@ -47,28 +46,27 @@ public final class Poller<M> {
     for (var mailbox : new ArrayList<>(mailboxes)) {
       mailbox.tick();
     }
-    // Only now, so that the interval also lies between the ticks of an actor that others held up.
+    // Reschedule only now, so that an actor delayed by others still gets a full interval.
     startTicking(interval);
     endOfRound.run();
   }
 
-  /// A mailbox for an actor of this poller. Mail is handed over from now on, ticks come from [#add]
-  /// on.
+  /// Creates a mailbox for `actor`. Messages are delivered at once; ticks start with [#add].
   public Mailbox<M> mailbox(Actor<M> actor) {
     return new Mailbox<>(actor, this);
   }
 
-  /// Ticks the mailbox's actor from now on.
+  /// Starts ticking the mailbox's actor.
   public void add(Mailbox<M> mailbox) {
     loop.execute(() -> mailboxes.add(mailbox));
   }
 
-  /// On this poller's thread: no ticks for the mailbox's actor until [#resume].
+  /// Suspends the actor's ticks until [#resume]. Call on the poller's thread.
   void pause(Mailbox<M> mailbox) {
     mailboxes.remove(mailbox);
   }
 
-  /// On this poller's thread: ticks again.
+  /// Resumes the actor's ticks. Call on the poller's thread.
   void resume(Mailbox<M> mailbox) {
     mailboxes.add(mailbox);
   }
@@ -95,7 +93,7 @@ public final class Poller<M> {
       var mailbox = ready.poll();
       if (mailbox == null) {
         if (i == 0) {
-          // The round before has taken what this one was for.
+          // The previous round already drained the queue.
           return;
         }
         break;

@@ -1,5 +1,5 @@
-/// Few threads that turn very many actors. An actor is touched by the thread of its poller only;
-/// everybody else leaves mail in its mailbox. Nothing here knows of Raft or of keys.
+/// Drives many actors on a few threads, like TiKV's batch system. Only its poller's thread touches
+/// an actor; other threads post to its mailbox. This package is independent of Raft and of keys.
 @NullMarked
 package dev.cairn.multiraft.poll;
 

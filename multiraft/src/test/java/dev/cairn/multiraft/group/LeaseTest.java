@@ -18,7 +18,7 @@ final class LeaseTest {
     assertThat(lease.holds(Long.MAX_VALUE)).isFalse();
   }
 
-  /// A monotonic clock may begin anywhere, and pass from the greatest number to the smallest.
+  /// A monotonic clock may start at any value and overflow.
   @ParameterizedTest
   @ValueSource(longs = {0, -1, -LENGTH, 5_000, Long.MAX_VALUE - 10, Long.MIN_VALUE + 10})
   void itHoldsForItsLengthFromSending(long sent) {

@@ -26,14 +26,14 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/// What a peer hears that rests and asks whoever led it whether it still belongs to the group.
+/// Tests the response to a hibernated peer's stale-peer check.
 final class RestingPeerTest {
   private static final PeerRef FOLLOWER = new PeerRef(1, 1, false);
   private static final PeerRef REMOVED = new PeerRef(9, 9, false);
 
   private final List<GroupMessage> sent = new ArrayList<>();
 
-  /// A fake that gives for each method what stands here, and does nothing in the others.
+  /// A fake that returns the mapped value for each method name, and null for other methods.
   private static <T> T fake(Class<T> type, Map<String, Object> answers) {
     var made =
         Proxy.newProxyInstance(
@@ -88,8 +88,9 @@ final class RestingPeerTest {
     return group;
   }
 
-  /// Only a leader may tell it that it was removed. Found by `cairn sim --seed 72000048 --seconds
-  /// 30 --workload txn`: it went on resting for ever where the leader that it knew led no more.
+  /// Only a leader may tell a peer that it was removed. Without the wake-up, the peer hibernates
+  /// forever once its known leader has stepped down (`cairn sim --seed 72000048 --seconds 30
+  /// --workload txn`).
   @Test
   void whoLeadsNoMoreWakesAStrangerSoThatItAsksOthers() {
     var check =

@@ -20,7 +20,7 @@ final class PollerTest {
   private final List<String> events = new ArrayList<>();
   private final Poller<String> poller = new Poller<>(loop, () -> events.add("end of round"));
 
-  /// An actor that notes what happens to it.
+  /// An actor that records its calls.
   private final class Noting implements Actor<String> {
     private final String name;
     private Consumer<String> onMail = _ -> {};
@@ -257,7 +257,7 @@ final class PollerTest {
     assertThat(disorder).isEmpty();
   }
 
-  /// Looks whether mail of each thread comes in rising order.
+  /// Checks that each thread's messages arrive in ascending order.
   private static final class InOrder implements Actor<int[]> {
     private final int[] last;
     private final CountDownLatch all;
