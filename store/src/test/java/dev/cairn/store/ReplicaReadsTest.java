@@ -46,9 +46,9 @@ final class ReplicaReadsTest {
     };
   }
 
-  /// An entry can be seen in the engine a moment before it counts as applied. Found by `cairn sim
-  /// --seed 73003617 --seconds 30 --workload txn`: a replica that lacked a commit took the past for
-  /// complete, because its leader's store had seen that there was no lock any more.
+  /// An entry is visible in the engine just before it counts as applied. The leader may thus see a
+  /// lock gone while a replica still lacks the commit, and that replica must not advance its safe
+  /// ts (`cairn sim --seed 73003617 --seconds 30 --workload txn`).
   @Test
   void aReplicaAwaitsAllThatWhoLookedForLocksMayHaveSeen() {
     var env = SystemEnv.create();
@@ -70,7 +70,7 @@ final class ReplicaReadsTest {
               new DiskRoom(leader.store(), () -> 0),
               env.clock(),
               new ReplicaReads.Groups(_ -> false, _ -> COMMITTED));
-      // The first look only shows that it leads.
+      // The first call only confirms leadership.
       reads.tell(Map.<RegionView, Long>of(serving, 100L));
       reads.tell(Map.<RegionView, Long>of(serving, 200L));
     }

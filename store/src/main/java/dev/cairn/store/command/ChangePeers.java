@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Changes the peers of a Region: one at a time, or several through a joint configuration that is
-/// left by itself.
+/// The conf change command. It changes one peer directly, or several through a joint configuration
+/// that is left automatically.
 ///
 /// ```
 /// data    = (nothing)                                  leaves the joint configuration
@@ -19,26 +19,21 @@ import org.jspecify.annotations.Nullable;
 /// change  = kind(1) peer(8) store(8)                   kind: 0 add voter, 1 add learner, 2 remove
 /// ```
 ///
-/// Epoch: one change raises conf_ver by 1; entering a joint configuration by the number of changes,
-/// leaving it by the number of roles that it resolves.
+/// Epoch: a single change raises conf_ver by 1. Entering a joint configuration raises it by the
+/// number of changes, and leaving it by the number of joint roles resolved.
 ///
-/// @param confVer the epoch's conf_ver that the change was made for
-/// @param changes what changes
+/// @param confVer the conf_ver that the change was proposed for
 public record ChangePeers(long confVer, List<PeerChange> changes) {
-  /// One peer's change.
-  ///
-  /// @param kind what happens to it
-  /// @param peer the peer's id
-  /// @param store where it is
+  /// The change of one peer, given by peer id and store id.
   public record PeerChange(Kind kind, long peer, long store) {}
 
-  /// What happens to a peer.
+  /// The type of a peer change.
   public enum Kind {
-    /// It becomes a voter: a new one, or a learner that is promoted.
+    /// Adds a voter or promotes a learner.
     ADD_VOTER,
-    /// It becomes a learner: a new one, or a voter that is demoted.
+    /// Adds a learner or demotes a voter.
     ADD_LEARNER,
-    /// It leaves.
+    /// Removes the peer.
     REMOVE
   }
 
@@ -46,7 +41,7 @@ public record ChangePeers(long confVer, List<PeerChange> changes) {
     changes = List.copyOf(changes);
   }
 
-  /// The entry's data.
+  /// Encodes the log entry data.
   public byte[] encode() {
     var buffer = ByteBuffer.allocate(8 + 4 + 17 * changes.size());
     buffer.putLong(confVer).putInt(changes.size());
@@ -56,7 +51,7 @@ public record ChangePeers(long confVer, List<PeerChange> changes) {
     return buffer.array();
   }
 
-  /// Reads an entry's data; null if it leaves a joint configuration.
+  /// Decodes log entry data. Returns null for an entry that leaves a joint configuration.
   public static @Nullable ChangePeers decode(byte[] data) {
     if (data.length == 0) {
       return null;
@@ -84,11 +79,11 @@ public record ChangePeers(long confVer, List<PeerChange> changes) {
       case 0 -> Kind.ADD_VOTER;
       case 1 -> Kind.ADD_LEARNER;
       case 2 -> Kind.REMOVE;
-      default -> throw new UnknownFormatException("membership change of unknown kind " + code);
+      default -> throw new UnknownFormatException("conf change of unknown kind " + code);
     };
   }
 
-  /// The same for Raft, which knows peers by their ids only.
+  /// Converts to a Raft membership change, which has peer ids only.
   public MembershipChange toRaft() {
     return new MembershipChange(
         changes.stream()
@@ -104,13 +99,16 @@ public record ChangePeers(long confVer, List<PeerChange> changes) {
         MembershipChange.Transition.AUTO);
   }
 
-  /// Why the change makes no sense for this Region, or null.
+  /// Returns why the change is invalid for the Region, or null if it is valid.
   public @Nullable String refuse(Region region) {
     if (confVer != region.epoch().confVer()) {
-      return "made for conf_ver " + confVer + ", the region is at " + region.epoch().confVer();
+      return "proposed for conf_ver "
+          + confVer
+          + ", but the region is at "
+          + region.epoch().confVer();
     }
     if (isJoint(region)) {
-      return "the region is inside a joint change, which is left first";
+      return "region is in a joint configuration; retry when it has left it";
     }
     for (int i = 0; i < changes.size(); i++) {
       var refusal = refuse(changes.get(i), region);
@@ -121,12 +119,12 @@ public record ChangePeers(long confVer, List<PeerChange> changes) {
     }
     var after = apply(region);
     if (after.peers().equals(region.peers())) {
-      return "it changes nothing";
+      return "conf change has no effect";
     }
-    // The roles of the peers alone tell, also after a restart, that a Region is inside a joint
-    // change.
+    // A joint configuration is recorded only in the peer roles, so it must change a voter to
+    // survive a restart.
     return changes.size() > 1 && !isJoint(after)
-        ? "several changes, none of a voter: make them one after the other"
+        ? "a joint conf change must change a voter; propose these changes one at a time"
         : null;
   }
 
@@ -150,23 +148,23 @@ public record ChangePeers(long confVer, List<PeerChange> changes) {
       case REMOVE ->
           changes.size() == 1 || (present != null && present.isLearner())
               ? null
-              : "a voter cannot be removed in a joint change: demote it there, then remove it";
+              : "cannot remove a voter in a joint conf change; demote it first, then remove it";
     };
   }
 
   private static @Nullable String refuseAgain(PeerChange change, List<PeerChange> before) {
     for (var other : before) {
       if (other.peer() == change.peer()) {
-        return "two of the changes are for peer " + change.peer();
+        return "duplicate change for peer " + change.peer();
       }
       if (other.store() == change.store()) {
-        return "two of the changes are for store " + change.store();
+        return "duplicate change for store " + change.store();
       }
     }
     return null;
   }
 
-  /// The Region after this change has been applied to it.
+  /// Returns the Region with this change applied.
   public Region apply(Region region) {
     boolean joint = changes.size() > 1;
     var peers = new ArrayList<>(region.peers());
@@ -187,7 +185,7 @@ public record ChangePeers(long confVer, List<PeerChange> changes) {
   private static void set(List<Peer> peers, PeerChange change, Peer.Role role) {
     for (int i = 0; i < peers.size(); i++) {
       if (peers.get(i).id() == change.peer()) {
-        // A voter that is added again stays what it is.
+        // Adding an existing voter keeps its role.
         boolean voterAlready =
             change.kind() == Kind.ADD_VOTER && peers.get(i).role() == Peer.Role.VOTER;
         peers.set(i, voterAlready ? peers.get(i) : peers.get(i).as(role));
@@ -197,7 +195,7 @@ public record ChangePeers(long confVer, List<PeerChange> changes) {
     peers.add(new Peer(change.peer(), change.store(), role));
   }
 
-  /// The Region after it has left its joint configuration.
+  /// Returns the Region after it leaves its joint configuration.
   public static Region leaveJoint(Region region) {
     var peers = new ArrayList<Peer>();
     int resolved = 0;

@@ -11,35 +11,34 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Makes a Region, the target, take over the one beside it, the source, that waits for it since
-/// [PrepareMerge]. Stands in the target's log, and brings the end of the source's along, so that
-/// every store has all of it: the entry before it is that of `minIndex`, the last one began the
-/// merge.
+/// The command that merges a source Region into the adjacent target, after [PrepareMerge]. It is an
+/// entry of the target's log and carries the tail of the source's log, so that every store has all
+/// of it. The tail starts after `minIndex` and ends with the PrepareMerge entry.
 ///
 /// ```
 /// data  = confVer(8) version(8) length(4) source prevIndex(8) prevTerm(8) count(4) entry{count}
 /// entry = term(8) length(4) data                             source: metapb.Region
 /// ```
 ///
-/// Epoch: the version becomes one more than the higher of both.
+/// Epoch: the version becomes the higher of the two versions plus 1.
 ///
-/// @param epoch the target's, as it was when the merge began: under any other, nothing happens
-/// @param source the source, as the beginning of the merge left it
-/// @param prevIndex the entry before the first of the tail
-/// @param prevTerm its term
-/// @param tail entries of the source's log, in order, at least one
+/// @param epoch the target's epoch when the merge began; under any other the command has no effect
+/// @param source the source Region after PrepareMerge
+/// @param prevIndex the index of the entry before the tail
+/// @param prevTerm the term of that entry
+/// @param tail entries of the source's log, in order; at least one
 public record CommitMerge(
     Epoch epoch, Region source, long prevIndex, long prevTerm, List<Entry> tail) {
   public CommitMerge {
     tail = List.copyOf(tail);
   }
 
-  /// The index up to which the source's log goes.
+  /// The last index of the source's log.
   public long commit() {
     return prevIndex + tail.size();
   }
 
-  /// The entry's data.
+  /// Encodes the log entry data.
   public byte[] encode() {
     byte[] region = RegionCodec.toBytes(source);
     int size = 16 + 4 + region.length + 16 + 4;
@@ -56,7 +55,7 @@ public record CommitMerge(
     return buffer.array();
   }
 
-  /// Reads an entry's data.
+  /// Decodes log entry data.
   public static CommitMerge decode(ByteBuffer buffer) {
     var epoch = new Epoch(buffer.getLong(), buffer.getLong());
     byte[] region = new byte[buffer.getInt()];
@@ -74,12 +73,12 @@ public record CommitMerge(
     return new CommitMerge(epoch, RegionCodec.fromBytes(region), prevIndex, prevTerm, tail);
   }
 
-  /// Whether it still fits the target.
+  /// Whether the target still has the expected epoch and is not itself merging.
   public boolean fits(PeerState target) {
     return target.merge() == null && epoch.equals(target.region().epoch());
   }
 
-  /// The target's peer once it has taken over `gone`, the source's.
+  /// Returns the target's state after the merge. `gone` is the source's state.
   public PeerState apply(PeerState target, PeerState gone) {
     var region = target.region();
     var mine = region.range();

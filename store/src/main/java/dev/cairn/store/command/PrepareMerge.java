@@ -12,9 +12,8 @@ import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Begins to merge a Region, the source, into the one beside it, the target. From here on the
-/// source serves nothing and changes no more, until it is a part of the target or [RollbackMerge]
-/// gives it back.
+/// The command that starts merging a source Region into the adjacent target. The source then serves
+/// no requests and stays unchanged until the merge commits or [RollbackMerge] cancels it.
 ///
 /// ```
 /// data = confVer(8) version(8) minIndex(8) target(rest)      target: metapb.Region
@@ -22,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Epoch: conf_ver and version rise by one.
 ///
-/// @param epoch the source's, that it was made for
-/// @param minIndex every peer of the source has its log at least up to here
-/// @param target the target, as it must still be when it takes the source over
+/// @param epoch the source's epoch that the command was proposed for
+/// @param minIndex an index that every source peer's log has reached
+/// @param target the target Region, which must be unchanged when the merge commits
 public record PrepareMerge(Epoch epoch, long minIndex, Region target) {
-  /// The entry's data.
+  /// Encodes the log entry data.
   public byte[] encode() {
     byte[] region = RegionCodec.toBytes(target);
     return ByteBuffer.allocate(24 + region.length)
@@ -37,7 +36,7 @@ public record PrepareMerge(Epoch epoch, long minIndex, Region target) {
         .array();
   }
 
-  /// Reads an entry's data.
+  /// Decodes log entry data.
   public static PrepareMerge decode(ByteBuffer buffer) {
     var epoch = new Epoch(buffer.getLong(), buffer.getLong());
     long minIndex = buffer.getLong();
@@ -46,14 +45,14 @@ public record PrepareMerge(Epoch epoch, long minIndex, Region target) {
     return new PrepareMerge(epoch, minIndex, RegionCodec.fromBytes(region));
   }
 
-  /// Why two Regions cannot become one, or null: they must lie beside each other, have their peers
-  /// on the same stores, not be changing them, and be in no flashback.
+  /// Returns why the Regions cannot merge, or null. They must be adjacent, have peers on the same
+  /// stores, and be in neither a joint configuration nor a flashback.
   public static @Nullable String refuse(Region source, Region target) {
     if (source.id() == target.id()) {
       return "region " + source.id() + " cannot be merged into itself";
     }
     if (!areNeighbours(source.range(), target.range())) {
-      return "regions %d %s and %d %s are not neighbours"
+      return "regions %d %s and %d %s are not adjacent"
           .formatted(source.id(), source.range(), target.id(), target.range());
     }
     if (!stores(source).equals(stores(target))) {
@@ -61,10 +60,10 @@ public record PrepareMerge(Epoch epoch, long minIndex, Region target) {
           .formatted(source.id(), stores(source), target.id(), stores(target));
     }
     if (source.flashback() != 0 || target.flashback() != 0) {
-      return "a region is in a flashback, which ends first";
+      return "source or target region is in a flashback; retry when it has finished";
     }
     return isJoint(source) || isJoint(target)
-        ? "a region is inside a joint change, which is left first"
+        ? "source or target region is in a joint configuration; retry when it has left it"
         : null;
   }
 
@@ -83,12 +82,12 @@ public record PrepareMerge(Epoch epoch, long minIndex, Region target) {
         .anyMatch(List.of(Peer.Role.INCOMING_VOTER, Peer.Role.DEMOTING_VOTER)::contains);
   }
 
-  /// Whether it still fits the source.
+  /// Whether the source still has the expected epoch and is not already merging.
   public boolean fits(PeerState source) {
     return source.merge() == null && epoch.equals(source.region().epoch());
   }
 
-  /// The source's peer once the entry at `index` is applied to it.
+  /// Returns the source's state after this command is applied at `index`.
   public PeerState apply(PeerState source, long index) {
     var region = source.region();
     var next = new Epoch(epoch.confVer() + 1, epoch.version() + 1);

@@ -5,8 +5,8 @@ import dev.cairn.engine.replicated.Region;
 import dev.cairn.store.region.PeerState;
 import java.nio.ByteBuffer;
 
-/// Gives a Region back that was to be merged: the one that was to take it over has become another
-/// one before it did, and so never will.
+/// The command that cancels a merge, in the source's log. It is proposed when the target has
+/// changed before the merge committed, so that the merge can never commit.
 ///
 /// ```
 /// data = commit(8)
@@ -14,25 +14,25 @@ import java.nio.ByteBuffer;
 ///
 /// Epoch: the version rises by one.
 ///
-/// @param commit the index of the [PrepareMerge] that is taken back
+/// @param commit the index of the [PrepareMerge] to roll back
 public record RollbackMerge(long commit) {
-  /// The entry's data.
+  /// Encodes the log entry data.
   public byte[] encode() {
     return ByteBuffer.allocate(8).putLong(commit).array();
   }
 
-  /// Reads an entry's data.
+  /// Decodes log entry data.
   public static RollbackMerge decode(ByteBuffer buffer) {
     return new RollbackMerge(buffer.getLong());
   }
 
-  /// Whether it is this merge that the peer is in.
+  /// Whether the peer is in the merge that this command cancels.
   public boolean fits(PeerState state) {
     var merge = state.merge();
     return merge != null && merge.commit() == commit;
   }
 
-  /// The peer once it serves again.
+  /// Returns the peer's state after the rollback.
   public PeerState apply(PeerState state) {
     var region = state.region();
     var next = new Epoch(region.epoch().confVer(), region.epoch().version() + 1);

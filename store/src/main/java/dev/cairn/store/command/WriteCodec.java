@@ -16,14 +16,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One client's write inside a log entry.
+/// Encodes and decodes one client write within a log entry.
 ///
 /// ```
 /// write    = 0x01 count(4) mutation{count}
 ///          | 0x02 family(1) bytes expected bytes        compare and swap: key, expected value, new value
-///          | 0x03 timed family(1) bytes expected bytes  the same, of values that can end
-///          | 0x04 timed family(1) count(4) bytes{count} delete those of the keys that have ended
-///          | 0x05 flashback(8) count(4) mutation{count} the same as 0x01, a part of a flashback
+///          | 0x03 timed family(1) bytes expected bytes  compare and swap of values with a TTL
+///          | 0x04 timed family(1) count(4) bytes{count} delete the keys that have expired
+///          | 0x05 flashback(8) count(4) mutation{count} like 0x01, as part of a flashback
 ///          | 0x06 flashback(8) begins(1)                a flashback begins (1) or ends (0)
 ///          | 0x07 bytes write                           GC (level 2): safe points, then a 0x01
 /// mutation = 0x01 family(1) bytes bytes                 put: key, value
@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 /// family   = 0 default, 1 lock, 2 write
 /// ```
 ///
-/// Flashbacks are named by their start timestamps. Numbers are big-endian; keys are the engine's,
-/// with their prefix, so that applying copies them as they are.
+/// A flashback is identified by its start timestamp. Numbers are big-endian. Keys already have the
+/// engine's data prefix, so apply copies them unchanged.
 public final class WriteCodec {
   private static final byte MUTATE = 1;
   private static final byte SWAP = 2;
@@ -55,8 +55,8 @@ public final class WriteCodec {
 
   private WriteCodec() {}
 
-  /// The first key of the command that does not belong to the Region, or null. A range must lie
-  /// inside, and its empty end stands for the Region's.
+  /// Returns the command's first key outside the Region, or null. A range must lie inside the
+  /// Region; an empty end means the Region's end.
   public static byte @Nullable [] firstKeyOutside(WriteCommand command, Region region) {
     return switch (command) {
       case WriteCommand.Mutate(var mutations, _) -> {
@@ -216,7 +216,8 @@ public final class WriteCodec {
       case DEFAULT -> 0;
       case LOCK -> 1;
       case WRITE -> 2;
-      case RAFT -> throw new IllegalArgumentException("no data in the raft family");
+      case RAFT ->
+          throw new IllegalArgumentException("cannot write data to the raft column family");
     };
   }
 
@@ -228,9 +229,9 @@ public final class WriteCodec {
     buffer.putInt(bytes.length).put(bytes);
   }
 
-  /// What is decided while applying; keys are the engine's.
+  /// A conditional write, evaluated at apply time. Its keys are engine keys.
   sealed interface Decision {
-    /// Sets the value if the present one, as clients know it, is the expected one.
+    /// Sets the value if the current client-visible value equals the expected one.
     @SuppressWarnings("ArrayRecordComponent") // read once, while applying
     record Swap(
         ColumnFamily family,
@@ -241,20 +242,21 @@ public final class WriteCodec {
         long nowSeconds)
         implements Decision {}
 
-    /// Deletes those of the keys whose values have ended.
+    /// Deletes the keys whose values have expired.
     record Expire(ColumnFamily family, List<byte[]> keys, RawFormat format, long nowSeconds)
         implements Decision {}
   }
 
-  /// Whether the encoded write needs a log entry of its own. What has to do with a flashback does,
-  /// because all of an entry is taken, or nothing. What is decided while applying does, because
-  /// what it finds must be what is durable together with the applied index before it; otherwise
-  /// applying it again after a crash, over the effects of later writes, could decide otherwise.
+  /// Whether the encoded write needs its own log entry. A flashback write does, because an entry is
+  /// accepted or rejected as a whole. A GC write does, because apply reads safe points only from
+  /// the first write of an entry. A conditional write does, because it must read exactly the state
+  /// that is durable with the preceding applied index. Otherwise a replay after a crash could see
+  /// later writes and give a different result.
   public static boolean needsOwnEntry(byte[] write) {
     return write[0] != MUTATE;
   }
 
-  /// Whether the encoded write is decided while applying, by what it finds.
+  /// Whether the encoded write is conditional, that is, evaluated at apply time.
   public static boolean isDecision(ByteBuffer write) {
     return switch (write.get(write.position())) {
       case MUTATE, MUTATE_IN_FLASHBACK, FLASHBACK, COLLECT_GARBAGE -> false;
@@ -262,7 +264,7 @@ public final class WriteCodec {
     };
   }
 
-  /// The flashback that begins or ends here; null if the encoded write is any other.
+  /// Decodes a write that begins or ends a flashback; null for any other.
   public static WriteCommand.@Nullable Flashback flashback(ByteBuffer write) {
     var buffer = write.duplicate();
     return buffer.get() == FLASHBACK
@@ -270,7 +272,7 @@ public final class WriteCodec {
         : null;
   }
 
-  /// When the flashback began that the encoded write is a part of, 0 if it is of none.
+  /// The start timestamp of the flashback that the encoded write belongs to, or 0 if none.
   public static long flashbackOf(ByteBuffer write) {
     var buffer = write.duplicate();
     return buffer.get() == MUTATE_IN_FLASHBACK ? buffer.getLong() : 0;
@@ -282,7 +284,7 @@ public final class WriteCodec {
     return buffer.get() == COLLECT_GARBAGE ? GcSafePoints.decode(bytes(buffer)) : null;
   }
 
-  /// Reads what is to be decided.
+  /// Decodes a conditional write.
   static Decision decodeDecision(ByteBuffer write) {
     var buffer = write.duplicate();
     byte kind = buffer.get();

@@ -10,24 +10,24 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// How much room this store has, and those that its Regions' other peers are on, as far as they
-/// have said; and what that lets in.
+/// Tracks the disk usage of this store and the usage that other stores report, and rejects writes
+/// when space runs low.
 ///
-/// | this disk | what is refused |
+/// | local free space | rejected |
 /// |---|---|
-/// | less than the reserve left | writes that add data, and snapshots of other stores |
-/// | less than half of it | all writes of clients, and entries that leaders elsewhere send |
+/// | below the reserve | writes that add data, and incoming snapshots |
+/// | below half the reserve | all client writes, and entries from remote leaders |
 ///
-/// A store that takes no entries any more is one that a quorum cannot count on, so the leader, too,
-/// refuses writes where too few others are left.
+/// A store that rejects entries cannot be part of a quorum, so a leader also rejects writes when
+/// too few voters have space.
 ///
 /// Thread-safe.
 public final class DiskRoom {
-  /// The reserve takes at most this part of a disk.
+  /// The reserve is at most the disk size divided by this.
   private static final int RESERVE_SHARE = 10;
 
-  /// What a byte that is written may soon take: in the log, in a file, in the file that this one is
-  /// rewritten to, and once more before the old one goes.
+  /// Disk bytes that a written byte may soon occupy: in the log, in a file, in that file's
+  /// compaction output, and once more before the old file is deleted.
   private static final int DISK_BYTES_A_BYTE = 4;
 
   private final long store;
@@ -35,30 +35,30 @@ public final class DiskRoom {
   private final ConcurrentHashMap<Long, DiskUsage> others = new ConcurrentHashMap<>();
   private volatile DiskUsage own = DiskUsage.NORMAL;
 
-  /// Bytes above the reserve when the disk was last looked at, less what was accepted since.
+  /// Free bytes above the reserve at the last disk check, minus the writes accepted since.
   private final AtomicLong left = new AtomicLong(Long.MAX_VALUE);
 
-  /// Spares writes the look at others where all have room.
+  /// Lets writes skip the per-peer check while no other store is full.
   private volatile boolean anyFull;
 
-  /// Room on the disk of store `store`, of which up to `reserveBytes` are kept free, a number that
-  /// may change at any time.
+  /// Tracks the disk of `store`, keeping up to `reserveBytes` free. That value may change at any
+  /// time.
   public DiskRoom(long store, LongSupplier reserveBytes) {
     this.store = store;
     this.reserveBytes = reserveBytes;
   }
 
-  /// How full this store's disk is.
+  /// The usage level of this store's disk.
   public DiskUsage own() {
     return own;
   }
 
-  /// What is kept free of a disk of that size.
+  /// The reserved space on a disk of the given size.
   public long reserveBytes(long totalBytes) {
     return Math.min(reserveBytes.getAsLong(), totalBytes / RESERVE_SHARE);
   }
 
-  /// The disk has been looked at.
+  /// Records the result of a disk space check.
   public void seen(long availableBytes, long totalBytes) {
     long reserve = reserveBytes(totalBytes);
     left.set(reserve == 0 ? Long.MAX_VALUE : availableBytes - reserve);
@@ -69,15 +69,15 @@ public final class DiskRoom {
     }
   }
 
-  /// A write of so many bytes was let in. Between two looks at the disk no more is let in than fits
-  /// above the reserve.
+  /// Accounts for an accepted write, so that the writes between two disk checks do not exceed the
+  /// space above the reserve.
   public void accepted(long bytes) {
     if (left.addAndGet(-bytes * DISK_BYTES_A_BYTE) < 0 && own == DiskUsage.NORMAL) {
       own = DiskUsage.ALMOST_FULL;
     }
   }
 
-  /// Another store has said how full its disk is.
+  /// Records the disk usage that another store reported.
   public void heard(long other, DiskUsage usage) {
     if (others.get(other) != usage) {
       others.put(other, usage);
@@ -85,16 +85,17 @@ public final class DiskRoom {
     }
   }
 
-  /// Whether entries of other stores' logs are written here.
+  /// Whether this store accepts log entries from remote leaders.
   public boolean takesEntries() {
     return own != DiskUsage.ALREADY_FULL;
   }
 
-  /// Why a write to the Region that may go on up to `fullest` is refused, or null.
+  /// Returns the error for a write that is allowed up to usage level `fullest`, or null to accept
+  /// it.
   public @Nullable RegionError refuse(Region region, DiskUsage fullest) {
     if (own.compareTo(fullest) > 0) {
       return new RegionError.DiskFull(
-          List.of(store), "disk of store " + store + " has less than its reserve left");
+          List.of(store), "free disk space of store " + store + " is below the reserve");
     }
     return anyFull ? refuseForOthers(region) : null;
   }

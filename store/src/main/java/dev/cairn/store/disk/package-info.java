@@ -1,4 +1,5 @@
-/// What happens before a disk is full: [dev.cairn.store.disk.DiskRoom] says what is still written.
+/// Protects against a full disk: [dev.cairn.store.disk.DiskRoom] decides which writes are still
+/// accepted.
 @NullMarked
 package dev.cairn.store.disk;
 

@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Refuses writes before the engine holds up the threads that apply: all of them while too many
-/// files wait to be merged, and the more of them the further what waits to be rewritten has grown
-/// from the soft limit to the hard one.
+/// Rejects writes before an engine write stall can block the apply threads. It rejects all writes
+/// while there are too many L0 files, and a growing share as pending compaction bytes rise from the
+/// soft limit to the hard limit.
 ///
 /// Thread-safe.
 public final class FlowControl {
@@ -25,24 +25,25 @@ public final class FlowControl {
   private final Dice dice;
   private volatile Verdict verdict = FINE;
 
-  /// Lets everything in so far. `limits` may change at any time.
+  /// Starts by accepting all writes. `limits` may change at any time.
   public FlowControl(Supplier<FlowLimits> limits, Dice dice) {
     this.limits = limits;
     this.dice = dice;
   }
 
-  /// Whether it is worth looking at the engine.
+  /// Whether flow control is enabled and needs engine statistics.
   public boolean isOn() {
     return !limits.get().equals(FlowLimits.OFF);
   }
 
-  /// How the engine is, in its own numbers ([dev.cairn.engine.Engine#statistics]).
+  /// Updates the rejection rate from [dev.cairn.engine.Engine#statistics].
   public void seen(Map<String, Long> engine) {
     var allowed = limits.get();
     for (var number : engine.entrySet()) {
       if (number.getKey().startsWith(L0_FILES) && number.getValue() >= allowed.l0FilesMax()) {
         verdict =
-            new Verdict(PER_MILLE, "the engine has " + number.getValue() + " files to merge first");
+            new Verdict(
+                PER_MILLE, "engine has " + number.getValue() + " L0 files awaiting compaction");
         return;
       }
     }
@@ -56,15 +57,15 @@ public final class FlowControl {
     double share = span == 0 ? 1 : Math.min(1, (double) (pending - soft) / span);
     verdict =
         new Verdict(
-            (int) (share * PER_MILLE), "the engine has " + pending + " bytes to rewrite first");
+            (int) (share * PER_MILLE), "engine has " + pending + " pending compaction bytes");
   }
 
-  /// Why writes, or some of them, are refused just now; empty if none are.
+  /// Why writes are currently throttled; empty if they are not.
   public String trouble() {
     return verdict.reason;
   }
 
-  /// Why a write is refused, or null.
+  /// Returns the error for a rejected write, or null to accept it.
   public @Nullable RegionError refuse() {
     var now = verdict;
     return now.refusedPerMille > 0 && dice.nextInt(PER_MILLE) < now.refusedPerMille

@@ -1,19 +1,19 @@
 package dev.cairn.store.flow;
 
-/// From when on the engine is behind.
+/// The thresholds of write flow control.
 ///
-/// @param l0FilesMax so many files of a family wait to be merged
-/// @param pendingSoftBytes so much waits to be rewritten that some writes are refused
-/// @param pendingHardBytes so much that all are
+/// @param l0FilesMax L0 files in one column family at which all writes are rejected
+/// @param pendingSoftBytes pending compaction bytes at which some writes are rejected
+/// @param pendingHardBytes pending compaction bytes at which all writes are rejected
 public record FlowLimits(int l0FilesMax, long pendingSoftBytes, long pendingHardBytes) {
-  /// Never.
+  /// Disables flow control.
   public static final FlowLimits OFF =
       new FlowLimits(Integer.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
 
   public FlowLimits {
     if (l0FilesMax < 1 || pendingSoftBytes < 1 || pendingHardBytes < pendingSoftBytes) {
       throw new IllegalArgumentException(
-          "flow limits must be positive, and the hard one not below the soft one");
+          "flow control limits must be positive, and the hard limit must not be below the soft limit");
     }
   }
 }

@@ -1,4 +1,4 @@
-/// Writes held back while the engine cannot keep up: [dev.cairn.store.flow.FlowControl].
+/// Throttles writes while compaction is behind: see [dev.cairn.store.flow.FlowControl].
 @NullMarked
 package dev.cairn.store.flow;
 

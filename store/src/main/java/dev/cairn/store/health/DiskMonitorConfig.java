@@ -3,7 +3,7 @@ package dev.cairn.store.health;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 
-/// Which disks a store monitors.
+/// The disks that a store monitors, and their thresholds.
 ///
 /// @param logDir the directory of the Raft log
 /// @param dataDir the directory of the engine

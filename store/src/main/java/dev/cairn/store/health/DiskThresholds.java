@@ -2,7 +2,7 @@ package dev.cairn.store.health;
 
 import java.time.Duration;
 
-/// When a disk counts as degraded.
+/// The thresholds at which a disk counts as degraded.
 ///
 /// @param slow the latency at which a disk is slow, if it lasts
 /// @param hang the age of a blocked operation at which a disk is hung

@@ -16,7 +16,7 @@ public final class RemoteStores {
   private final long startedNanos;
   private final Map<Long, Report> reports = new ConcurrentHashMap<>();
 
-  /// @param validity how long a reported latency counts
+  /// @param validity how long a reported latency stays valid
   public RemoteStores(Clock clock, Duration validity) {
     this.clock = clock;
     this.validity = validity;
@@ -35,8 +35,8 @@ public final class RemoteStores {
     return report == null ? null : report.status();
   }
 
-  /// Whether no status has come from the store for that long, counted from this store's start at
-  /// most.
+  /// Whether the store has sent no status for `time`. If it never has, counts from this store's
+  /// start.
   public boolean isSilentFor(long store, Duration time) {
     var report = reports.get(store);
     return clock.monotonicNanos() - (report == null ? startedNanos : report.receivedNanos())

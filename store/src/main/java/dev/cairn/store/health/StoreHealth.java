@@ -94,12 +94,12 @@ public final class StoreHealth implements AutoCloseable {
     return dataDisk.state();
   }
 
-  /// What other stores report.
+  /// The statuses that other stores report.
   public RemoteStores remotes() {
     return remotes;
   }
 
-  /// Whether this store is degraded and the Region would be served better by the others.
+  /// Whether this store is degraded and should transfer the Region's leadership to a faster store.
   public boolean shouldYield(Region region) {
     if (!state.isDegraded() || !thresholds.get().evictLeaders()) {
       return false;
@@ -137,12 +137,12 @@ public final class StoreHealth implements AutoCloseable {
             >= Math.max(limits.slow().toMillis(), state.latencyMillis() * LATENCY_RATIO);
   }
 
-  /// Counts a leader that starts to hand over because of the disk.
+  /// Counts a leader transfer started because of a degraded disk.
   public void countEviction(boolean pendingConfChange) {
     (pendingConfChange ? confChangeEvictions : plainEvictions).increment();
   }
 
-  /// How many leaders have done so, with or without a pending configuration change.
+  /// The number of such transfers, with or without a pending conf change.
   public long evictions(boolean pendingConfChange) {
     return (pendingConfChange ? confChangeEvictions : plainEvictions).sum();
   }

@@ -4,7 +4,7 @@
 ///    disk: a periodic probe, and the age of blocked calls.
 /// 2. `SlowScore` turns the samples into a [dev.cairn.store.health.DiskState].
 /// 3. Stores exchange their latencies, which [dev.cairn.store.health.RemoteStores] keeps.
-/// 4. A degraded store yields each Region that has a quorum on much faster stores.
+/// 4. A degraded store evicts the leader of each Region that has a quorum on much faster stores.
 ///
 /// Only the probe threads touch a disk. See docs/slow-disks.md.
 @NullMarked

@@ -12,8 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
-/// The last checksums of each Region that somebody wished for, in memory only: whoever finds none
-/// where it should be wishes for another.
+/// Computes requested Region checksums and keeps the latest ones in memory. A caller that does not
+/// find its checksum requests another.
 ///
 /// Thread-safe.
 public final class Checksums {
@@ -24,16 +24,16 @@ public final class Checksums {
   private final Map<Long, List<RegionChecksum>> newest = new ConcurrentHashMap<>();
   private final AtomicInteger underWay = new AtomicInteger();
 
-  /// Of the data in `engine`.
+  /// Computes checksums of the data in `engine`.
   public Checksums(Engine engine) {
     this.engine = engine;
   }
 
-  /// Holds the Region's data as of now, which is that of `at`, and lets `runner` count it. Nothing
-  /// happens if too many are under way or `runner` has no room.
+  /// Pins the Region's current data, applied up to `at`, and computes its checksum on `runner`.
+  /// Does nothing if too many are in progress or `runner` rejects the task.
   ///
-  /// Called by the only thread that changes the Region's data, so that its families belong
-  /// together.
+  /// Call on the only thread that writes the Region's data, so that the column families are
+  /// consistent.
   public void take(Region region, ApplyState at, Predicate<Runnable> runner) {
     if (underWay.incrementAndGet() > UNDER_WAY_MAX) {
       underWay.decrementAndGet();
@@ -67,12 +67,12 @@ public final class Checksums {
         });
   }
 
-  /// The Region's peer is gone.
+  /// Drops the checksums of a destroyed peer.
   public void forget(long region) {
     newest.remove(region);
   }
 
-  /// The Region's last checksums, the newest last.
+  /// The Region's latest checksums, oldest first.
   public List<RegionChecksum> of(long region) {
     return newest.getOrDefault(region, List.of());
   }

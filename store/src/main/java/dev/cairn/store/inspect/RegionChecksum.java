@@ -8,17 +8,16 @@ import dev.cairn.engine.replicated.Region;
 import dev.cairn.store.region.ApplyState;
 import dev.cairn.store.region.RegionCursors;
 
-/// What a peer's data was at one place of the log. Equal on all replicas of the Region, or one of
-/// them is damaged.
+/// The checksum of a peer's data at one log index. A mismatch between replicas means that one is
+/// corrupt.
 ///
-/// @param at the entry of the log up to which, with itself, everything was applied
-/// @param epoch the Region's, there
-/// @param crc64 the exclusive or of the CRC-64 of each pair as it is kept, those of different
-///   families told apart
-/// @param pairs how many pairs there are
-/// @param bytes of their keys and values
+/// @param at the last applied entry
+/// @param epoch the Region's epoch at that entry
+/// @param crc64 the XOR over all stored pairs of the CRC-64 of column family name, key and value
+/// @param pairs the number of key-value pairs
+/// @param bytes the total size of keys and values
 public record RegionChecksum(ApplyState at, Epoch epoch, long crc64, long pairs, long bytes) {
-  /// Reads all data of the Region, which is that of `at`.
+  /// Scans all of the Region's data, which is applied up to `at`.
   static RegionChecksum of(RegionCursors cursors, Region region, ApplyState at) {
     long crc64 = 0;
     long pairs = 0;

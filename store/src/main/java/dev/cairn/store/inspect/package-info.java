@@ -1,6 +1,5 @@
-/// What tools may know of a store's peers: checksums of their data, each taken at one place of the
-/// log so that those of different replicas can be compared. [dev.cairn.store.Inspection] hands it
-/// out.
+/// Computes checksums of peers' data for diagnostic tools. Each is taken at one log index, so that
+/// replicas can be compared. [dev.cairn.store.Inspection] exposes them.
 @NullMarked
 package dev.cairn.store.inspect;
 

@@ -2,16 +2,16 @@ package dev.cairn.store.load;
 
 import java.time.Duration;
 
-/// When a Region is read so much that its leader divides it.
+/// The thresholds of load-based splitting.
 ///
-/// @param reads a second, from which on it counts as hot
-/// @param bytes a second, from which on it counts as hot
-/// @param times how many looks in a row must find it hot
-/// @param samples how many reads are remembered between two looks
-/// @param samplesMin how many must be remembered in the end
-/// @param imbalance a key is no good if the reads on its two sides differ by so much of their sum,
-///   0 to 1
-/// @param crossing a key is no good if so much of all reads goes across it, 0 to 1
+/// @param reads reads per second at which a Region is hot
+/// @param bytes bytes read per second at which a Region is hot
+/// @param times how many consecutive checks must find it hot
+/// @param samples how many reads are sampled between two checks
+/// @param samplesMin the total number of samples needed to choose a split key
+/// @param imbalance rejects a key whose left and right reads differ by this share of their sum, 0
+///   to 1
+/// @param crossing rejects a key that this share of all reads spans, 0 to 1
 public record LoadLimits(
     long reads,
     long bytes,
@@ -20,9 +20,9 @@ public record LoadLimits(
     int samplesMin,
     double imbalance,
     double crossing) {
-  /// As upstream has them.
+  /// The upstream defaults.
   public static final LoadLimits DEFAULT = new LoadLimits(3000, 30L << 20, 10, 20, 100, 0.8, 0.5);
 
-  /// Between two looks.
+  /// The interval between checks.
   public static final Duration INTERVAL = Duration.ofSeconds(1);
 }

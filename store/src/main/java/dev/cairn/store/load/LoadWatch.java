@@ -11,12 +11,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// Finds out which Regions were hot at enough looks in a row, and where to divide them.
+/// Detects Regions that stay hot over consecutive checks, and chooses their split keys.
 ///
 /// ```
-/// cold -> hot          read too much since the last look: its reads are sampled from now on
-/// hot  -> cold         read less: what was sampled is forgotten
-/// hot  -> divided      hot at so many looks with samples: a key is chosen, and all begins anew
+/// cold -> hot     over a threshold since the last check: sampling starts
+/// hot  -> cold    below the thresholds: samples are discarded
+/// hot  -> split   hot for enough sampled checks: a key is chosen and the state is reset
 /// ```
 ///
 /// Not thread-safe.
@@ -28,27 +28,25 @@ public final class LoadWatch {
   private final Map<Long, Hot> hot = new HashMap<>();
   private final Set<Long> seen = new HashSet<>();
 
-  /// Nothing is hot so far. `limits` may change at any time.
+  /// `limits` may change at any time.
   public LoadWatch(Supplier<LoadLimits> limits, Dice dice) {
     this.limits = limits;
     this.dice = dice;
   }
 
-  /// What came of a look at a Region.
+  /// The result of checking a Region.
   public sealed interface Finding {
-    /// Nothing to do.
+    /// No split is needed.
     record Fine() implements Finding {}
 
-    /// It is read too much and is to be divided.
-    ///
-    /// @param key where
+    /// The Region is hot and should be split at `key`.
     record Divide(Key key) implements Finding {}
 
-    /// It is read too much, but no key divides its reads.
+    /// The Region is hot, but no key splits its reads well enough.
     record Indivisible() implements Finding {}
   }
 
-  /// Looks at a Region `nanos` after the last look.
+  /// Checks a Region, `nanos` after the previous check.
   public Finding look(Region region, ReadLoad load, long nanos) {
     seen.add(region.id());
     var counted = load.take();
@@ -88,7 +86,7 @@ public final class LoadWatch {
     }
   }
 
-  /// Ends a round of looks: Regions that were not looked at are not led here any more.
+  /// Ends a round of checks and drops the unchecked Regions, which this store no longer leads.
   public void endRound() {
     List.copyOf(hot.keySet()).stream().filter(id -> !seen.contains(id)).forEach(this::cool);
     seen.clear();

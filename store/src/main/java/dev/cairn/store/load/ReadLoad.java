@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/// Counts the reads of one Region's data here, and samples them while it is hot. Counting is cheap
-/// and allocates nothing. Thread-safe.
+/// Counts the local reads of one Region, and samples them while it is hot. Counting is cheap and
+/// does not allocate. Thread-safe.
 public final class ReadLoad {
   private final LongAdder reads = new LongAdder();
   private final LongAdder bytes = new LongAdder();
   private volatile @Nullable Reservoir reservoir;
   private volatile Counted total = new Counted(0, 0);
 
-  /// A read of one key was answered with so many bytes.
+  /// Records a point read that returned `byteCount` bytes.
   public void count(byte[] key, long byteCount) {
     add(byteCount);
     var open = reservoir;
@@ -23,8 +23,8 @@ public final class ReadLoad {
     }
   }
 
-  /// A read of all keys from `from` (inclusive) to `to` (empty: without end) was answered with so
-  /// many bytes.
+  /// Records a scan from `from` (inclusive) to `to` (empty: unbounded) that returned `byteCount`
+  /// bytes.
   public void count(Key from, Key to, long byteCount) {
     add(byteCount);
     var open = reservoir;
@@ -38,13 +38,10 @@ public final class ReadLoad {
     bytes.add(byteCount);
   }
 
-  /// What was counted since the last call.
-  ///
-  /// @param reads requests for a key or a range
-  /// @param bytes answered
+  /// The number of point and range reads, and the bytes that they returned.
   public record Counted(long reads, long bytes) {}
 
-  /// For one thread.
+  /// Returns and resets the counts. Call from one thread only.
   Counted take() {
     var taken = new Counted(reads.sumThenReset(), bytes.sumThenReset());
     if (taken.reads > 0) {
@@ -54,19 +51,19 @@ public final class ReadLoad {
     return taken;
   }
 
-  /// Everything up to the last such call.
+  /// The cumulative counts as of the last reset.
   public Counted total() {
     return total;
   }
 
-  /// Ends the sampling, if it goes on, and says what came of it.
+  /// Stops sampling, if active, and returns the samples.
   List<Span> takeSamples() {
     var ended = reservoir;
     reservoir = null;
     return ended == null ? List.of() : ended.taken();
   }
 
-  /// Samples from now on, at most `capacity` reads.
+  /// Starts sampling up to `capacity` reads.
   void sample(int capacity, Dice dice) {
     reservoir = new Reservoir(capacity, dice);
   }

@@ -5,11 +5,10 @@ import dev.cairn.base.env.Dice;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Some of a Region's reads, each as likely to be among them, whatever their number. Thread-safe.
+/// Keeps a uniform reservoir sample of a Region's reads. Thread-safe.
 ///
-/// How many reads to let pass until the next one is taken is drawn when one is taken, so that the
-/// others cost a decrement. That is done without any order between threads on purpose: now and then
-/// a read passes or is taken that should not, which changes nothing.
+/// Each sample draws the gap to the next one, so a skipped read costs one decrement. The decrement
+/// is deliberately unsynchronized: a race may skip or sample an extra read, which is harmless.
 final class Reservoir {
   private final int capacity;
   private final Dice dice;
@@ -44,7 +43,7 @@ final class Reservoir {
       gap = 1;
     } else {
       taken.set(dice.nextInt(capacity), span);
-      // Of so many that have passed, one in passed/capacity is to be taken.
+      // On average, sample one read in passed / capacity.
       gap = 1 + dice.nextInt(Math.clamp(2 * passed / capacity, 1, 1 << 20));
     }
     left = gap;

@@ -2,13 +2,12 @@ package dev.cairn.store.load;
 
 import dev.cairn.base.bytes.Key;
 
-/// The keys of one read.
+/// The key range of one read.
 ///
-/// @param from the first
-/// @param to where it ended, `from` if it was of one key, empty if it had no end
+/// @param to the end key; equal to `from` for a point read, empty if unbounded
 public record Span(Key from, Key to) {
-  /// Where `key` lies as the first key of a Region: below 0 if all of the read is before it, 0 if
-  /// the read goes across it, above 0 if all of it is behind.
+  /// The read's position relative to split key `key`: negative if entirely left, 0 if it spans the
+  /// key, positive if entirely right.
   int side(Key key) {
     if (key.compareTo(from) <= 0) {
       return 1;

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/// Where a Region is divided, judged by some of its reads: at one of the keys at which they begin
-/// or end, such that the reads on both sides are as equal, and those across it as few, as possible.
+/// Chooses a split key among the bounds of sampled reads. It balances the reads on both sides and
+/// minimizes the reads that span the key.
 final class SplitChoice {
   /// An undecodable key costs up to two more Regions ([RegionBounds]), so it must score this much
   /// better than every decodable one.
@@ -17,8 +17,8 @@ final class SplitChoice {
 
   private SplitChoice() {}
 
-  /// The best key strictly inside `range`; nothing if none is good enough, as when all reads are of
-  /// one key or of the whole Region.
+  /// Returns the best key strictly inside `range`. Empty if none qualifies, as when all reads hit
+  /// one key or scan the whole Region.
   static Optional<Key> choose(KeyRange range, List<Span> reads, LoadLimits limits) {
     if (reads.size() < limits.samplesMin()) {
       return Optional.empty();
@@ -48,7 +48,7 @@ final class SplitChoice {
     return Optional.ofNullable(best);
   }
 
-  /// 0 is best; [Double#MAX_VALUE] if the key is no good.
+  /// 0 is best; [Double#MAX_VALUE] if the key does not qualify.
   private static double score(Key key, List<Span> reads, LoadLimits limits) {
     int left = 0;
     int right = 0;

@@ -1,5 +1,5 @@
-/// How much Regions are read, and where one that is read too much is divided. Counting happens on
-/// the threads that read ([dev.cairn.store.load.ReadLoad]), everything else once a second
+/// Load-based splitting: measures the read load of Regions and chooses split keys for hot ones.
+/// Reader threads count ([dev.cairn.store.load.ReadLoad]); the rest runs once a second
 /// ([dev.cairn.store.load.LoadWatch]).
 @NullMarked
 package dev.cairn.store.load;

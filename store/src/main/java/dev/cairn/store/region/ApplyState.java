@@ -2,17 +2,14 @@ package dev.cairn.store.region;
 
 import java.nio.ByteBuffer;
 
-/// How far a peer has applied its log; written in the same batch as what the entries did.
+/// A peer's last applied entry. It is written in the same batch as the entries' changes.
 ///
 /// On disk: `index(8) term(8)`, big-endian.
-///
-/// @param index of the last entry applied
-/// @param term of that entry
 public record ApplyState(long index, long term) {
-  /// Nothing applied, nothing there.
+  /// The state of a peer that has no data.
   public static final ApplyState NONE = new ApplyState(0, 0);
 
-  /// A Region's log begins after this, so that 0 to 4 can mean that there is nothing yet.
+  /// A Region's log starts after this entry, so that 0 to 4 can mean uninitialized.
   public static final ApplyState INITIAL = new ApplyState(5, 5);
 
   static final int SIZE = 16;

@@ -5,11 +5,11 @@ import dev.cairn.engine.replicated.Region;
 import dev.cairn.raft.membership.Configuration;
 import dev.cairn.raft.quorum.PeerSet;
 
-/// A Region's peers as Raft counts them.
+/// Converts a Region's peers to a Raft configuration.
 public final class Configurations {
   private Configurations() {}
 
-  /// The configuration that the roles of the Region's peers mean. A joint one is left by itself.
+  /// The configuration that the peer roles describe. A joint configuration is left automatically.
   public static Configuration of(Region region) {
     var incoming = PeerSet.EMPTY;
     var outgoing = PeerSet.EMPTY;

@@ -4,17 +4,17 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import java.util.Arrays;
 
-/// How clients' keys stand in the engine: behind the byte `z`, so that they share families with
-/// local keys.
+/// Maps client keys to engine keys by adding the prefix `z`, so that they can share column families
+/// with local keys.
 public final class DataKeys {
-  /// The byte in front of every data key.
+  /// The prefix of every data key.
   public static final byte PREFIX = 'z';
 
   private static final Key END = Key.of(new byte[] {PREFIX + 1});
 
   private DataKeys() {}
 
-  /// The engine's key for a client's.
+  /// Converts a client key to an engine key.
   public static byte[] encode(byte[] key) {
     byte[] encoded = new byte[key.length + 1];
     encoded[0] = PREFIX;
@@ -22,12 +22,12 @@ public final class DataKeys {
     return encoded;
   }
 
-  /// The client's key for an engine's.
+  /// Converts an engine key to a client key.
   public static byte[] decode(byte[] encoded) {
     return Arrays.copyOfRange(encoded, 1, encoded.length);
   }
 
-  /// The engine's range for a client's, whose empty end is infinity.
+  /// Converts a client range, whose empty end is unbounded, to an engine range.
   public static KeyRange encode(KeyRange range) {
     return new KeyRange(
         Key.of(encode(range.start().bytes())),

@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An engine's data as clients address it: adds and removes the prefix of [DataKeys].
+/// Reads an engine by client keys, adding and removing the prefix of [DataKeys].
 public final class DataReads implements Reads {
   private final Reads reads;
 
-  /// Over an engine or a snapshot.
+  /// Wraps an engine or a snapshot.
   public DataReads(Reads reads) {
     this.reads = reads;
   }
@@ -37,7 +37,7 @@ public final class DataReads implements Reads {
     return new DataCursor(reads.cursor(family, DataKeys.encode(range)));
   }
 
-  /// The same over a snapshot, which it closes.
+  /// Wraps a snapshot. Closing the result closes the snapshot.
   public static Snapshot snapshot(Snapshot snapshot) {
     return new DataSnapshot(snapshot);
   }
@@ -71,7 +71,7 @@ public final class DataReads implements Reads {
   private static final class DataCursor implements Cursor {
     private final Cursor cursor;
 
-    /// Where it stands, once somebody has asked: whoever walks over versions asks several times.
+    /// The current key, decoded lazily and cached because MVCC scans read it several times.
     private byte @Nullable [] key;
 
     DataCursor(Cursor cursor) {

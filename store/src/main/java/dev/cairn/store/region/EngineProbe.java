@@ -3,19 +3,18 @@ package dev.cairn.store.region;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Engine;
 
-/// Tries whether the engine reads and writes at all. To be closed before the engine is;
-/// thread-safe.
+/// Checks that the engine can read and write. Close it before the engine. Thread-safe.
 public final class EngineProbe implements AutoCloseable {
   private final Engine engine;
   private boolean closed;
 
-  /// Tries nothing yet.
+  /// Creates a probe of `engine`.
   public EngineProbe(Engine engine) {
     this.engine = engine;
   }
 
-  /// Looks for a key in every family, and writes one that means nothing. Throws what the engine
-  /// throws; on a thread that may block. Nothing once it is closed.
+  /// Reads from every column family and writes a dummy key. May block, and propagates engine
+  /// errors. Does nothing once closed.
   public synchronized void run() {
     if (closed) {
       return;
@@ -29,7 +28,7 @@ public final class EngineProbe implements AutoCloseable {
     }
   }
 
-  /// Returns when nothing is tried any more.
+  /// Waits for a running probe and disables later ones.
   @Override
   public synchronized void close() {
     closed = true;

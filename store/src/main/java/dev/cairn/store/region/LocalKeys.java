@@ -4,7 +4,7 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import java.nio.ByteBuffer;
 
-/// Keys of the `raft` family, which hold what a store must know about itself.
+/// The keys of a store's local metadata, in the `raft` column family.
 ///
 /// ```
 /// store ident   = 0x01 0x01
@@ -23,16 +23,16 @@ public final class LocalKeys {
   private static final byte APPLY_STATE = 0x02;
   private static final byte RESTORED_AT = 0x03;
 
-  /// Where the store's identity is.
+  /// The key of the store's identity.
   static final byte[] STORE_IDENT = {LOCAL, IDENT};
 
-  /// Written to see whether the engine writes.
+  /// The dummy key that [EngineProbe] writes.
   static final byte[] PROBE = {LOCAL, NOTHING};
 
   /// See [StoreSafePoints].
   static final byte[] GC_SAFE_POINTS = {LOCAL, 0x05};
 
-  /// All keys of Regions.
+  /// The range of all per-Region keys.
   public static final KeyRange REGIONS =
       new KeyRange(Key.of(new byte[] {LOCAL, REGION}), Key.of(new byte[] {LOCAL, REGION + 1}));
 

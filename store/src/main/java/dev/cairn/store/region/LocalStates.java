@@ -13,14 +13,11 @@ import java.util.Optional;
 import kvproto.raft_serverpb.RegionLocalState;
 import kvproto.raft_serverpb.StoreIdent;
 
-/// Reads and writes what a store knows of itself and its Regions, in the engine's `raft` family.
+/// Reads and writes the metadata of a store and its Regions in the `raft` column family.
 public final class LocalStates {
   private LocalStates() {}
 
-  /// Who this store is.
-  ///
-  /// @param cluster the cluster's id
-  /// @param store the store's id
+  /// The store's identity: its cluster id and store id.
   public record Ident(long cluster, long store) {}
 
   /// The store's identity, if it has one yet.
@@ -49,7 +46,7 @@ public final class LocalStates {
             .toByteArray());
   }
 
-  /// What is known of every Region, ascending by id.
+  /// The states of all local peers, in ascending order of Region id.
   public static List<PeerState> all(Reads reads) {
     var states = new ArrayList<PeerState>();
     try (var cursor = reads.cursor(ColumnFamily.RAFT, LocalKeys.REGIONS)) {
@@ -62,14 +59,14 @@ public final class LocalStates {
     return states;
   }
 
-  /// What is known of one Region.
+  /// The state of the Region's local peer.
   public static Optional<PeerState> peer(Reads reads, long region) {
     byte[] key = LocalKeys.regionState(region);
     byte[] value = reads.get(ColumnFamily.RAFT, key);
     return value == null ? Optional.empty() : Optional.of(decode(key, value));
   }
 
-  /// The same, as it is stored: the peer's own id is that of the first removed record.
+  /// The peer's state as stored. Its own id is in the first removed record.
   public static Optional<RegionLocalState> stored(Reads reads, long region) {
     byte[] key = LocalKeys.regionState(region);
     byte[] value = reads.get(ColumnFamily.RAFT, key);
@@ -83,7 +80,7 @@ public final class LocalStates {
     }
   }
 
-  /// Sets what is known of a Region.
+  /// Stages a peer's state.
   public static void putPeer(WriteBatch batch, PeerState state) {
     var phase =
         switch (state.phase()) {
@@ -92,8 +89,8 @@ public final class LocalStates {
           case MERGING -> kvproto.raft_serverpb.PeerState.Merging;
           case TOMBSTONE -> kvproto.raft_serverpb.PeerState.Tombstone;
         };
-    // The peer's own id stands among the removed records, because the Region of a tombstone lists
-    // it no more.
+    // The peer's own id goes into the removed records, because a tombstone's Region no longer lists
+    // it.
     var proto =
         RegionLocalState.newBuilder()
             .setState(phase)
@@ -112,43 +109,43 @@ public final class LocalStates {
         ColumnFamily.RAFT, LocalKeys.regionState(state.region().id()), proto.build().toByteArray());
   }
 
-  /// How far a Region has applied; [ApplyState#NONE] if there is nothing.
+  /// The Region's apply state; [ApplyState#NONE] if it has none.
   public static ApplyState applied(Reads reads, long region) {
     byte[] value = reads.get(ColumnFamily.RAFT, LocalKeys.applyState(region));
     return value == null ? ApplyState.NONE : ApplyState.decode(value);
   }
 
-  /// The same, as a crash right now would leave it.
+  /// The apply state that would survive a crash now.
   public static ApplyState appliedDurably(dev.cairn.engine.Engine engine, long region) {
     byte[] value = engine.getDurable(ColumnFamily.RAFT, LocalKeys.applyState(region));
     return value == null ? ApplyState.NONE : ApplyState.decode(value);
   }
 
-  /// Sets how far a Region has applied.
+  /// Stages the Region's apply state.
   public static void putApplied(WriteBatch batch, long region, ApplyState state) {
     batch.put(ColumnFamily.RAFT, LocalKeys.applyState(region), state.encode());
   }
 
-  /// Where the snapshot ended that this peer's data began with; [ApplyState#NONE] if it began
-  /// without one.
+  /// The last entry of the snapshot that the peer was restored from; [ApplyState#NONE] if there was
+  /// none.
   public static ApplyState restoredAt(Reads reads, long region) {
     byte[] value = reads.get(ColumnFamily.RAFT, LocalKeys.restoredAt(region));
     return value == null ? ApplyState.NONE : ApplyState.decode(value);
   }
 
-  /// Sets that a Region's data is a snapshot's, which ended at `state`, and nothing more yet.
+  /// Records that the Region's data is exactly that of a snapshot taken at `state`.
   public static void putRestored(WriteBatch batch, long region, ApplyState state) {
     putApplied(batch, region, state);
     batch.put(ColumnFamily.RAFT, LocalKeys.restoredAt(region), state.encode());
   }
 
-  /// Forgets how far a Region has applied, with its peer's data.
+  /// Deletes the Region's apply state and snapshot position, when its data is deleted.
   public static void deleteApplied(WriteBatch batch, long region) {
     batch.delete(ColumnFamily.RAFT, LocalKeys.applyState(region));
     batch.delete(ColumnFamily.RAFT, LocalKeys.restoredAt(region));
   }
 
-  /// Forgets a Region altogether.
+  /// Deletes all metadata of the Region.
   public static void deletePeer(WriteBatch batch, long region) {
     batch.delete(ColumnFamily.RAFT, LocalKeys.regionState(region));
     deleteApplied(batch, region);
@@ -166,7 +163,10 @@ public final class LocalStates {
             case Unavailable, UNRECOGNIZED ->
                 throw new CairnException(
                     ErrorCode.DATA_VERSION_UNKNOWN,
-                    "region " + proto.getRegion().getId() + " is in state " + proto.getState());
+                    "region "
+                        + proto.getRegion().getId()
+                        + " has unsupported peer state "
+                        + proto.getState());
           };
       return new PeerState(
           phase,
@@ -187,7 +187,7 @@ public final class LocalStates {
   private static CairnException undecodable(byte[] key, InvalidProtocolBufferException cause) {
     return new CairnException(
         ErrorCode.FILE_CORRUPT,
-        "the engine's local key " + Printable.of(key) + " holds a value that does not parse",
+        "corrupt store metadata: the value of local key " + Printable.of(key) + " cannot be parsed",
         cause);
   }
 }

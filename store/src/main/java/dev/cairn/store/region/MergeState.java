@@ -2,11 +2,10 @@ package dev.cairn.store.region;
 
 import dev.cairn.engine.replicated.Region;
 
-/// A Region is being merged into the one beside it: it serves nothing until that has taken its
-/// place, or cannot any more.
+/// The state of a merge's source Region, which serves no requests until the merge commits or rolls
+/// back.
 ///
-/// @param target the Region that takes its place, as it must still be then
-/// @param minIndex every peer of the source has its log at least up to here
-/// @param commit where the source's log ends as far as the target is concerned: the entry that
-///   began the merge
+/// @param target the target Region, which must be unchanged when the merge commits
+/// @param minIndex an index that every source peer's log has reached
+/// @param commit the index of the PrepareMerge entry, where the source's log ends for the target
 public record MergeState(Region target, long minIndex, long commit) {}

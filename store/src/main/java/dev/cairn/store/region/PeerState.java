@@ -4,30 +4,31 @@ import dev.cairn.engine.replicated.Region;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a store durably knows of a Region that it holds, held, or is about to hold a peer of.
+/// The persisted state of a current, former or initializing peer on this store (TiKV's
+/// `RegionLocalState`).
 ///
-/// @param phase where the peer is in its life
 /// @param region the Region as of the applied index; for a tombstone, as of the newest epoch whose
-///   members this peer got to know
-/// @param peerId the id of the peer here
-/// @param merge what it is being merged into, or, of a tombstone, was; otherwise null
-/// @param absorbed the ids of the Regions that have ended in this one, the last [#ABSORBED_MAX] of
-///   them: who holds a peer of one of these holds it in vain
+///   membership this peer learned
+/// @param peerId the id of the local peer
+/// @param merge the merge that this Region is, or for a tombstone was, the source of; otherwise
+///   null
+/// @param absorbed the ids of the last [#ABSORBED_MAX] Regions merged into this one; any remaining
+///   peer of those is stale
 public record PeerState(
     Phase phase, Region region, long peerId, @Nullable MergeState merge, List<Long> absorbed) {
-  /// So many ids are remembered.
+  /// How many merged source ids are retained.
   public static final int ABSORBED_MAX = 1024;
 
-  /// Where a peer is in its life.
+  /// The peer's lifecycle phase.
   public enum Phase {
-    /// It serves.
+    /// The peer serves requests.
     NORMAL,
-    /// A snapshot's data is being put in; what is there is to be thrown away, the snapshot applied
-    /// again.
+    /// A snapshot is being applied. After a restart the partial data is discarded and the snapshot
+    /// applied again.
     APPLYING,
-    /// Its Region is about to become a part of another one, and serves nothing.
+    /// The Region is the source of a merge and serves no requests.
     MERGING,
-    /// It was removed. Kept, so that late messages do not bring it back to life.
+    /// The peer was destroyed. The record stops late messages from recreating it.
     TOMBSTONE
   }
 
@@ -36,12 +37,12 @@ public record PeerState(
     absorbed = List.copyOf(absorbed.subList(from, absorbed.size()));
   }
 
-  /// Of a Region that no other has ended in.
+  /// Creates a state with no merge history.
   public PeerState(Phase phase, Region region, long peerId) {
     this(phase, region, peerId, null, List.of());
   }
 
-  /// The same peer, serving `now`.
+  /// Returns this state in phase `NORMAL` with the given Region.
   public PeerState serving(Region now) {
     return new PeerState(Phase.NORMAL, now, peerId, null, absorbed);
   }

@@ -13,11 +13,11 @@ import kvproto.metapb.PeerRole;
 import kvproto.metapb.RegionEpoch;
 import kvproto.raft_serverpb.MergedRecord;
 
-/// Regions as `metapb` writes them, the form they have on disk and on the wire.
+/// Converts Regions to and from `metapb`, their format on disk and on the wire.
 public final class RegionCodec {
   private RegionCodec() {}
 
-  /// A Region as metapb.
+  /// Encodes a Region.
   public static kvproto.metapb.Region toProto(Region region) {
     var proto =
         kvproto.metapb.Region.newBuilder()
@@ -33,12 +33,12 @@ public final class RegionCodec {
     return proto.build();
   }
 
-  /// An epoch as metapb.
+  /// Encodes an epoch.
   public static RegionEpoch toProto(Epoch epoch) {
     return RegionEpoch.newBuilder().setConfVer(epoch.confVer()).setVersion(epoch.version()).build();
   }
 
-  /// A peer as metapb.
+  /// Encodes a peer.
   public static kvproto.metapb.Peer toProto(Peer peer) {
     var role =
         switch (peer.role()) {
@@ -54,31 +54,31 @@ public final class RegionCodec {
         .build();
   }
 
-  /// That a Region has ended in another one, as raft_serverpb.
+  /// Encodes the id of a merged source Region.
   public static MergedRecord absorbed(long region) {
     return MergedRecord.newBuilder().setSourceRegionId(region).build();
   }
 
-  /// The Regions that have ended in another one.
+  /// Decodes the ids of merged source Regions.
   public static List<Long> absorbed(List<MergedRecord> records) {
     return records.stream().map(MergedRecord::getSourceRegionId).toList();
   }
 
-  /// A Region as bytes, for the log.
+  /// Serializes a Region for a log entry.
   public static byte[] toBytes(Region region) {
     return toProto(region).toByteArray();
   }
 
-  /// A Region from the log; throws [IllegalArgumentException] if it is none.
+  /// Parses a Region from a log entry. Throws [IllegalArgumentException] if it is malformed.
   public static Region fromBytes(byte[] bytes) {
     try {
       return fromProto(kvproto.metapb.Region.parseFrom(bytes));
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalArgumentException("a region that does not parse", e);
+      throw new IllegalArgumentException("cannot parse region metadata", e);
     }
   }
 
-  /// A Region from metapb.
+  /// Decodes a Region.
   public static Region fromProto(kvproto.metapb.Region proto) {
     return new Region(
         proto.getId(),
@@ -88,12 +88,12 @@ public final class RegionCodec {
         proto.getFlashbackStartTs());
   }
 
-  /// An epoch from metapb.
+  /// Decodes an epoch.
   public static Epoch fromProto(RegionEpoch proto) {
     return new Epoch(proto.getConfVer(), proto.getVersion());
   }
 
-  /// A peer from metapb.
+  /// Decodes a peer.
   public static Peer fromProto(kvproto.metapb.Peer proto) {
     var role =
         switch (proto.getRole()) {

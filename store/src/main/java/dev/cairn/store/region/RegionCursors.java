@@ -9,19 +9,19 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/// A cursor for each family over all of a Region's data, opened together: what is deleted from then
-/// on, by whatever means, they still see. Where a snapshot is opened first and its cursors later,
-/// files may have been dropped in between.
+/// Cursors over a Region's data, one per column family, opened together. They still see data that
+/// is deleted later by any means. A snapshot whose cursors are opened later does not guarantee
+/// that, as files may be dropped in between.
 ///
-/// For one thread at a time.
+/// Not thread-safe.
 public final class RegionCursors implements AutoCloseable {
-  /// The families that hold data.
+  /// The column families that hold data.
   public static final List<ColumnFamily> FAMILIES =
       List.of(ColumnFamily.DEFAULT, ColumnFamily.LOCK, ColumnFamily.WRITE);
 
   private final Map<ColumnFamily, Cursor> cursors = new EnumMap<>(ColumnFamily.class);
 
-  /// Opens them.
+  /// Opens the cursors.
   public RegionCursors(Reads reads, Region region) {
     var range = DataKeys.encode(region.range());
     for (var family : FAMILIES) {
@@ -29,9 +29,9 @@ public final class RegionCursors implements AutoCloseable {
     }
   }
 
-  /// The cursor of one of [#FAMILIES], not positioned at first.
+  /// The cursor of one of [#FAMILIES], initially unpositioned.
   public Cursor of(ColumnFamily family) {
-    return Invariant.present(cursors.get(family), "a family with data");
+    return Invariant.present(cursors.get(family), "cursor of a data column family");
   }
 
   @Override

@@ -9,17 +9,17 @@ import dev.cairn.engine.Engine;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Roughly how much a Region holds.
+/// The approximate size of a Region.
 ///
-/// @param bytes on disk and in memory
-/// @param keys pairs
+/// @param bytes the size on disk and in memory
+/// @param keys the number of key-value pairs
 public record RegionSize(long bytes, long keys) {
   private static final int SAMPLED_PAIRS = 128;
   private static final int SAMPLED_PLACES = 4;
   private static final int BUCKETS_MAX = 1024;
 
-  /// Measures a range. It costs a few seeks, whatever the range holds: the number of pairs is the
-  /// size over the mean size of some of them.
+  /// Estimates a range's size with a few seeks, however large it is. The key count is the size
+  /// divided by the mean size of sampled pairs.
   public static RegionSize measure(Engine engine, KeyRange range) {
     var data = DataKeys.encode(range);
     long bytes =
@@ -50,7 +50,8 @@ public record RegionSize(long bytes, long keys) {
     return sampled == 0 ? 0 : Math.max(pairs, bytes * pairs / sampled);
   }
 
-  /// Small values of transactions lie with their commit records, and nothing in `default`.
+  /// The larger data column family. Short transactional values are inlined in write records, which
+  /// can leave `default` empty.
   private static ColumnFamily largest(Engine engine, KeyRange data) {
     return engine.approximateSize(ColumnFamily.WRITE, data)
             > engine.approximateSize(ColumnFamily.DEFAULT, data)
@@ -93,8 +94,8 @@ public record RegionSize(long bytes, long keys) {
     }
   }
 
-  /// The keys of a range's buckets of about `bucketBytes` each, its ends among them; none if it is
-  /// too small for two, or if `bucketBytes` is 0.
+  /// The bounds of a range's buckets of about `bucketBytes` each, including the range's ends. Empty
+  /// if it is too small for two buckets, or if `bucketBytes` is 0.
   public static List<Key> buckets(
       Engine engine, KeyRange range, RegionSize size, long bucketBytes) {
     if (bucketBytes == 0 || size.bytes() < 2 * bucketBytes) {

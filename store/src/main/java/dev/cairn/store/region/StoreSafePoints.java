@@ -38,8 +38,8 @@ public final class StoreSafePoints {
     return known.accumulateAndGet(points, GcSafePoints::merge);
   }
 
-  /// Advances and stores the points. Call before writing data that was collected up to them:
-  /// flushes are atomic, so the points then survive every crash that the data survives.
+  /// Advances and stores the points. Call before writing data that was garbage-collected up to
+  /// them: flushes are atomic, so the points then survive every crash that the data survives.
   public void persist(GcSafePoints points) {
     advance(points);
     writing.lock();

@@ -1,6 +1,5 @@
-/// What a store knows of its Regions and how it keeps that on disk: keys
-/// ([dev.cairn.store.region.LocalKeys], [dev.cairn.store.region.DataKeys]), encodings, and the
-/// states a peer can be found in after a restart.
+/// Defines a store's on-disk Region metadata: keys ([dev.cairn.store.region.LocalKeys],
+/// [dev.cairn.store.region.DataKeys]), encodings, and the peer states that a restart can find.
 @NullMarked
 package dev.cairn.store.region;
 

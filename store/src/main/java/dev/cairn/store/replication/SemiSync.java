@@ -36,7 +36,7 @@ public final class SemiSync {
     return config().enabled() ? List.copyOf(fallbacks) : List.of();
   }
 
-  /// Empty if unknown.
+  /// The store's zone; empty if unknown.
   String zone(long of) {
     var status = remotes.last(of);
     return of == store ? config().zone() : status == null ? "" : status.zone();
@@ -74,7 +74,7 @@ public final class SemiSync {
 
   synchronized void onFallbackEnded(long region) {
     if (fallbacks.remove(region) && fallbacks.isEmpty()) {
-      log.atInfo().log("no Region led by this store is in semi-sync fallback any more");
+      log.atInfo().log("semi-sync fallback ended for all regions led by this store");
     }
   }
 }

@@ -51,7 +51,7 @@ public final class ZoneCommitRule {
     return highest;
   }
 
-  /// A tick of that length has passed on the leader.
+  /// Advances the leader's wait by one tick of the given length.
   public void tick(Region region, Duration tick) {
     var config = semiSync.config();
     if (!config.enabled()) {
@@ -72,7 +72,7 @@ public final class ZoneCommitRule {
     }
   }
 
-  /// Forgets everything, as when the peer stops leading.
+  /// Resets all state, as when the leader steps down.
   public void reset() {
     endFallback();
     quorumIndex = 0;

@@ -2,10 +2,9 @@ package dev.cairn.store.report;
 
 import java.util.List;
 
-/// Ids for a Region that a split makes.
+/// The ids that PD allocates for one new Region of a split.
 ///
-/// @param region its id
-/// @param peers its peers' ids, as many as the divided Region has peers
+/// @param peers one id for each peer of the Region being split
 public record NewIds(long region, List<Long> peers) {
   public NewIds {
     peers = List.copyOf(peers);

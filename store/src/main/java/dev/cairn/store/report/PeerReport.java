@@ -2,13 +2,13 @@ package dev.cairn.store.report;
 
 import dev.cairn.engine.replicated.Region;
 
-/// What a store has of a Region, told when others of its stores may be lost for good.
+/// A peer's state, reported to PD during unsafe recovery.
 ///
-/// @param region as this peer knows it
-/// @param lastTerm the term of the last entry of its log
+/// @param region the Region as this peer knows it
+/// @param lastTerm the term of its last log entry
 /// @param lastIndex the index of that entry
-/// @param commit up to where it knows the log to be committed
-/// @param applied up to where it has applied it
-/// @param leads whether it takes itself for the leader
+/// @param commit its commit index
+/// @param applied its applied index
+/// @param leads whether it considers itself the leader
 public record PeerReport(
     Region region, long lastTerm, long lastIndex, long commit, long applied, boolean leads) {}

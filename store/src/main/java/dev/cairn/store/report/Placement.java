@@ -5,69 +5,68 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// The Placement Driver as a store sees it. Thread-safe. The first group of methods never blocks
-/// and may lose what it is given; the second waits, and throws
-/// [dev.cairn.base.error.CairnException] (PD_UNREACHABLE) when PD does not answer.
+/// The store's interface to PD. Thread-safe. Heartbeats, reports and methods with a callback never
+/// block and may be lost. The other calls block, and throw [dev.cairn.base.error.CairnException]
+/// (PD_UNREACHABLE) if PD does not respond.
 public interface Placement {
-  /// Tells PD how the store is. An answer that wants something goes to [OrderListener#rescue].
+  /// Sends a store heartbeat. A recovery plan in the response goes to [OrderListener#rescue].
   void storeHeartbeat(StoreReport report);
 
-  /// The same, with all that this store has of Regions, because PD gave a [RescueOrder].
+  /// Sends a store heartbeat with the state of every local peer, in response to a [RescueOrder].
   void storeHeartbeat(StoreReport report, List<PeerReport> peers);
 
-  /// Tells PD how a Region is; only its leader does. Orders come back through [OrderListener].
+  /// Sends a Region heartbeat; leader only. Commands come back through [OrderListener].
   void regionHeartbeat(RegionReport report);
 
-  /// Tells PD the buckets of a Region; only its leader does.
+  /// Reports a Region's buckets; leader only.
   void reportBuckets(RegionBuckets buckets);
 
-  /// Where orders for Regions of this store go; set once, before the first heartbeat.
+  /// Sets the listener for PD's commands. Call once, before the first heartbeat.
   void onOrder(OrderListener listener);
 
-  /// Asks for the Region as PD knows it, empty if PD knows none of that id. `answer` is called on a
-  /// thread of the port's, or never if PD does not answer.
+  /// Fetches a Region from PD; empty if PD does not know the id. The callback runs on a gateway
+  /// thread, or never if PD does not respond.
   void askRegion(long id, Consumer<Optional<Region>> answer);
 
-  /// Asks for the ids of `count` new Regions that `region` shall be divided into. `answer` hears
-  /// them on a thread of the port's, or an empty list if PD gave none; perhaps never, if PD does
-  /// not answer.
+  /// Requests ids for `count` new Regions split from `region`. The callback runs on a gateway
+  /// thread, with an empty list if PD allocated none. It may never run if PD does not respond.
   void askSplit(Region region, int count, Consumer<List<NewIds>> answer);
 
-  /// Tells PD what a Region was divided into, in the order of keys; only the leader does.
+  /// Reports the Regions that result from a split, in key order; leader only.
   void reportSplit(List<Region> regions);
 
-  /// The Region as PD knows it, waiting for the answer.
+  /// Fetches a Region from PD, blocking.
   Optional<Region> region(long id);
 
   /// The cluster's id.
   long clusterId();
 
-  /// An id that nothing else in the cluster has.
+  /// Allocates an id that is unique in the cluster.
   long allocateId();
 
   /// Whether the cluster has its first Region.
   boolean isBootstrapped();
 
-  /// Makes the cluster begin with this Region, kept by one peer on this store. False if another
-  /// store was faster.
+  /// Bootstraps the cluster with this Region, whose only peer is on this store. Returns false if
+  /// another store bootstrapped first.
   boolean bootstrap(long store, Region first);
 
-  /// Announces this store.
+  /// Registers this store with PD.
   void putStore(long store);
 
-  /// Receives PD's orders, on a thread of the port's; must not block.
+  /// Receives PD's commands on a gateway thread. Must not block.
   interface OrderListener {
-    /// An order for the leader of a Region. It is made for that epoch and leader and void under any
-    /// other.
+    /// Handles a command for a Region's leader. It is valid only for the epoch and leader that it
+    /// was issued for.
     void order(RegionOrder order);
 
-    /// Stores are lost for good, or may be: PD wants to hear within about a second what is here.
+    /// Handles an unsafe recovery plan. PD expects this store's peer reports within about a second.
     void rescue(RescueOrder order);
 
-    /// PD says that this store was removed.
+    /// Called when PD reports that this store was removed.
     void removed();
 
-    /// PD may know nothing: every leader reports now.
+    /// Called when PD may have lost its Region state: every leader must send a heartbeat now.
     void reportAll();
   }
 }

@@ -3,13 +3,11 @@ package dev.cairn.store.report;
 import dev.cairn.base.bytes.Key;
 import java.util.List;
 
-/// Into which pieces of roughly one size a Region can be cut, for clients that work on pieces at
-/// once. The Region stays whole.
+/// A Region's buckets: sub-ranges of similar size that clients can process in parallel. The Region
+/// is not split.
 ///
-/// @param region its id
-/// @param version grows with every change, whoever leads
-/// @param keys where the pieces begin, and where the last one ends: the first is the Region's start
-///   and the last its end
+/// @param version increases with every change, also across leaders
+/// @param keys the bucket bounds, from the Region's start key to its end key
 public record RegionBuckets(long region, long version, List<Key> keys) {
   public RegionBuckets {
     keys = List.copyOf(keys);

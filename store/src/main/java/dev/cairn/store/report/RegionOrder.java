@@ -7,15 +7,15 @@ import dev.cairn.engine.replicated.Region;
 import dev.cairn.store.command.ChangePeers;
 import java.util.List;
 
-/// What PD wants the leader of a Region to do.
+/// A scheduling command from PD to a Region's leader.
 public sealed interface RegionOrder {
-  /// The Region.
+  /// The Region id.
   long region();
 
-  /// The epoch that PD knew it by.
+  /// The epoch that PD issued the command for.
   Epoch epoch();
 
-  /// Change the peers; several changes go through a joint configuration.
+  /// Changes the peers; several changes go through a joint configuration.
   record ChangeMembers(long region, Epoch epoch, List<ChangePeers.PeerChange> changes)
       implements RegionOrder {
     public ChangeMembers {
@@ -23,13 +23,13 @@ public sealed interface RegionOrder {
     }
   }
 
-  /// Become a part of the neighbour `target`, as PD knows that.
+  /// Merges the Region into the adjacent `target`, given as PD knows it.
   record Merge(long region, Epoch epoch, Region target) implements RegionOrder {}
 
-  /// Hand leadership to this peer.
+  /// Transfers leadership to `target`.
   record Transfer(long region, Epoch epoch, Peer target) implements RegionOrder {}
 
-  /// Divide the Region at these keys; without any, roughly in the middle.
+  /// Splits the Region at `keys`, or roughly in half if there are none.
   record Split(long region, Epoch epoch, List<Key> keys) implements RegionOrder {
     public Split {
       keys = List.copyOf(keys);

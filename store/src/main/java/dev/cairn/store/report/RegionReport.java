@@ -4,16 +4,12 @@ import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
 import java.util.List;
 
-/// How a Region is, as its leader sees it.
+/// The content of a Region heartbeat, sent by the leader.
 ///
-/// @param region its description
-/// @param leader the leader, this store's peer
-/// @param term the leader's term
-/// @param down peers not heard of for a while
+/// @param leader this store's peer
+/// @param down peers that have not responded for a while
 /// @param pending peers whose log lags too far behind to count on
-/// @param approximateBytes roughly how much data it has
-/// @param approximateKeys roughly how many pairs
-/// @param traffic how much it was used since the report before
+/// @param traffic the traffic since the previous report
 public record RegionReport(
     Region region,
     Peer leader,
@@ -23,20 +19,17 @@ public record RegionReport(
     long approximateBytes,
     long approximateKeys,
     Traffic traffic) {
-  /// A peer that does not answer.
-  ///
-  /// @param peer which
-  /// @param downSeconds for how long
+  /// An unresponsive peer and how long it has been down.
   public record DownPeer(Peer peer, long downSeconds) {}
 
-  /// How much clients did.
+  /// Client traffic between two reports.
   ///
-  /// @param writtenBytes in requests that write
-  /// @param writes how many of them
-  /// @param readBytes answered
-  /// @param reads requests for a key or a range
-  /// @param sinceMillis when the report before was made, ms since 1970
-  /// @param untilMillis when this one was
+  /// @param writtenBytes the size of write requests
+  /// @param writes the number of write requests
+  /// @param readBytes the size of read responses
+  /// @param reads the number of point and range reads
+  /// @param sinceMillis the time of the previous report, in Unix milliseconds
+  /// @param untilMillis the time of this report
   public record Traffic(
       long writtenBytes,
       long writes,

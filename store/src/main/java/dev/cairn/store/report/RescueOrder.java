@@ -4,11 +4,12 @@ import dev.cairn.engine.replicated.Region;
 import java.util.List;
 import java.util.Set;
 
-/// What PD wants a store to do about Regions whose quorum is lost for good. It may come again.
+/// PD's unsafe recovery plan for one store, covering Regions that have permanently lost their
+/// quorum. It may be delivered more than once.
 ///
-/// @param lost stores that never come back
-/// @param lead Regions that this store's peer shall lead without them
-/// @param create Regions that begin here without data, where none is left
+/// @param lost the permanently failed stores
+/// @param lead the Regions whose local peer must become force leader
+/// @param create the empty Regions to create here, for ranges with no surviving replica
 public record RescueOrder(Set<Long> lost, List<Long> lead, List<Region> create) {
   public RescueOrder {
     lost = Set.copyOf(lost);

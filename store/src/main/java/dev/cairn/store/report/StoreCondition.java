@@ -3,13 +3,12 @@ package dev.cairn.store.report;
 import dev.cairn.engine.replicated.DiskUsage;
 import java.util.List;
 
-/// How a store is at one moment, told to whoever asks whether it is ready.
+/// The state of a store at one moment, for readiness checks.
 ///
-/// @param regions how many Regions it has a peer of
-/// @param leaderless those of them for which the peer here knows no leader
-/// @param behind those where it has yet to apply much of what it knows to be committed
-/// @param disk how full its disk is
-/// @param engineBehind why writes are refused until the engine has caught up, or empty
+/// @param regions the number of local peers
+/// @param leaderless the Regions whose local peer knows no leader
+/// @param behind the Regions whose applied index lags far behind the commit index
+/// @param engineBehind why flow control is rejecting writes, or empty
 public record StoreCondition(
     int regions, List<Long> leaderless, List<Long> behind, DiskUsage disk, String engineBehind) {
   public StoreCondition {

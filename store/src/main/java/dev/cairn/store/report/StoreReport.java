@@ -2,21 +2,16 @@ package dev.cairn.store.report;
 
 import java.time.Duration;
 
-/// How a store is.
+/// The content of a store heartbeat.
 ///
-/// @param store its id
-/// @param regionCount peers that it holds
-/// @param capacityBytes size of the disk that holds its data
-/// @param availableBytes what is free there
-/// @param usedBytes what its data takes
-/// @param sendingSnapshots snapshots being sent
-/// @param receivingSnapshots snapshots being received
-/// @param applyingSnapshots snapshots being put in
-/// @param startedWallMillis when it started
-/// @param busy whether it refuses work
-/// @param writeLatency what a write has taken to reach a quorum since the last report, on average;
-///   zero if there was none
-/// @param slowScore of the worse disk, 1 to 100
+/// @param regionCount the number of local peers
+/// @param capacityBytes the size of the data disk
+/// @param availableBytes the free space on that disk
+/// @param usedBytes the size of the store's data
+/// @param busy whether the store is rejecting requests
+/// @param writeLatency the mean time for a write to reach a quorum since the last report; zero if
+///   there was none
+/// @param slowScore the score of the worse disk, 1 to 100
 public record StoreReport(
     long store,
     int regionCount,

@@ -1,5 +1,5 @@
-/// What a store and PD tell each other. [dev.cairn.store.report.Placement] is the port, implemented
-/// over the PD client where the store is wired together.
+/// Defines the messages between a store and PD. The server implements
+/// [dev.cairn.store.report.Placement] over the PD client.
 @NullMarked
 package dev.cairn.store.report;
 

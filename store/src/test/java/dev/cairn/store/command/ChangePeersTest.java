@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Peer n lives on store 10 + n.
+/// Tests conf changes. Peer n is on store 10 + n.
 final class ChangePeersTest {
   private static final List<Kind> KINDS = List.of(Kind.values());
 
@@ -109,7 +109,7 @@ final class ChangePeersTest {
   void aChangeForAnotherEpochIsRefused() {
     var region = threeVoters();
     var change = new ChangePeers(6, List.of(change(Kind.ADD_LEARNER, 4)));
-    assertThat(change.refuse(region)).isEqualTo("made for conf_ver 6, the region is at 7");
+    assertThat(change.refuse(region)).isEqualTo("proposed for conf_ver 6, but the region is at 7");
     assertThat(new ChangePeers(8, change.changes()).refuse(region)).contains("conf_ver 8");
   }
 
@@ -124,7 +124,7 @@ final class ChangePeersTest {
                     new PeerChange(Kind.ADD_VOTER, 8, 30),
                     new PeerChange(Kind.ADD_LEARNER, 9, 30))
                 .refuse(region))
-        .isEqualTo("two of the changes are for store 30");
+        .isEqualTo("duplicate change for store 30");
   }
 
   @Test
@@ -138,49 +138,49 @@ final class ChangePeersTest {
   void aPeerChangesOnceInOneStep() {
     var region = threeVoters();
     assertThat(of(region, change(Kind.ADD_LEARNER, 3), change(Kind.ADD_VOTER, 3)).refuse(region))
-        .isEqualTo("two of the changes are for peer 3");
+        .isEqualTo("duplicate change for peer 3");
   }
 
   @Test
   void toRemoveWhoIsNotThereChangesNothing() {
     var region = threeVoters();
-    assertThat(of(region, change(Kind.REMOVE, 4)).refuse(region)).isEqualTo("it changes nothing");
+    assertThat(of(region, change(Kind.REMOVE, 4)).refuse(region))
+        .isEqualTo("conf change has no effect");
   }
 
   @Test
   void aVoterIsNotRemovedInAJointChange() {
     var region = threeVoters();
     assertThat(of(region, change(Kind.REMOVE, 3), change(Kind.ADD_VOTER, 4)).refuse(region))
-        .contains("demote it there");
+        .contains("demote it first");
   }
 
-  /// In data it would read as the end of a joint configuration.
+  /// An empty change would be decoded as leaving a joint configuration.
   @Test
   void noChangesAreNoChange() {
-    assertThat(of(threeVoters()).refuse(threeVoters())).isEqualTo("it changes nothing");
+    assertThat(of(threeVoters()).refuse(threeVoters())).isEqualTo("conf change has no effect");
   }
 
-  /// The roles of the peers could not say that the Region is in a joint configuration, and after a
-  /// restart it would not be.
+  /// Otherwise no peer role would record the joint configuration, and a restart would lose it.
   @Test
   void aJointChangeMustChangeAVoter() {
     var region = threeVoters();
     assertThat(of(region, change(Kind.ADD_LEARNER, 4), change(Kind.ADD_LEARNER, 5)).refuse(region))
-        .contains("one after the other");
+        .contains("one at a time");
   }
 
   @Test
   void insideAJointConfigurationNothingElseChanges() {
     var joint = apply(threeVoters(), change(Kind.ADD_VOTER, 4), change(Kind.ADD_LEARNER, 3));
     assertThat(of(joint, change(Kind.ADD_LEARNER, 5)).refuse(joint))
-        .contains("inside a joint change");
+        .contains("in a joint configuration");
   }
 
   @Test
   void aChangeToWhatIsAlreadySoIsRefused() {
     var region = threeVoters();
     assertThat(of(region, change(Kind.ADD_VOTER, 2)).refuse(region))
-        .isEqualTo("it changes nothing");
+        .isEqualTo("conf change has no effect");
   }
 
   @ParameterizedTest

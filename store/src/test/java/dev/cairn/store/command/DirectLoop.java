@@ -3,7 +3,7 @@ package dev.cairn.store.command;
 import dev.cairn.base.env.Loop;
 import java.time.Duration;
 
-/// Runs what it is given there and then.
+/// Runs each task immediately on the calling thread.
 final class DirectLoop implements Loop {
   @Override
   public void execute(Runnable task) {

@@ -100,7 +100,7 @@ final class MergeCommandsTest {
     assertThat(PrepareMerge.refuse(TARGET, SOURCE)).isNull();
     assertThat(PrepareMerge.refuse(SOURCE, SOURCE)).contains("into itself");
     var apart = region(6, "n", "y", TARGET.epoch(), 10, 20);
-    assertThat(PrepareMerge.refuse(SOURCE, apart)).contains("not neighbours");
+    assertThat(PrepareMerge.refuse(SOURCE, apart)).contains("not adjacent");
     var elsewhere = region(6, "m", "y", TARGET.epoch(), 10, 30);
     assertThat(PrepareMerge.refuse(SOURCE, elsewhere)).contains("is on stores [10, 20]");
     var joint =
@@ -109,7 +109,7 @@ final class MergeCommandsTest {
             TARGET.range(),
             TARGET.epoch(),
             List.of(TARGET.peers().getFirst(), TARGET.peers().get(1).as(Peer.Role.DEMOTING_VOTER)));
-    assertThat(PrepareMerge.refuse(SOURCE, joint)).contains("joint change");
+    assertThat(PrepareMerge.refuse(SOURCE, joint)).contains("joint configuration");
   }
 
   @Test
@@ -118,7 +118,7 @@ final class MergeCommandsTest {
     var last = region(2, "m", "", new Epoch(1, 1), 10);
     assertThat(PrepareMerge.refuse(first, last)).isNull();
     var whole = region(3, "", "", new Epoch(1, 1), 10);
-    assertThat(PrepareMerge.refuse(whole, last)).contains("not neighbours");
+    assertThat(PrepareMerge.refuse(whole, last)).contains("not adjacent");
   }
 
   @Test

@@ -58,7 +58,7 @@ final class SplitTest {
         .isEqualTo(new LogEntryCodec.Decoded.Splits(split));
   }
 
-  /// Clients of API V2 decode where Regions begin: one that they cannot decode would end them.
+  /// API V2 clients decode Region bounds and fail on an undecodable one.
   @Test
   void whereKeysAreEncodedAllMustBe() {
     var whole = new Region(5, KeyRange.ALL, EPOCH, PEERS);

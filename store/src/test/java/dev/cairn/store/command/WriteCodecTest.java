@@ -81,7 +81,7 @@ final class WriteCodecTest {
     return new Mutation.DeleteRange(ColumnFamily.DEFAULT, bytes(start), bytes(end));
   }
 
-  /// The keys of the default family, as clients see them.
+  /// The client keys in the default column family.
   private List<String> keys() {
     return List.copyOf(data(ColumnFamily.DEFAULT).keySet());
   }
@@ -122,7 +122,7 @@ final class WriteCodecTest {
     }
   }
 
-  /// A change of one family, made to the model as well.
+  /// Generates a mutation of one column family and applies it to the model.
   private static Mutation mutation(
       Random random, ColumnFamily family, SortedMap<String, String> model) {
     String key = key(random);
@@ -145,7 +145,7 @@ final class WriteCodecTest {
     };
   }
 
-  /// Up to three characters from both ends of the alphabet of bytes; sometimes none.
+  /// A possibly empty key of up to three very low or very high bytes.
   private static String key(Random random) {
     var key = new StringBuilder();
     for (int i = random.nextInt(4); i > 0; i--) {
@@ -283,7 +283,7 @@ final class WriteCodecTest {
         region("", ""));
     apply(expire(format, 10, "a", "b", "c", "missing"), region("", ""));
     assertThat(keys()).containsExactly("b", "c", "d");
-    // A value that was put meanwhile stays.
+    // A value that was overwritten meanwhile is kept.
     apply(mutate(putUntil(format, "d", "again", 20)), region("", ""));
     apply(expire(format, 19, "d"), region("", ""));
     assertThat(keys()).containsExactly("b", "c", "d");
@@ -320,7 +320,7 @@ final class WriteCodecTest {
     byte[] expire = WriteCodec.encode(expire(RawFormat.V1TTL, 7, "k"), region("", ""));
     assertThat(WriteCodec.needsOwnEntry(expire)).isTrue();
     assertThat(WriteCodec.isDecision(ByteBuffer.wrap(write))).isFalse();
-    // Also where it lies behind other bytes.
+    // Also at a nonzero buffer position.
     var behind = ByteBuffer.allocate(swap.length + 3).put(new byte[3]).put(swap).flip().position(3);
     assertThat(WriteCodec.isDecision(behind)).isTrue();
   }

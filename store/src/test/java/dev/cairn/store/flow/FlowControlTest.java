@@ -36,7 +36,7 @@ final class FlowControlTest {
         .isInstanceOfSatisfying(
             RegionError.ServerBusy.class,
             busy -> {
-              assertThat(busy.reason()).contains("20 files");
+              assertThat(busy.reason()).contains("20 L0 files");
               assertThat(busy.backoffMillis()).isPositive();
             });
     flow.seen(Map.of("level0_files.write", 4L));

@@ -46,7 +46,7 @@ final class CradleTest {
     assertThat(said).containsExactly("born", "last");
   }
 
-  /// The Region may have ended elsewhere, so that no split will ever bring it.
+  /// The Region may have been merged or removed elsewhere, so that no split will ever create it.
   @Test
   void aSplitThatNobodyHearsOfIsAwaitedForAWhileOnly() {
     assertThat(cradle.whenBorn(REGION, () -> true, () -> said.add("first"))).isTrue();

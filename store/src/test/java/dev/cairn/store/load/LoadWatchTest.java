@@ -16,7 +16,7 @@ import java.util.Random;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 
-/// Regions that are read a second at a time.
+/// Tests load-based splitting with one check per simulated second.
 final class LoadWatchTest {
   private static final long SECOND = 1_000_000_000L;
   private static final int HOT = 3_000;
@@ -41,7 +41,7 @@ final class LoadWatchTest {
     };
   }
 
-  /// Every second so many reads of single keys; what each look found.
+  /// Runs `reads` point reads per second and returns the result of each check.
   private List<Finding> readKeys(int seconds, int reads, IntFunction<String> keys) {
     var found = new ArrayList<Finding>();
     for (int second = 0; second < seconds; second++) {
@@ -54,7 +54,7 @@ final class LoadWatchTest {
     return found;
   }
 
-  /// Every second so many reads of ranges of 1 MiB.
+  /// Runs `reads` range reads of 1 MiB per second.
   private List<Finding> readRanges(int seconds, int reads, IntFunction<Span> spans) {
     var found = new ArrayList<Finding>();
     for (int second = 0; second < seconds; second++) {
@@ -107,7 +107,7 @@ final class LoadWatchTest {
     var found = readKeys(SECONDS, HOT, _ -> "k");
     assertThat(found.getLast()).isEqualTo(new Finding.Indivisible());
     assertThat(readKeys(SECONDS - 1, HOT, _ -> "k"))
-        .as("and all begins anew")
+        .as("detection restarts")
         .containsOnly(new Finding.Fine());
   }
 

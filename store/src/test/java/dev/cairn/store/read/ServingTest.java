@@ -50,8 +50,7 @@ final class ServingTest {
     return new RegionContext(1, 12, peer, epoch, term, anyReplica);
   }
 
-  /// Everything wrong at once, each with every combination of the others: the first in the order
-  /// that clients rely on answers.
+  /// Tries every combination of errors. Clients rely on the order in which they are checked.
   @Test
   void theFirstReasonInOrderAnswers() {
     var notLeader = new RegionError.NotLeader(1, OTHER);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Data between the smallest and the greatest key that clients can have, and strangers around it.
+/// Uses data from the smallest to the greatest client key, surrounded by non-data keys.
 final class DataReadsTest {
   private static final ColumnFamily FAMILY = ColumnFamily.WRITE;
   private static final List<String> KEYS =

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// What is in an engine, and what the tests put there: a Region before and after it grew at one end
-/// and shrank at the other, and a neighbour's data on both sides.
+/// Data for snapshot tests: a Region before and after it grew at one end and shrank at the other,
+/// with other data on both sides.
 final class Contents {
   static final long PEER = 22;
   static final ApplyState BEFORE = new ApplyState(10, 6);
@@ -28,13 +28,13 @@ final class Contents {
   static final Region NEW = region(1, "d", "q", new Epoch(4, 6));
   static final Region NEIGHBOUR = region(2, "q", "", new Epoch(1, 1));
 
-  /// The data of all families as text: `family/key` to value.
+  /// The data of all column families, as a map from `family/key` to value.
   static final SortedMap<String, String> OLD_DATA = data("old", "b", "c", "d", "e", "l\u00ff");
 
   static final SortedMap<String, String> NEW_DATA = data("new", "d", "da", "e", "m", "p\u00ff");
   static final SortedMap<String, String> AROUND = data("other", "", "a\u00ff", "q", "\u00ff");
 
-  /// Inside the new range, and in nobody's Region.
+  /// Data inside the new range that belongs to no Region.
   static final SortedMap<String, String> REMAINS = data("remains", "d", "dd", "n", "p\u00ff\u00ff");
 
   private static final List<ColumnFamily> FAMILIES =
@@ -53,7 +53,7 @@ final class Contents {
             new Peer(23, 3, Peer.Role.LEARNER)));
   }
 
-  /// Each family has its own keys; the lock family misses the first.
+  /// Each column family has its own keys; `lock` omits the first.
   private static SortedMap<String, String> data(String what, String... keys) {
     var data = new TreeMap<String, String>();
     for (var family : List.of("default", "lock", "write")) {
@@ -86,7 +86,7 @@ final class Contents {
     engine.flush();
   }
 
-  /// All data of an engine, whosever it is.
+  /// All data in an engine, of any Region.
   static SortedMap<String, String> of(Engine engine) {
     var data = new TreeMap<String, String>();
     for (var family : FAMILIES) {
@@ -101,7 +101,7 @@ final class Contents {
     return data;
   }
 
-  /// That data, and the neighbour's.
+  /// The given data plus the neighbour's.
   static SortedMap<String, String> with(SortedMap<String, String> data) {
     var all = new TreeMap<>(data);
     all.putAll(AROUND);

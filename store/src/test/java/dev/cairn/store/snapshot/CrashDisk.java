@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A disk in memory that forgets in a crash what [Disk] does not promise to be kept: content that
-/// was not synced, and names in directories that were not.
+/// An in-memory disk that can lose, in a crash, whatever [Disk] does not guarantee: unsynced file
+/// content and unsynced directory entries.
 ///
 /// Every call is a step of the [Fuse].
 final class CrashDisk implements Disk {
@@ -66,7 +66,7 @@ final class CrashDisk implements Disk {
     }
   }
 
-  /// The machine fails and starts again. What was not synced is lost, or happened to be written.
+  /// Simulates a crash and restart. Unsynced changes are either lost or all kept.
   void crash(boolean loses) {
     if (loses) {
       root.forget();
@@ -75,7 +75,7 @@ final class CrashDisk implements Disk {
     }
   }
 
-  /// Changes a byte behind everybody's back.
+  /// Silently corrupts one byte.
   void flip(Path path, int position) {
     if (find(path) instanceof Content content) {
       content.bytes[position] ^= 1;
@@ -170,7 +170,7 @@ final class CrashDisk implements Disk {
     });
   }
 
-  /// File by file, so that a process can die in the middle.
+  /// Deletes file by file, so that a crash can interrupt it.
   @Override
   public void deleteRecursively(Path path) throws IOException {
     for (String name : list(path)) {

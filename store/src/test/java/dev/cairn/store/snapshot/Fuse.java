@@ -3,29 +3,29 @@ package dev.cairn.store.snapshot;
 import java.io.IOException;
 import java.io.Serial;
 
-/// Lets a process die at its n-th step, before or after the step is done. From then on nothing
-/// works any more, until a new process begins.
+/// Simulates a process crash just before or after the n-th step. Every later step fails until the
+/// injector is reset.
 final class Fuse {
   private int steps;
   private int blowAt;
   private boolean after;
   private boolean blown;
 
-  /// The process is dead.
+  /// Thrown by the step that crashes, and by every later one.
   static final class Blown extends RuntimeException {
     @Serial private static final long serialVersionUID = 1;
 
     Blown() {
-      super("the process died here");
+      super("simulated crash");
     }
   }
 
-  /// A step on a disk.
+  /// A disk operation.
   interface Step<T> {
     T take() throws IOException;
   }
 
-  /// A new process, which dies at its step `at`, counted from 1; 0 for never.
+  /// Resets, and arms a crash at step `at`, counted from 1; 0 for none.
   void light(int at, boolean afterIt) {
     steps = 0;
     blowAt = at;
@@ -33,12 +33,12 @@ final class Fuse {
     blown = false;
   }
 
-  /// A new process that does not die.
+  /// Resets with no crash armed.
   void out() {
     light(0, false);
   }
 
-  /// Takes a step, if the process is alive, and survives it.
+  /// Runs a step, or throws if the process crashes at or before it.
   <T> T step(Step<T> step) throws IOException {
     enter();
     T result = step.take();
@@ -46,7 +46,7 @@ final class Fuse {
     return result;
   }
 
-  /// Takes a step that throws nothing.
+  /// Runs a step that throws no checked exception.
   void run(Runnable step) {
     enter();
     step.run();

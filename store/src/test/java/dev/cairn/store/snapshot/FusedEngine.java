@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// An engine whose every change is a step of a [Fuse].
+/// An engine in which every change is a step of a [Fuse].
 final class FusedEngine implements Engine {
   private final Engine engine;
   private final Fuse fuse;

@@ -17,21 +17,21 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// A snapshot is put in over an older state, or where nothing was, and the process dies at each
-/// step in turn. What a restart finds is the old state or the new one, or a mark to go on from.
+/// Crashes snapshot apply at each step in turn, with and without an existing peer. A restart must
+/// find the old state, the new state, or an `APPLYING` marker to resume from.
 final class SnapshotCrashTest {
   private static final Path DATA = Path.of("/data");
   private static final Path SNAP = DATA.resolve("snap");
   private static final Path HOME = SNAP.resolve("apply");
 
-  /// How a process dies.
+  /// A crash scenario.
   ///
-  /// @param after whether the fatal step was done
-  /// @param loses whether the disk loses what was not synced
-  /// @param hasOld whether there was a peer before
+  /// @param after whether the crashing step completed
+  /// @param loses whether the disk loses unsynced changes
+  /// @param hasOld whether a peer existed before
   private record Death(boolean after, boolean loses, boolean hasOld) {}
 
-  /// A store with one snapshot to put in, and all that of it which lives through its process.
+  /// A store with one snapshot to apply, and its state that survives a crash.
   private static final class World {
     private final Death death;
     private final Fuse fuse = new Fuse();
@@ -51,7 +51,7 @@ final class SnapshotCrashTest {
       }
     }
 
-    /// Builds the snapshot elsewhere, and brings its files here as a receiver would.
+    /// Builds the snapshot on another engine and stores its files as a receiver would.
     SnapshotHeader receive(String name) throws IOException {
       var source = new MemoryEngine(disk, MemoryOptions.UNWALLED);
       Contents.put(source, Contents.with(Contents.NEW_DATA), Phase.NORMAL, Contents.NEW);
@@ -65,7 +65,7 @@ final class SnapshotCrashTest {
       return new SnapshotInstaller(new FusedEngine(memory, fuse), disk, HOME);
     }
 
-    /// Whether the process lived to the end of it.
+    /// Returns whether the install completed without a crash.
     boolean install(String received, int dieAt) throws IOException {
       fuse.light(dieAt, death.after());
       @Nullable Region old = death.hasOld() ? Contents.OLD : null;
@@ -102,7 +102,7 @@ final class SnapshotCrashTest {
       disk.crash(death.loses());
     }
 
-    /// Whether what is there has to be gone on with. It never is a mixture that looks whole.
+    /// Whether the apply must be resumed. Asserts that a partial state never looks complete.
     boolean mustResume() {
       var state = LocalStates.peer(memory, 1);
       if (state.isPresent() && state.get().phase() == Phase.APPLYING) {
@@ -137,7 +137,7 @@ final class SnapshotCrashTest {
           .isEqualTo(death.hasOld() ? Contents.BEFORE : ApplyState.NONE);
     }
 
-    /// Also after a restart, which leaves nothing on the disk.
+    /// Asserts that the new state survives a restart and that no files remain.
     void assertIsDone() throws IOException {
       restart();
       assertIsNew();
@@ -176,21 +176,21 @@ final class SnapshotCrashTest {
       } else if (!LocalStates.peer(world.memory, 1)
           .map(PeerState::region)
           .equals(java.util.Optional.of(Contents.NEW))) {
-        // The leader sends another one; remains of the first are not in its way.
+        // The leader sends another snapshot; leftovers of the first must not block it.
         world.receive("again");
         assertThat(world.install("again", 0)).isTrue();
         world.assertIsDone();
       }
     }
     assertThat(step).as("steps of an installation").isGreaterThan(40);
-    assertThat(marks).as("deaths under the mark").isGreaterThan(20);
+    assertThat(marks).as("crashes with the marker set").isGreaterThan(20);
   }
 
   @ParameterizedTest
   @CsvSource({"false, true", "true, false"})
   void whoeverDiesWhileGoingOnGoesOnAgain(boolean after, boolean loses) throws IOException {
     var death = new Death(after, loses, true);
-    // The first step under the mark, one in the middle, and one of the last.
+    // The first step with the marker set, a middle one, and one of the last.
     for (int first : marked(death)) {
       int second = 0;
       boolean lived = false;
@@ -204,7 +204,7 @@ final class SnapshotCrashTest {
         }
         world.assertIsNew();
       }
-      assertThat(second).as("steps of going on").isGreaterThan(20);
+      assertThat(second).as("steps of a resume").isGreaterThan(20);
     }
   }
 

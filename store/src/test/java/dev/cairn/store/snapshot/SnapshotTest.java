@@ -160,7 +160,7 @@ final class SnapshotTest {
     }
   }
 
-  /// Files that are taken over whole lie where files are dropped whole.
+  /// Ingested files land in a level where whole files can be dropped.
   private static void ingest(Engine engine, SnapshotBuilder.Built built, Path files) {
     var families = SnapshotHeader.decode(built.files().header()).files();
     for (int place = 0; place < families.size(); place++) {
@@ -183,7 +183,7 @@ final class SnapshotTest {
             });
   }
 
-  /// The process ends between two steps, with everything written so far kept.
+  /// The process exits between two steps, and all writes so far survive.
   @Test
   void rocksdbGoesOnFromTheMarkAfterEveryStep() throws IOException {
     var fuse = new Fuse();
@@ -203,7 +203,7 @@ final class SnapshotTest {
         install(new FusedEngine(target, fuse), header, received);
         lived = true;
       } catch (Fuse.Blown _) {
-        // Another process.
+        // Restart.
       }
       try (var target = open(Kind.ROCKS, "target-" + step)) {
         var state = LocalStates.peer(target, 1).orElseThrow();
@@ -221,7 +221,7 @@ final class SnapshotTest {
     assertThat(resumed).isGreaterThan(5);
   }
 
-  /// A removed peer's data may not be deleted yet when the Region comes back.
+  /// A removed peer's data may still exist when the Region returns to the store.
   @ParameterizedTest
   @EnumSource(Kind.class)
   void remainsInTheRangeAreGoneAlsoWhereNoRegionWas(Kind kind) throws IOException {
