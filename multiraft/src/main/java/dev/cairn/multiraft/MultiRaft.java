@@ -7,13 +7,14 @@ import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.multiraft.apply.ApplyWorker;
 import dev.cairn.multiraft.group.Backlog;
 import dev.cairn.multiraft.group.Group;
+import dev.cairn.multiraft.group.GroupActor;
+import dev.cairn.multiraft.group.GroupEvent;
 import dev.cairn.multiraft.group.GroupLogic;
 import dev.cairn.multiraft.group.GroupMail;
 import dev.cairn.multiraft.group.GroupServices;
 import dev.cairn.multiraft.measure.StepTimes;
 import dev.cairn.multiraft.persist.LogWriter;
 import dev.cairn.multiraft.persist.PersistRequest;
-import dev.cairn.multiraft.poll.Mailbox;
 import dev.cairn.multiraft.poll.Poller;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.Transport;
@@ -24,14 +25,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Runs the groups of one store: a few pollers turn them, one thread writes their logs, a few
 /// workers apply.
 ///
 /// A group belongs to one poller and one worker, chosen by its id. Thread-safe, except [#start] and
 /// [#close].
-public final class MultiRaft implements AutoCloseable {
+///
+/// @param <C> the commands of the groups' logic
+/// @param <R> its apply results
+public final class MultiRaft<C, R> implements AutoCloseable {
   private final Env env;
   private final MultiRaftConfig config;
   private final RaftLog log;
@@ -39,14 +43,13 @@ public final class MultiRaft implements AutoCloseable {
   private final StepTimes times;
   private final Loop diskReader;
   private final LogWriter writer;
-  private final List<Turning> turning = new ArrayList<>();
+  private final List<Turning<C, R>> turning = new ArrayList<>();
   private final List<ApplyWorker> workers = new ArrayList<>();
   private final Backlog backlog = new Backlog();
-  private final ConcurrentHashMap<Long, Seat> seats = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<Long, GroupActor<C, R>> actors = new ConcurrentHashMap<>();
 
-  private record Turning(Loop loop, Poller<GroupMail> poller, Consumer<PersistRequest> persist) {}
-
-  private record Seat(Group group, GroupLogic logic, Mailbox<GroupMail> mailbox) {}
+  private record Turning<C, R>(
+      Loop loop, Poller<GroupMail<C, R>> poller, Consumer<PersistRequest> persist) {}
 
   /// Runs groups whose logs are in `log` and whose state is in `engine`. `name` begins the threads'
   /// names; `onFatal` hears of the first failure of any of them, after which nothing that depends
@@ -74,9 +77,9 @@ public final class MultiRaft implements AutoCloseable {
     }
   }
 
-  private Turning openPoller(Loop loop) {
+  private Turning<C, R> openPoller(Loop loop) {
     var round = new PersistRound(writer, transport, workers);
-    return new Turning(loop, new Poller<>(loop, round::end), round::add);
+    return new Turning<>(loop, new Poller<>(loop, round::end), round::add);
   }
 
   /// What the groups of a poller's round want written goes to the log writer in one piece, and what
@@ -114,14 +117,13 @@ public final class MultiRaft implements AutoCloseable {
   }
 
   /// Opens a group that is not open; its log must hold what `start` says.
-  public void open(Group.Start start, Function<Group, GroupLogic> owner) {
-    var group = new Group(start, config.raft(), this::pick, services(start.group()));
-    var logic = owner.apply(group);
+  public void open(Group.Start start, GroupLogic.Factory<C, R> factory) {
     var poller = turning(start.group()).poller();
-    var mailbox = poller.mailbox(group);
-    group.attach(logic, mailbox);
-    seats.put(start.group(), new Seat(group, logic, mailbox));
-    poller.add(mailbox);
+    var actor =
+        new GroupActor<>(
+            start, config.raft(), this::pick, services(start.group()), poller, factory);
+    actors.put(start.group(), actor);
+    poller.add(actor.mailbox());
   }
 
   private int pick(int from, int to) {
@@ -142,7 +144,7 @@ public final class MultiRaft implements AutoCloseable {
         config.restTicks());
   }
 
-  private Turning turning(long group) {
+  private Turning<C, R> turning(long group) {
     return turning.get(slot(group, turning.size()));
   }
 
@@ -150,49 +152,66 @@ public final class MultiRaft implements AutoCloseable {
     return (int) Long.remainderUnsigned((group * 0x9E3779B97F4A7C15L) >>> 32, slots);
   }
 
-  /// Gives a command to the group's owner. False if there is no such group, or too much mail waits
-  /// for it.
-  public boolean tell(long group, Object command) {
-    var seat = seats.get(group);
-    return seat != null && seat.mailbox().tryPost(new GroupMail.Command(command), config.mailMax());
+  /// Sends a command to a group. Returns false if the group is not open or its mailbox is full.
+  public boolean trySend(long group, C command) {
+    var actor = actors.get(group);
+    return actor != null && tryPost(actor, new GroupMail.Command<>(command));
   }
 
-  /// Hands a message to the group. False if this store has no such peer.
+  /// Sends a command that must not be dropped. Returns false if the group is not open.
+  public boolean send(long group, C command) {
+    var actor = actors.get(group);
+    if (actor != null) {
+      actor.mailbox().post(new GroupMail.Command<>(command));
+    }
+    return actor != null;
+  }
+
+  /// Delivers a Raft message, or drops it if the mailbox is full. Returns false if the recipient is
+  /// not open here.
   public boolean deliver(GroupMessage.OfRaft message) {
-    var seat = seats.get(message.group());
-    if (seat == null || seat.group().self().id() != message.to().id()) {
+    var actor = recipient(message);
+    if (actor == null) {
       return false;
     }
-    boolean taken = seat.mailbox().tryPost(new GroupMail.FromPeer(message), config.mailMax());
-    if (!taken && message.received() != null) {
-      seat.logic().discard(message.received());
+    boolean queued = tryPost(actor, new GroupMail.Event<>(new GroupEvent.FromPeer(message)));
+    if (!queued && message.received() != null) {
+      actor.discard(message.received());
     }
     return true;
   }
 
-  /// Hands over what another peer says of resting. False if that peer is not here; otherwise it is
-  /// taken or, as too many wait, dropped.
+  /// The same for a hibernation message.
   public boolean deliver(GroupMessage.Rest message) {
-    var seat = seats.get(message.group());
-    if (seat == null || seat.group().self().id() != message.to().id()) {
+    var actor = recipient(message);
+    if (actor == null) {
       return false;
     }
-    seat.mailbox().tryPost(new GroupMail.Rest(message), config.mailMax());
+    tryPost(actor, new GroupMail.Event<>(new GroupEvent.Hibernate(message)));
     return true;
   }
 
-  /// Tells the group something that must reach it.
-  public void post(long group, GroupMail mail) {
-    var seat = seats.get(group);
-    if (seat != null) {
-      seat.mailbox().post(mail);
+  private @Nullable GroupActor<C, R> recipient(GroupMessage message) {
+    var actor = actors.get(message.group());
+    return actor != null && actor.group().self().id() == message.to().id() ? actor : null;
+  }
+
+  private boolean tryPost(GroupActor<C, R> actor, GroupMail<C, R> mail) {
+    return actor.mailbox().tryPost(mail, config.mailMax());
+  }
+
+  /// Sends an event that must not be dropped, if the group is open.
+  public void post(long group, GroupEvent event) {
+    var actor = actors.get(group);
+    if (actor != null) {
+      actor.mailbox().post(new GroupMail.Event<>(event));
     }
   }
 
   /// The id of this store's peer of the group, 0 if there is none.
   public long peerOf(long group) {
-    var seat = seats.get(group);
-    return seat == null ? 0 : seat.group().self().id();
+    var actor = actors.get(group);
+    return actor == null ? 0 : actor.group().self().id();
   }
 
   /// Whether within that time everything is in the log that was to be written before. Waits for it.
@@ -219,43 +238,43 @@ public final class MultiRaft implements AutoCloseable {
 
   /// How many entries of that group have yet to be applied here, as far as its peer has heard.
   public long lag(long group) {
-    var seat = seats.get(group);
-    return seat == null ? 0 : Math.max(0, seat.group().committed() - seat.group().applied());
+    var actor = actors.get(group);
+    return actor == null ? 0 : Math.max(0, actor.group().committed() - actor.group().applied());
   }
 
   /// How far that group's log is committed, as far as its peer here has heard; 0 if there is none.
   /// Never less than what can be seen of it in the engine.
   public long committed(long group) {
-    var seat = seats.get(group);
-    return seat == null ? 0 : seat.group().committed();
+    var actor = actors.get(group);
+    return actor == null ? 0 : actor.group().committed();
   }
 
   /// Whether that group rests, as far as its peer here goes.
   public boolean isResting(long group) {
-    var seat = seats.get(group);
-    return seat != null && seat.group().isResting();
+    var actor = actors.get(group);
+    return actor != null && actor.group().isHibernated();
   }
 
   /// How many groups rest, as far as their peers here go.
   public int restingCount() {
-    return (int) seats.values().stream().filter(seat -> seat.group().isResting()).count();
+    return (int) actors.values().stream().filter(actor -> actor.group().isHibernated()).count();
   }
 
   /// How many groups are open.
   public int size() {
-    return seats.size();
+    return actors.size();
   }
 
   /// The open groups.
   public List<Long> groups() {
-    return List.copyOf(seats.keySet());
+    return List.copyOf(actors.keySet());
   }
 
   /// Turns the group no more.
   public void retire(long group) {
-    var seat = seats.remove(group);
-    if (seat != null) {
-      seat.mailbox().close();
+    var actor = actors.remove(group);
+    if (actor != null) {
+      actor.mailbox().close();
     }
   }
 

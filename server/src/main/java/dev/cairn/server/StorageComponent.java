@@ -5,7 +5,7 @@ import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.engine.raftlog.segment.SegmentRaftLog;
 import dev.cairn.engine.rocks.RocksEngine;
 import dev.cairn.server.config.Derived;
-import dev.cairn.store.life.StoredData;
+import dev.cairn.store.lifecycle.StoredData;
 import dev.cairn.store.region.EngineProbe;
 import java.io.IOException;
 import java.util.function.BooleanSupplier;

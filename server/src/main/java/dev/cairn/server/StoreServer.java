@@ -27,7 +27,7 @@ import dev.cairn.server.placement.StoreAddresses;
 import dev.cairn.server.placement.StoreFormat;
 import dev.cairn.server.ready.StoreChecks;
 import dev.cairn.store.Store;
-import dev.cairn.store.life.Bootstrap;
+import dev.cairn.store.lifecycle.Bootstrap;
 import dev.cairn.store.region.EngineProbe;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;

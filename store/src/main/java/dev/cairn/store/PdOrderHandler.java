@@ -3,8 +3,10 @@ package dev.cairn.store;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.multiraft.MultiRaft;
+import dev.cairn.store.message.ApplyResult;
+import dev.cairn.store.message.PeerMessage;
 import dev.cairn.store.peer.BeforeChange;
-import dev.cairn.store.peer.PeerCommand;
+import dev.cairn.store.peer.RegionMap;
 import dev.cairn.store.report.Placement;
 import dev.cairn.store.report.RegionOrder;
 import dev.cairn.store.report.RescueOrder;
@@ -14,19 +16,19 @@ import java.util.function.Consumer;
 record PdOrderHandler(
     long store,
     RegionMap regions,
-    MultiRaft multiRaft,
+    MultiRaft<PeerMessage, ApplyResult> multiRaft,
     BeforeChange beforeChange,
     Consumer<RescueOrder> onRescue,
     Consumer<Throwable> onFatal)
     implements Placement.OrderListener {
   @Override
   public void order(RegionOrder order) {
-    Runnable tell = () -> multiRaft.tell(order.region(), new PeerCommand.Order(order));
+    Runnable send = () -> multiRaft.trySend(order.region(), new PeerMessage.Schedule(order));
     switch (order) {
       case RegionOrder.Transfer _, RegionOrder.Merge _ ->
-          beforeChange.prepare(order.region(), tell);
+          beforeChange.prepare(order.region(), send);
       // A split comes to that once PD has given ids.
-      case RegionOrder.Split _, RegionOrder.ChangeMembers _ -> tell.run();
+      case RegionOrder.Split _, RegionOrder.ChangeMembers _ -> send.run();
     }
   }
 
@@ -51,6 +53,8 @@ record PdOrderHandler(
 
   @Override
   public void reportAll() {
-    regions.led().forEach(led -> multiRaft.tell(led.region().id(), new PeerCommand.Report()));
+    regions
+        .led()
+        .forEach(led -> multiRaft.trySend(led.region().id(), new PeerMessage.SendHeartbeat()));
   }
 }

@@ -15,9 +15,17 @@ import org.jspecify.annotations.Nullable;
 
 /// What the owner of a group makes of it. All methods are called on the group's poller, and must
 /// not block.
-public interface GroupLogic {
+///
+/// @param <C> the commands that it receives
+/// @param <R> the results that its apply tasks report
+public interface GroupLogic<C, R> {
+  /// Creates the logic of a group that is being opened.
+  interface Factory<C, R> {
+    GroupLogic<C, R> create(Group group, GroupInbox<C, R> inbox);
+  }
+
   /// A command posted by the owner. Proposals are best gathered until [#endTurn].
-  void command(Object command);
+  void command(C command);
 
   /// All commands of this turn have been given; propose now.
   void endTurn();
@@ -26,7 +34,7 @@ public interface GroupLogic {
   boolean isIdle();
 
   /// Whether the group must not rest because of this command.
-  boolean disturbs(Object command);
+  boolean disturbs(C command);
 
   /// The group has rested and does no more: what was counted in ticks or time is stale.
   void woke();
@@ -48,8 +56,8 @@ public interface GroupLogic {
   /// Committed entries, in order, to be applied: the task goes to the group's apply worker.
   ApplyTask committed(List<Entry> entries);
 
-  /// The apply worker reported `result` through [Group#reportApplied].
-  void applied(Object result);
+  /// The apply worker reported `result` through [GroupInbox#reportApplied].
+  void applied(R result);
 
   /// The group has applied further than when this was called last.
   void appliedAdvanced(long index);
@@ -68,7 +76,7 @@ public interface GroupLogic {
     return null;
   }
 
-  /// That peer needs a snapshot: build and send one, then report with [GroupMail.SnapshotSent].
+  /// That peer needs a snapshot: build and send one, then report with [GroupEvent.SnapshotSent].
   void snapshotWanted(long peer);
 
   /// The log accepts this snapshot: a task that installs its data, durably, and then calls

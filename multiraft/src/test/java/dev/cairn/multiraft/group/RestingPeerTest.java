@@ -43,6 +43,8 @@ final class RestingPeerTest {
     return type.cast(made);
   }
 
+  private interface Logic extends GroupLogic<String, String> {}
+
   private Transport transport() {
     return new Transport() {
       @Override
@@ -59,7 +61,7 @@ final class RestingPeerTest {
     };
   }
 
-  private Group follower() {
+  private GroupActor<String, String> follower() {
     var log =
         fake(
             RaftLog.class,
@@ -81,11 +83,9 @@ final class RestingPeerTest {
     var start =
         new Group.Start(3, FOLLOWER, Configuration.ofVoters(1, 2, 4), RaftConfig.INITIAL_INDEX);
     var config = new RaftConfig(10, 2, 1 << 20, 256, 64L << 20, 8L << 20, true, true, false);
-    var group = new Group(start, config, (from, _) -> from, services);
-    group.attach(
-        fake(GroupLogic.class, Map.of("admits", false, "stamp", GroupStamp.ZERO)),
-        new Poller<GroupMail>(new HandLoop(), () -> {}).mailbox(group));
-    return group;
+    var logic = fake(Logic.class, Map.of("admits", false, "stamp", GroupStamp.ZERO));
+    var poller = new Poller<GroupMail<String, String>>(new HandLoop(), () -> {});
+    return new GroupActor<>(start, config, (from, _) -> from, services, poller, (_, _) -> logic);
   }
 
   /// Only a leader may tell a peer that it was removed. Without the wake-up, the peer hibernates
@@ -96,7 +96,7 @@ final class RestingPeerTest {
     var check =
         new GroupMessage.Rest(
             3, REMOVED, FOLLOWER, GroupStamp.ZERO, Kind.CHECK, 6, RaftConfig.INITIAL_INDEX);
-    follower().receive(new GroupMail.Rest(check));
+    follower().receive(new GroupMail.Event<>(new GroupEvent.Hibernate(check)));
     assertThat(sent)
         .singleElement()
         .isInstanceOfSatisfying(

@@ -9,7 +9,7 @@ import dev.cairn.engine.Engine;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.multiraft.MultiRaft;
 import dev.cairn.multiraft.group.Group;
-import dev.cairn.multiraft.group.GroupMail;
+import dev.cairn.multiraft.group.GroupEvent;
 import dev.cairn.multiraft.group.Lease;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.Inbound;
@@ -32,7 +32,7 @@ public final class Replica implements AutoCloseable {
   private static final int POOL_QUEUE_MAX = 256;
   private static final Duration GARBAGE_EVERY = Duration.ofSeconds(10);
 
-  private final MultiRaft multiRaft;
+  private final MultiRaft<ReplicaLogic.Command, MemberChange> multiRaft;
   private final Identity identity;
   private final Engine engine;
   private final Memory memory;
@@ -73,7 +73,8 @@ public final class Replica implements AutoCloseable {
     this.pace = pace;
     this.memory = new Memory(engine, log, env.disk());
     this.multiRaft =
-        new MultiRaft("pd", env, pace.machineRoom(), engine, log, parts.transport(), this::failed);
+        new MultiRaft<>(
+            "pd", env, pace.machineRoom(), engine, log, parts.transport(), this::failed);
     this.pool = env.loops().pool("pd-snap", 1, POOL_QUEUE_MAX, this::failed);
     this.offices = env.loops().open("pd-leader", this::failed);
     var ways =
@@ -104,9 +105,10 @@ public final class Replica implements AutoCloseable {
     var services = new ReplicaLogic.Services(pace, env.clock(), memory, log, snapshots, new Host());
     multiRaft.open(
         new Group.Start(group, self, configuration, applied.index()),
-        opened -> new ReplicaLogic(opened, services, new Members(opened, view, configuration)));
+        (opened, inbox) ->
+            new ReplicaLogic(opened, inbox, services, new Members(opened, view, configuration)));
     if (configuration.isSoleVoter(identity.self())) {
-      multiRaft.tell(group, new ReplicaLogic.Command.Campaign());
+      multiRaft.trySend(group, new ReplicaLogic.Command.Campaign());
     }
     multiRaft.start();
     offices.schedule(GARBAGE_EVERY, this::collectGarbage);
@@ -141,7 +143,7 @@ public final class Replica implements AutoCloseable {
       }
     });
     offices.close();
-    multiRaft.tell(identity.group(), new ReplicaLogic.Command.StepAside(0));
+    multiRaft.trySend(identity.group(), new ReplicaLogic.Command.StepAside(0));
   }
 
   /// The receiver for messages from other members.
@@ -165,13 +167,13 @@ public final class Replica implements AutoCloseable {
           boolean taken = multiRaft.deliver(raft);
           if (!taken) {
             // Addressed to an earlier member at this URL.
-            multiRaft.tell(identity.group(), heard);
+            multiRaft.trySend(identity.group(), heard);
           }
           yield taken;
         }
-        case GroupMessage.Rest _ -> multiRaft.tell(identity.group(), heard);
+        case GroupMessage.Rest _ -> multiRaft.trySend(identity.group(), heard);
         case GroupMessage.Removed told when told.to().id() == identity.self() ->
-            multiRaft.tell(identity.group(), new ReplicaLogic.Command.Dismissed());
+            multiRaft.trySend(identity.group(), new ReplicaLogic.Command.Dismissed());
         case GroupMessage.Removed _,
             GroupMessage.Alive _,
             GroupMessage.Merged _,
@@ -183,7 +185,7 @@ public final class Replica implements AutoCloseable {
 
     @Override
     public void unreachable(long group, long peer) {
-      multiRaft.post(group, new GroupMail.Unreachable(peer));
+      multiRaft.post(group, new GroupEvent.Unreachable(peer));
     }
   }
 
@@ -251,7 +253,7 @@ public final class Replica implements AutoCloseable {
     }
 
     private void post(ReplicaLogic.Command command) {
-      multiRaft.post(identity.group(), new GroupMail.Command(command));
+      multiRaft.send(identity.group(), command);
     }
   }
 

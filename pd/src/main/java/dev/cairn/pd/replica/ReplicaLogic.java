@@ -8,6 +8,7 @@ import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.multiraft.apply.ApplyContext;
 import dev.cairn.multiraft.apply.ApplyTask;
 import dev.cairn.multiraft.group.Group;
+import dev.cairn.multiraft.group.GroupInbox;
 import dev.cairn.multiraft.group.GroupLogic;
 import dev.cairn.multiraft.group.Lease;
 import dev.cairn.multiraft.transport.GroupMessage;
@@ -31,11 +32,12 @@ import org.slf4j.LoggerFactory;
 /// hangs.
 ///
 /// Thread: the group's poller.
-final class ReplicaLogic implements GroupLogic {
+final class ReplicaLogic implements GroupLogic<ReplicaLogic.Command, MemberChange> {
   private static final Logger log = LoggerFactory.getLogger(ReplicaLogic.class);
   private static final int TICKS_BETWEEN_QUESTIONS = 10;
 
   private final Group group;
+  private final GroupInbox<Command, MemberChange> inbox;
   private final Services services;
   private final Proposals proposals = new Proposals();
   private final LogKeeper keeper;
@@ -70,8 +72,10 @@ final class ReplicaLogic implements GroupLogic {
     CairnException removed();
   }
 
-  ReplicaLogic(Group group, Services services, Members members) {
+  ReplicaLogic(
+      Group group, GroupInbox<Command, MemberChange> inbox, Services services, Members members) {
     this.group = group;
+    this.inbox = inbox;
     this.services = services;
     this.members = members;
     this.attendance = new Attendance(services.pace());
@@ -102,8 +106,8 @@ final class ReplicaLogic implements GroupLogic {
   }
 
   @Override
-  public void command(Object command) {
-    switch ((Command) command) {
+  public void command(Command command) {
+    switch (command) {
       case Command.Propose(var proposal) -> proposals.add(proposal, group);
       case Command.StepAside(var wanted) -> stepAside(wanted);
       case Command.Campaign _ -> group.campaign();
@@ -158,7 +162,7 @@ final class ReplicaLogic implements GroupLogic {
     if (!probing) {
       probing = true;
       ticksUnanswered = 0;
-      group.afterWrites(() -> group.tell(new Command.DiskAnswered()));
+      group.afterWrites(() -> inbox.send(new Command.DiskAnswered()));
       return;
     }
     ticksUnanswered++;
@@ -266,7 +270,7 @@ final class ReplicaLogic implements GroupLogic {
       works.forEach(work -> apply(work.entry(), context));
       Memory.putApplied(context.batch(), new Position(last.index(), last.term()));
       context.afterWrite(() -> {
-        group.reportApplied(last.index(), null);
+        group.reportApplied(last.index());
         works.forEach(work -> work.waiting().forEach(one -> one.complete(null)));
       });
     };
@@ -278,14 +282,14 @@ final class ReplicaLogic implements GroupLogic {
       case CHANGE -> {
         var change = MemberChange.decode(entry.data());
         Changes.apply(change.changes(), context.batch());
-        context.afterWrite(() -> group.reportApplied(entry.index(), change));
+        context.afterWrite(() -> inbox.reportApplied(entry.index(), change));
       }
     }
   }
 
   @Override
-  public void applied(Object result) {
-    members.changed((MemberChange) result);
+  public void applied(MemberChange change) {
+    members.changed(change);
     if (!members.isAlone()) {
       lease.limit(services.clock().monotonicNanos());
     }
@@ -374,7 +378,7 @@ final class ReplicaLogic implements GroupLogic {
   }
 
   @Override
-  public boolean disturbs(Object command) {
+  public boolean disturbs(Command command) {
     return true;
   }
 

@@ -4,7 +4,7 @@ import dev.cairn.base.env.Disk;
 import dev.cairn.base.env.Loops;
 import dev.cairn.engine.Engine;
 import dev.cairn.multiraft.group.Group;
-import dev.cairn.multiraft.group.GroupMail;
+import dev.cairn.multiraft.group.GroupEvent;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.GroupStamp;
 import dev.cairn.multiraft.transport.OutgoingSnapshot;
@@ -32,7 +32,7 @@ final class Snapshots {
   private final Disk disk;
   private final Path root;
   private final Loops.Pool pool;
-  private final BiConsumer<Long, GroupMail> post;
+  private final BiConsumer<Long, GroupEvent> post;
   private final AtomicLong built = new AtomicLong();
   private final AtomicBoolean flushing = new AtomicBoolean();
 
@@ -40,7 +40,7 @@ final class Snapshots {
   record Ways(Engine engine, Transport transport, Disk disk, Path root, Loops.Pool pool) {}
 
   /// @param post posts a message to the group with the given id
-  Snapshots(Memory memory, Ways ways, BiConsumer<Long, GroupMail> post) throws IOException {
+  Snapshots(Memory memory, Ways ways, BiConsumer<Long, GroupEvent> post) throws IOException {
     this.memory = memory;
     this.engine = ways.engine();
     this.transport = ways.transport();
@@ -61,7 +61,7 @@ final class Snapshots {
 
   private void done(long group, PeerRef to, boolean delivered) {
     var status = delivered ? SnapshotStatus.DELIVERED : SnapshotStatus.FAILED;
-    post.accept(group, new GroupMail.SnapshotSent(to.id(), status));
+    post.accept(group, new GroupEvent.SnapshotSent(to.id(), status));
   }
 
   private void build(Group group, long term, PeerRef to) {

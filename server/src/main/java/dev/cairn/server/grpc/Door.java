@@ -13,7 +13,7 @@ import dev.cairn.multiraft.transport.grpc.RaftReceiver;
 import dev.cairn.server.region.RangeDestroyer;
 import dev.cairn.server.region.Splitting;
 import dev.cairn.store.Store;
-import dev.cairn.store.peer.SplitOutcome;
+import dev.cairn.store.message.SplitOutcome;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.List;

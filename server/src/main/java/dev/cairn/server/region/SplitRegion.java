@@ -9,7 +9,7 @@ import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.operation.Answer;
 import dev.cairn.server.operation.Operation;
-import dev.cairn.store.peer.SplitOutcome;
+import dev.cairn.store.message.SplitOutcome;
 import dev.cairn.store.region.RegionCodec;
 import java.util.List;
 import java.util.TreeSet;

@@ -2,7 +2,7 @@ package dev.cairn.server.region;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.engine.replicated.RegionContext;
-import dev.cairn.store.peer.SplitOutcome;
+import dev.cairn.store.message.SplitOutcome;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -14,7 +14,7 @@ import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.multiraft.group.Lease;
-import dev.cairn.store.read.Serving;
+import dev.cairn.store.peer.Serving;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;

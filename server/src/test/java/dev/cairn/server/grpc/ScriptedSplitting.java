@@ -3,7 +3,7 @@ package dev.cairn.server.grpc;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.server.region.Splitting;
-import dev.cairn.store.peer.SplitOutcome;
+import dev.cairn.store.message.SplitOutcome;
 import java.util.List;
 import java.util.function.Consumer;
 

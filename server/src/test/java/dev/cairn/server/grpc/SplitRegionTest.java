@@ -8,7 +8,7 @@ import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.RegionError;
-import dev.cairn.store.peer.SplitOutcome;
+import dev.cairn.store.message.SplitOutcome;
 import dev.cairn.store.region.RegionCodec;
 import java.util.List;
 import kvproto.kvrpcpb.SplitRegionRequest;

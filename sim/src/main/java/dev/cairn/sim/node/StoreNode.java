@@ -24,7 +24,7 @@ import dev.cairn.sim.runtime.Machine;
 import dev.cairn.sim.runtime.SimProcess;
 import dev.cairn.sim.trace.TraceEvent.Kind;
 import dev.cairn.store.Store;
-import dev.cairn.store.life.Bootstrap;
+import dev.cairn.store.lifecycle.Bootstrap;
 import dev.cairn.store.region.DataReads;
 import dev.cairn.store.region.LocalStates;
 import dev.cairn.store.report.RegionOrder;

@@ -41,8 +41,8 @@ public final class LogEntryCodec {
     /// The log may be dropped up to `index`.
     record Compact(long index, long term) implements Decoded {}
 
-    /// The Region is divided.
-    record Splits(Split split) implements Decoded {}
+    /// A split, which the package `split` decodes.
+    record Splits(ByteBuffer payload) implements Decoded {}
 
     /// The Region is to be merged into another one.
     record PreparesMerge(PrepareMerge prepare) implements Decoded {}
@@ -91,8 +91,8 @@ public final class LogEntryCodec {
   }
 
   /// An entry that divides the Region.
-  public static byte[] split(Split split) {
-    return entry(SPLIT, split.encode());
+  public static byte[] split(byte[] payload) {
+    return entry(SPLIT, payload);
   }
 
   /// An entry that begins a merge.
@@ -129,7 +129,7 @@ public final class LogEntryCodec {
     return switch (kind) {
       case WRITES -> decodeWrites(buffer);
       case CHECKSUM -> new Decoded.Checksum();
-      case SPLIT -> new Decoded.Splits(Split.decode(buffer));
+      case SPLIT -> new Decoded.Splits(buffer);
       case PREPARE_MERGE -> new Decoded.PreparesMerge(PrepareMerge.decode(buffer));
       case COMMIT_MERGE -> new Decoded.CommitsMerge(CommitMerge.decode(buffer));
       case ROLLBACK_MERGE -> new Decoded.RollsBackMerge(RollbackMerge.decode(buffer));

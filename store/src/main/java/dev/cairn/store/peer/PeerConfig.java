@@ -40,7 +40,7 @@ public record PeerConfig(
     long bucketBytes,
     boolean encodedKeys) {
   /// How many ticks fit into a duration, at least one.
-  int ticks(Duration duration) {
+  public int ticks(Duration duration) {
     return (int) Math.max(1, duration.toNanos() / tick.toNanos());
   }
 }

@@ -4,36 +4,59 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loops;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.raftlog.RaftLog;
-import dev.cairn.multiraft.measure.StepTimes;
+import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.multiraft.MultiRaft;
+import dev.cairn.multiraft.transport.Transport;
+import dev.cairn.store.disk.DiskRoom;
 import dev.cairn.store.health.StoreHealth;
+import dev.cairn.store.message.ApplyResult;
+import dev.cairn.store.message.PeerMessage;
+import dev.cairn.store.region.LocalStates;
+import dev.cairn.store.region.PeerState;
 import dev.cairn.store.region.StoreSafePoints;
 import dev.cairn.store.replication.SemiSync;
 import dev.cairn.store.report.Placement;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/// What a peer works with.
+/// The store-wide services that peers use. All are thread-safe.
 ///
-/// @param config how it behaves
-/// @param clock time
-/// @param engine the data
-/// @param log the logs
-/// @param placement PD
+/// @param store the store's id
+/// @param multiRaft delivers messages to the peers of this store
+/// @param regions the published state of those peers
 /// @param readPool serves reads that had to wait
-/// @param host the store around it
-/// @param times hears how long writes take to be committed
-/// @param beforeChange settles what is in memory before a split or a merge
-/// @param safePoints the GC safe points of the store
-/// @param health of the disks here and on other stores
-/// @param semiSync the replication mode
+/// @param beforeChange persists in-memory state before a split or a merge
+/// @param health the disk health of this store and the others
+
 public record PeerServices(
+    long store,
     PeerConfig config,
     Clock clock,
     Engine engine,
     RaftLog log,
-    Placement placement,
+    Transport transport,
+    Placement pd,
+    MultiRaft<PeerMessage, ApplyResult> multiRaft,
+    RegionMap regions,
+    DiskRoom disk,
     Loops.Pool readPool,
-    PeerHost host,
-    StepTimes times,
     BeforeChange beforeChange,
     StoreSafePoints safePoints,
     StoreHealth health,
-    SemiSync semiSync) {}
+    SemiSync semiSync) {
+  /// The back-off that a ServerIsBusy error suggests to the client.
+  public static final long BUSY_BACKOFF_MILLIS = 50;
+
+  /// Queues a client's request for a peer. Returns ServerIsBusy if that fails, otherwise null.
+  public @Nullable RegionError submit(long region, PeerMessage request) {
+    return multiRaft.trySend(region, request)
+        ? null
+        : new RegionError.ServerBusy("too many requests wait for this region", BUSY_BACKOFF_MILLIS);
+  }
+
+  /// The applied state of a Region's peer on this store, which may be a tombstone. Reads the
+  /// engine.
+  public Optional<PeerState> localState(long region) {
+    return LocalStates.peer(engine, region);
+  }
+}

@@ -1,7 +1,6 @@
-/// One peer of a Region. [dev.cairn.store.peer.RegionPeer] is its poller's side: it takes requests,
-/// proposes, answers Raft. [dev.cairn.store.peer.RegionApplier] is its apply worker's side. The
-/// rest are the parts of these two, one duty each: writes under way, reads under way, trimming the
-/// log, reporting to PD.
+/// The state of a peer that all operations share. [dev.cairn.store.peer.LocalPeer] belongs to the
+/// poller, [dev.cairn.store.peer.RegionApplier] to the apply worker, and
+/// [dev.cairn.store.peer.Serving] is the read delegate that request threads see.
 @NullMarked
 package dev.cairn.store.peer;
 

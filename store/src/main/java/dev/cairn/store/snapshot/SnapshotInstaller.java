@@ -10,7 +10,7 @@ import dev.cairn.engine.Engine;
 import dev.cairn.engine.WriteBatch;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.multiraft.transport.ReceivedSnapshot;
-import dev.cairn.store.life.PeerRemoval;
+import dev.cairn.store.lifecycle.PeerRemoval;
 import dev.cairn.store.region.ApplyState;
 import dev.cairn.store.region.DataKeys;
 import dev.cairn.store.region.LocalStates;
@@ -81,6 +81,16 @@ public final class SnapshotInstaller {
     }
     engine.flush();
     finish(header, at, peerId, home);
+  }
+
+  /// Finishes all interrupted installations and deletes leftover files.
+  void recover() throws IOException {
+    for (var state : LocalStates.all(engine)) {
+      if (state.phase() == PeerState.Phase.APPLYING) {
+        resume(state);
+      }
+    }
+    deleteRemains();
   }
 
   /// Finishes an installation that a crash cut off.

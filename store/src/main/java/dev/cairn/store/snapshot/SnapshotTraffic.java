@@ -66,6 +66,11 @@ public final class SnapshotTraffic implements AutoCloseable {
         Invariant.present(root.toAbsolutePath().getParent(), "directory around " + root));
   }
 
+  /// Finishes the installations that a crash interrupted. Call it before any peer is opened.
+  public void recover() throws IOException {
+    installer.recover();
+  }
+
   /// How many snapshots are being built or sent.
   public int sending() {
     return sending.get();

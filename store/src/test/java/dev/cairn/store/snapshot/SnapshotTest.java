@@ -17,7 +17,7 @@ import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.rocks.RocksEngine;
 import dev.cairn.engine.rocks.RocksOptions;
 import dev.cairn.multiraft.transport.ReceivedSnapshot;
-import dev.cairn.store.life.PeerRemoval;
+import dev.cairn.store.lifecycle.PeerRemoval;
 import dev.cairn.store.region.Configurations;
 import dev.cairn.store.region.DataKeys;
 import dev.cairn.store.region.LocalStates;

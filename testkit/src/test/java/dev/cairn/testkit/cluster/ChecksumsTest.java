@@ -10,7 +10,7 @@ import dev.cairn.engine.Engine;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.store.inspect.RegionChecksum;
-import dev.cairn.store.peer.SplitOutcome;
+import dev.cairn.store.message.SplitOutcome;
 import dev.cairn.store.region.DataKeys;
 import java.io.IOException;
 import java.nio.file.Path;

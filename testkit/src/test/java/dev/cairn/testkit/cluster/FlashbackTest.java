@@ -30,7 +30,7 @@ import dev.cairn.mvcc.read.PointRead;
 import dev.cairn.mvcc.read.ReadAt;
 import dev.cairn.mvcc.record.CommitRecord;
 import dev.cairn.mvcc.record.StoredKeys;
-import dev.cairn.store.peer.SplitOutcome;
+import dev.cairn.store.message.SplitOutcome;
 import dev.cairn.store.region.LocalStates;
 import java.io.IOException;
 import java.nio.file.Path;

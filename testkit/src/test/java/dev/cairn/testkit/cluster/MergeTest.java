@@ -12,7 +12,7 @@ import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.raft.Message;
 import dev.cairn.store.command.ChangePeers.Kind;
 import dev.cairn.store.command.ChangePeers.PeerChange;
-import dev.cairn.store.peer.SplitOutcome;
+import dev.cairn.store.message.SplitOutcome;
 import dev.cairn.store.region.LocalStates;
 import dev.cairn.store.region.PeerState;
 import dev.cairn.store.report.RegionOrder;

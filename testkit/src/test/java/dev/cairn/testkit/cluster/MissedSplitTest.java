@@ -9,7 +9,7 @@ import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.raft.Message;
-import dev.cairn.store.peer.SplitOutcome;
+import dev.cairn.store.message.SplitOutcome;
 import dev.cairn.store.region.LocalStates;
 import dev.cairn.store.report.RegionOrder;
 import java.io.IOException;

@@ -21,7 +21,7 @@ import dev.cairn.mvcc.flow.LockWaits;
 import dev.cairn.mvcc.flow.PessimisticLocks;
 import dev.cairn.mvcc.read.MemoryLocks;
 import dev.cairn.mvcc.read.NewestRecords;
-import dev.cairn.store.peer.SplitOutcome;
+import dev.cairn.store.message.SplitOutcome;
 import dev.cairn.store.report.RegionOrder;
 import java.io.IOException;
 import java.nio.file.Path;

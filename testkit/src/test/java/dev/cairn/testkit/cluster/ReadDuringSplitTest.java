@@ -8,7 +8,7 @@ import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.WriteOutcome;
-import dev.cairn.store.peer.SplitOutcome;
+import dev.cairn.store.message.SplitOutcome;
 import dev.cairn.store.region.DataKeys;
 import dev.cairn.store.region.LocalStates;
 import dev.cairn.store.region.PeerState;

@@ -19,7 +19,7 @@ import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.mvcc.replica.CommitGuard;
 import dev.cairn.raft.Message;
-import dev.cairn.store.peer.SplitOutcome;
+import dev.cairn.store.message.SplitOutcome;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

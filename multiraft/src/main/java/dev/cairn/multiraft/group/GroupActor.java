@@ -1,0 +1,135 @@
+package dev.cairn.multiraft.group;
+
+import dev.cairn.multiraft.poll.Actor;
+import dev.cairn.multiraft.poll.Mailbox;
+import dev.cairn.multiraft.poll.Poller;
+import dev.cairn.multiraft.transport.ReceivedSnapshot;
+import dev.cairn.raft.ElectionJitter;
+import dev.cairn.raft.RaftConfig;
+import dev.cairn.raft.RaftNode;
+import java.util.List;
+
+/// Dispatches a group's mailbox. In one turn, messages go to the Raft node or to the [GroupLogic],
+/// then the logic proposes, and then the node's output is handled.
+///
+/// Thread: its poller, except where a method says otherwise.
+///
+/// @param <C> the logic's commands
+/// @param <R> the logic's apply results
+
+public final class GroupActor<C, R> implements Actor<GroupMail<C, R>> {
+  private final Mailbox<GroupMail<C, R>> mailbox;
+  private final Group group;
+  private final RaftNode node;
+  private final Hibernation hibernation;
+  private final GroupLogic<C, R> logic;
+  private final ReadyHandler ready;
+
+  /// Creates the group and its logic. Ticks start once the mailbox is added to `poller`.
+  public GroupActor(
+      Group.Start start,
+      RaftConfig config,
+      ElectionJitter jitter,
+      GroupServices services,
+      Poller<GroupMail<C, R>> poller,
+      GroupLogic.Factory<C, R> factory) {
+    var box = poller.mailbox(this);
+    this.mailbox = box;
+    this.group =
+        new Group(start, config, jitter, services, event -> box.post(new GroupMail.Event<>(event)));
+    this.node = group.node();
+    this.hibernation = group.hibernation();
+    this.logic = factory.create(group, new GroupInbox<>(box, group.progress()));
+    this.ready = group.attach(logic, box);
+  }
+
+  /// Any thread.
+  public Group group() {
+    return group;
+  }
+
+  /// Any thread.
+  public Mailbox<GroupMail<C, R>> mailbox() {
+    return mailbox;
+  }
+
+  /// Deletes a snapshot that did not fit into the mailbox. Any thread.
+  public void discard(ReceivedSnapshot snapshot) {
+    logic.discard(snapshot);
+  }
+
+  @Override
+  public void receive(GroupMail<C, R> mail) {
+    switch (mail) {
+      case GroupMail.Event<C, R>(var event) -> onEvent(event);
+      case GroupMail.Command<C, R>(var command) -> {
+        if (logic.disturbs(command)) {
+          hibernation.onRequest();
+        }
+        logic.command(command);
+      }
+      case GroupMail.Result<C, R>(var result) -> {
+        ready.observeApplied();
+        logic.applied(result);
+      }
+    }
+  }
+
+  private void onEvent(GroupEvent event) {
+    switch (event) {
+      case GroupEvent.FromPeer(var message) -> {
+        hibernation.wakeUp(message.from().id());
+        ready.step(message);
+      }
+      case GroupEvent.Hibernate(var message) -> {
+        if (ready.isRunning()) {
+          hibernation.onMessage(message);
+        }
+      }
+      case GroupEvent.StoreUnresponsive(var store, var isTimedOut) -> {
+        hibernation.wakeUp(group.self().id());
+        if (isLeaderOn(store) && isTimedOut.getAsBoolean()) {
+          node.leaderSilent();
+        }
+      }
+      case GroupEvent.Persisted(var output) -> ready.onPersisted(output);
+      case GroupEvent.Applied _ -> ready.observeApplied();
+      case GroupEvent.Prefetched(var term, var entries) -> {
+        node.onPrefetched();
+        boolean isCurrent = group.leads() && term == group.term();
+        group.log().finishPrefetch(isCurrent ? entries : List.of(), ready::handleReady);
+      }
+      case GroupEvent.Installed(var meta) -> ready.onSnapshotInstalled(meta);
+      case GroupEvent.SnapshotSent(var peer, var status) -> node.reportSnapshot(peer, status);
+      case GroupEvent.Unreachable(var peer) -> node.reportUnreachable(peer);
+      case GroupEvent.StoreRemoved(var peer) -> node.reportGone(peer);
+    }
+  }
+
+  /// Whether this peer follows a leader on `store`.
+  private boolean isLeaderOn(long store) {
+    long leader = node.leader();
+    var peer = leader == 0 || leader == group.self().id() ? null : logic.peer(leader);
+    return peer != null && peer.store() == store;
+  }
+
+  @Override
+  public void tick() {
+    if (ready.isRunning()) {
+      node.tick();
+      logic.tick();
+      hibernation.tick();
+    }
+  }
+
+  @Override
+  public void endTurn() {
+    ready.observeApplied();
+    logic.endTurn();
+    ready.handleReady();
+    group.progress().setCommit(node.heardCommit());
+    if (node.awaitsApplied()) {
+      group.watchApplied();
+    }
+  }
+}

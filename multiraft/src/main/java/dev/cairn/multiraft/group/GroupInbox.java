@@ -1,0 +1,30 @@
+package dev.cairn.multiraft.group;
+
+import dev.cairn.multiraft.poll.Mailbox;
+
+/// Sends typed messages to one group's [GroupLogic]. They are never dropped, and never reach a
+/// later peer of the same group. Thread-safe.
+///
+/// @param <C> the logic's commands
+/// @param <R> the logic's apply results
+
+public final class GroupInbox<C, R> {
+  private final Mailbox<GroupMail<C, R>> mailbox;
+  private final ApplyProgress progress;
+
+  GroupInbox(Mailbox<GroupMail<C, R>> mailbox, ApplyProgress progress) {
+    this.mailbox = mailbox;
+    this.progress = progress;
+  }
+
+  /// Passes `command` to [GroupLogic#command].
+  public void send(C command) {
+    mailbox.post(new GroupMail.Command<>(command));
+  }
+
+  /// Advances the applied index and passes `result` to [GroupLogic#applied].
+  public void reportApplied(long index, R result) {
+    progress.advance(index);
+    mailbox.post(new GroupMail.Result<>(result));
+  }
+}

@@ -1,0 +1,127 @@
+package dev.cairn.multiraft.group;
+
+import dev.cairn.engine.raftlog.HardStateRecord;
+import dev.cairn.engine.raftlog.RaftLog;
+import dev.cairn.multiraft.persist.PersistRequest;
+import dev.cairn.multiraft.transport.GroupMessage;
+import dev.cairn.raft.Output;
+import dev.cairn.raft.log.Entry;
+import dev.cairn.raft.log.HardState;
+import dev.cairn.raft.log.SnapshotMeta;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Turns a group's entries and hard state into requests to the log writer, and holds back the
+/// messages that depend on them until they are durable.
+///
+/// Thread: the group's poller.
+
+final class LogPersister {
+  /// Replies that only wait for earlier writes are dropped beyond this, as on a hung disk.
+  private static final int DEFERRED_REPLIES_MAX = 64;
+
+  /// The output number of a write that the Raft node did not request.
+  static final long NO_OUTPUT = 0;
+
+  private final long group;
+  private final GroupLog view;
+  private final GroupServices services;
+  private final Consumer<GroupEvent> events;
+  private @Nullable HardState unwritten;
+  private @Nullable PendingReset reset;
+  private long inFlight;
+
+  /// The log restarts after `snapshot` once the write for `output` is durable.
+  private record PendingReset(SnapshotMeta snapshot, long output) {}
+
+  LogPersister(long group, GroupLog view, GroupServices services, Consumer<GroupEvent> events) {
+    this.group = group;
+    this.view = view;
+    this.services = services;
+    this.events = events;
+  }
+
+  boolean isIdle() {
+    return inFlight == 0;
+  }
+
+  /// Writes what `output` requires, and then sends `replies`.
+  void persist(Output output, List<GroupMessage> replies) {
+    remember(output.hardState());
+    if (output.mustSync()) {
+      long weight = services.backlog().add(output.entries());
+      submit(changes(output.entries()), replies, output.number(), weight);
+    } else if (!replies.isEmpty() && inFlight > 0) {
+      if (inFlight < DEFERRED_REPLIES_MAX) {
+        submit(_ -> {}, replies, output.number(), 0);
+      }
+    } else {
+      replies.forEach(services.transport()::send);
+    }
+  }
+
+  /// Resets the log to an installed snapshot, writes the rest of `output`, then sends `replies`.
+  void persistSnapshot(SnapshotMeta snapshot, Output output, List<GroupMessage> replies) {
+    remember(output.hardState());
+    reset = new PendingReset(snapshot, output.number());
+    var changes = changes(output.entries());
+    submit(
+        batch -> {
+          batch.truncate(group, snapshot.index(), snapshot.term());
+          changes.accept(batch);
+        },
+        replies,
+        output.number(),
+        0);
+  }
+
+  void truncate(long index, long term) {
+    view.drop(index, term);
+    submit(batch -> batch.truncate(group, index, term), List.of(), NO_OUTPUT, 0);
+  }
+
+  void writeNote(byte[] note) {
+    submit(batch -> batch.note(group, note), List.of(), NO_OUTPUT, 0);
+  }
+
+  void onPersisted(long output) {
+    inFlight--;
+    if (output != NO_OUTPUT && reset != null && output >= reset.output()) {
+      view.drop(reset.snapshot().index(), reset.snapshot().term());
+      reset = null;
+    }
+  }
+
+  private void remember(@Nullable HardState state) {
+    if (state != null) {
+      unwritten = state;
+    }
+  }
+
+  /// The latest hard state is written along with entries: a higher commit index alone is not worth
+  /// an fdatasync.
+  private Consumer<RaftLog.Batch> changes(List<Entry> entries) {
+    var state = unwritten;
+    unwritten = null;
+    return batch -> {
+      if (!entries.isEmpty()) {
+        batch.append(group, GroupLog.toStore(entries));
+      }
+      if (state != null) {
+        batch.hardState(group, new HardStateRecord(state.term(), state.vote(), state.commit()));
+      }
+    };
+  }
+
+  private void submit(
+      Consumer<RaftLog.Batch> changes, List<GroupMessage> replies, long output, long weight) {
+    inFlight++;
+    Runnable onDurable =
+        () -> {
+          services.backlog().remove(weight);
+          events.accept(new GroupEvent.Persisted(output));
+        };
+    services.persist().accept(new PersistRequest(changes, replies, onDurable));
+  }
+}

@@ -1,0 +1,66 @@
+package dev.cairn.multiraft.group;
+
+import dev.cairn.multiraft.transport.GroupMessage;
+import dev.cairn.multiraft.transport.PeerRef;
+import dev.cairn.raft.Message;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Adds the recipient's store and the group's epoch to outgoing Raft messages.
+///
+/// Thread: the group's poller.
+
+final class MessageAddresser {
+  private static final int CACHED_PEERS_MAX = 16;
+
+  private final Group group;
+  private final GroupLogic<?, ?> logic;
+
+  /// Senders that the logic does not know, such as the leader of an uninitialized peer.
+  private final LinkedHashMap<Long, PeerRef> peerCache = new LinkedHashMap<>();
+
+  MessageAddresser(Group group, GroupLogic<?, ?> logic) {
+    this.group = group;
+    this.logic = logic;
+  }
+
+  /// Remembers where to send replies to `sender`.
+  void remember(PeerRef sender) {
+    if (logic.peer(sender.id()) != null) {
+      return;
+    }
+    if (peerCache.size() >= CACHED_PEERS_MAX && !peerCache.containsKey(sender.id())) {
+      peerCache.pollFirstEntry();
+    }
+    peerCache.put(sender.id(), sender);
+  }
+
+  /// Returns null if the recipient's store is unknown; to Raft that is a lost message.
+  GroupMessage.@Nullable OfRaft address(Message message) {
+    var to = logic.peer(message.to());
+    if (to == null) {
+      to = peerCache.get(message.to());
+    }
+    if (to == null) {
+      return null;
+    }
+    var keys = message instanceof Message.VoteRequest ? logic.keys() : null;
+    var intent =
+        message instanceof Message.ReadIndexRequest request ? logic.intent(request.id()) : null;
+    return new GroupMessage.OfRaft(
+        group.id(), group.self(), to, logic.stamp(), message, keys, intent, null);
+  }
+
+  List<GroupMessage> addressAll(List<Message> messages) {
+    var addressed = new ArrayList<GroupMessage>(messages.size());
+    for (var message : messages) {
+      var one = address(message);
+      if (one != null) {
+        addressed.add(one);
+      }
+    }
+    return addressed;
+  }
+}

@@ -1,0 +1,157 @@
+package dev.cairn.multiraft.group;
+
+import dev.cairn.base.error.Invariant;
+import dev.cairn.multiraft.transport.GroupMessage;
+import dev.cairn.multiraft.transport.ReceivedSnapshot;
+import dev.cairn.raft.Message;
+import dev.cairn.raft.Output;
+import dev.cairn.raft.RaftNode;
+import dev.cairn.raft.log.SnapshotMeta;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Steps a group's Raft node and acts on its [Output], which etcd and TiKV call Ready.
+///
+/// A leader's messages are sent at once. Entries and hard state go to the log writer, with the
+/// messages that depend on them. Committed entries go to the apply worker. An output with a
+/// snapshot is held, and the node is paused, until the snapshot's data is durable.
+///
+/// Thread: the group's poller.
+
+final class ReadyHandler {
+  private final Group group;
+  private final RaftNode node;
+  private final GroupLogic<?, ?> logic;
+  private final LogPersister persister;
+  private final GroupServices services;
+  private final MessageAddresser addresser;
+  private final Rounds rounds = new Rounds();
+
+  /// The files of the snapshot that the node is deciding on.
+  private @Nullable ReceivedSnapshot offered;
+
+  /// The output whose snapshot is being installed.
+  private @Nullable Output installing;
+
+  ReadyHandler(
+      Group group, GroupLogic<?, ?> logic, LogPersister persister, GroupServices services) {
+    this.group = group;
+    this.node = group.node();
+    this.logic = logic;
+    this.persister = persister;
+    this.services = services;
+    this.addresser = new MessageAddresser(group, logic);
+  }
+
+  /// Whether the node receives messages and ticks.
+  boolean isRunning() {
+    return installing == null && !group.isHalted();
+  }
+
+  void step(GroupMessage.OfRaft message) {
+    var snapshot = message.received();
+    if (!isRunning() || !logic.admits(message)) {
+      discard(snapshot);
+      return;
+    }
+    if (snapshot != null) {
+      // The snapshot gets an output of its own, so that nothing else is held while it is installed.
+      handleReady();
+      if (!logic.acceptsSnapshot(snapshot)) {
+        discard(snapshot);
+        return;
+      }
+    }
+    addresser.remember(message.from());
+    node.step(message.message());
+    if (snapshot != null) {
+      offered = snapshot;
+      handleReady();
+      discard(offered);
+      offered = null;
+    }
+  }
+
+  private void discard(@Nullable ReceivedSnapshot snapshot) {
+    if (snapshot != null) {
+      logic.discard(snapshot);
+    }
+  }
+
+  /// Acts on all pending outputs of the node.
+  void handleReady() {
+    while (isRunning() && node.hasOutput()) {
+      // Read before any message is sent, so that a lease never starts later than its round.
+      long now = services.clock().monotonicNanos();
+      handle(node.takeOutput(), now);
+    }
+  }
+
+  private void handle(Output output, long now) {
+    output.transitions().forEach(logic::transition);
+    rounds.started(output.roundStarted(), now);
+    sendAll(output.messages());
+    output.droppedReads().forEach(logic::readDropped);
+    if (output.snapshot() != null) {
+      installSnapshot(output.snapshot(), output);
+      return;
+    }
+    persister.persist(output, addresser.addressAll(output.afterPersisted()));
+    group.progress().setCommit(node.heardCommit());
+    var committed = output.committed();
+    if (!committed.isEmpty()) {
+      services.worker().add(services.backlog().counted(committed, logic.committed(committed)));
+    }
+    if (rounds.confirmed(output.roundConfirmed())) {
+      logic.quorumHeard(rounds.confirmedNanos());
+    }
+    output.reads().forEach(read -> logic.readReady(read.id(), read.index()));
+    output.snapshotsWanted().forEach(logic::snapshotWanted);
+  }
+
+  private void sendAll(List<Message> messages) {
+    for (var message : messages) {
+      var addressed = addresser.address(message);
+      if (addressed != null) {
+        services.transport().send(addressed);
+      }
+    }
+  }
+
+  void onPersisted(long output) {
+    persister.onPersisted(output);
+    if (output != LogPersister.NO_OUTPUT) {
+      node.onPersisted(output);
+    }
+  }
+
+  /// Passes a new applied index on to the node and the logic.
+  void observeApplied() {
+    long index = installing == null ? group.progress().observe() : 0;
+    if (index != 0) {
+      onApplied(index);
+    }
+  }
+
+  private void onApplied(long index) {
+    node.onApplied(index);
+    logic.appliedAdvanced(index);
+  }
+
+  private void installSnapshot(SnapshotMeta meta, Output output) {
+    var files = Invariant.present(offered, "files of the snapshot to install");
+    offered = null;
+    installing = output;
+    services.worker().submit(logic.install(meta, files));
+  }
+
+  /// The snapshot's data is durable, so the log may be reset and the leader answered.
+  void onSnapshotInstalled(SnapshotMeta meta) {
+    var output = Invariant.present(installing, "output of the installed snapshot");
+    installing = null;
+    group.progress().observeSnapshot(meta.index());
+    persister.persistSnapshot(meta, output, addresser.addressAll(output.afterPersisted()));
+    logic.installed(meta);
+    onApplied(meta.index());
+  }
+}

@@ -1,0 +1,88 @@
+package dev.cairn.store.confchange;
+
+import dev.cairn.multiraft.group.Group;
+import dev.cairn.multiraft.transport.GroupMessage;
+import dev.cairn.multiraft.transport.PeerRef;
+import dev.cairn.raft.membership.MembershipChange;
+import dev.cairn.store.message.ApplyResult;
+import dev.cairn.store.peer.LocalPeer;
+import dev.cairn.store.report.RegionOrder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Proposes a peer's conf changes and acts on their results.
+///
+/// Thread: the peer's poller.
+
+public final class ConfChangeHandler {
+  private static final Logger log = LoggerFactory.getLogger(ConfChangeHandler.class);
+
+  private final LocalPeer peer;
+  private final Group group;
+  private final ChangeInProgress unconfirmed = new ChangeInProgress();
+
+  public ConfChangeHandler(LocalPeer peer) {
+    this.peer = peer;
+    this.group = peer.group();
+  }
+
+  public void propose(RegionOrder.ChangeMembers command) {
+    if (peer.isMergeSource()) {
+      return;
+    }
+    var region = peer.region();
+    var rejection = MembershipCheck.refuse(command, region, group.status());
+    if (rejection.isPresent()) {
+      log.atInfo()
+          .addKeyValue("region", region.id())
+          .addKeyValue("changes", command.changes())
+          .addKeyValue("reason", rejection.get())
+          .log("conf change rejected");
+      return;
+    }
+    var change = MembershipCheck.command(command, region);
+    group.proposeChange(change.encode(), change.toRaft());
+  }
+
+  public void onApplied(ApplyResult.ConfChanged result) {
+    var change = result.change();
+    group.applyChange(change == null ? MembershipChange.LEAVE_JOINT : change.toRaft());
+    var before = peer.region();
+    peer.setRegion(result.region());
+    log.atInfo()
+        .addKeyValue("region", group.id())
+        .addKeyValue("epoch", peer.region().epoch())
+        .addKeyValue("peers", peer.region().peers())
+        .log("conf change applied");
+    peer.publish();
+    if (group.leads()) {
+      unconfirmed.applied(before, peer.region(), group.self().id());
+    }
+  }
+
+  public void onRejected() {
+    group.refuseChange();
+  }
+
+  /// Whether there may be a conf change that no quorum knows of, and that must not be acted on.
+  public boolean isUnconfirmed() {
+    return unconfirmed.isOpen();
+  }
+
+  public void onLeaderChange() {
+    unconfirmed.forget();
+  }
+
+  /// Returns true if a quorum has just learned of the last conf change, and tells the removed
+  /// peers.
+  public boolean tryConfirm() {
+    if (!unconfirmed.isOpen() || !group.isChangeKnown()) {
+      return false;
+    }
+    for (var removed : unconfirmed.settle()) {
+      var to = new PeerRef(removed.id(), removed.store(), removed.isLearner());
+      group.send(new GroupMessage.Removed(group.id(), group.self(), to, peer.stamp()));
+    }
+    return true;
+  }
+}

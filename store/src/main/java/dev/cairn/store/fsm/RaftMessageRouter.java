@@ -1,0 +1,143 @@
+package dev.cairn.store.fsm;
+
+import dev.cairn.base.env.Loops;
+import dev.cairn.engine.replicated.DiskUsage;
+import dev.cairn.multiraft.MultiRaft;
+import dev.cairn.multiraft.group.GroupEvent;
+import dev.cairn.multiraft.transport.GroupMessage;
+import dev.cairn.multiraft.transport.Inbound;
+import dev.cairn.raft.Message;
+import dev.cairn.store.liveness.StoreLiveness;
+import dev.cairn.store.message.ApplyResult;
+import dev.cairn.store.message.LifecycleMessage;
+import dev.cairn.store.message.MergeMessage;
+import dev.cairn.store.message.PeerMessage;
+import dev.cairn.store.message.ReadMessage;
+import dev.cairn.store.peer.PeerServices;
+import dev.cairn.store.read.ReplicaReads;
+import dev.cairn.store.transfer.LeaderEvictor;
+
+/// Routes the messages of other stores to the peers here. Thread-safe; never blocks, since it is
+/// called on event loops. A message for an absent peer needs the engine, so it goes to a pool.
+
+public final class RaftMessageRouter implements Inbound {
+  private final PeerServices services;
+  private final MultiRaft<PeerMessage, ApplyResult> multiRaft;
+  private final StoreOperations operations;
+  private final StoreLiveness liveness;
+  private final ReplicaReads replicaReads;
+  private final LeaderEvictor evictor;
+  private final Loops.Pool absentPeerPool;
+  private final long backlogBytesMax;
+
+  /// @param absentPeerPool has one thread, so that messages stay in order
+  /// @param backlogBytesMax entries are dropped while more than this waits to be persisted or
+  ///   applied
+  public RaftMessageRouter(
+      StoreOperations operations,
+      StoreLiveness liveness,
+      ReplicaReads replicaReads,
+      LeaderEvictor evictor,
+      Loops.Pool absentPeerPool,
+      long backlogBytesMax) {
+    this.services = operations.services;
+    this.multiRaft = services.multiRaft();
+    this.operations = operations;
+    this.liveness = liveness;
+    this.replicaReads = replicaReads;
+    this.evictor = evictor;
+    this.absentPeerPool = absentPeerPool;
+    this.backlogBytesMax = backlogBytesMax;
+  }
+
+  @Override
+  public void deliver(GroupMessage message) {
+    long sender = message.from().store();
+    if (message.to().store() != services.store() || liveness.isFailed(sender)) {
+      discard(message);
+      return;
+    }
+    liveness.onMessage(sender);
+    if (message.group() != 0) {
+      services.disk().heard(sender, message.stamp().disk());
+    }
+    switch (message) {
+      case GroupMessage.OfRaft raft -> onRaftMessage(raft);
+      case GroupMessage.Rest hibernation -> onHibernationMessage(hibernation);
+      case GroupMessage.Alive alive -> liveness.onStatus(sender, alive.status());
+      case GroupMessage.Resolved resolved -> replicaReads.hear(resolved);
+      case GroupMessage.ReadHeld held ->
+          multiRaft.trySend(held.group(), new ReadMessage.Blocked(held.read(), held.why()));
+      case GroupMessage.Removed removed ->
+          sendToRecipient(removed, new LifecycleMessage.Removed(removed.stamp()));
+      case GroupMessage.Merged merged ->
+          sendToRecipient(
+              merged, new MergeMessage.MergedElsewhere(merged.target(), merged.stamp()));
+    }
+  }
+
+  private void onRaftMessage(GroupMessage.OfRaft message) {
+    if (message.message() instanceof Message.Heartbeat heartbeat) {
+      evictor.onHeartbeat(message.group(), heartbeat);
+    }
+    if (hasEntries(message) && !acceptsEntries()) {
+      // To Raft this is a lost message.
+      discard(message);
+    } else if (!replicaReads.holds(message) && !multiRaft.deliver(message)) {
+      boolean queued =
+          absentPeerPool.tryExecute(() -> {
+            if (!operations.absentPeers.onRaftMessage(message)) {
+              discard(message);
+            }
+          });
+      if (!queued) {
+        discard(message);
+      }
+    }
+  }
+
+  private void onHibernationMessage(GroupMessage.Rest message) {
+    boolean seeksLeader =
+        message.kind() == GroupMessage.Rest.Kind.WAKE
+            || message.kind() == GroupMessage.Rest.Kind.CHECK;
+    if (!multiRaft.deliver(message) && seeksLeader) {
+      // If the queue is full, the sender asks again.
+      var _ = absentPeerPool.tryExecute(() -> operations.absentPeers.onHibernationMessage(message));
+    }
+  }
+
+  private void sendToRecipient(GroupMessage message, PeerMessage converted) {
+    if (multiRaft.peerOf(message.group()) == message.to().id()) {
+      multiRaft.trySend(message.group(), converted);
+    }
+  }
+
+  private boolean acceptsEntries() {
+    return services.disk().takesEntries() && multiRaft.backlogBytes() <= backlogBytesMax;
+  }
+
+  private static boolean hasEntries(GroupMessage.OfRaft message) {
+    return message.message() instanceof Message.Append append && !append.entries().isEmpty();
+  }
+
+  private void discard(GroupMessage message) {
+    if (message instanceof GroupMessage.OfRaft raft && raft.received() != null) {
+      operations.snapshots.discard(raft.received().directory());
+    }
+  }
+
+  @Override
+  public boolean takesSnapshots() {
+    return services.disk().own() == DiskUsage.NORMAL;
+  }
+
+  @Override
+  public void unreachable(long group, long peer) {
+    multiRaft.post(group, new GroupEvent.Unreachable(peer));
+  }
+
+  @Override
+  public void removed(long store) {
+    liveness.onStoreRemoved(store);
+  }
+}

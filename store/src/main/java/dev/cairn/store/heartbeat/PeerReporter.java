@@ -1,0 +1,174 @@
+package dev.cairn.store.heartbeat;
+
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.env.Clock;
+import dev.cairn.engine.replicated.Peer;
+import dev.cairn.engine.replicated.Region;
+import dev.cairn.multiraft.group.Group;
+import dev.cairn.raft.Status;
+import dev.cairn.store.confchange.ConfChangeHandler;
+import dev.cairn.store.confchange.MembershipCheck;
+import dev.cairn.store.peer.LocalPeer;
+import dev.cairn.store.peer.PeerConfig;
+import dev.cairn.store.region.RegionSize;
+import dev.cairn.store.report.Placement;
+import dev.cairn.store.report.RegionBuckets;
+import dev.cairn.store.report.RegionReport;
+import dev.cairn.store.write.WriteQueue;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Tells PD how a Region is: at once when something that matters to PD has changed, and every so
+/// often anyway.
+///
+/// Thread: the peer's poller; only a leader's is used.
+public final class PeerReporter {
+  /// A peer that lags by no more than this is as good as caught up.
+  private static final long LAG_ENTRIES_MAX = 1024;
+
+  private static final RegionSize UNKNOWN = new RegionSize(0, 0);
+
+  private final LocalPeer local;
+  private final Group group;
+  private final ConfChangeHandler confChange;
+  private final Runnable refreshSize;
+  private final PeerConfig config;
+  private final Clock clock;
+  private final Placement placement;
+  private final Map<Long, Long> heardNanos = new HashMap<>();
+  private List<Peer> pendingReported = List.of();
+  private RegionSize size = UNKNOWN;
+  private List<Key> bucketKeys = List.of();
+  private long bucketVersion;
+  private int ticksSinceReport;
+  private final Usage usage;
+
+  /// @param refreshSize starts a split check if one is due, for a hibernated Region that gets no
+  ///   ticks
+  public PeerReporter(
+      LocalPeer local, WriteQueue writes, ConfChangeHandler confChange, Runnable refreshSize) {
+    var services = local.services();
+    this.local = local;
+    this.group = local.group();
+    this.confChange = confChange;
+    this.refreshSize = refreshSize;
+    this.usage = new Usage(writes, () -> local.delegate().load(), services.clock());
+    this.config = services.config();
+    this.clock = services.clock();
+    this.placement = services.pd();
+  }
+
+  /// This peer leads from now on; whom it does not hear from was silent since now.
+  public void resetPeerTimers() {
+    heardNanos.clear();
+    for (var peer : local.region().peers()) {
+      heard(peer.id());
+    }
+  }
+
+  /// Records a split check's result, and sends a heartbeat if the size was unknown or the buckets
+  /// have changed. To PD, a size of 0 means unknown.
+  public void onSizeChecked(RegionSize checked, List<Key> buckets) {
+    boolean bucketsChanged = !buckets.equals(bucketKeys);
+    boolean wasUnknown = size.equals(UNKNOWN);
+    if (bucketsChanged) {
+      bucketKeys = buckets;
+      bucketVersion++;
+    }
+    size = new RegionSize(Math.max(1, checked.bytes()), checked.keys());
+    if (wasUnknown || bucketsChanged) {
+      send();
+    }
+  }
+
+  /// The Region is another one: how large it is, is not known.
+  public void forgetSize() {
+    size = UNKNOWN;
+    bucketKeys = List.of();
+  }
+
+  /// Whether PD was told that all is well.
+  public boolean isUpToDate() {
+    return pendingReported.isEmpty();
+  }
+
+  /// A message came from that peer.
+  public void heard(long peer) {
+    heardNanos.put(peer, clock.monotonicNanos());
+  }
+
+  public void tick() {
+    if (!group.leads() || confChange.isUnconfirmed()) {
+      return;
+    }
+    var region = local.region();
+    var self = local.delegate().standing().self();
+    var status = group.status();
+    ticksSinceReport++;
+    if (ticksSinceReport >= config.ticks(config.regionHeartbeat())
+        || !pending(region, self, status).equals(pendingReported)) {
+      report(region, self, status);
+    }
+  }
+
+  /// Sends a heartbeat now, if this peer is the leader and no conf change is unconfirmed.
+  public void send() {
+    if (local.isStopped() || !group.leads() || confChange.isUnconfirmed() || local.isRemoved()) {
+      return;
+    }
+    if (group.isHibernated()) {
+      // Hibernated peers send nothing, but all are healthy, or the Region would have woken up.
+      resetPeerTimers();
+      refreshSize.run();
+    }
+    report(local.region(), local.delegate().standing().self(), group.status());
+  }
+
+  private void report(Region region, Peer self, Status status) {
+    ticksSinceReport = 0;
+    pendingReported = pending(region, self, status);
+    placement.regionHeartbeat(
+        new RegionReport(
+            region,
+            self,
+            status.term(),
+            down(region, self),
+            pendingReported,
+            size.bytes(),
+            size.keys(),
+            usage.sinceLastTime()));
+    if (!bucketKeys.isEmpty()) {
+      // The term above a counter: whoever leads next begins with a greater version.
+      if (bucketVersion >>> Integer.SIZE != status.term()) {
+        bucketVersion = status.term() << Integer.SIZE;
+      }
+      placement.reportBuckets(new RegionBuckets(region.id(), bucketVersion, bucketKeys));
+    }
+  }
+
+  private List<RegionReport.DownPeer> down(Region region, Peer self) {
+    var down = new ArrayList<RegionReport.DownPeer>();
+    long now = clock.monotonicNanos();
+    for (var peer : region.peers()) {
+      long silent = now - heardNanos.computeIfAbsent(peer.id(), _ -> now);
+      if (peer.id() != self.id() && silent > config.maxPeerDown().toNanos()) {
+        down.add(new RegionReport.DownPeer(peer, silent / 1_000_000_000L));
+      }
+    }
+    return down;
+  }
+
+  private static List<Peer> pending(Region region, Peer self, Status status) {
+    var pending = new ArrayList<Peer>();
+    for (var peer : region.peers()) {
+      long match = MembershipCheck.match(status, peer);
+      boolean lags = match == 0 || match + LAG_ENTRIES_MAX < status.commit();
+      if (peer.id() != self.id() && lags) {
+        pending.add(peer);
+      }
+    }
+    return pending;
+  }
+}

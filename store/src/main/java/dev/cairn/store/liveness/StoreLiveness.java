@@ -1,0 +1,156 @@
+package dev.cairn.store.liveness;
+
+import dev.cairn.base.env.Loop;
+import dev.cairn.engine.replicated.Region;
+import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.multiraft.MultiRaftConfig;
+import dev.cairn.multiraft.group.GroupEvent;
+import dev.cairn.multiraft.transport.StoreStatus;
+import dev.cairn.store.message.LifecycleMessage;
+import dev.cairn.store.message.PeerMessage;
+import dev.cairn.store.peer.PeerServices;
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/// Tracks the other stores and tells the affected peers when one fails. Thread-safe.
+
+public final class StoreLiveness implements AutoCloseable {
+  private static final int PING_TICKS = 2;
+  private static final int TIMEOUT_TICKS_MIN = 12;
+
+  private final PeerServices services;
+  private final Runnable requestFlush;
+  private final Duration timeout;
+  private final Silence quorumLoss;
+  private final Vigil monitor;
+  private final Departures removedStores;
+
+  /// @param loop runs the timers; nothing slow may share it
+  /// @param requestFlush is called every `flushInterval`
+  public StoreLiveness(
+      PeerServices services,
+      MultiRaftConfig config,
+      Loop loop,
+      Duration flushInterval,
+      Runnable requestFlush) {
+    this.services = services;
+    this.requestFlush = requestFlush;
+    this.timeout = timeout(config);
+    this.quorumLoss = new Silence(services.store());
+    var intervals =
+        new Vigil.Pace(
+            config.tick().multipliedBy(PING_TICKS),
+            timeout,
+            services.config().regionHeartbeat(),
+            flushInterval);
+    this.monitor =
+        new Vigil(
+            services.store(),
+            services.clock(),
+            loop,
+            services.regions(),
+            services.transport(),
+            intervals,
+            new Listener());
+    this.removedStores = new Departures(services.regions(), services.multiRaft(), monitor);
+    services.regions().onPublish(removedStores::published);
+  }
+
+  /// How long a store may send nothing before it counts as down.
+  public static Duration timeout(MultiRaftConfig config) {
+    return config
+        .tick()
+        .multipliedBy(Math.max(TIMEOUT_TICKS_MIN, config.raft().electionTicks() + 2));
+  }
+
+  public void start() {
+    monitor.start();
+    services.health().onSample(monitor::onSample);
+  }
+
+  /// Records that a message has arrived from `store`.
+  public void onMessage(long store) {
+    monitor.heard(store);
+  }
+
+  /// Records the disk health and zone that `store` has sent. A hung store may be unable to transfer
+  /// its leaders, and hibernated followers would never notice, so they are woken up.
+  public void onStatus(long store, StoreStatus status) {
+    if (!services.health().remotes().update(store, status).diskHung() && status.diskHung()) {
+      wakeRegionsOn(store);
+    }
+  }
+
+  /// Records that `store` is a tombstone.
+  public void onStoreRemoved(long store) {
+    removedStores.add(store);
+  }
+
+  /// Records that unsafe recovery has declared `store` failed; its messages are dropped from now
+  /// on.
+  public void onStoreFailed(long store) {
+    removedStores.lose(store);
+  }
+
+  public boolean isFailed(long store) {
+    return removedStores.isLost(store);
+  }
+
+  /// An error that names the missing replicas if the Region has no live quorum, otherwise null.
+  public @Nullable RegionError checkQuorum(Region region) {
+    return quorumLoss.explain(region);
+  }
+
+  private void wakeRegionsOn(long store) {
+    var event = new GroupEvent.StoreUnresponsive(store, () -> monitor.isSilent(store));
+    for (var delegate : services.regions().all()) {
+      if (delegate.region().peerOn(store) != null) {
+        services.multiRaft().post(delegate.region().id(), event);
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    monitor.close();
+  }
+
+  private final class Listener implements Vigil.Sleepers {
+    @Override
+    public StoreStatus ownStatus() {
+      var disk = services.health().state();
+      return new StoreStatus(
+          disk.latencyMillis(), disk.hung(), services.semiSync().config().zone());
+    }
+
+    @Override
+    public void wakeOn(long store) {
+      wakeRegionsOn(store);
+      quorumLoss.begins(store, Instant.ofEpochMilli(services.clock().wallMillis()).minus(timeout));
+      services.transport().locate(store, address -> quorumLoss.found(store, address));
+      quorumLoss.tell(services.regions().all());
+    }
+
+    @Override
+    public void back(long store) {
+      quorumLoss.ends(store);
+      quorumLoss.tell(services.regions().all());
+    }
+
+    @Override
+    public void report(long region) {
+      services.multiRaft().trySend(region, new PeerMessage.SendHeartbeat());
+    }
+
+    @Override
+    public void check(long region) {
+      services.multiRaft().trySend(region, new LifecycleMessage.CheckStale());
+    }
+
+    @Override
+    public void flush() {
+      requestFlush.run();
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package dev.cairn.store.maintenance;
+
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.env.Loops;
+import dev.cairn.store.message.LogMessage;
+import dev.cairn.store.message.SplitMessage;
+import dev.cairn.store.peer.PeerServices;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+
+/// Runs flushes, compactions and range destruction in the background. Thread-safe; never blocks.
+
+public final class EngineMaintenance {
+  private final PeerServices services;
+  private final Loops.Pool flusher;
+  private final Predicate<Runnable> background;
+  private final AtomicBoolean flushing = new AtomicBoolean();
+  private final AtomicBoolean reclaiming = new AtomicBoolean();
+
+  /// @param flusher runs flushes, which nothing long may delay
+  /// @param background runs a long task, or returns false if its queue is full
+  public EngineMaintenance(
+      PeerServices services, Loops.Pool flusher, Predicate<Runnable> background) {
+    this.services = services;
+    this.flusher = flusher;
+    this.background = background;
+  }
+
+  /// Deletes a range, bypassing Raft, then calls `callback`. Returns false if the queue is full.
+  public boolean destroyRange(KeyRange range, Runnable callback) {
+    return background.test(() -> {
+      RangeDestruction.run(services.engine(), range);
+      for (var delegate : services.regions().led()) {
+        if (delegate.region().range().overlaps(range)) {
+          services.multiRaft().trySend(delegate.region().id(), new SplitMessage.SizeChanged());
+        }
+      }
+      callback.run();
+    });
+  }
+
+  /// Compacts deleted data away, unless that is already in progress.
+  public void reclaimSpace() {
+    runUnlessRunning(reclaiming, background, services.engine()::reclaim);
+  }
+
+  /// Flushes the engine so that Raft logs can be truncated, unless that is already in progress.
+  public void requestFlush() {
+    runUnlessRunning(flushing, flusher::tryExecute, services.engine()::flush);
+  }
+
+  /// Flushes the engine and compacts these Regions' logs. What the flush covers is dropped next
+  /// time.
+  public void compactLogs(Set<Long> regions) {
+    requestFlush();
+    regions.forEach(region -> services.multiRaft().send(region, new LogMessage.ForceCompact()));
+  }
+
+  private static void runUnlessRunning(
+      AtomicBoolean running, Predicate<Runnable> executor, Runnable task) {
+    if (running.compareAndSet(false, true)) {
+      boolean queued =
+          executor.test(() -> {
+            task.run();
+            running.set(false);
+          });
+      if (!queued) {
+        running.set(false);
+      }
+    }
+  }
+}

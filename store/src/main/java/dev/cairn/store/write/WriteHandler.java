@@ -1,0 +1,55 @@
+package dev.cairn.store.write;
+
+import dev.cairn.engine.replicated.WriteListener;
+import dev.cairn.engine.replicated.WriteOutcome;
+import dev.cairn.store.message.WriteMessage;
+import dev.cairn.store.message.WriteRequest;
+import dev.cairn.store.peer.LocalPeer;
+
+/// Handles a peer's write messages.
+///
+/// Thread: the peer's poller.
+
+public final class WriteHandler {
+  private final LocalPeer peer;
+  private final WriteQueue queue;
+
+  public WriteHandler(LocalPeer peer, WriteQueue queue) {
+    this.peer = peer;
+    this.queue = queue;
+  }
+
+  public void handle(WriteMessage message) {
+    switch (message) {
+      case WriteMessage.Write(var request) -> onWrite(request);
+      case WriteMessage.ComputeChecksum(var callback) -> onComputeChecksum(callback);
+      case WriteMessage.FlashbackApplied applied -> onFlashbackApplied(applied);
+    }
+  }
+
+  private void onWrite(WriteRequest request) {
+    var error = peer.checkProposal(request.version());
+    if (error == null) {
+      queue.add(request);
+    } else {
+      request.done().accept(new WriteOutcome.Refused(error));
+    }
+  }
+
+  private void onComputeChecksum(WriteListener callback) {
+    var error = peer.checkProposal(peer.region().epoch().version());
+    if (error == null) {
+      queue.proposeChecksum(callback);
+    } else {
+      callback.accept(new WriteOutcome.Refused(error));
+    }
+  }
+
+  /// Clients and other peers learn of the flashback state only once this peer enforces it.
+  private void onFlashbackApplied(WriteMessage.FlashbackApplied applied) {
+    peer.setRegion(applied.region());
+    peer.publish();
+    peer.resumeApply(applied.index());
+    applied.callbacks().forEach(callback -> callback.accept(WriteOutcome.Applied.INSTANCE));
+  }
+}

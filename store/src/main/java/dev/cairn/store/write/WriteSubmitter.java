@@ -1,0 +1,91 @@
+package dev.cairn.store.write;
+
+import dev.cairn.engine.replicated.DiskUsage;
+import dev.cairn.engine.replicated.Region;
+import dev.cairn.engine.replicated.RegionContext;
+import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.engine.replicated.WriteCommand;
+import dev.cairn.engine.replicated.WriteListener;
+import dev.cairn.engine.replicated.WriteOutcome;
+import dev.cairn.store.command.LogEntryCodec;
+import dev.cairn.store.command.WriteCodec;
+import dev.cairn.store.flow.FlowControl;
+import dev.cairn.store.message.WriteMessage;
+import dev.cairn.store.message.WriteRequest;
+import dev.cairn.store.peer.PeerServices;
+import dev.cairn.store.peer.Serving;
+import org.jspecify.annotations.Nullable;
+
+/// Applies flow control to a write, encodes it and queues it for the Region's leader. Thread-safe.
+
+public final class WriteSubmitter {
+  private final PeerServices services;
+  private final FlowControl flow;
+  private final long backlogBytesMax;
+
+  /// @param backlogBytesMax writes are rejected while more than this waits to be persisted or
+  ///   applied
+  public WriteSubmitter(PeerServices services, FlowControl flow, long backlogBytesMax) {
+    this.services = services;
+    this.flow = flow;
+    this.backlogBytesMax = backlogBytesMax;
+  }
+
+  /// Submits a write whose `context` matches `delegate`. A rejection calls back on this thread.
+  public void submit(
+      Serving delegate, RegionContext context, WriteCommand command, WriteListener callback) {
+    var error = validate(delegate, context, command);
+    if (error == null) {
+      error = enqueue(delegate.region(), context, command, callback);
+    }
+    if (error != null) {
+      callback.accept(new WriteOutcome.Refused(error));
+    }
+  }
+
+  private @Nullable RegionError validate(
+      Serving delegate, RegionContext context, WriteCommand command) {
+    if (!delegate.standing().leads()) {
+      return new RegionError.NotLeader(context.region(), delegate.standing().leader());
+    }
+    byte[] outside = WriteCodec.firstKeyOutside(command, delegate.region());
+    if (outside != null) {
+      return delegate.refuseKey(outside);
+    }
+    var diskFull = services.disk().refuse(delegate.region(), allowedDiskUsage(context, command));
+    if (diskFull != null) {
+      return diskFull;
+    }
+    long backlog = services.multiRaft().backlogBytes();
+    return backlog > backlogBytesMax
+        ? new RegionError.ServerBusy(
+            backlog + " bytes wait to be written or applied on this store",
+            PeerServices.BUSY_BACKOFF_MILLIS)
+        : flow.refuse();
+  }
+
+  /// Deletions are accepted on an almost full disk, since they free space.
+  private static DiskUsage allowedDiskUsage(RegionContext context, WriteCommand command) {
+    return command.addsData()
+        ? context.diskAtMost()
+        : context.diskAtMost().max(DiskUsage.ALMOST_FULL);
+  }
+
+  private @Nullable RegionError enqueue(
+      Region region, RegionContext context, WriteCommand command, WriteListener callback) {
+    byte[] encoded = WriteCodec.encode(command, region);
+    long size = LogEntryCodec.writesSize(1, encoded.length);
+    long limit = services.config().entryBytesMax();
+    if (size > limit) {
+      return new RegionError.EntryTooLarge(region.id(), size, limit);
+    }
+    var request =
+        new WriteRequest(
+            region.epoch().version(), context.readTerm(), encoded, context.stages(), callback);
+    var busy = services.submit(region.id(), new WriteMessage.Write(request));
+    if (busy == null) {
+      services.disk().accepted(encoded.length);
+    }
+    return busy;
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.cairn.store.confchange;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.cairn.store.life;
-
-import org.jspecify.annotations.NullMarked;

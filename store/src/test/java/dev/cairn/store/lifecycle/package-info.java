@@ -1,0 +1,4 @@
+@NullMarked
+package dev.cairn.store.lifecycle;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,86 @@
+package dev.cairn.store.read;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.env.SystemEnv;
+import dev.cairn.engine.memory.MemoryEngine;
+import dev.cairn.engine.memory.MemoryOptions;
+import dev.cairn.engine.replicated.Epoch;
+import dev.cairn.engine.replicated.GcSafePoints;
+import dev.cairn.engine.replicated.Peer;
+import dev.cairn.engine.replicated.Region;
+import dev.cairn.engine.replicated.RegionView;
+import dev.cairn.multiraft.group.Lease;
+import dev.cairn.multiraft.transport.GroupMessage;
+import dev.cairn.multiraft.transport.OutgoingSnapshot;
+import dev.cairn.multiraft.transport.ResolvedGroup;
+import dev.cairn.multiraft.transport.Transport;
+import dev.cairn.store.disk.DiskRoom;
+import dev.cairn.store.peer.RegionMap;
+import dev.cairn.store.peer.Serving;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+final class ReplicaReadsTest {
+  private static final long APPLIED = 5;
+  private static final long COMMITTED = 7;
+
+  private final List<GroupMessage> sent = new ArrayList<>();
+
+  private Transport transport() {
+    return new Transport() {
+      @Override
+      public void send(GroupMessage message) {
+        sent.add(message);
+      }
+
+      @Override
+      public void flush() {}
+
+      @Override
+      public void sendSnapshot(
+          GroupMessage.OfRaft message, OutgoingSnapshot snapshot, Consumer<SnapshotResult> done) {}
+    };
+  }
+
+  /// An entry is visible in the engine just before it counts as applied. The leader may thus see a
+  /// lock gone while a replica still lacks the commit, and that replica must not advance its safe
+  /// ts (`cairn sim --seed 73003617 --seconds 30 --workload txn`).
+  @Test
+  void aReplicaAwaitsAllThatWhoLookedForLocksMayHaveSeen() {
+    var env = SystemEnv.create();
+    var leader = new Peer(2, 12, Peer.Role.VOTER);
+    var follower = new Peer(3, 13, Peer.Role.VOTER);
+    var region = new Region(1, KeyRange.ALL, new Epoch(4, 5), List.of(leader, follower));
+    var lease = new Lease(1);
+    lease.extendForGood();
+    try (var engine = new MemoryEngine(env.disk(), MemoryOptions.UNWALLED)) {
+      var regions = new RegionMap();
+      var data = new Serving.Data(engine, lease, () -> APPLIED, () -> GcSafePoints.NONE);
+      var serving = new Serving(region, new Serving.Standing(leader, 9, leader, true, 0), data);
+      regions.put(serving);
+      var reads =
+          new ReplicaReads(
+              leader.store(),
+              regions,
+              transport(),
+              new DiskRoom(leader.store(), () -> 0),
+              env.clock(),
+              new ReplicaReads.Groups(_ -> false, _ -> COMMITTED));
+      // The first call only confirms leadership.
+      reads.tell(Map.<RegionView, Long>of(serving, 100L));
+      reads.tell(Map.<RegionView, Long>of(serving, 200L));
+    }
+    assertThat(sent)
+        .singleElement()
+        .isInstanceOfSatisfying(
+            GroupMessage.Resolved.class,
+            message ->
+                assertThat(message.groups())
+                    .containsExactly(new ResolvedGroup(1, 5, COMMITTED, 200, 0)));
+  }
+}

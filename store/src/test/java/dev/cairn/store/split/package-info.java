@@ -1,0 +1,4 @@
+@NullMarked
+package dev.cairn.store.split;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.cairn.store.write;
+
+import org.jspecify.annotations.NullMarked;
