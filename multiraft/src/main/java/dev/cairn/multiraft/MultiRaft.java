@@ -27,14 +27,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the groups of one store: a few pollers turn them, one thread writes their logs, a few
-/// workers apply.
+/// Runs the Raft groups of one store on a few pollers, one log writer and a few apply workers.
 ///
-/// A group belongs to one poller and one worker, chosen by its id. Thread-safe, except [#start] and
-/// [#close].
+/// A group is assigned to one poller and one apply worker by its id. Thread-safe, except [#start]
+/// and [#close].
 ///
-/// @param <C> the commands of the groups' logic
-/// @param <R> its apply results
+/// @param <C> the state machines' commands
+/// @param <R> their apply results
 public final class MultiRaft<C, R> implements AutoCloseable {
   private final Env env;
   private final MultiRaftConfig config;
@@ -51,9 +50,8 @@ public final class MultiRaft<C, R> implements AutoCloseable {
   private record Turning<C, R>(
       Loop loop, Poller<GroupMail<C, R>> poller, Consumer<PersistRequest> persist) {}
 
-  /// Runs groups whose logs are in `log` and whose state is in `engine`. `name` begins the threads'
-  /// names; `onFatal` hears of the first failure of any of them, after which nothing that depends
-  /// on it goes on.
+  /// `name` is the prefix of the thread names. `onFatal` receives the first failure of any of the
+  /// threads; all work that depends on that thread then stops.
   public MultiRaft(
       String name,
       Env env,
@@ -82,9 +80,8 @@ public final class MultiRaft<C, R> implements AutoCloseable {
     return new Turning<>(loop, new Poller<>(loop, round::end), round::add);
   }
 
-  /// What the groups of a poller's round want written goes to the log writer in one piece, and what
-  /// they have committed is applied together. The log comes first, for others wait for what is in
-  /// it, and mostly nobody for what a follower applies.
+  /// Submits the log writes of a poller's round as one batch, then wakes the apply workers. The log
+  /// goes first because other peers wait for it, while a follower's apply is rarely awaited.
   private static final class PersistRound {
     private final LogWriter writer;
     private final Transport transport;
@@ -111,12 +108,12 @@ public final class MultiRaft<C, R> implements AutoCloseable {
     }
   }
 
-  /// Lets time pass for the groups.
+  /// Starts ticking the groups.
   public void start() {
     turning.forEach(one -> one.poller().startTicking(config.tick()));
   }
 
-  /// Opens a group that is not open; its log must hold what `start` says.
+  /// Opens a group that is not open yet. Its log must reach the applied index in `start`.
   public void open(Group.Start start, GroupLogic.Factory<C, R> factory) {
     var poller = turning(start.group()).poller();
     var actor =
@@ -208,13 +205,13 @@ public final class MultiRaft<C, R> implements AutoCloseable {
     }
   }
 
-  /// The id of this store's peer of the group, 0 if there is none.
+  /// The id of this store's peer of the group, or 0 if there is none.
   public long peerOf(long group) {
     var actor = actors.get(group);
     return actor == null ? 0 : actor.group().self().id();
   }
 
-  /// Whether within that time everything is in the log that was to be written before. Waits for it.
+  /// Waits until all earlier log writes are durable. Returns false on timeout.
   public boolean awaitLog(Duration atMost) {
     var written = new CountDownLatch(1);
     writer.submit(List.of(new PersistRequest(_ -> {}, List.of(), written::countDown)));
@@ -226,7 +223,7 @@ public final class MultiRaft<C, R> implements AutoCloseable {
     }
   }
 
-  /// How long the steps of its groups' writes take.
+  /// The latency metrics of the write path.
   public StepTimes times() {
     return times;
   }
@@ -236,41 +233,41 @@ public final class MultiRaft<C, R> implements AutoCloseable {
     return backlog.bytes();
   }
 
-  /// How many entries of that group have yet to be applied here, as far as its peer has heard.
+  /// The number of entries that the local peer knows to be committed but has not applied.
   public long lag(long group) {
     var actor = actors.get(group);
     return actor == null ? 0 : Math.max(0, actor.group().committed() - actor.group().applied());
   }
 
-  /// How far that group's log is committed, as far as its peer here has heard; 0 if there is none.
-  /// Never less than what can be seen of it in the engine.
+  /// The commit index known to the local peer, or 0 if there is none. It covers every entry that is
+  /// visible in the engine.
   public long committed(long group) {
     var actor = actors.get(group);
     return actor == null ? 0 : actor.group().committed();
   }
 
-  /// Whether that group rests, as far as its peer here goes.
+  /// Whether the local peer of the group is hibernated.
   public boolean isResting(long group) {
     var actor = actors.get(group);
     return actor != null && actor.group().isHibernated();
   }
 
-  /// How many groups rest, as far as their peers here go.
+  /// The number of hibernated peers.
   public int restingCount() {
     return (int) actors.values().stream().filter(actor -> actor.group().isHibernated()).count();
   }
 
-  /// How many groups are open.
+  /// The number of open groups.
   public int size() {
     return actors.size();
   }
 
-  /// The open groups.
+  /// The ids of the open groups.
   public List<Long> groups() {
     return List.copyOf(actors.keySet());
   }
 
-  /// Turns the group no more.
+  /// Stops polling the group and closes its mailbox.
   public void retire(long group) {
     var actor = actors.remove(group);
     if (actor != null) {
@@ -278,7 +275,7 @@ public final class MultiRaft<C, R> implements AutoCloseable {
     }
   }
 
-  /// Stops turning groups, writes and applies what is under way, and ends the threads.
+  /// Stops the pollers, finishes pending log writes and apply tasks, and ends the threads.
   @Override
   public void close() {
     turning.forEach(one -> one.loop().close());

@@ -3,14 +3,13 @@ package dev.cairn.multiraft;
 import dev.cairn.raft.RaftConfig;
 import java.time.Duration;
 
-/// How the machine room is set up.
+/// The configuration of [MultiRaft].
 ///
-/// @param pollers threads that turn groups
-/// @param applyWorkers threads that apply
-/// @param tick the interval between two ticks of every group
-/// @param raft what every group's node is created with
-/// @param restTicks after how many ticks without any request a group rests, 0: never
-/// @param mailMax how much mail may wait for one group before more is refused (commands) or dropped
-///   (messages)
+/// @param pollers the number of poller threads
+/// @param applyWorkers the number of apply threads
+/// @param tick the Raft tick interval
+/// @param restTicks the ticks without a request after which a group hibernates; 0 for never
+/// @param mailMax the capacity of a group's mailbox; beyond it, commands are rejected and Raft
+///   messages are dropped
 public record MultiRaftConfig(
     int pollers, int applyWorkers, Duration tick, RaftConfig raft, int restTicks, int mailMax) {}

@@ -1,11 +1,9 @@
-/// The machine room: runs very many Raft groups on few threads, for any state machine. It knows no
-/// keys.
+/// Runs many Raft groups on few threads, for any state machine. It does not interpret keys.
 ///
-/// - `poll` turns groups: mailboxes, pollers, ticks.
-/// - `group` is one peer of one group: the Raft node, its log, and the owner's logic.
-/// - `persist` writes what the groups of a round want durable: one append, one fdatasync.
-/// - `apply` runs committed entries through the owner's state machine, many groups to an engine
-///   batch.
+/// - `poll` schedules groups: mailboxes, pollers and ticks.
+/// - `group` is one peer of one group: the Raft node, its log and the state machine's callbacks.
+/// - `persist` writes the log entries of a poller's round with one append and one fdatasync.
+/// - `apply` runs committed entries through the state machines, many groups per engine batch.
 /// - `transport` carries messages between stores.
 ///
 /// Start with [dev.cairn.multiraft.MultiRaft], then [dev.cairn.multiraft.group.Group].

@@ -22,8 +22,8 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What a store does from time to time, whatever its Regions do: watches its disk space, has the
-/// Raft log take its space back, divides Regions that are read too much.
+/// Runs a store's periodic tasks: disk space checks, flow control updates, Raft log GC and
+/// load-based splits.
 ///
 /// Thread: its own loop.
 final class Duties implements AutoCloseable {
@@ -44,14 +44,10 @@ final class Duties implements AutoCloseable {
   private final Loop loop;
   private boolean reportsPeers;
 
-  /// What is looked after.
+  /// The components that the tasks update or call.
   ///
-  /// @param heartbeats gets the disk space
-  /// @param disk hears how much room there is
-  /// @param flow hears whether the engine keeps up
-  /// @param loads divides Regions that are read too much
-  /// @param reclaim has the engine give back what deleted data takes
-  /// @param shortenLogs has Regions drop entries
+  /// @param reclaim compacts deleted data out of the engine
+  /// @param shortenLogs compacts the Raft logs of the given Regions
   record Rooms(
       StoreHeartbeats heartbeats,
       DiskRoom disk,
@@ -72,7 +68,7 @@ final class Duties implements AutoCloseable {
   }
 
   void start() {
-    // On this thread the first time, so that the first heartbeat has the disk space.
+    // The first check runs on this thread, so that the first heartbeat has the disk space.
     every(LOOK_AT_DISK, this::lookAtDisk);
     if (rooms.flow.isOn()) {
       loop.execute(() -> every(LOOK_AT_ENGINE, () -> rooms.flow.seen(engine.statistics())));
@@ -87,8 +83,8 @@ final class Duties implements AutoCloseable {
     loop.schedule(interval, () -> every(interval, duty));
   }
 
-  /// A Region of which little is written keeps its few entries for long, and with them everything
-  /// that stands in the log behind the first.
+  /// A rarely written Region keeps its few entries for long, which pins everything written to the
+  /// log after them.
   private void collectGarbage() {
     log.collectGarbage();
     if (log.diskBytes() > config.raftLogBytesMax()) {
@@ -96,7 +92,7 @@ final class Duties implements AutoCloseable {
     }
   }
 
-  /// Nothing that is written makes the engine clean up by itself then.
+  /// A nearly full disk takes too few writes to trigger the engine's own compactions.
   private void reclaim() {
     if (rooms.disk.own() != DiskUsage.NORMAL) {
       rooms.reclaim.run();
@@ -110,7 +106,7 @@ final class Duties implements AutoCloseable {
       var dir = config.dataDir();
       return new Space(env.disk().usableBytes(dir), env.disk().totalBytes(dir));
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot look at the disk of " + config.dataDir(), e);
+      throw new UncheckedIOException("cannot read the disk space of " + config.dataDir(), e);
     }
   }
 
@@ -130,16 +126,16 @@ final class Duties implements AutoCloseable {
           .addKeyValue("reserveBytes", rooms.disk.reserveBytes(space.total))
           .log(
               switch (now) {
-                case NORMAL -> "disk has room again: writes are accepted";
+                case NORMAL -> "disk space recovered; writes are accepted again";
                 case ALMOST_FULL ->
-                    "disk almost full: what adds data is refused, deletes go on; free space on it";
+                    "disk almost full; writes that add data are rejected, deletes are accepted; free disk space";
                 case ALREADY_FULL ->
-                    "disk full: nothing is written for clients or other stores; free space on it";
+                    "disk full; client writes and replication are rejected; free disk space";
               });
     }
   }
 
-  /// Tells PD, in a moment, how the store is and what it has of Regions.
+  /// Sends PD a store heartbeat with the peer reports for unsafe recovery, after a short delay.
   void reportPeersSoon(Supplier<List<PeerReport>> peers) {
     loop.execute(() -> {
       if (!reportsPeers) {

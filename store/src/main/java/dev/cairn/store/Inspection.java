@@ -22,8 +22,8 @@ import java.util.TreeSet;
 import kvproto.raft_serverpb.RegionLocalState;
 import org.jspecify.annotations.Nullable;
 
-/// What a store holds, for tools: as it is here and now, without asking Raft or anybody else. What
-/// is asked one after the other need not belong together, because the store goes on meanwhile.
+/// Reads a store's local state for debugging tools, bypassing Raft. Successive calls need not be
+/// consistent with each other, because the store keeps running.
 ///
 /// Thread-safe; reads the engine, so not for virtual threads.
 public final class Inspection {
@@ -39,7 +39,7 @@ public final class Inspection {
     this.checksums = checksums;
   }
 
-  /// The Regions of which a peer is here, with data or without; not those that left a tombstone.
+  /// The Regions with a peer on this store, initialized or not, excluding tombstones.
   public SortedSet<Long> regions() {
     var ids = new TreeSet<Long>();
     for (var state : LocalStates.all(engine)) {
@@ -51,7 +51,7 @@ public final class Inspection {
     return ids;
   }
 
-  /// What is here of Regions, for whoever has to find out what is left of them.
+  /// The state of the local peers, for unsafe recovery.
   public List<PeerReport> peers() {
     var peers = new ArrayList<PeerReport>();
     for (var state : LocalStates.all(engine)) {
@@ -71,38 +71,36 @@ public final class Inspection {
     return peers;
   }
 
-  /// What the disk says of a Region, a tombstone too; nothing of a peer without data.
+  /// The Region's stored state, which may be a tombstone; empty for an uninitialized peer.
   public Optional<RegionLocalState> localState(long region) {
     return LocalStates.stored(engine, region);
   }
 
-  /// How far the Region has applied here.
   public ApplyState applied(long region) {
     return LocalStates.applied(engine, region);
   }
 
-  /// The hard state of the Region's peer.
   public HardStateRecord hardState(long region) {
     return log.hardState(region);
   }
 
-  /// The index of the last entry of the Region's log here.
+  /// The last index of the Region's local Raft log.
   public long lastIndex(long region) {
     return log.lastIndex(region);
   }
 
-  /// The last entry that was dropped from the front of the Region's log.
+  /// The index and term of the last entry truncated from the Region's log.
   public ApplyState truncated(long region) {
     return new ApplyState(log.truncatedIndex(region), log.truncatedTerm(region));
   }
 
-  /// What the Region's peer is right now; null if none is at work.
+  /// The published role of the Region's peer, or null if no peer is open.
   public Serving.@Nullable Standing standing(long region) {
     var serving = regions.get(region);
     return serving == null ? null : serving.standing();
   }
 
-  /// Roughly how many bytes a Region takes in that family; empty if it has no data here.
+  /// The Region's approximate size in bytes in a column family; empty if it has no data here.
   public OptionalLong size(long region, ColumnFamily family) {
     var state = LocalStates.peer(engine, region);
     if (state.isEmpty() || state.get().phase() == PeerState.Phase.TOMBSTONE) {
@@ -112,8 +110,7 @@ public final class Inspection {
     return OptionalLong.of(engine.approximateSize(family, range));
   }
 
-  /// The last checksums that the Region's peer has taken, the newest last; see
-  /// [Store#takeChecksum].
+  /// The peer's most recent checksums, oldest first; see [Store#takeChecksum].
   public List<RegionChecksum> checksums(long region) {
     return checksums.of(region);
   }

@@ -12,7 +12,7 @@ import dev.cairn.store.report.RegionOrder;
 import dev.cairn.store.report.RescueOrder;
 import java.util.function.Consumer;
 
-/// Carries out PD's orders to this store.
+/// Executes the commands that PD sends to this store.
 record PdOrderHandler(
     long store,
     RegionMap regions,
@@ -27,7 +27,7 @@ record PdOrderHandler(
     switch (order) {
       case RegionOrder.Transfer _, RegionOrder.Merge _ ->
           beforeChange.prepare(order.region(), send);
-      // A split comes to that once PD has given ids.
+      // A split runs the hook later, once PD has allocated ids.
       case RegionOrder.Split _, RegionOrder.ChangeMembers _ -> send.run();
     }
   }
@@ -37,8 +37,8 @@ record PdOrderHandler(
     onRescue.accept(order);
   }
 
-  /// One that was emptied leads nothing. One that was given up for lost and comes back from behind
-  /// a broken network does, but others have gone on without it.
+  /// A drained store leads nothing. A store that was declared failed and returns from a network
+  /// partition may still lead Regions, but the cluster has moved on without it.
   @Override
   public void removed() {
     int leads = regions.led().size();
@@ -46,7 +46,7 @@ record PdOrderHandler(
       onFatal.accept(
           new CairnException(
               ErrorCode.DATA_DIR_FOREIGN,
-              "store %d was removed from the cluster, but still leads %d Regions: what it would serve is out of date"
+              "store %d was removed from the cluster but still leads %d Regions; it stops to avoid serving stale data"
                   .formatted(store, leads)));
     }
   }

@@ -73,7 +73,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   private static final int SNAPSHOT_QUEUE_MAX = 4096;
   private static final int ABSENT_PEER_QUEUE_MAX = 4096;
 
-  /// A peer that lags this far behind gets no leadership from TiKV either.
+  /// The lag at which TiKV, too, refuses to transfer leadership to a peer.
   private static final int BEHIND_ENTRIES = 128;
 
   private final long id;
@@ -98,15 +98,12 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   private final Duties duties;
   private volatile BeforeChange beforeChange = BeforeChange.NOTHING;
 
-  /// What a store is made of.
+  /// The dependencies of a store.
   ///
   /// @param id the store's id, see [dev.cairn.store.lifecycle.Bootstrap]
-  /// @param env the outside
-  /// @param engine the data, not shared with anybody
-  /// @param log the Raft log, not shared with anybody
-  /// @param transport to other stores
-  /// @param placement PD
-  /// @param onFatal hears of the failure that ends the store's service, once
+  /// @param engine used by this store only
+  /// @param log used by this store only
+  /// @param onFatal called once, with the error that stops the store
   public record Parts(
       long id,
       Env env,
@@ -142,7 +139,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     this.absentPeerPool =
         env.loops().pool(name + "-peer-create", 1, ABSENT_PEER_QUEUE_MAX, this::fail);
     this.maintenance = new EngineMaintenance(services, flusher, snapshots::tryRun);
-    var livenessLoop = env.loops().open(name + "-vigil", this::fail);
+    var livenessLoop = env.loops().open(name + "-liveness", this::fail);
     this.liveness =
         new StoreLiveness(
             services, config.multiRaft(), livenessLoop, config.flush(), maintenance::requestFlush);
@@ -215,25 +212,24 @@ public final class Store implements ReplicatedKv, AutoCloseable {
             maintenance::reclaimSpace,
             maintenance::compactLogs);
     return new Duties(
-        parts, config, tasks, parts.env().loops().open("store-" + id + "-duty", this::fail));
+        parts, config, tasks, parts.env().loops().open("store-" + id + "-ticker", this::fail));
   }
 
-  /// The store's id.
   public long id() {
     return id;
   }
 
-  /// Where messages from other stores go.
+  /// The receiver of messages from other stores.
   public Inbound inbound() {
     return router;
   }
 
-  /// Who is to be asked from now on before a Region changes as planned.
+  /// Sets the hook that runs before a split, a merge or a planned leader transfer.
   public void beforeChanges(BeforeChange settler) {
     beforeChange = settler;
   }
 
-  /// Opens the peers and lets time pass for them.
+  /// Opens the stored peers and starts ticking them.
   public void start() throws IOException {
     snapshots.recover();
     PeerLoader.loadAll(services.engine(), services.log(), operations.registry());
@@ -265,12 +261,12 @@ public final class Store implements ReplicatedKv, AutoCloseable {
           .atError()
           .setCause(cause)
           .addKeyValue("store", id)
-          .log("store stops serving: its state may be wrong if it went on; restart it once mended");
+          .log("store stopped serving after a fatal error; fix the cause and restart it");
       onFatal.accept(cause);
     }
   }
 
-  /// What ended the store's service, or null.
+  /// The fatal error that stopped the store, or null.
   public @Nullable Throwable failure() {
     return failure.get();
   }
@@ -285,15 +281,15 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     kv.read(context, callback);
   }
 
-  /// Divides a Region at keys that lie inside it and ascend. `done` is called once: on the caller's
-  /// thread if the wish is refused at the door, else on a thread of the store's.
+  /// Splits a Region at ascending keys inside it. `done` is called once: on the caller's thread if
+  /// validation fails, otherwise on a store thread.
   public void split(RegionContext context, List<Key> keys, Consumer<SplitOutcome> done) {
     kv.split(context, keys, done);
   }
 
-  /// Lets all peers of a Region that is led here take a checksum of their data at the same place of
-  /// the log; [Inspection#checksums] tells it on each store once it is counted. `done` hears when
-  /// that place is applied here, or why it will not be.
+  /// Makes all peers of a Region led here compute a checksum of their data at the same log index.
+  /// Each store reports its result through [Inspection#checksums]. `done` is called when that entry
+  /// is applied here or has failed.
   public void takeChecksum(long region, WriteListener done) {
     kv.computeChecksum(region, done);
   }
@@ -303,14 +299,14 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     return services.safePoints();
   }
 
-  /// What tools may know.
+  /// The local state, for debugging tools.
   public Inspection inspection() {
     return inspection;
   }
 
-  /// Deletes what this store has of a range, in all Regions and below Raft; nobody may use those
-  /// keys again. `done` hears null when it is durably gone, else why nothing was done; on a thread
-  /// of the store's, or on the caller's if it is refused.
+  /// Deletes this store's data in a range, across Regions and bypassing Raft. The keys must never
+  /// be used again. `done` receives null on a store thread once the deletion is durable, or an
+  /// error on the caller's thread if nothing was done.
   public void destroyRange(KeyRange range, Consumer<@Nullable RegionError> done) {
     var stopped = kv.checkRunning();
     if (stopped != null) {
@@ -322,8 +318,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     }
   }
 
-  /// Whether this store would answer reads of a Region at this moment without asking anybody.
-  /// Thread-safe.
+  /// Whether this store holds a valid leader lease for the Region.
   public boolean holdsLease(long region) {
     return kv.holdsLease(region);
   }
@@ -343,37 +338,37 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     return services.semiSync();
   }
 
-  /// The Regions that this store leads at this moment, to be looked through without asking anybody:
-  /// what is read may be old, and [RegionView#confirm] alone says whether it is still here.
+  /// The Regions that this store leads, for local scans. Their data may be stale, and only
+  /// [RegionView#confirm] tells whether it is still present.
   public List<RegionView> led() {
     return List.copyOf(regions.led());
   }
 
-  /// Asks `guard` before other replicas of the Regions led here are read, from now on.
+  /// Sets the lock check that follower reads of the Regions led here must pass.
   public void guardReads(ReadGuard guard) {
     replicaReads.guard(guard);
   }
 
-  /// Somebody has looked at Regions as [#led] gave them, and found that nothing will be committed
-  /// in them any more up to these timestamps: all their replicas can be read as of those then
-  /// ([ReadFrom.Past]). For one thread, which looks again and again.
+  /// Publishes the resolved ts of Regions returned by [#led]: nothing more commits at or below it,
+  /// so all replicas can serve stale reads ([ReadFrom.Past]) up to it. Call it periodically, from
+  /// one thread.
   public void tellResolved(Map<RegionView, Long> resolved) {
     replicaReads.tell(resolved);
   }
 
-  /// The earliest of `led` and of how far the Regions that others lead can be read here without
-  /// asking anybody. Regions of which nothing is known do not count, nor does a `led` of 0.
+  /// The minimum of `led` and the safe ts of the Regions led elsewhere. Values of 0 (unknown) are
+  /// ignored.
   public long safeTimestamp(long led) {
     return replicaReads.safeTimestamp(led);
   }
 
-  /// The term in which this store leads the first Region of all, 0 if it does not.
+  /// The term in which this store leads the first Region of the key space, or 0 if it does not.
   public long termOfFirstRegion() {
     var first = regions.first();
     return first != null && first.standing().leads() ? first.term() : 0;
   }
 
-  /// How the store is. Looks at every Region.
+  /// Summarizes the store's health. Scans all Regions.
   public StoreCondition condition() {
     var leaderless = new ArrayList<Long>();
     var behind = new ArrayList<Long>();
@@ -388,38 +383,36 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     return new StoreCondition(multiRaft.size(), leaderless, behind, diskUsage(), flow.trouble());
   }
 
-  /// Whether the disk under the Raft log answers within that time. Waits for it.
+  /// Waits for a round trip through the Raft log writer. Returns false on timeout.
   public boolean awaitLog(Duration atMost) {
     return multiRaft.awaitLog(atMost);
   }
 
-  /// How full the disk is.
   public DiskUsage diskUsage() {
     return services.disk().own();
   }
 
-  /// How long the steps of writes take.
+  /// The latency metrics of the write path.
   public StepTimes times() {
     return multiRaft.times();
   }
 
-  /// How many peers here rest.
+  /// The number of hibernated peers.
   public int restingCount() {
     return multiRaft.restingCount();
   }
 
-  /// How many Regions this store leads.
+  /// The number of Regions that this store leads.
   public int leaderCount() {
     return regions.led().size();
   }
 
-  /// How many Regions this store has a peer of.
+  /// The number of Regions with a peer on this store.
   public int regionCount() {
     return multiRaft.size();
   }
 
-  /// Asks every leader here to hand over to another voter; [#leaderCount] tells how far that has
-  /// come.
+  /// Starts transferring every leadership to another voter; [#leaderCount] shows the progress.
   public void handOverLeaderships() {
     for (var serving : regions.led()) {
       long region = serving.region().id();
@@ -427,9 +420,8 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     }
   }
 
-  /// Stops: what was accepted is written and applied as far as it was committed; whoever still
-  /// waits hears that the fate of the write is open. The engine, the log and the transport are the
-  /// caller's to close.
+  /// Persists accepted writes and applies the committed ones; pending writes fail as undetermined.
+  /// The caller closes the engine, the log and the transport.
   @Override
   public void close() {
     health.close();

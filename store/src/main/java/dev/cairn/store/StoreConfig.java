@@ -11,24 +11,22 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/// How a store is set up. What a supplier gives may change while the store runs.
+/// The configuration of a store. Values behind a supplier may change while the store runs.
 ///
-/// @param dataDir where snapshots on their way are kept, and whose disk is watched
-/// @param multiRaft the machine room
-/// @param peer every peer
-/// @param readThreads threads for reads that have to wait
-/// @param readQueueMax how many of them may wait
-/// @param storeHeartbeat how often the store reports to PD
-/// @param flush after how long at most what was written is flushed: that lets logs be dropped, and
-///   deletions take effect on disk, though nothing more is written
-/// @param snapshotSendsMax how many snapshots are made and sent at once
-/// @param backlogBytesMax while more than this waits to be written or applied, nothing more is let
-///   in
-/// @param flow when the engine is behind
+/// @param dataDir holds snapshots in transit; its disk's free space is monitored
+/// @param readThreads the threads that serve reads that had to wait
+/// @param readQueueMax the capacity of their queue
+/// @param storeHeartbeat the interval between store heartbeats to PD
+/// @param flush the longest interval between engine flushes, so that logs can be truncated and
+///   deletions reach the disk even without further writes
+/// @param snapshotSendsMax how many snapshots are built and sent concurrently
+/// @param backlogBytesMax writes are rejected while more than this waits to be persisted or applied
+/// @param flow the thresholds of write flow control
 /// @param reserveBytes see [dev.cairn.store.disk.DiskRoom]
-/// @param raftLogBytesMax while the Raft log is larger, whoever holds it back drops what it can
-/// @param load when a Region is read so much that it is divided
-/// @param disks when disks are slow or hung
+/// @param raftLogBytesMax above this Raft log size, the Regions with the oldest entries are
+///   compacted
+/// @param load the thresholds of load-based splits
+/// @param disks the thresholds of slow and hung disks
 /// @param semiSync the replication mode
 public record StoreConfig(
     Path dataDir,

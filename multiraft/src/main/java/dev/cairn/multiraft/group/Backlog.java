@@ -5,18 +5,17 @@ import dev.cairn.raft.log.Entry;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The bytes of the entries that were given to the log writer or to the apply workers and are not
-/// through yet: those queues have no bound of their own, because what was accepted must get
-/// through, so whoever accepts looks here first. Thread-safe.
+/// Counts the bytes of the entries queued for the log writer and the apply workers. Those queues
+/// are unbounded, because accepted work must complete, so callers check this before they accept
+/// more. Thread-safe.
 public final class Backlog {
   private final AtomicLong bytes = new AtomicLong();
 
-  /// How much there is.
   public long bytes() {
     return bytes.get();
   }
 
-  /// Counts entries; what they weigh, for [#remove].
+  /// Adds the entries and returns their size, to be passed to [#remove].
   long add(List<Entry> entries) {
     long weight = 0;
     for (var entry : entries) {
@@ -30,7 +29,7 @@ public final class Backlog {
     bytes.addAndGet(-weight);
   }
 
-  /// Adds entries until `task`, which applies them, has written what it does.
+  /// Counts the entries until `task`, which applies them, has written its batch.
   ApplyTask counted(List<Entry> entries, ApplyTask task) {
     long weight = add(entries);
     return context -> {

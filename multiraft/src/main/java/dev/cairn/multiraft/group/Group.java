@@ -75,7 +75,8 @@ public final class Group {
     this.hibernation = new Hibernation(this, node, services.restTicks());
   }
 
-  /// Completes construction, before the first message; the logic is created from this group.
+  /// Completes construction, before the first message; the state machine is created from this
+  /// group.
   ReadyHandler attach(GroupLogic<?, ?> owner, Mailbox<?> box) {
     this.logic = owner;
     this.mailbox = box;
@@ -111,7 +112,7 @@ public final class Group {
     return node.leader();
   }
 
-  /// Whether Raft permits lease reads. The logic tracks the lease's expiry.
+  /// Whether Raft permits lease reads. The state machine tracks the lease's expiry.
   public boolean leaseAllowed() {
     return node.leaseAllowed();
   }
@@ -324,7 +325,7 @@ public final class Group {
   }
 
   GroupLogic<?, ?> logic() {
-    return Invariant.present(logic, "logic of group");
+    return Invariant.present(logic, "state machine of group");
   }
 
   Mailbox<?> mailbox() {

@@ -10,12 +10,12 @@ import dev.cairn.raft.RaftNode;
 import java.util.List;
 
 /// Dispatches a group's mailbox. In one turn, messages go to the Raft node or to the [GroupLogic],
-/// then the logic proposes, and then the node's output is handled.
+/// then the state machine proposes, and then the node's output is handled.
 ///
 /// Thread: its poller, except where a method says otherwise.
 ///
-/// @param <C> the logic's commands
-/// @param <R> the logic's apply results
+/// @param <C> the state machine's commands
+/// @param <R> its apply results
 
 public final class GroupActor<C, R> implements Actor<GroupMail<C, R>> {
   private final Mailbox<GroupMail<C, R>> mailbox;
@@ -25,7 +25,7 @@ public final class GroupActor<C, R> implements Actor<GroupMail<C, R>> {
   private final GroupLogic<C, R> logic;
   private final ReadyHandler ready;
 
-  /// Creates the group and its logic. Ticks start once the mailbox is added to `poller`.
+  /// Creates the group and its state machine. Ticks start once the mailbox is added to `poller`.
   public GroupActor(
       Group.Start start,
       RaftConfig config,

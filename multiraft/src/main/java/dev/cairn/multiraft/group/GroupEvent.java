@@ -22,7 +22,8 @@ public sealed interface GroupEvent {
   ///   on delivery, because messages from the store may be ahead of this event in the mailbox.
   record StoreUnresponsive(long store, BooleanSupplier isTimedOut) implements GroupEvent {}
 
-  /// The writes of the node's outputs up to this number are durable; 0 for a write of the logic.
+  /// The writes of the node's outputs up to this number are durable; 0 for a write of the state
+  /// machine.
   record Persisted(long output) implements GroupEvent {}
 
   /// The applied index has advanced.

@@ -5,8 +5,8 @@ import dev.cairn.multiraft.poll.Mailbox;
 /// Sends typed messages to one group's [GroupLogic]. They are never dropped, and never reach a
 /// later peer of the same group. Thread-safe.
 ///
-/// @param <C> the logic's commands
-/// @param <R> the logic's apply results
+/// @param <C> the state machine's commands
+/// @param <R> its apply results
 
 public final class GroupInbox<C, R> {
   private final Mailbox<GroupMail<C, R>> mailbox;

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// One group's part of the Raft log, as its node reads it. The log's front is dropped by the log
-/// writer, at a time of its own; here it is gone from the moment that this was asked for, so that
-/// the node never reads what is being dropped.
+/// One group's view of the Raft log, as its node reads it. The log writer truncates asynchronously,
+/// but this view hides the entries as soon as truncation is requested, so the node never reads
+/// entries that are being deleted.
 ///
 /// Thread: the group's poller.
 final class GroupLog implements LogView {
@@ -38,7 +38,7 @@ final class GroupLog implements LogView {
     this.droppedTerm = log.truncatedTerm(group);
   }
 
-  /// From now on the log begins behind `index`.
+  /// Hides the entries up to and including `index`.
   void drop(long index, long term) {
     droppedIndex = index;
     droppedTerm = term;

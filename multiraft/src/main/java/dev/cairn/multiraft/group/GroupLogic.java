@@ -13,65 +13,63 @@ import dev.cairn.raft.log.SnapshotMeta;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What the owner of a group makes of it. All methods are called on the group's poller, and must
-/// not block.
+/// The callbacks through which a Raft group drives its replicated state machine. They run on the
+/// group's poller and must not block.
 ///
 /// @param <C> the commands that it receives
 /// @param <R> the results that its apply tasks report
 public interface GroupLogic<C, R> {
-  /// Creates the logic of a group that is being opened.
+  /// Creates the state machine of a group that is being opened.
   interface Factory<C, R> {
     GroupLogic<C, R> create(Group group, GroupInbox<C, R> inbox);
   }
 
-  /// A command posted by the owner. Proposals are best gathered until [#endTurn].
+  /// Handles a command from the mailbox. Proposals are best batched until [#endTurn].
   void command(C command);
 
-  /// All commands of this turn have been given; propose now.
+  /// Called after the last command of a turn, to propose what was batched.
   void endTurn();
 
-  /// Whether nothing goes on here that needs time to pass. Asked from time to time.
+  /// Whether nothing in progress needs ticks, so that the group may hibernate.
   boolean isIdle();
 
-  /// Whether the group must not rest because of this command.
+  /// Whether this command wakes the group from hibernation and restarts its idle time.
   boolean disturbs(C command);
 
-  /// The group has rested and does no more: what was counted in ticks or time is stale.
+  /// The group has woken up from hibernation, so its tick counts and timers are stale.
   void woke();
 
-  /// A tick has passed.
   void tick();
 
-  /// Whether a message is heard at all: not from strangers whose time is over, who are told so if
-  /// they ask for something.
+  /// Whether to process a message. A stale peer's message is dropped; if it is a request, the
+  /// sender may be notified of its removal.
   boolean admits(GroupMessage message);
 
-  /// Whether a snapshot that has arrived could be put in here at all; asked before the node sees
-  /// it.
+  /// Whether a received snapshot can be installed. Called before the Raft node sees it.
   boolean acceptsSnapshot(ReceivedSnapshot snapshot);
 
   /// The node's role, term or leader has changed.
   void transition(Transition transition);
 
-  /// Committed entries, in order, to be applied: the task goes to the group's apply worker.
+  /// Returns the task that applies these committed entries, in order, on the group's apply worker.
   ApplyTask committed(List<Entry> entries);
 
   /// The apply worker reported `result` through [GroupInbox#reportApplied].
   void applied(R result);
 
-  /// The group has applied further than when this was called last.
+  /// The applied index has advanced since the last call.
   void appliedAdvanced(long index);
 
-  /// A quorum has answered a round of messages that was sent at `sentAtNanos` (monotonic) or later.
+  /// A quorum has acknowledged messages sent at `sentAtNanos` (monotonic) or later.
   void quorumHeard(long sentAtNanos);
 
-  /// The read asked for with `id` may be served once `index` is applied.
+  /// The read index request `id` may be served once `index` is applied.
   void readReady(long id, long index);
 
-  /// The read asked for with `id` came to nothing; it may be tried again.
+  /// The read index request `id` was dropped and may be retried.
   void readDropped(long id);
 
-  /// What the leader's store is to know of that read before it is answered, null if nothing.
+  /// What the leader's store must check for locks before it answers read `id`, or null.
   default @Nullable ReadIntent intent(long id) {
     return null;
   }
@@ -79,25 +77,24 @@ public interface GroupLogic<C, R> {
   /// That peer needs a snapshot: build and send one, then report with [GroupEvent.SnapshotSent].
   void snapshotWanted(long peer);
 
-  /// The log accepts this snapshot: a task that installs its data, durably, and then calls
-  /// [Group#reportInstalled]. The group does nothing else until then.
+  /// Returns a task that durably installs a snapshot that Raft has accepted, and then calls
+  /// [Group#reportInstalled]. The group is paused until then.
   ApplyTask install(SnapshotMeta meta, ReceivedSnapshot snapshot);
 
-  /// The snapshot is installed, and the log reset to it.
+  /// The snapshot is installed, and the log is reset to it.
   void installed(SnapshotMeta meta);
 
-  /// The log has no use for this snapshot: delete its files.
+  /// Deletes the files of a snapshot that Raft does not need.
   void discard(ReceivedSnapshot snapshot);
 
-  /// All other peers.
   List<PeerRef> others();
 
-  /// The peer with that id, or null if the owner knows none.
+  /// The peer with that id, or null if it is unknown.
   @Nullable PeerRef peer(long id);
 
-  /// Which description of the group this peer has.
+  /// The group's epoch, for outgoing messages.
   GroupStamp stamp();
 
-  /// The keys of the group according to it.
+  /// The group's key range at that epoch.
   KeyRange keys();
 }

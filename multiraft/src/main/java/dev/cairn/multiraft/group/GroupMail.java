@@ -2,7 +2,7 @@ package dev.cairn.multiraft.group;
 
 /// A message in a group's mailbox.
 ///
-/// @param <C> the commands of the group's logic
+/// @param <C> the state machine's commands
 /// @param <R> its apply results
 public sealed interface GroupMail<C, R> {
   /// An input for the Raft node.

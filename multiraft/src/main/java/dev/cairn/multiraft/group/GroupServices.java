@@ -7,16 +7,13 @@ import dev.cairn.multiraft.persist.PersistRequest;
 import dev.cairn.multiraft.transport.Transport;
 import java.util.function.Consumer;
 
-/// What a group works with.
+/// The services that a group depends on.
 ///
-/// @param clock time, for leases
-/// @param log all groups' logs
-/// @param transport to other stores
+/// @param log the Raft log that all groups share
 /// @param worker applies this group's entries
-/// @param backlog counts what is given to the worker and to the log
-/// @param persist takes what is to be written at the end of the poller's round
+/// @param persist collects the log writes that are submitted at the end of the poller's round
 /// @param diskReader runs reads that must not block the poller
-/// @param restTicks after how many ticks without any request it may rest, 0: never
+/// @param restTicks the ticks without a request after which the group may hibernate; 0 for never
 public record GroupServices(
     Clock clock,
     RaftLog log,

@@ -1,13 +1,13 @@
 package dev.cairn.multiraft.group;
 
-/// Until when a leader may answer alone.
+/// The leader lease, during which a leader serves reads without contacting a quorum.
 ///
-/// Ongaro's thesis, 6.4.1: when a quorum has answered a round of messages sent at time t, nobody
-/// else can win an election before t plus the shortest election timeout, measured on any of their
-/// clocks; the lease is shorter than that by a margin for clocks that run apart. The moment counts
-/// from sending, because followers count from receiving, which is later.
+/// Once a quorum has acknowledged messages sent at time t, no other peer can win an election before
+/// t plus the minimum election timeout, on any of their clocks (Ongaro's thesis, 6.4.1). The lease
+/// is shorter than that by a margin for clock drift. It starts at the send time, because followers
+/// count from the later receive time.
 ///
-/// Thread: extended and given up by the peer's poller; [#holds] from any thread.
+/// Thread: the peer's poller; [#holds] from any.
 public final class Lease {
   private static final long NONE = Long.MIN_VALUE;
   private static final long FOR_GOOD = Long.MAX_VALUE;
@@ -15,12 +15,12 @@ public final class Lease {
   private final long lengthNanos;
   private volatile long untilNanos = NONE;
 
-  /// A lease that does not hold yet.
+  /// Creates an expired lease.
   public Lease(long lengthNanos) {
     this.lengthNanos = lengthNanos;
   }
 
-  /// A quorum has answered what was sent at `sentAtNanos`.
+  /// Renews the lease after a quorum has acknowledged messages sent at `sentAtNanos`.
   public void extend(long sentAtNanos) {
     long until = sentAtNanos + lengthNanos;
     if (untilNanos == NONE || until - untilNanos > 0) {
@@ -28,29 +28,27 @@ public final class Lease {
     }
   }
 
-  /// There is nobody else who could be elected: it holds until it is given up or limited.
+  /// For a sole voter: makes the lease valid until [#giveUp] or [#limit].
   public void extendForGood() {
     untilNanos = FOR_GOOD;
   }
 
-  /// There may be somebody from `nowNanos` on: a lease for good becomes one of the usual length.
+  /// Gives an indefinite lease the usual length from `nowNanos`, because another voter may join.
   public void limit(long nowNanos) {
     if (untilNanos == FOR_GOOD) {
       untilNanos = nowNanos + lengthNanos;
     }
   }
 
-  /// It holds no more, whatever the time.
   public void giveUp() {
     untilNanos = NONE;
   }
 
-  /// Whether it has held at any time since it was given up last.
+  /// Whether the lease has been valid at any time since the last [#giveUp].
   public boolean hasHeld() {
     return untilNanos != NONE;
   }
 
-  /// Whether it holds at `nowNanos`.
   public boolean holds(long nowNanos) {
     long until = untilNanos;
     return until == FOR_GOOD || (until != NONE && nowNanos - until < 0);

@@ -18,7 +18,7 @@ final class MessageAddresser {
   private final Group group;
   private final GroupLogic<?, ?> logic;
 
-  /// Senders that the logic does not know, such as the leader of an uninitialized peer.
+  /// Senders that the state machine does not know, such as the leader of an uninitialized peer.
   private final LinkedHashMap<Long, PeerRef> peerCache = new LinkedHashMap<>();
 
   MessageAddresser(Group group, GroupLogic<?, ?> logic) {

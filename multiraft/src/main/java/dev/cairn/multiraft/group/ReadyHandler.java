@@ -125,7 +125,7 @@ final class ReadyHandler {
     }
   }
 
-  /// Passes a new applied index on to the node and the logic.
+  /// Passes a new applied index on to the node and the state machine.
   void observeApplied() {
     long index = installing == null ? group.progress().observe() : 0;
     if (index != 0) {

@@ -2,8 +2,8 @@ package dev.cairn.multiraft.group;
 
 import java.util.ArrayDeque;
 
-/// When each of the leader's rounds of messages began, until a quorum has answered it or a later
-/// one.
+/// Records the start time of each of a leader's heartbeat rounds, for lease renewal, until a quorum
+/// acknowledges that round or a later one.
 ///
 /// Thread: the group's poller.
 final class Rounds {
@@ -15,7 +15,7 @@ final class Rounds {
   private long lastStarted;
   private long lastConfirmed;
 
-  /// Round `number` begins at `nowNanos`, before any of its messages leaves.
+  /// Records the start of round `number`. Call it before any of its messages is sent.
   void started(long number, long nowNanos) {
     if (number <= lastStarted) {
       return;
@@ -27,8 +27,8 @@ final class Rounds {
     open.addLast(new Round(number, nowNanos));
   }
 
-  /// A quorum has answered round `number`. Returns whether that is news and its start is known, see
-  /// [#confirmedNanos].
+  /// Records that a quorum has acknowledged round `number`. Returns whether [#confirmedNanos] has
+  /// advanced.
   boolean confirmed(long number) {
     if (number <= lastConfirmed) {
       return false;
@@ -44,7 +44,7 @@ final class Rounds {
 
   private long confirmedNanos;
 
-  /// When the latest confirmed round began.
+  /// The start time of the latest confirmed round.
   long confirmedNanos() {
     return confirmedNanos;
   }

@@ -3,12 +3,12 @@ package dev.cairn.multiraft.group;
 import java.util.HashSet;
 import java.util.Set;
 
-/// When a group lets time stand still: no ticks, no heartbeats, until somebody wants something of
-/// it (regions-and-raft, hibernation).
+/// Decides when an idle group hibernates: it then gets no ticks and sends no heartbeats until a
+/// request or a message wakes it up.
 ///
-/// The leader of a group that has been quiet asks the others; a follower that has nothing left to
-/// do either rests at once, for a heartbeat wakes it if the leader does not come to rest itself.
-/// The lease of a leader that rests ends by the clock, as any does.
+/// The leader of an idle group asks the other peers to hibernate. An idle follower does so at once,
+/// since a heartbeat wakes it if the leader stays awake. A hibernated leader's lease expires by the
+/// clock, as usual.
 ///
 /// Thread: the group's poller; [#isAsleep] from any.
 final class Slumber {
@@ -21,7 +21,7 @@ final class Slumber {
   private boolean asked;
   private volatile boolean asleep;
 
-  /// @param quietTicksMin 0: never
+  /// @param quietTicksMin the idle ticks before hibernation; 0 for never
   Slumber(int quietTicksMin) {
     this.quietTicksMin = quietTicksMin;
   }
@@ -34,15 +34,15 @@ final class Slumber {
     asleep = true;
   }
 
-  /// Something is wanted of the group.
+  /// Wakes up and restarts the idle time.
   void disturb() {
     quietTicks = 0;
     asked = false;
     asleep = false;
   }
 
-  /// A tick in which nothing was wanted. Whether it has been quiet for long enough to ask the
-  /// others, again if they were asked as long ago.
+  /// Counts an idle tick. Returns whether it is time to ask the other peers to hibernate; an
+  /// unanswered request is repeated after the same idle time.
   boolean tick() {
     quietTicks++;
     return quietTicksMin > 0
@@ -50,7 +50,7 @@ final class Slumber {
         && (!asked || quietTicks - askedAtTick >= quietTicksMin);
   }
 
-  /// The leader asks the others.
+  /// Records that the leader has asked the other peers to hibernate.
   void ask(long term, long index) {
     asked = true;
     askedAtTick = quietTicks;
@@ -59,7 +59,7 @@ final class Slumber {
     agreed.clear();
   }
 
-  /// Somebody agrees. Whether `all` others have by now, to what was asked last.
+  /// Records a peer's vote. Returns whether `all` peers have agreed to the latest request.
   boolean agree(long peer, long term, long index, Set<Long> all) {
     if (!asked || term != askedTerm || index != askedIndex) {
       return false;

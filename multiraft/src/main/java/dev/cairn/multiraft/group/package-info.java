@@ -1,7 +1,6 @@
-/// One peer of one Raft group: the Raft node, its view of the log, and the door to its owner.
-/// [dev.cairn.multiraft.group.Group] turns outputs of the node into work for the log writer, the
-/// transport, the apply worker and the owner; [dev.cairn.multiraft.group.GroupLogic] is what the
-/// owner does.
+/// One peer of one Raft group. [dev.cairn.multiraft.group.Group] wraps the Raft node, whose outputs
+/// become work for the log writer, the transport and the apply worker. The application implements
+/// [dev.cairn.multiraft.group.GroupLogic].
 @NullMarked
 package dev.cairn.multiraft.group;
 

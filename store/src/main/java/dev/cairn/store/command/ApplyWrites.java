@@ -11,14 +11,15 @@ import java.util.Arrays;
 public final class ApplyWrites {
   private ApplyWrites() {}
 
-  /// Stages one encoded write, and says how it ends once the batch is written. For what is decided
-  /// while applying the batch must be empty, because it must see every write before it.
+  /// Stages one encoded write and returns its outcome, which holds once the batch is written. A
+  /// conditional write needs an empty batch, because it must see all earlier writes.
   public static WriteOutcome apply(ByteBuffer write, ApplyContext context) {
     if (!WriteCodec.isDecision(write)) {
       WriteCodec.applyMutations(write, context.batch());
       return WriteOutcome.Applied.INSTANCE;
     }
-    Invariant.check(context.batch().count() == 0, "a decision behind unwritten changes");
+    Invariant.check(
+        context.batch().count() == 0, "conditional write applied with a non-empty batch");
     return switch (WriteCodec.decodeDecision(write)) {
       case Decision.Swap swap -> swap(swap, context);
       case Decision.Expire expire -> expire(expire, context);

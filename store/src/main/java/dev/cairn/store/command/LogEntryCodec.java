@@ -5,21 +5,21 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The payload of a Region's log entries.
+/// Encodes and decodes the payload of a Region's Raft log entries.
 ///
 /// ```
 /// entry    = (nothing)                                          a new leader's first entry
-///          | 0x01 version(8) count(4) (length(4) write){count}  writes of clients, see WriteCodec
-///          | 0x02 index(8) term(8)                              the log may be dropped up to here
-///          | 0x03 split                                         the Region is divided, see Split
-///          | 0x04 prepare    it is to be merged into another one, see PrepareMerge
-///          | 0x05 commit     it takes another one over, see CommitMerge
-///          | 0x06 rollback   it is not merged after all, see RollbackMerge
-///          | 0x10                                               every peer takes a checksum of its data
+///          | 0x01 version(8) count(4) (length(4) write){count}  client writes, see WriteCodec
+///          | 0x02 index(8) term(8)                              compact the log up to here
+///          | 0x03 split                                         see SplitCommand
+///          | 0x04 prepare                                       see PrepareMerge
+///          | 0x05 commit                                        see CommitMerge
+///          | 0x06 rollback                                      see RollbackMerge
+///          | 0x10                                               compute a checksum on every peer
 /// ```
 ///
 /// Numbers are big-endian; `version` is the epoch's version under which the writes were accepted.
-/// Entries that change the members have a kind of their own in the log, see [ChangePeers].
+/// Conf changes have their own entry kind in the log, see [ChangePeers].
 public final class LogEntryCodec {
   static final byte WRITES = 1;
   static final byte COMPACT = 2;
@@ -38,34 +38,34 @@ public final class LogEntryCodec {
     /// Writes, each still encoded, accepted under `version`.
     record Writes(long version, List<ByteBuffer> writes) implements Decoded {}
 
-    /// The log may be dropped up to `index`.
+    /// The log may be truncated up to `index`.
     record Compact(long index, long term) implements Decoded {}
 
     /// A split, which the package `split` decodes.
     record Splits(ByteBuffer payload) implements Decoded {}
 
-    /// The Region is to be merged into another one.
+    /// Starts merging this Region into another.
     record PreparesMerge(PrepareMerge prepare) implements Decoded {}
 
-    /// The Region takes another one over.
+    /// Merges another Region into this one.
     record CommitsMerge(CommitMerge commit) implements Decoded {}
 
-    /// The Region is not merged after all.
+    /// Cancels the merge of this Region into another.
     record RollsBackMerge(RollbackMerge rollback) implements Decoded {}
 
-    /// Every peer takes a checksum of its data as of this entry. Changes nothing.
+    /// Every peer computes a checksum of its data as of this entry. Changes nothing.
     record Checksum() implements Decoded {}
 
-    /// Nothing.
+    /// A new leader's first entry.
     record Empty() implements Decoded {}
   }
 
-  /// How many bytes an entry with these encoded writes has.
+  /// The size in bytes of an entry with these encoded writes.
   public static long writesSize(int count, long totalBytes) {
     return WRITES_HEADER + 4L * count + totalBytes;
   }
 
-  /// An entry with writes.
+  /// Encodes a batch of writes.
   public static byte[] writes(long version, List<byte[]> writes, long totalBytes) {
     var buffer = ByteBuffer.allocate(Math.toIntExact(writesSize(writes.size(), totalBytes)));
     buffer.put(WRITES).putLong(version).putInt(writes.size());
@@ -75,37 +75,33 @@ public final class LogEntryCodec {
     return buffer.array();
   }
 
-  /// Whether an entry's data holds writes of clients.
+  /// Whether an entry holds client writes.
   public static boolean isWrites(byte[] data) {
     return data.length > 0 && data[0] == WRITES;
   }
 
-  /// An entry that lets the log be dropped up to `index`.
+  /// Encodes an entry that lets the log be truncated up to `index`.
   public static byte[] compact(long index, long term) {
     return ByteBuffer.allocate(1 + 16).put(COMPACT).putLong(index).putLong(term).array();
   }
 
-  /// Whether a Region whose log ends with such entries may be merged: they change nothing but data.
+  /// Whether the entry may be in the log tail of a merge source: it changes at most the data.
   public static boolean isHarmlessInMerge(byte[] data) {
     return data.length == 0 || data[0] == WRITES || data[0] == CHECKSUM;
   }
 
-  /// An entry that divides the Region.
   public static byte[] split(byte[] payload) {
     return entry(SPLIT, payload);
   }
 
-  /// An entry that begins a merge.
   public static byte[] prepareMerge(PrepareMerge prepare) {
     return entry(PREPARE_MERGE, prepare.encode());
   }
 
-  /// An entry that takes another Region over.
   public static byte[] commitMerge(CommitMerge commit) {
     return entry(COMMIT_MERGE, commit.encode());
   }
 
-  /// An entry that gives a Region back.
   public static byte[] rollbackMerge(RollbackMerge rollback) {
     return entry(ROLLBACK_MERGE, rollback.encode());
   }
@@ -114,12 +110,11 @@ public final class LogEntryCodec {
     return ByteBuffer.allocate(1 + data.length).put(kind).put(data).array();
   }
 
-  /// An entry at which every peer takes a checksum of its data.
   public static byte[] checksum() {
     return new byte[] {CHECKSUM};
   }
 
-  /// Reads an entry. Throws [UnknownFormatException] if a newer version wrote it.
+  /// Throws [UnknownFormatException] if a newer version wrote the entry.
   public static Decoded decode(byte[] data) {
     if (data.length == 0) {
       return new Decoded.Empty();

@@ -5,17 +5,17 @@ import dev.cairn.engine.replicated.Region;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A change of members that a leader has applied, in this term or before, and of which it is not
-/// sure yet that a quorum would know after a crash. Until then nobody may act on it: if PD gave a
-/// removed peer's store away or the peer deleted its data, and the leader were lost, those who are
-/// left would still need the votes of those who are gone.
+/// Tracks a conf change that the leader has applied, in this term or earlier, until a quorum
+/// durably knows that it is committed. Nothing may act on it before: if PD released a removed
+/// peer's store or that peer deleted its data, and the leader then failed, the remaining peers
+/// would still need its vote.
 ///
 /// Thread: the peer's poller.
 final class ChangeInProgress {
   private final List<Peer> dismissed = new ArrayList<>();
   private boolean open = true;
 
-  /// A change was applied by the leader `self`.
+  /// Records a conf change that the leader `self` has applied.
   void applied(Region before, Region after, long self) {
     open = true;
     for (var peer : before.peers()) {
@@ -29,7 +29,8 @@ final class ChangeInProgress {
     return open;
   }
 
-  /// A quorum knows: gives the peers that were removed and may be told.
+  /// Records that a quorum knows of the commit. Returns the removed peers, which may now be
+  /// notified.
   List<Peer> settle() {
     var told = List.copyOf(dismissed);
     dismissed.clear();
@@ -37,8 +38,8 @@ final class ChangeInProgress {
     return told;
   }
 
-  /// Somebody else leads now. Should this peer lead again, it may have applied a change that it
-  /// alone knows of: open until a quorum is known to know.
+  /// Called on a leader change. If this peer leads again, it may be the only one to know of a conf
+  /// change that it applied, so a new confirmation is needed.
   void forget() {
     open = true;
     dismissed.clear();

@@ -7,20 +7,19 @@ import dev.cairn.store.command.ChangePeers;
 import dev.cairn.store.report.RegionOrder;
 import java.util.Optional;
 
-/// Which membership changes a leader proposes: those that were made for the Region as it is, and
-/// after which the voters that answer still are a majority.
+/// Validates a conf change before the leader proposes it: it must match the Region's epoch, and a
+/// majority of the resulting voters must be responsive.
 public final class MembershipCheck {
   private MembershipCheck() {}
 
-  /// The order as a command for this Region.
   static ChangePeers command(RegionOrder.ChangeMembers order, Region region) {
     return new ChangePeers(region.epoch().confVer(), order.changes());
   }
 
-  /// Why the order is not carried out, or empty.
+  /// Returns why the conf change is rejected, or empty.
   static Optional<String> refuse(RegionOrder.ChangeMembers order, Region region, Status status) {
     if (!order.epoch().equals(region.epoch())) {
-      return Optional.of("made for epoch " + order.epoch() + ", now " + region.epoch());
+      return Optional.of("stale epoch " + order.epoch() + ", the region is at " + region.epoch());
     }
     var refusal = command(order, region).refuse(region);
     if (refusal != null) {
@@ -28,7 +27,7 @@ public final class MembershipCheck {
     }
     for (var change : order.changes()) {
       if (change.peer() == status.leader() && change.kind() != ChangePeers.Kind.ADD_VOTER) {
-        return Optional.of("the leader does not remove itself: transfer leadership first");
+        return Optional.of("cannot remove or demote the leader; transfer leadership first");
       }
     }
     return quorum(command(order, region).apply(region), status);
@@ -47,14 +46,14 @@ public final class MembershipCheck {
     }
     return healthy > voters / 2
         ? Optional.empty()
-        : Optional.of("only " + healthy + " of " + voters + " voters would answer");
+        : Optional.of("only " + healthy + " of " + voters + " voters would be responsive");
   }
 
   private static boolean answers(Status status, Peer peer) {
     return status.peers().stream().anyMatch(one -> one.peer() == peer.id() && one.active());
   }
 
-  /// How far that peer's log is known to reach, 0 if nothing is known.
+  /// The peer's match index, or 0 if it is unknown.
   public static long match(Status status, Peer peer) {
     for (var one : status.peers()) {
       if (one.peer() == peer.id()) {

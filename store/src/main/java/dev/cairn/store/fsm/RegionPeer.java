@@ -218,7 +218,7 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
         .addKeyValue("role", transition.role())
         .addKeyValue("leader", transition.leader())
         .addKeyValue("cause", transition.cause())
-        .log("raft role");
+        .log("raft role, term or leader changed");
     peer.publish();
     heartbeat.send();
     if (transition.cause() == Transition.Cause.REMOVED && peer.isRemoved()) {

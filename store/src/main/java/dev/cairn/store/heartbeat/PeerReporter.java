@@ -20,12 +20,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Tells PD how a Region is: at once when something that matters to PD has changed, and every so
-/// often anyway.
+/// Sends a leader's Region heartbeats to PD: periodically, and at once after a change that PD acts
+/// on.
 ///
 /// Thread: the peer's poller; only a leader's is used.
 public final class PeerReporter {
-  /// A peer that lags by no more than this is as good as caught up.
+  /// A peer that lags by more entries than this is reported as pending.
   private static final long LAG_ENTRIES_MAX = 1024;
 
   private static final RegionSize UNKNOWN = new RegionSize(0, 0);
@@ -60,7 +60,7 @@ public final class PeerReporter {
     this.placement = services.pd();
   }
 
-  /// This peer leads from now on; whom it does not hear from was silent since now.
+  /// Restarts the down-peer timers, after an election or hibernation.
   public void resetPeerTimers() {
     heardNanos.clear();
     for (var peer : local.region().peers()) {
@@ -83,18 +83,18 @@ public final class PeerReporter {
     }
   }
 
-  /// The Region is another one: how large it is, is not known.
+  /// Marks the size as unknown, because the Region's range has changed.
   public void forgetSize() {
     size = UNKNOWN;
     bucketKeys = List.of();
   }
 
-  /// Whether PD was told that all is well.
+  /// Whether the last heartbeat reported no pending peers.
   public boolean isUpToDate() {
     return pendingReported.isEmpty();
   }
 
-  /// A message came from that peer.
+  /// Records that a message has arrived from `peer`.
   public void heard(long peer) {
     heardNanos.put(peer, clock.monotonicNanos());
   }
@@ -140,7 +140,7 @@ public final class PeerReporter {
             size.keys(),
             usage.sinceLastTime()));
     if (!bucketKeys.isEmpty()) {
-      // The term above a counter: whoever leads next begins with a greater version.
+      // The term is in the high bits, so the next leader starts with a greater version.
       if (bucketVersion >>> Integer.SIZE != status.term()) {
         bucketVersion = status.term() << Integer.SIZE;
       }

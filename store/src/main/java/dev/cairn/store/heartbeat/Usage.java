@@ -7,7 +7,7 @@ import dev.cairn.store.write.WriteQueue;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// How much a leader's Region is used, from one report to the next.
+/// Measures a Region's read and write flow between two heartbeats.
 ///
 /// Thread: the peer's poller.
 final class Usage {
@@ -20,7 +20,7 @@ final class Usage {
   private long bytesTold;
   private long toldMillis;
 
-  /// @param reads what counts them now: it is another one after the data was replaced
+  /// @param reads supplies the current read counter, which is replaced along with the data
   Usage(WriteQueue writes, Supplier<ReadLoad> reads, Clock clock) {
     this.writes = writes;
     this.reads = reads;

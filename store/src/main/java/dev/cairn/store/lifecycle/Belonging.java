@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Whether a peer still belongs to its Region: asks PD and the others when it has heard of no
-/// leader for long, and judges what others say of it.
+/// Detects a stale peer, one that was removed from its Region without learning of it. It asks PD
+/// and the other peers when the leader has been missing for long, and evaluates their responses.
 ///
 /// Thread: the peer's poller.
 public final class Belonging {
@@ -33,8 +33,8 @@ public final class Belonging {
     this.services = peer.services();
   }
 
-  /// False for a message from a peer that has been removed. If it asks for something, the leader
-  /// tells it so, once a quorum knows of the last configuration change.
+  /// Returns false for a message from a stale peer. If that is a request, the leader notifies the
+  /// sender of its removal, once a quorum knows of the last conf change.
   public boolean admits(GroupMessage message, boolean isChanging) {
     var theirs = new Epoch(message.stamp().confVer(), message.stamp().version());
     if (!peer.isInitialized()) {
@@ -64,17 +64,19 @@ public final class Belonging {
     var config = services.config();
     var patience = peer.isRemoved() ? config.regionHeartbeat() : config.maxLeaderMissing();
     if (ticksWithoutLeader % config.ticks(patience) == 0) {
-      log.atInfo().addKeyValue("region", group.id()).log("no leader for long, asking PD");
+      log.atInfo()
+          .addKeyValue("region", group.id())
+          .log("leader missing for too long; asking PD whether this peer is stale");
       services
           .pd()
           .askRegion(group.id(), known -> peer.send(new LifecycleMessage.RegionFromPd(known)));
-      // Of a Region that has ended, PD knows nothing: the tombstones of the others do.
+      // PD forgets a merged Region, but the other peers' tombstones still answer for it.
       group.wakeOthers();
     }
   }
 
-  /// The Region as of which this peer has to go, because somebody who knows a newer one says that
-  /// it was removed; or null.
+  /// Evaluates a removal notice sent at epoch `stamp`. Returns the Region for this peer's tombstone
+  /// if it is stale, otherwise null.
   @Nullable Region lastAccordingTo(GroupStamp stamp) {
     var region = peer.region();
     var newer = new Epoch(stamp.confVer(), stamp.version());
@@ -84,9 +86,9 @@ public final class Belonging {
         : null;
   }
 
-  /// The same of what PD says. It may not have heard yet of the change that added this peer, so
-  /// what it says counts from the epoch on that this peer knows of. One without data knows of that
-  /// of whoever speaks to it.
+  /// The same for PD's view. PD may not know yet of the conf change that added this peer, so its
+  /// view counts only if it is at least as new as this peer's epoch. An uninitialized peer uses the
+  /// newest epoch of the messages that it has received.
   @Nullable Region lastAccordingTo(Optional<Region> known) {
     var region = peer.region();
     var mine = peer.isInitialized() ? region.epoch() : introduced;

@@ -8,21 +8,21 @@ import dev.cairn.store.region.LocalStates;
 import dev.cairn.store.region.PeerState;
 import java.util.List;
 
-/// A Region that begins with data that is here already: a part of one that was divided.
+/// Writes the initial state of a peer whose data is already on this store, as after a split.
 ///
-/// Its first description and applied index are written together with the cut, so that a crash
-/// leaves both or none. Its log begins behind the same index, as if a snapshot had been put in.
+/// The Region state and applied index go into the same batch as the split, so a crash leaves both
+/// or neither. The Raft log starts after that index, as if a snapshot had been installed.
 public final class Birth {
   private Birth() {}
 
-  /// Stages the peer of a new Region.
+  /// Adds the state of a new Region's peer to the batch.
   public static void stage(WriteBatch batch, PeerState state) {
     LocalStates.putPeer(batch, state);
     LocalStates.putRestored(batch, state.region().id(), ApplyState.INITIAL);
   }
 
-  /// Makes the logs of Regions begin behind `applied`, durably. A peer that waited here for the
-  /// same Region without data may have voted already: that is kept.
+  /// Durably starts the Regions' logs after `applied`. The vote of an uninitialized peer of the
+  /// same Region is kept.
   public static void beginLogs(RaftLog log, List<Long> regions, ApplyState applied) {
     var batch = log.batch();
     for (long region : regions) {
@@ -40,7 +40,6 @@ public final class Birth {
     }
   }
 
-  /// The same for one.
   public static void beginLog(RaftLog log, long region, ApplyState applied) {
     beginLogs(log, List.of(region), applied);
   }

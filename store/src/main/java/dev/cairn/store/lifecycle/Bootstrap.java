@@ -17,12 +17,12 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The first start of a store, and of a cluster.
+/// Bootstraps a store, and the cluster if it is new.
 ///
-/// A store gets its id from PD and keeps it. If the cluster has no Region yet, the store writes the
-/// first one to its own disk, then asks PD to begin with it; whoever asks first wins, the others
-/// forget theirs. A crash in between leaves a Region that PD may or may not know: the next start
-/// asks again with the same one.
+/// A store gets its id from PD and persists it. If the cluster has no Region yet, the store writes
+/// the first Region to its own disk and then asks PD to bootstrap with it. The first store to ask
+/// wins, and the others delete theirs. After a crash in between, PD may or may not know the Region,
+/// so the next start retries with the same one.
 public final class Bootstrap {
   private static final Logger log = LoggerFactory.getLogger(Bootstrap.class);
 
@@ -32,14 +32,13 @@ public final class Bootstrap {
   private final RaftLog raftLog;
   private final Placement placement;
 
-  /// Starts a store that keeps its data in `engine` and `raftLog`.
   public Bootstrap(Engine engine, RaftLog raftLog, Placement placement) {
     this.engine = engine;
     this.raftLog = raftLog;
     this.placement = placement;
   }
 
-  /// Returns the store's id, new or kept, once the cluster has its first Region. Throws
+  /// Returns the store's new or stored id, once the cluster is bootstrapped. Throws
   /// [CairnException] if the data belongs to another cluster.
   public long run() {
     long cluster = placement.clusterId();
@@ -68,7 +67,10 @@ public final class Bootstrap {
       engine.write(batch);
     }
     engine.flush();
-    log.atInfo().addKeyValue("store", store).addKeyValue("cluster", cluster).log("new store");
+    log.atInfo()
+        .addKeyValue("store", store)
+        .addKeyValue("cluster", cluster)
+        .log("store bootstrapped");
     return store;
   }
 
@@ -82,8 +84,7 @@ public final class Bootstrap {
     if (placement.bootstrap(store, first)) {
       log.atInfo().addKeyValue("region", first.id()).log("cluster bootstrapped");
     } else if (placement.region(first.id()).isEmpty()) {
-      // Another store was faster. (An answer of PD's that got lost says the same, but then it knows
-      // the Region.)
+      // Another store won. A retry after a lost response fails too, but then PD knows the Region.
       forget(first.id());
     }
   }
@@ -107,7 +108,8 @@ public final class Bootstrap {
     return first;
   }
 
-  /// A Region that this store prepared, crashed before asking, and that PD began without.
+  /// Deletes a first Region that was prepared before a crash, if the cluster was bootstrapped
+  /// without it.
   private void forgetUnknownFirstRegion() {
     for (var state : LocalStates.all(engine)) {
       var applied = LocalStates.applied(engine, state.region().id());

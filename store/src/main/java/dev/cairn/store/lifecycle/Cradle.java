@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 
-/// Keeps apart, for one and the same Region, the births that splits bring, the peers that messages
-/// bring to life, and the ends of peers: each of these takes several steps on several threads.
+/// Serializes, for each Region, peer creation by a split, peer creation by a Raft message, and peer
+/// destruction. Each of these takes several steps on several threads.
 ///
 /// Thread-safe.
 public final class Cradle {
@@ -25,18 +25,17 @@ public final class Cradle {
   private final Clock clock;
   private final long patienceNanos;
 
-  /// Somebody asked for a Region that a split may bring.
+  /// A message for a Region that a split, not yet seen on this store, may create.
   private record Early(long sinceNanos, Runnable action) {}
 
-  /// Nothing comes or goes. For `patience`, a Region is awaited of which only those who ask for it
-  /// say that it comes.
+  /// @param patience how long to wait for a split that only other stores' messages indicate
   public Cradle(Clock clock, Duration patience) {
     this.clock = clock;
     this.patienceNanos = patience.toNanos();
   }
 
-  /// A split is about to make a peer of this Region, if `possible`, asked under the lock. From now
-  /// on until [#born], no message brings one to life, and none that is here ends.
+  /// Reserves the Region for a split, if `possible`, which is evaluated under the lock. Until
+  /// [#born], no message creates a peer of it and no existing peer is destroyed.
   public boolean expect(long region, BooleanSupplier possible) {
     lock.lock();
     try {
@@ -55,7 +54,7 @@ public final class Cradle {
 
   private static void nobodyAsked() {}
 
-  /// The peer comes: `open` runs under the lock.
+  /// Completes a reserved creation; `open` runs under the lock.
   public void born(long region, Runnable open) {
     lock.lock();
     try {
@@ -69,7 +68,7 @@ public final class Cradle {
     }
   }
 
-  /// The peer ends instead of coming; the end lasts until [#ended].
+  /// Turns a reserved creation into a destruction, which lasts until [#ended].
   public void stillborn(long region) {
     lock.lock();
     try {
@@ -80,13 +79,12 @@ public final class Cradle {
     }
   }
 
-  /// Runs `action` once the Region is here; only the last one asked for. False if it is not
-  /// expected, nor will be as soon as this store hears of a split, according to `later`, asked
-  /// under the lock.
+  /// Runs `action` once a split has created the Region; only the latest action is kept. Returns
+  /// false if the Region is not reserved and `later`, evaluated under the lock, expects no such
+  /// split.
   ///
-  /// That split may never come: its Region may have ended elsewhere in the meantime. So it is
-  /// awaited for a while only, and of the Regions awaited so, the oldest are forgotten beyond a
-  /// thousand.
+  /// That split may never come, because its Region may have been merged elsewhere. So the wait
+  /// times out, and beyond `EARLY_MAX` such Regions the oldest are dropped.
   public boolean whenBorn(long region, BooleanSupplier later, Runnable action) {
     lock.lock();
     try {
@@ -111,7 +109,8 @@ public final class Cradle {
     return true;
   }
 
-  /// Asks `action`, under the lock, unless the Region is expected or ending; false if it is.
+  /// Evaluates `action` under the lock. Returns false instead if the Region is reserved or being
+  /// destroyed.
   public boolean ifFree(long region, BooleanSupplier action) {
     lock.lock();
     try {
@@ -121,7 +120,8 @@ public final class Cradle {
     }
   }
 
-  /// The end of a peer begins, which lasts until [#ended]. False if it has to be born first.
+  /// Starts a destruction, which lasts until [#ended]. Returns false if the Region is reserved or
+  /// already being destroyed.
   public boolean beginEnd(long region) {
     lock.lock();
     try {
@@ -131,7 +131,7 @@ public final class Cradle {
     }
   }
 
-  /// Nothing of the peer is left; `last` runs under the lock.
+  /// Completes a destruction; `last` runs under the lock.
   public void ended(long region, Runnable last) {
     lock.lock();
     try {

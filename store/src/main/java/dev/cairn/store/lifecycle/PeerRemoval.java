@@ -11,24 +11,22 @@ import dev.cairn.store.region.MergeState;
 import dev.cairn.store.region.PeerState;
 import java.util.List;
 
-/// Removes peers and their data. Blocks on the disk: for a pool.
+/// Deletes peers and their data. Blocks on the disk, so it runs on a pool.
 ///
-/// Order: the tombstone is durable first, then the data goes, and the log last (by the caller); so
-/// a crash in between leaves a tombstone with remains, which the next start clears.
+/// The tombstone is made durable first, then the data is deleted, and the caller deletes the log
+/// last. A crash in between leaves a tombstone with leftover data, which the next start deletes.
 public final class PeerRemoval {
   private static final List<ColumnFamily> FAMILIES =
       List.of(ColumnFamily.DEFAULT, ColumnFamily.LOCK, ColumnFamily.WRITE);
 
   private PeerRemoval() {}
 
-  /// A peer that ends.
+  /// A peer to destroy.
   ///
-  /// @param region as of the newest description that is known
-  /// @param peerId its id
-  /// @param hasData whether there is any
+  /// @param region its Region at the newest known epoch
   public record Ending(Region region, long peerId, boolean hasData) {}
 
-  /// Removes these peers; durable are the tombstones when this returns.
+  /// Destroys the peers. Their tombstones are durable when this returns.
   public static void remove(Engine engine, List<Ending> endings) {
     try (var batch = engine.batch()) {
       for (var one : endings) {
@@ -52,8 +50,8 @@ public final class PeerRemoval {
     }
   }
 
-  /// Stages the end of a peer whose Region has become a part of another one. Its data stays, or is
-  /// somebody else's to delete: from now on it is none of its own.
+  /// Stages the tombstone of a peer whose Region was merged into `target`. Its data is left alone,
+  /// since it now belongs to the target.
   public static void putMerged(WriteBatch batch, PeerState gone, Region target) {
     var merge = new MergeState(target, 0, 0);
     LocalStates.putPeer(

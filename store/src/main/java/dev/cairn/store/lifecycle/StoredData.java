@@ -9,14 +9,13 @@ import dev.cairn.store.region.DataReads;
 import dev.cairn.store.region.LocalStates;
 import java.util.List;
 
-/// Whether a store that is not running yet holds anything that clients wrote.
+/// Checks whether a store that has not started yet holds any client data.
 public final class StoredData {
   private static final long BYTES_AT_ONCE = 1L << 20;
 
   private StoredData() {}
 
-  /// Whether there is a pair, or one on its way: written in a log and not applied yet, or in a
-  /// snapshot that was being put in.
+  /// Whether there is data in the engine, in an unapplied log entry, or in an interrupted snapshot.
   public static boolean isThere(Engine engine, RaftLog log) {
     var reads = new DataReads(engine);
     for (var family : List.of(ColumnFamily.DEFAULT, ColumnFamily.LOCK, ColumnFamily.WRITE)) {

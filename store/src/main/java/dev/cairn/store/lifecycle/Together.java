@@ -8,12 +8,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/// Work that must be done however much of it there is, and that is cheaper for many at once: it
-/// takes one place in the pool's queue, never one for each.
+/// Runs work that must never be rejected, in batches. It takes one slot in the pool's queue,
+/// however many items wait.
 ///
 /// Thread-safe.
 ///
-/// @param <T> what the work is done for
+/// @param <T> the items
 public final class Together<T> {
   /// How many peer creations, destructions or merges share one engine flush.
   public static final int FLUSH_BATCH_MAX = 128;
@@ -24,14 +24,14 @@ public final class Together<T> {
   private final int most;
   private final Consumer<List<T>> work;
 
-  /// Runs `work` on `pool` for up to `most` at a time, so that others get their turn in between.
+  /// Runs `work` on `pool` for up to `most` items at a time, so that other tasks can run in
+  /// between.
   public Together(Loops.Pool pool, int most, Consumer<List<T>> work) {
     this.pool = pool;
     this.most = most;
     this.work = work;
   }
 
-  /// The work will be done for this one.
   public void add(T one) {
     waiting.add(one);
     schedule();
@@ -39,7 +39,7 @@ public final class Together<T> {
 
   private void schedule() {
     if (scheduled.compareAndSet(false, true)) {
-      Invariant.check(pool.tryExecute(this::run), "no room for work that must be done");
+      Invariant.check(pool.tryExecute(this::run), "pool rejected a batch that must run");
     }
   }
 

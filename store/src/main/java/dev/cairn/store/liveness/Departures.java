@@ -9,8 +9,8 @@ import dev.cairn.store.peer.Serving;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Which stores were removed from the cluster, and who has to know: leaders of Regions that still
-/// name a peer there stop speaking to it. Few, and their ids never come again.
+/// Tracks the stores that were removed from the cluster, and tells the leaders that still have a
+/// peer there to stop sending to it. The set stays small, and store ids are never reused.
 ///
 /// Thread-safe.
 final class Departures {
@@ -26,27 +26,26 @@ final class Departures {
     this.vigil = vigil;
   }
 
-  /// That store was removed.
   void add(long store) {
     departed.add(store);
     vigil.removed(store);
     regions.all().forEach(this::published);
   }
 
-  /// That store was removed because its data is lost. Should it come back with it all the same,
-  /// what it says may contradict what was decided without it.
+  /// Records a store that unsafe recovery declared failed. If it returns with its data, its
+  /// messages may contradict what was decided without it.
   void lose(long store) {
     if (lost.add(store)) {
       add(store);
     }
   }
 
-  /// Whether nobody listens to that store any more.
+  /// Whether messages from `store` must be dropped.
   boolean isLost(long store) {
     return lost.contains(store);
   }
 
-  /// A Region is described or led anew: a new leader has to hear of it, too.
+  /// Called when a Region's state or leader changes, since each new leader must be told again.
   void published(Serving serving) {
     if (departed.isEmpty() || !serving.standing().leads()) {
       return;

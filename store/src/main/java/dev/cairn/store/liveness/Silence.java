@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Which other stores are silent, and so which Regions here can elect nobody. Clients of these hear
-/// who is missing, the log hears it once.
+/// Tracks which stores are unresponsive, and so which local Regions have lost their quorum. Clients
+/// get an error that names the missing replicas, and the loss is logged once.
 ///
 /// Thread-safe.
 final class Silence {
@@ -27,27 +27,26 @@ final class Silence {
   private final Map<Long, String> addresses = new ConcurrentHashMap<>();
   private int without;
 
-  /// Of the stores that `store` does not hear.
+  /// @param store this store's id
   Silence(long store) {
     this.store = store;
   }
 
-  /// That store has said nothing since.
+  /// Records that `other` has sent nothing since `when`.
   void begins(long other, Instant when) {
     since.put(other, when.truncatedTo(ChronoUnit.SECONDS));
   }
 
-  /// Where that store is, or was.
+  /// Records the last known address of `other`.
   void found(long other, String address) {
     addresses.put(other, address);
   }
 
-  /// That store is heard again.
   void ends(long other) {
     since.remove(other);
   }
 
-  /// Why nobody leads the Region, if most of its voters are silent; otherwise null.
+  /// Returns a NoQuorum error if the Region has no responsive quorum, otherwise null.
   @Nullable RegionError explain(Region region) {
     if (since.isEmpty() || hasQuorum(region)) {
       return null;
@@ -55,7 +54,7 @@ final class Silence {
     var replicas = region.peers().stream().map(this::describe).collect(Collectors.joining(", "));
     return new RegionError.NoQuorum(
         region.id(),
-        "most of its voters do not answer, so it serves nothing until they do; replicas: "
+        "a majority of its voters is unresponsive, so it is unavailable until they return; replicas: "
             + replicas);
   }
 
@@ -75,7 +74,7 @@ final class Silence {
         + (silent == null ? "" : " (silent since " + silent + ")");
   }
 
-  /// Says how many Regions have lost their quorum, if that has changed.
+  /// Logs when more Regions have lost their quorum, and when all have regained it.
   synchronized void tell(Collection<Serving> servings) {
     var lost =
         servings.stream()
@@ -90,10 +89,10 @@ final class Silence {
           .addKeyValue("first", lost.subList(0, Math.min(NAMED_MAX, lost.size())))
           .addKeyValue("silent_stores", since.keySet())
           .log(
-              "Regions have lost their quorum: they serve nothing until these stores are back; if"
-                  + " they are lost for good, see 'cairn ctl unsafe-recovery --help'");
+              "regions have lost their quorum and are unavailable until these stores return; if"
+                  + " the stores are permanently lost, see 'cairn ctl unsafe-recovery --help'");
     } else if (lost.isEmpty() && without > 0) {
-      log.atInfo().log("all Regions here have a quorum again");
+      log.atInfo().log("all regions on this store have a quorum again");
     }
     without = lost.size();
   }

@@ -19,18 +19,21 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What time must not stand still for while Regions rest. Whether the other stores are alive: one
-/// message a pair of stores, for all the Regions that they share. It decides whom to wake, and that
-/// a leader is waited for no longer; leases rest on Raft's own messages. That PD hears of every
-/// Region led here now and then, for a report may get lost; and that every other peer asks its
-/// leader whether it still belongs, for the word that it was removed may get lost, too. And that
-/// what was written is flushed at last.
+/// Monitors store liveness and runs the other timers that hibernated Regions still need.
 ///
-/// Thread: its own loop, which nothing slow may hold up; [#heard] from any.
+/// - Each pair of stores exchanges one liveness message for all the Regions that they share. A
+///   timeout wakes those Regions and ends the wait for their leader; leases depend only on Raft's
+///   own messages.
+/// - Leaders send Region heartbeats, since an earlier one may have been lost.
+/// - Other peers run a stale peer check with their leader, since a removal notice may have been
+///   lost.
+/// - The engine is flushed periodically.
+///
+/// Thread: its own loop, which nothing slow may share; [#heard] from any.
 final class Vigil implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Vigil.class);
 
-  /// Enough for Regions that come and go.
+  /// How many rounds pass between updates of the set of monitored stores.
   private static final int REFRESH_ROUNDS = 8;
 
   private final long store;
@@ -51,43 +54,43 @@ final class Vigil implements AutoCloseable {
   private int rounds;
   private volatile int lastRound;
 
-  /// When something came last, by the clock and by rounds.
+  /// The time and the round of a store's last message.
   private record Heard(long nanos, int round) {
     static Heard later(Heard one, Heard other) {
       return one.nanos - other.nanos > 0 ? one : other;
     }
   }
 
-  /// How often it speaks and how long it waits.
+  /// The monitor's intervals.
   ///
-  /// @param interval between two messages
-  /// @param patience a store silent for longer is taken for dead
-  /// @param report between two reports of a Region
-  /// @param flush between two flushes of the engine
+  /// @param interval between two liveness messages
+  /// @param patience a store that sends nothing for longer counts as down
+  /// @param report between two heartbeats of a Region
+  /// @param flush between two engine flushes
   record Pace(Duration interval, Duration patience, Duration report, Duration flush) {
     int rounds(Duration duration) {
       return (int) Math.max(1, duration.toNanos() / interval.toNanos());
     }
   }
 
-  /// What is done about Regions, whether they rest or not.
+  /// The actions that the monitor triggers, for hibernated and active Regions alike.
   interface Sleepers {
-    /// A store is silent: whoever has a peer there wakes.
+    /// A store has timed out or was removed; the Regions with a peer on it must wake up.
     void wakeOn(long store);
 
     /// The status to send to other stores.
     StoreStatus ownStatus();
 
-    /// A store that was silent is heard again.
+    /// A store that was down has sent a message again.
     void back(long store);
 
-    /// PD shall hear how the Region led here is; that wakes nobody.
+    /// Sends a heartbeat for a Region led here, without waking it up.
     void report(long region);
 
-    /// The peer here, which does not lead, asks its leader whether it still belongs.
+    /// Makes a follower ask its leader whether it is a stale peer.
     void check(long region);
 
-    /// What was written shall become durable.
+    /// Requests an engine flush.
     void flush();
   }
 
@@ -116,16 +119,16 @@ final class Vigil implements AutoCloseable {
     loop.execute(this::round);
   }
 
-  /// Something has come from that store. Any thread.
+  /// Records a message from `other`. Any thread.
   void heard(long other) {
     heard.merge(other, new Heard(clock.monotonicNanos(), lastRound), Heard::later);
   }
 
-  /// Whether nothing has come from that store for longer than a promise to a leader lasts. Any
+  /// Whether `other` has sent nothing for longer than any lease granted to a leader there. Any
   /// thread.
   ///
-  /// The clock alone does not say so: when it leaps ahead, the leader's has not, and its lease
-  /// still holds. A leap brings one round early, not all of them.
+  /// The clock alone is not enough: if it jumps ahead, the leader's has not, and its lease is still
+  /// valid. A jump makes only one round early, so the rounds are counted too.
   boolean isSilent(long other) {
     var last = heard.get(other);
     return last != null
@@ -133,7 +136,7 @@ final class Vigil implements AutoCloseable {
         && lastRound - last.round >= patienceRounds;
   }
 
-  /// That store will never be heard again: nobody speaks to it any more. Any thread.
+  /// Stops monitoring a store that was removed from the cluster. Any thread.
   void removed(long other) {
     removed.add(other);
     loop.execute(() -> {
@@ -209,7 +212,9 @@ final class Vigil implements AutoCloseable {
         sleepers.back(other);
       }
     } else if (dead.add(other)) {
-      log.atInfo().addKeyValue("store", other).log("store is silent: its Regions wake");
+      log.atInfo()
+          .addKeyValue("store", other)
+          .log("store liveness timeout; waking up its hibernated regions");
       sleepers.wakeOn(other);
     }
   }

@@ -15,14 +15,13 @@ import dev.cairn.store.peer.PeerConfig;
 import dev.cairn.store.peer.RegionApplier;
 import dev.cairn.store.region.LocalStates;
 
-/// Keeps a Region's log short. The leader decides up to where all replicas may drop entries, and
-/// says so through the log, so that whoever leads next can still serve those that lag; each replica
-/// drops them once what they did is durable in its engine, because until then the log is what a
-/// crash recovers from.
+/// Compacts a Region's Raft log. The leader chooses the compact index and replicates it through the
+/// log, so that the next leader can still serve lagging peers. Each replica truncates only entries
+/// whose effects are durable in its engine, because crash recovery replays the others.
 ///
 /// Thread: the peer's poller.
 public final class LogTrimmer {
-  /// With little room on the disk, entries of this size are worth to be dropped.
+  /// When disk space is low, a log of this size is worth compacting.
   private static final long PRESSED_BYTES_MIN = 64 << 10;
 
   private final PeerConfig config;
@@ -54,7 +53,7 @@ public final class LogTrimmer {
     }
   }
 
-  /// The log said that entries up to `index` may go.
+  /// Records the index of an applied compact entry.
   public void allow(long index) {
     allowed = Math.max(allowed, index);
   }
@@ -98,7 +97,7 @@ public final class LogTrimmer {
     }
   }
 
-  /// Drops what is both allowed and durable.
+  /// Truncates up to the lower of the compact index and the durable applied index.
   private void onDurablyApplied(LogMessage.DurablyApplied durable) {
     readingDurableIndex = false;
     if (!mayTrim() || local.isApplyingSnapshot()) {

@@ -7,18 +7,17 @@ import dev.cairn.store.lifecycle.PeerRemoval;
 import dev.cairn.store.region.DataKeys;
 import java.util.List;
 
-/// Deletes a range's data whatever Regions it belongs to, because whoever asks knows that nobody
-/// will use it again. Blocks on the disk: for the snapshot pool.
+/// Deletes a key range across Regions, for a caller that guarantees that it is never used again.
+/// Blocks on the disk, so it runs on the snapshot pool.
 ///
-/// Files that lie wholly inside go at once; a deletion covers the rest. Flushed before it counts as
-/// done: the log knows nothing of it, so a crash must not bring any of it back.
+/// Files entirely inside the range are dropped, and a range deletion covers the rest. The engine is
+/// then flushed, since the Raft log cannot replay the deletion after a crash.
 public final class RangeDestruction {
   private static final List<ColumnFamily> FAMILIES =
       List.of(ColumnFamily.DEFAULT, ColumnFamily.LOCK, ColumnFamily.WRITE);
 
   private RangeDestruction() {}
 
-  /// Deletes what lies in `range`, and nothing beside it.
   public static void run(Engine engine, KeyRange range) {
     var keys = DataKeys.encode(range);
     FAMILIES.forEach(family -> engine.deleteFilesIn(family, keys));

@@ -27,14 +27,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A peer's side of its Region's becoming a part of the one beside it.
+/// The source's side of a merge.
 ///
-/// 1. The leader makes sure that no peer lags by more than a little, and proposes [PrepareMerge].
-/// 2. Each peer that has applied that offers the end of its log to the target's peer on its store;
-///    the one that leads there proposes [CommitMerge].
-/// 3. If a peer sees that the target has become another one without taking this Region over, it
-///    never will, and the leader proposes [RollbackMerge]. The word of a target's peer counts here
-///    for what it has applied, not for what it has heard.
+/// 1. The leader checks that no peer lags far behind, and proposes [PrepareMerge].
+/// 2. Each peer that has applied it sends its log tail to the target's peer on its store. The
+///    target's leader proposes [CommitMerge].
+/// 3. If the target's epoch has changed without this merge, the merge can never commit, and the
+///    leader proposes [RollbackMerge]. Only the target peer's applied state counts as evidence.
 ///
 /// Thread: the peer's poller.
 final class MergeSource {
@@ -58,21 +57,21 @@ final class MergeSource {
     this.raftLog = services.log();
     this.merge = merge;
     this.tailBytesMax = services.config().entryBytesMax() / 2;
-    // What was said about dropping the log before is not remembered.
+    // The compact index from before a restart is unknown, so assume the highest possible.
     this.floor = group.applied();
   }
 
-  /// The Region whose part this one is about to become, 0 if there is none.
+  /// The id of the merge target, or 0 if no merge is pending.
   long mergedInto() {
     return merge == null ? 0 : merge.target().id();
   }
 
-  /// Entries up to this index may be missing somewhere.
+  /// Records that some peer's log may lack the entries up to `index`.
   void droppable(long index) {
     floor = Math.max(floor, index);
   }
 
-  /// Carries out PD's wish, if this Region and the other one are such that it can be.
+  /// Proposes the merge that PD requests, if both Regions allow it.
   void propose(RegionOrder.Merge order, Region region) {
     var here = services.localState(order.target().id());
     var refusal = refuse(order, region, here);
@@ -88,18 +87,18 @@ final class MergeSource {
         .addKeyValue("region", region.id())
         .addKeyValue("target", order.target().id())
         .addKeyValue("refused", refusal)
-        .log("merge");
+        .log("merge requested by PD; proposed unless a refusal reason is given");
   }
 
   private static @Nullable String refuse(
       RegionOrder.Merge order, Region region, Optional<PeerState> here) {
     if (!order.epoch().equals(region.epoch())) {
-      return "made for epoch %s, now %s".formatted(order.epoch(), region.epoch());
+      return "stale epoch %s, the region is at %s".formatted(order.epoch(), region.epoch());
     }
     if (here.isEmpty()
         || here.get().phase() != PeerState.Phase.NORMAL
         || !here.get().region().equals(order.target())) {
-      return "this store knows the target as " + here;
+      return "the target's local state does not match: " + here;
     }
     return PrepareMerge.refuse(region, order.target());
   }
@@ -108,12 +107,12 @@ final class MergeSource {
     return group.status().peers().stream().mapToLong(PeerStatus::match).min().orElse(0);
   }
 
-  /// What a peer lacks must be little, and nothing but data: it reaches that peer through the
-  /// target's log.
+  /// The entries that the slowest peer lacks reach it through the target's log, so they must be few
+  /// and contain no admin command.
   private @Nullable String refuseTail(long minIndex) {
     long dropped = Math.max(floor, raftLog.truncatedIndex(group.id()));
     if (minIndex < dropped) {
-      return "a peer's log reaches to %d only, that of others begins behind %d"
+      return "a peer's log ends at %d, but others may be compacted up to %d"
           .formatted(minIndex, dropped);
     }
     long applied = group.applied();
@@ -125,7 +124,7 @@ final class MergeSource {
         boolean harmless =
             entry.kind() == EntryKind.NORMAL && LogEntryCodec.isHarmlessInMerge(entry.data());
         if (!harmless && entry.index() > minIndex) {
-          return "entry %d is no data".formatted(entry.index());
+          return "entry %d is an admin command".formatted(entry.index());
         }
         if (!harmless && entry.index() > applied) {
           return "entry %d is not applied yet".formatted(entry.index());
@@ -143,23 +142,21 @@ final class MergeSource {
     return group.entries(from, tailBytesMax);
   }
 
-  /// The Region is about to become a part of another one.
   void prepared(MergeState state) {
     merge = state;
     rollbackAt = 0;
   }
 
-  /// It does not.
   void rolledBack() {
     merge = null;
   }
 
-  /// Whether the Region is where `commit` takes it over.
+  /// Whether this peer has applied the PrepareMerge that `commit` completes.
   boolean isReadyFor(CommitMerge commit) {
     return merge != null && merge.commit() == commit.commit();
   }
 
-  /// Does what can be done now for the merge to end.
+  /// Takes the next possible step of a pending merge.
   void push(Region region) {
     var now = merge;
     if (now == null) {
@@ -174,7 +171,9 @@ final class MergeSource {
       offer(region, now);
     } else if (here.get().region().epoch().isOlderThan(now.target().epoch())
         || here.get().phase() == PeerState.Phase.APPLYING) {
-      log.atDebug().addKeyValue("region", region.id()).log("the target's peer here lags");
+      log.atDebug()
+          .addKeyValue("region", region.id())
+          .log("merge waits for the lagging local target peer");
     } else if (here.get().absorbed().contains(region.id())) {
       local.send(new MergeMessage.MergedElsewhere(target, GroupStamp.ZERO));
     } else {
@@ -182,7 +181,7 @@ final class MergeSource {
     }
   }
 
-  /// The target may have ended in another one, before it could take this Region over or after.
+  /// The target may itself have been merged away, before or after it committed this merge.
   private void targetIsGone(Region region, MergeState now) {
     long target = now.target().id();
     var heir = followMerges(target);
@@ -239,22 +238,22 @@ final class MergeSource {
     }
   }
 
-  /// The target has no peer on this store: others know more, sooner or later.
+  /// The target has no peer on this store, so PD is asked periodically.
   private void askPlacement(Region region, long target) {
     if (ticks % services.config().ticks(services.config().maxLeaderMissing()) == 0) {
       log.atWarn()
           .addKeyValue("region", region.id())
           .addKeyValue("target", target)
-          .log("the region that this one is to be merged into has no peer on this store");
+          .log("merge target has no peer on this store; asking PD for its state");
       services
           .pd()
           .askRegion(target, known -> local.send(new MergeMessage.PendingTargetFromPd(known)));
     }
   }
 
-  /// PD knows the target so. Only its members having changed, and nothing else, proves that it has
-  /// not taken this Region over. Otherwise a peer of it can tell, or its tombstone: so another peer
-  /// of this Region shall lead that may have one beside it; that peer, or null.
+  /// Acts on PD's view of the target. Only a conf change without a version change proves that the
+  /// merge was not committed. Otherwise a target peer or its tombstone must decide, so this returns
+  /// a source peer that may share a store with one and should become the leader, or null.
   @Nullable Peer targetInPlacement(Region region, Optional<Region> target) {
     var now = merge;
     if (now == null || !group.leads()) {
@@ -277,7 +276,7 @@ final class MergeSource {
     return next(beside.isEmpty() ? others : beside);
   }
 
-  /// In turn, so that each gets to lead.
+  /// Picks round-robin by peer id, so that each peer gets to lead.
   private @Nullable Peer next(List<Peer> peers) {
     return peers.stream()
         .min(

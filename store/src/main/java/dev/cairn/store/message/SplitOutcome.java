@@ -4,19 +4,19 @@ import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.RegionError;
 import java.util.List;
 
-/// What came of a wish to divide a Region.
+/// The result of a split request.
 public sealed interface SplitOutcome {
-  /// It is divided, and each part serves or is about to.
+  /// The Region was split, and each part is serving or about to.
   ///
-  /// @param regions the parts, in the order of keys
+  /// @param regions the resulting Regions, in key order
   record Done(List<Region> regions) implements SplitOutcome {
     public Done {
       regions = List.copyOf(regions);
     }
   }
 
-  /// It is not.
+  /// The split failed.
   ///
-  /// @param error why; after StaleCommand it may be divided nevertheless
+  /// @param error the reason; after StaleCommand the split may still take effect
   record Refused(RegionError error) implements SplitOutcome {}
 }

@@ -4,13 +4,13 @@ import dev.cairn.engine.replicated.Stages;
 import dev.cairn.engine.replicated.WriteListener;
 import org.jspecify.annotations.Nullable;
 
-/// A client's write, checked at the door and encoded there, on the thread on which it came.
+/// A client's write, validated and encoded on the request thread.
 ///
-/// @param version the epoch's version it was accepted under
+/// @param version the epoch version that it was validated against
 /// @param readTerm see [dev.cairn.engine.replicated.RegionContext]
 /// @param encoded see [dev.cairn.store.command.WriteCodec]
 /// @param stages see [dev.cairn.engine.replicated.RegionContext]
-/// @param done hears how it ended
-@SuppressWarnings("ArrayRecordComponent") // travels once from the door into a log entry
+/// @param done receives the outcome
+@SuppressWarnings("ArrayRecordComponent") // copied once, into a log entry
 public record WriteRequest(
     long version, long readTerm, byte[] encoded, @Nullable Stages stages, WriteListener done) {}

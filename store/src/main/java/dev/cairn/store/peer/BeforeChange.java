@@ -1,12 +1,12 @@
 package dev.cairn.store.peer;
 
-/// Lets somebody settle what only the leader's memory has, before a Region gets another leader or
-/// another range as planned. Thread-safe; does not block.
+/// Persists state that exists only in the leader's memory, such as pessimistic locks, before a
+/// split, a merge or a planned leader transfer. Thread-safe; does not block.
 public interface BeforeChange {
-  /// When nobody keeps anything in memory.
+  /// For a store without such state.
   BeforeChange NOTHING = (_, change) -> change.run();
 
-  /// Runs `change` once that is done, or cannot be done; on any thread. This store may not even
-  /// lead the Region.
+  /// Runs `change`, on any thread, once the state is persisted or that has failed. This store need
+  /// not be the Region's leader.
   void prepare(long region, Runnable change);
 }

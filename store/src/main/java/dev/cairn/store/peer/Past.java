@@ -1,12 +1,11 @@
 package dev.cairn.store.peer;
 
-/// Up to which timestamp a replica has all that will ever be committed, as the leader's store has
-/// told.
+/// Tracks a replica's safe ts for stale reads: the latest resolved ts from the leader whose log
+/// index is applied here.
 ///
-/// Each word of the leader's holds once so much is applied here. While one waits for that, newer
-/// ones are not listened to: else a replica that is always a little behind would never get there.
-/// It holds for one shape of the Region: after a split or a merge nothing is known until there is
-/// news.
+/// While one resolved ts waits for its index, newer ones are ignored; otherwise a replica that
+/// always lags slightly would never advance. The safe ts belongs to one epoch version, so after a
+/// split or a merge it is unknown until the next update.
 ///
 /// Thread-safe.
 final class Past {
@@ -15,7 +14,7 @@ final class Past {
   private long awaited;
   private long awaitedIndex;
 
-  /// From `index` on, a Region of that version is complete up to `timestamp`.
+  /// Records a resolved ts that holds for that epoch version once `index` is applied.
   synchronized void learn(long ofVersion, long index, long timestamp, long applied) {
     if (version != ofVersion) {
       version = ofVersion;
@@ -30,7 +29,7 @@ final class Past {
     }
   }
 
-  /// What is known of a Region of that version which has applied so much; 0 for nothing.
+  /// The safe ts at that epoch version and applied index, or 0 if it is unknown.
   synchronized long upTo(long ofVersion, long applied) {
     if (version != ofVersion) {
       return 0;

@@ -3,27 +3,25 @@ package dev.cairn.store.peer;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/// How a peer behaves over time.
+/// The timeouts and limits of a peer.
 ///
-/// @param tick the interval between two ticks
-/// @param lease how long a leader may read alone after a round, see
-///   [dev.cairn.multiraft.group.Lease]
-/// @param readTimeout after how long a read that no quorum answered is refused
-/// @param regionHeartbeat how often a leader reports to PD when nothing changes, and a peer that
-///   knows that it was removed asks PD whether it may go
-/// @param maxLeaderMissing after how long without a leader a peer asks PD whether it still belongs
-/// @param maxPeerDown after how long of silence a peer is reported as down
-/// @param logTrim how often the log is looked at for entries to drop
-/// @param logTrimEntries how many entries must be droppable before they are
-/// @param logBytesMax above this, entries are dropped even if a slow peer still needs them (it gets
-///   a snapshot), and the engine is asked to flush
-/// @param entryBytesMax the largest write
-/// @param rightDerive whether the last part of a Region that is divided keeps its id, else the
-///   first
-/// @param split when a Region is divided because of its size; may change at any time
-/// @param bucketBytes how large the buckets of a Region shall be, 0 for none; see
+/// @param tick the Raft tick interval
+/// @param lease the length of the leader lease, see [dev.cairn.multiraft.group.Lease]
+/// @param readTimeout how long a read index request waits for a quorum
+/// @param regionHeartbeat how often a leader reports an unchanged Region to PD, and how often a
+///   removed peer asks PD whether it may be destroyed
+/// @param maxLeaderMissing the time without a leader after which a peer asks PD whether it is stale
+/// @param maxPeerDown the time without a message after which a peer is reported as down
+/// @param logTrim the interval between Raft log compaction checks
+/// @param logTrimEntries the minimum number of entries worth compacting
+/// @param logBytesMax above this log size, the engine is flushed and entries are compacted even if
+///   a lagging peer then needs a snapshot
+/// @param entryBytesMax the maximum size of a log entry
+/// @param rightDerive whether the last part of a split keeps the Region's id, rather than the first
+/// @param split the thresholds of size-based splits; may change at any time
+/// @param bucketBytes the target bucket size, or 0 for no buckets; see
 ///   [dev.cairn.store.report.RegionBuckets]
-/// @param encodedKeys whether Regions may begin at encoded keys only
+/// @param encodedKeys whether Region boundaries must be encoded keys
 public record PeerConfig(
     Duration tick,
     Duration lease,
@@ -39,7 +37,7 @@ public record PeerConfig(
     Supplier<SplitLimits> split,
     long bucketBytes,
     boolean encodedKeys) {
-  /// How many ticks fit into a duration, at least one.
+  /// Converts a duration to ticks, at least one.
   public int ticks(Duration duration) {
     return (int) Math.max(1, duration.toNanos() / tick.toNanos());
   }

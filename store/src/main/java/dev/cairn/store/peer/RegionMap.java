@@ -16,11 +16,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// What this store serves, by Region: what requests are checked against as they arrive. And what
-/// else takes room among the keys: data that comes (a snapshot being put in, a Region just divided
-/// off) or goes (a peer being removed).
+/// Holds the read delegates of a store's peers, which requests are validated against, and the
+/// claims on key ranges whose data is arriving (a snapshot or a split) or being deleted.
 ///
-/// Regions with data do not overlap, and are found by their keys.
+/// Initialized Regions do not overlap and are also indexed by start key.
 ///
 /// Thread-safe.
 public final class RegionMap {
@@ -44,7 +43,7 @@ public final class RegionMap {
     return servings.get(region);
   }
 
-  /// From now on this is served; a peer with data no longer needs its claim.
+  /// Publishes a read delegate. For an initialized peer it replaces the Region's claim.
   public void put(Serving serving) {
     link(serving);
     publishListeners.forEach(listener -> listener.accept(serving));
@@ -68,7 +67,7 @@ public final class RegionMap {
     }
   }
 
-  /// What is served of the very first key, or null.
+  /// The delegate of the Region that starts at the empty key, or null.
   public synchronized @Nullable Serving first() {
     var region = byStart.get(Key.EMPTY);
     return region == null ? null : servings.get(region.id());
@@ -78,14 +77,14 @@ public final class RegionMap {
     return servings.values();
   }
 
-  /// Keeps the Region's keys to it until it is served or the claim released.
+  /// Reserves the Region's range until it is published or the claim is released.
   public synchronized void claim(Region region) {
     claims.put(region.id(), region.range());
   }
 
-  /// The same, unless another Region here shares keys with it that does not give way.
+  /// Claims the range unless it overlaps another local Region.
   ///
-  /// @param absorbed those that do
+  /// @param absorbed the Regions merged into this one, which may overlap
   public synchronized boolean tryClaim(Region region, List<Long> absorbed) {
     boolean free = absorbed.containsAll(others(region));
     if (free) {
@@ -94,7 +93,7 @@ public final class RegionMap {
     return free;
   }
 
-  /// The other Regions here that share keys with this one, or claim some.
+  /// The other local Regions whose range or claim overlaps this one.
   public synchronized Set<Long> others(Region region) {
     var others = new TreeSet<Long>();
     var range = region.range();
@@ -116,7 +115,7 @@ public final class RegionMap {
     return others;
   }
 
-  /// Whether all of these keys are a Region's that is of an older version than this.
+  /// Whether one local Region with an epoch version below `version` contains all of `keys`.
   public synchronized boolean isHeldByOlder(KeyRange keys, long version) {
     var holder = byStart.floorEntry(keys.start());
     return holder != null
@@ -132,8 +131,8 @@ public final class RegionMap {
     releaseListeners.forEach(Runnable::run);
   }
 
-  /// The Region and those beside it here that are of its version or a newer one: a client that
-  /// knows an older epoch may look for their keys in it.
+  /// The Region and its local neighbors of the same or a newer version, for an EpochNotMatch error:
+  /// a client with an older epoch may expect their keys in this Region.
   public synchronized List<Region> around(Region region) {
     var around = new ArrayList<Region>();
     around.add(region);

@@ -19,8 +19,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What a peer tells the threads on which requests arrive: which Region it serves, and in which
-/// capacity. Replaced as a whole whenever one of these changes, except for the lease.
+/// The read delegate: a peer's Region and role as published to request threads, which use it to
+/// validate requests and serve local reads. It is replaced whenever either changes; the lease is
+/// shared.
 ///
 /// Thread-safe.
 public final class Serving implements RegionView {
@@ -29,24 +30,20 @@ public final class Serving implements RegionView {
   private final Standing standing;
   private final Data data;
 
-  /// What a peer is at the moment.
+  /// A peer's role in its Region.
   ///
-  /// @param self this peer
-  /// @param term its term
-  /// @param leader who leads in that term, if it knows
-  /// @param initialized whether it has data; otherwise it waits for a snapshot
-  /// @param mergedInto the Region that is about to take this one's place, and until then nobody
-  ///   serves it; 0 if none is
+  /// @param leader the leader in `term`, if known
+  /// @param initialized whether the peer has data; otherwise it waits for a snapshot
+  /// @param mergedInto the target of a pending merge, during which nothing is served; 0 for none
   public record Standing(
       Peer self, long term, @Nullable Peer leader, boolean initialized, long mergedInto) {
-    /// Whether this peer leads.
     public boolean leads() {
       return leader != null && leader.id() == self.id();
     }
   }
 
-  /// The data that answers come from, until it is taken away (the peer removed, its data replaced,
-  /// its range cut).
+  /// Access to the peer's data, valid until the peer is removed, its data is replaced or its range
+  /// shrinks.
   public static final class Data {
     private final Engine engine;
     private final Reads reads;
@@ -58,7 +55,7 @@ public final class Serving implements RegionView {
     private final ReadLoad load = new ReadLoad();
     private volatile boolean gone;
 
-    /// Data in `engine`, read under `lease`; `applied` tells how far the Region's log is in it.
+    /// @param applied supplies the Region's applied index
     public Data(
         Engine engine, Lease lease, LongSupplier applied, Supplier<GcSafePoints> gcSafePoints) {
       this.engine = engine;
@@ -69,14 +66,13 @@ public final class Serving implements RegionView {
       this.gcSafePoints = gcSafePoints;
     }
 
-    /// Called before anything happens to the data, so that no answer made from it afterwards gets
-    /// out.
+    /// Must be called before the data is deleted or replaced, so that no later read of it is
+    /// returned.
     public void takeAway() {
       gone = true;
     }
   }
 
-  /// Serves `region` from `data`.
   public Serving(Region region, Standing standing, Data data) {
     this.region = region;
     this.standing = standing;
@@ -93,7 +89,6 @@ public final class Serving implements RegionView {
     return standing.term();
   }
 
-  /// What the peer is.
   public Standing standing() {
     return standing;
   }
@@ -138,35 +133,33 @@ public final class Serving implements RegionView {
     data.takeAway();
   }
 
-  /// How much the data is read.
+  /// The read statistics.
   public ReadLoad load() {
     return data.load;
   }
 
-  /// Whether the lease holds, so that this view may be read at once.
+  /// Whether the leader lease is valid, so that a local read is allowed.
   public boolean leaseHolds(long nowNanos) {
     return data.lease.holds(nowNanos);
   }
 
-  /// Whether this peer has held the lease since it began to lead: then it has applied all that
-  /// others proposed before.
+  /// Whether this peer has held the lease since its election, and so has applied all entries of
+  /// earlier leaders.
   public boolean hasHeldLease() {
     return data.lease.hasHeld();
   }
 
-  /// The leader's store says: a Region of that version which has applied `index` has all that will
-  /// ever be committed up to `timestamp`.
+  /// Records the leader's resolved ts, which holds for that epoch version once `index` is applied.
   public void learnPast(long version, long index, long timestamp) {
     data.past.learn(version, index, timestamp, data.applied.getAsLong());
   }
 
-  /// Up to which timestamp all that will ever be committed is here, as far as is known; 0: nothing
-  /// is.
+  /// The highest timestamp at which this replica can serve stale reads, or 0 if it is unknown.
   public long past() {
     return data.past.upTo(region.epoch().version(), data.applied.getAsLong());
   }
 
-  /// Why nobody can read here as of `timestamp` without asking the leader, or null.
+  /// Returns DataIsNotReady if `timestamp` is above the safe ts, otherwise null.
   public @Nullable RegionError refusePast(long timestamp) {
     long known = past();
     return Long.compareUnsigned(timestamp, known) <= 0
@@ -174,7 +167,7 @@ public final class Serving implements RegionView {
         : new RegionError.DataNotReady(region.id(), standing.self().id(), known);
   }
 
-  /// The first reason not to serve the request here, or null; in the order that clients rely on.
+  /// Returns the first error for the request, or null. Clients rely on the order of the checks.
   public @Nullable RegionError refuse(RegionContext context) {
     if (!standing.leads() && !context.anyReplica()) {
       return new RegionError.NotLeader(region.id(), standing.leader());
@@ -195,7 +188,7 @@ public final class Serving implements RegionView {
     return merging == null ? refuseInFlashback(context.moment()) : merging;
   }
 
-  /// What was there before the flashback can still be read; it is what the flashback itself reads.
+  /// Reads from before the flashback's start are allowed; the flashback itself needs them.
   private @Nullable RegionError refuseInFlashback(long moment) {
     boolean isServed =
         region.flashback() == 0
@@ -203,21 +196,21 @@ public final class Serving implements RegionView {
     return isServed ? null : new RegionError.FlashbackInProgress(region.id(), region.flashback());
   }
 
-  /// Leave to read, for a request that was let in some time ago. Who led then may follow now, and
-  /// whoever leads instead knows nothing of the read: it could commit what ought to have been seen.
+  /// Grants a read that had to wait, after validating it again. The peer may have lost leadership,
+  /// and the new leader, unaware of the read, could commit a write that the read should have seen.
   public ReadOutcome grant(RegionContext context) {
     var refusal = refuse(context);
     return refusal == null ? new ReadOutcome.Granted(this) : new ReadOutcome.Refused(refusal);
   }
 
-  /// Why nothing is served just now, or null.
+  /// Returns an error if the Region is a merge source, otherwise null.
   public @Nullable RegionError refuseInMerge() {
     return standing.mergedInto() == 0
         ? null
         : new RegionError.Merging(region.id(), standing.mergedInto());
   }
 
-  /// Why `key` is not served here, or null.
+  /// Returns KeyNotInRegion if `key` is outside the Region, otherwise null.
   public @Nullable RegionError refuseKey(byte[] key) {
     var wanted = Key.of(key);
     return region.range().contains(wanted) ? null : new RegionError.KeyNotInRegion(wanted, region);

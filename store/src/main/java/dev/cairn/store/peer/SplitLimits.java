@@ -3,16 +3,16 @@ package dev.cairn.store.peer;
 import dev.cairn.store.region.RegionSize;
 import java.time.Duration;
 
-/// When a Region has become so large that its leader divides it.
+/// The thresholds of size-based splits.
 ///
-/// @param interval how often it is looked at
-/// @param refresh after how long its size is measured again though little was written: what is
-///   deleted or expires, and is compacted, changes it too
-/// @param splitBytes how large the parts shall be
-/// @param maxBytes from how large on it is divided
-/// @param splitKeys how many pairs the parts shall have
-/// @param maxKeys from how many on it is divided
-/// @param cutsMax how many times it is cut at once
+/// @param interval the time between split checks
+/// @param refresh the time after which the size is measured again despite few writes, since
+///   compacting deleted or expired data changes it too
+/// @param splitBytes the target size of each part
+/// @param maxBytes the size at which a Region is split
+/// @param splitKeys the target number of keys in each part
+/// @param maxKeys the number of keys at which a Region is split
+/// @param cutsMax the maximum number of split keys in one split
 public record SplitLimits(
     Duration interval,
     Duration refresh,
@@ -21,7 +21,7 @@ public record SplitLimits(
     long splitKeys,
     long maxKeys,
     int cutsMax) {
-  /// As upstream has them.
+  /// TiKV's defaults.
   public static final SplitLimits DEFAULT =
       new SplitLimits(
           Duration.ofSeconds(10),
@@ -32,7 +32,7 @@ public record SplitLimits(
           3_840_000,
           10);
 
-  /// How many parts a Region of that size is divided into; 1 if it stays whole.
+  /// The number of parts to split a Region of that size into; 1 for no split.
   public int parts(RegionSize size) {
     if (size.bytes() < maxBytes && size.keys() < maxKeys) {
       return 1;

@@ -14,9 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads that no lease covers: those of a turn share one round of messages (ReadIndex, Ongaro's
-/// thesis 6.4), then wait until this peer has applied as far as that round says, then go to the
-/// read pool.
+/// Serves reads that no lease covers, by read index (Ongaro's thesis, 6.4). The reads of one turn
+/// share a request, wait until this peer has applied its index, and then run on the read pool.
 ///
 /// Thread: the peer's poller.
 public final class ReadQueue {
@@ -71,8 +70,8 @@ public final class ReadQueue {
     }
   }
 
-  /// Starts a round for what was gathered in this turn, and one more for each read of which the
-  /// leader is to know. What a follower asks meanwhile shares the leader's messages anyway.
+  /// Sends one read index request for this turn's reads, and a separate one for each read whose
+  /// locks the leader must check. The leader batches concurrent follower requests anyway.
   public void endTurn() {
     if (gathered.isEmpty()) {
       return;
@@ -92,7 +91,7 @@ public final class ReadQueue {
     group.readIndex(round.id);
   }
 
-  /// What the leader is to know of that round, or null.
+  /// What the leader must check for locks for request `id`, or null.
   public @Nullable ReadIntent intent(long id) {
     for (var round : rounds) {
       if (round.id == id) {
@@ -102,7 +101,7 @@ public final class ReadQueue {
     return null;
   }
 
-  /// The round is answered: its reads may be served once `index` is applied.
+  /// Records the read index of request `id`; its reads are served once that is applied.
   public void ready(long id, long index) {
     for (var round : rounds) {
       if (round.id == id) {
@@ -115,7 +114,7 @@ public final class ReadQueue {
     }
   }
 
-  /// Serves what may be served now that `applied` is applied.
+  /// Serves the reads whose read index is at most `applied`.
   public void serve(long applied) {
     var serving = peer.delegate();
     rounds.removeIf(round -> {
@@ -138,7 +137,7 @@ public final class ReadQueue {
     }
   }
 
-  /// The round came to nothing.
+  /// Fails the reads of request `id`.
   public void dropped(long id, RegionError error) {
     rounds.removeIf(round -> {
       if (round.id != id) {
@@ -149,17 +148,17 @@ public final class ReadQueue {
     });
   }
 
-  /// Gives up on rounds whose messages seem lost.
+  /// Fails the requests that have timed out.
   public void expire() {
     long now = clock.monotonicNanos();
     while (!rounds.isEmpty() && now - rounds.getFirst().startedNanos > timeoutNanos) {
       var round = rounds.removeFirst();
-      var error = new RegionError.ReadIndexNotReady(group.id(), "no quorum answered in time");
+      var error = new RegionError.ReadIndexNotReady(group.id(), "timed out waiting for a quorum");
       round.askers.forEach(asker -> refuse(asker, error));
     }
   }
 
-  /// Refuses everything.
+  /// Fails all pending reads.
   public void abandon(RegionError error) {
     gathered.forEach(asker -> refuse(asker, error));
     gathered.clear();
@@ -171,7 +170,6 @@ public final class ReadQueue {
     asker.callback().accept(new ReadOutcome.Refused(error));
   }
 
-  /// Whether a read waits.
   public boolean isEmpty() {
     return rounds.isEmpty() && gathered.isEmpty();
   }

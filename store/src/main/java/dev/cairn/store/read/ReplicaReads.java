@@ -21,22 +21,22 @@ import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// What replicas that do not lead need of their leader's store so that they can be read.
+/// Supports reads on followers: checks their read index requests for locks, and distributes the
+/// resolved ts.
 ///
-/// **The newest** ([dev.cairn.engine.replicated.ReadFrom.AnyReplica]). A follower's question how
-/// far it must have come says what is going to be read; before Raft sees the question, the
-/// [ReadGuard] here does. If the leader turns out not to lead any more, its answer does not count:
-/// Raft confirms it afterwards.
+/// **Follower read** ([dev.cairn.engine.replicated.ReadFrom.AnyReplica]). The read index request
+/// says what will be read, and the [ReadGuard] checks it before Raft sees it. Raft confirms
+/// leadership afterwards, so a deposed leader's check does not count.
 ///
-/// **The past** ([dev.cairn.engine.replicated.ReadFrom.Past]). Whoever looks at all locks here
-/// knows up to when a Region is complete, and that is told to its other replicas together with how
-/// much they must have applied. It is true for good if this peer
+/// **Stale read** ([dev.cairn.engine.replicated.ReadFrom.Past]). A scan of this store's locks
+/// yields each Region's resolved ts, which is sent to the other replicas with the index that they
+/// must have applied. It is valid forever if this peer
 ///
-/// - was the only one that could lead at some time after the timestamp was given out: its lease
-///   holds, or the receiver still follows it and the two are a quorum. The latter is for Regions
-///   that rest, which have no lease;
-/// - had applied all that others proposed, before the look;
-/// - led until the look was over, so that no write was given up that may yet be applied.
+/// - was the only possible leader at some time after the timestamp was allocated: its lease is
+///   valid, or the receiver still follows it and the two form a quorum. The latter covers
+///   hibernated Regions, which have no lease;
+/// - had applied all entries of earlier leaders before the scan;
+/// - led until the scan ended, so that no abandoned write can still be applied.
 ///
 /// Thread-safe, except [#tell].
 public final class ReplicaReads {
@@ -50,13 +50,13 @@ public final class ReplicaReads {
   private final Groups groups;
   private volatile ReadGuard guard = ReadGuard.OPEN;
 
-  /// Since before the last look, these Regions have been led here without a gap, in those terms.
+  /// The term of each Region that has been led here continuously since before the last scan.
   private Map<Long, Long> settled = Map.of();
 
-  /// What is asked of Raft about a Region.
+  /// The Raft state that is needed of a Region.
   ///
-  /// @param rests whether its peer here rests: then what is published of it is all there is to know
-  /// @param committed how far its log is committed, and no less than what the engine shows of it
+  /// @param rests whether the local peer is hibernated, so that its published state is current
+  /// @param committed the commit index, which covers everything visible in the engine
   public record Groups(LongPredicate rests, LongUnaryOperator committed) {}
 
   public ReplicaReads(
@@ -78,8 +78,8 @@ public final class ReplicaReads {
     guard = by;
   }
 
-  /// Whether a message is a question that Raft must not see, because the guard objects: then it is
-  /// answered.
+  /// Returns true if the message is a read index request that Raft must not see. One that the guard
+  /// blocks is answered with the lock.
   public boolean holds(GroupMessage.OfRaft message) {
     var intent = message.intent();
     if (intent == null || !(message.message() instanceof Message.ReadIndexRequest request)) {
@@ -98,8 +98,8 @@ public final class ReplicaReads {
     return serving == null || why != null;
   }
 
-  /// These Regions, as they were led here when somebody began to look, are complete up to those
-  /// timestamps. For one thread.
+  /// Publishes the resolved ts of Regions, given as they were when the scan began. Call it from one
+  /// thread.
   public void tell(Map<RegionView, Long> resolved) {
     var before = settled;
     var now = new HashMap<Long, Long>();
@@ -119,13 +119,14 @@ public final class ReplicaReads {
     transport.flush();
   }
 
-  /// The Region, if it has been led from here in that term and shape all the time.
+  /// The current delegate, if this peer has led the Region throughout, in the same term and epoch
+  /// version.
   private @Nullable Serving stillLed(RegionView then) {
     var serving = regions.get(then.region().id());
     if (serving == null || !serving.hasHeldLease()) {
       return null;
     }
-    // Again: the lease may be that of a later term, which is published before it has one.
+    // Read again: the lease may belong to a later term, which is published before it has a lease.
     var now = regions.get(then.region().id());
     boolean same =
         now != null
@@ -138,8 +139,8 @@ public final class ReplicaReads {
   private void tell(Serving serving, long timestamp, Map<Long, List<ResolvedGroup>> news) {
     var region = serving.region();
     long version = region.epoch().version();
-    // Not how far it is applied: who looked may have seen more than that tells yet, such as that a
-    // lock is gone, but not the commit that took it away.
+    // Not the applied index, which may lag the engine: the scan may have seen a lock released by a
+    // commit above it.
     long index = groups.committed().applyAsLong(region.id());
     boolean certain = serving.leaseHolds(clock.monotonicNanos());
     if (certain) {
@@ -168,7 +169,7 @@ public final class ReplicaReads {
     }
   }
 
-  /// What another store says of the Regions that it leads.
+  /// Handles the resolved ts of the Regions that another store leads.
   public void hear(GroupMessage.Resolved message) {
     for (var group : message.groups()) {
       var serving = regions.get(group.group());
@@ -183,8 +184,8 @@ public final class ReplicaReads {
     return serving.term() == group.term() && leader != null && leader.store() == sender.store();
   }
 
-  /// The earliest of `led` and of how far the other Regions here can be read without asking
-  /// anybody. Those of which nothing is known do not count, nor does a `led` of 0.
+  /// The minimum of `led` and the safe ts of the Regions led elsewhere. Values of 0 (unknown) are
+  /// ignored.
   public long safeTimestamp(long led) {
     long earliest = led;
     for (var serving : regions.all()) {

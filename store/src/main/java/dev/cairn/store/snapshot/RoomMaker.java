@@ -11,10 +11,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
-/// Makes room among the keys for a snapshot of a Region that has taken others over: this store may
-/// still hold peers of those, which lag as far behind as the one that the snapshot is for. Each is
-/// asked to stand still; then the snapshot replaces the data of all of them at once, so that no
-/// crash leaves only some.
+/// Frees the key range of a snapshot whose Region has absorbed others by merges. This store may
+/// still hold lagging peers of those sources. Each is asked to stop, and the snapshot then replaces
+/// all their data atomically, so that a crash never leaves only some of them.
 ///
 /// Thread-safe.
 public final class RoomMaker {
@@ -31,16 +30,15 @@ public final class RoomMaker {
       List<PeerState> gone,
       Consumer<List<PeerState>> then) {}
 
-  /// @param ask asks this store's peer of a Region to stand still and then be [#gone]
+  /// @param ask asks the local peer of a Region to stop and then call [#gone]
   public RoomMaker(RegionMap regions, LongConsumer ask) {
     this.regions = regions;
     this.ask = ask;
   }
 
-  /// Calls `then`, with the peers that gave way, once nobody else here has any of the Region's
-  /// keys.
+  /// Calls `then` with the stopped peers once no other local peer overlaps the Region.
   ///
-  /// @param absorbed the Regions whose peers give way; others are waited for
+  /// @param absorbed the Regions whose peers are asked to stop; other overlaps are waited out
   void make(Region wanted, List<Long> absorbed, Consumer<List<PeerState>> then) {
     var wish = new Wish(wanted, absorbed, new HashSet<>(), new ArrayList<>(), then);
     lock.lock();
@@ -53,7 +51,7 @@ public final class RoomMaker {
     changed();
   }
 
-  /// A peer that was asked stands still: its keys are free.
+  /// Frees the range of a peer that has stopped on request.
   void gone(PeerState peer) {
     long region = peer.region().id();
     lock.lock();
@@ -69,7 +67,7 @@ public final class RoomMaker {
     regions.release(region);
   }
 
-  /// Something else has become free, or of another owner.
+  /// Checks the waiting snapshots again, after a range was freed or changed its owner.
   public void changed() {
     if (!wishing) {
       return;

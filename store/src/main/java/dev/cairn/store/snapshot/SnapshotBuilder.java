@@ -24,10 +24,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/// Builds snapshots of Regions. Blocks on the disk: for the snapshot pool.
+/// Builds Region snapshots. Blocks on the disk, so it runs on the snapshot pool.
 ///
-/// Data, Region and applied index come from one engine snapshot, and are written to the engine in
-/// one batch, so they belong together without any coordination with the apply worker.
+/// The data, the Region state and the applied index are written in one batch and read from one
+/// engine snapshot, so they are consistent without coordination with the apply worker.
 public final class SnapshotBuilder {
   private static final long FILE_BYTES_MAX = 128L << 20;
   private static final int READ_BYTES = 1 << 20;
@@ -35,20 +35,16 @@ public final class SnapshotBuilder {
   private final Engine engine;
   private final Disk disk;
 
-  /// Builds from `engine`.
   public SnapshotBuilder(Engine engine, Disk disk) {
     this.engine = engine;
     this.disk = disk;
   }
 
   /// A snapshot that is ready to be sent.
-  ///
-  /// @param meta what Raft needs to know of it
-  /// @param files what is sent
   public record Built(SnapshotMeta meta, OutgoingSnapshot files) {}
 
-  /// Builds a snapshot of the Region as it is now into a new directory. Empty if there is no such
-  /// Region here (any more), or a snapshot is being put into it.
+  /// Builds a snapshot of the Region in a new directory. Empty if the Region is absent, is merging
+  /// or is installing a snapshot.
   public Optional<Built> build(long region, Path directory) throws IOException {
     try (var snapshot = engine.snapshot()) {
       var state = LocalStates.peer(snapshot, region);
@@ -56,8 +52,9 @@ public final class SnapshotBuilder {
         return Optional.empty();
       }
       var applied = LocalStates.applied(snapshot, region);
-      // Whoever takes the data away may drop whole files, which leaves a snapshot without them, but
-      // not a cursor. He marks the peer before: without a mark now, the cursors see all there was.
+      // Deleting a peer's data may drop whole files, which an engine snapshot loses but an open
+      // cursor keeps. The peer's state changes first, so if it is unchanged now, the cursors see
+      // all the data.
       try (var cursors = new RegionCursors(snapshot, state.get().region())) {
         if (hasChangedSince(snapshot, state.get().region())) {
           return Optional.empty();
@@ -68,7 +65,7 @@ public final class SnapshotBuilder {
     }
   }
 
-  /// A split counts too: the new Region can be removed without a mark on this one.
+  /// A split counts too: the new Region can be destroyed without a change to this one's state.
   private boolean hasChangedSince(Snapshot snapshot, Region before) {
     long region = before.id();
     var now = LocalStates.peer(engine, region);
@@ -126,7 +123,7 @@ public final class SnapshotBuilder {
     }
   }
 
-  /// To read the file with, one piece after the other.
+  /// Allocates a buffer for reading the file in chunks.
   static ByteBuffer bufferFor(Disk.File file) throws IOException {
     return ByteBuffer.allocateDirect(Math.clamp(file.size(), 1, READ_BYTES));
   }

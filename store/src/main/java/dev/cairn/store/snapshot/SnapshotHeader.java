@@ -16,22 +16,17 @@ import kvproto.raft_serverpb.RaftSnapshotData;
 import kvproto.raft_serverpb.SnapshotCFFile;
 import kvproto.raft_serverpb.SnapshotMeta;
 
-/// What is in a snapshot: travels ahead of the files, as `raft_serverpb.RaftSnapshotData`.
+/// Describes a snapshot. It is sent before the files, as `raft_serverpb.RaftSnapshotData`.
 ///
 /// @param region the Region as of the snapshot
-/// @param absorbed the Regions that have ended in it, see [dev.cairn.store.region.PeerState]
-/// @param files its files, in the order in which they are sent
-/// @param gcSafePoints how far its data may have been collected; any but `NONE` needs format level
-///   2
+/// @param absorbed the Regions merged into it, see [dev.cairn.store.region.PeerState]
+/// @param files in the order in which they are sent
+/// @param gcSafePoints how far GC may have run on its data; any but `NONE` needs format level 2
 public record SnapshotHeader(
     Region region, List<Long> absorbed, List<FileInfo> files, GcSafePoints gcSafePoints) {
   private static final ByteString GC_SAFE_POINTS = ByteString.copyFromUtf8("gc_safe_points");
 
-  /// One sorted file.
-  ///
-  /// @param family the family whose pairs it holds
-  /// @param sizeBytes its length
-  /// @param crc32c the checksum of its bytes
+  /// One SST file of a column family.
   public record FileInfo(ColumnFamily family, long sizeBytes, int crc32c) {}
 
   public SnapshotHeader {
@@ -39,7 +34,6 @@ public record SnapshotHeader(
     files = List.copyOf(files);
   }
 
-  /// For the wire.
   public byte[] encode() {
     var meta = SnapshotMeta.newBuilder();
     long size = 0;
@@ -66,7 +60,7 @@ public record SnapshotHeader(
         .toByteArray();
   }
 
-  /// From the wire. Throws [CairnException] if it is no such header.
+  /// Throws [CairnException] if the bytes are not a valid header.
   public static SnapshotHeader decode(byte[] bytes) {
     try {
       var proto = RaftSnapshotData.parseFrom(bytes);
@@ -84,7 +78,7 @@ public record SnapshotHeader(
         var family = ColumnFamily.ofData(file.getCf());
         if (family == null) {
           throw new CairnException(
-              ErrorCode.REQUEST_FAILED, "snapshot with a file of unknown family " + file.getCf());
+              ErrorCode.REQUEST_FAILED, "snapshot file has unknown column family " + file.getCf());
         }
         files.add(new FileInfo(family, file.getSize(), file.getChecksum()));
       }
@@ -94,7 +88,7 @@ public record SnapshotHeader(
           files,
           safePoints);
     } catch (InvalidProtocolBufferException e) {
-      throw new CairnException(ErrorCode.REQUEST_FAILED, "snapshot header that does not parse", e);
+      throw new CairnException(ErrorCode.REQUEST_FAILED, "cannot parse the snapshot header", e);
     }
   }
 }

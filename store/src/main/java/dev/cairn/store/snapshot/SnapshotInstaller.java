@@ -22,13 +22,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Puts a snapshot's data in. Blocks on the disk: for the snapshot pool.
+/// Installs a snapshot's data. Blocks on the disk, so it runs on the snapshot pool.
 ///
-/// Steps, each durable before the next: (1) the files are kept beside a plan that says what they
-/// are for, and the peer is marked as applying; (2) the old data is deleted; (3) the files are
-/// ingested; (4) the peer is marked as normal at the snapshot's index. A crash in between is mended
-/// by doing (2) to (4) again, from [#resume]. Before (1) the peer is as it was; after (4) the log
-/// may still be the old one, and is reset at the next start.
+/// Each step is durable before the next: (1) the files are stored with a plan file that describes
+/// them, and the peer is marked as applying; (2) the old data is deleted; (3) the files are
+/// ingested; (4) the peer is marked as normal at the snapshot's index. After a crash in between,
+/// [#resume] repeats (2) to (4). Before (1) the peer is unchanged; after (4) the log may still be
+/// the old one, and is reset at the next start.
 public final class SnapshotInstaller {
   private static final List<ColumnFamily> FAMILIES =
       List.of(ColumnFamily.DEFAULT, ColumnFamily.LOCK, ColumnFamily.WRITE);
@@ -38,21 +38,20 @@ public final class SnapshotInstaller {
   private final Disk disk;
   private final Path root;
 
-  /// Installs into `engine`; keeps the files of the snapshot under way below `root`, one directory
-  /// a Region.
+  /// @param root holds the files of installations in progress, in one directory per Region
   public SnapshotInstaller(Engine engine, Disk disk, Path root) {
     this.engine = engine;
     this.disk = disk;
     this.root = root;
   }
 
-  /// Whose data goes when a snapshot comes.
+  /// The peers whose data a snapshot replaces.
   ///
-  /// @param old the Region as it was here; null if there was none
-  /// @param absorbed peers here of Regions that have ended in it, and stand still
+  /// @param old the Region's previous local state; null for an uninitialized peer
+  /// @param absorbed the stopped local peers of Regions that were merged into it
   public record Replaced(@Nullable Region old, List<PeerState> absorbed) {}
 
-  /// Installs the files in `received`, which this takes over.
+  /// Installs the files in `received`, and takes ownership of that directory.
   public void install(
       SnapshotHeader header, ApplyState at, long peerId, Replaced replaced, Path received)
       throws IOException {
@@ -62,12 +61,12 @@ public final class SnapshotInstaller {
     writePlan(received.resolve(PLAN), header, at);
     disk.createDirectories(root);
     disk.syncDirectory(
-        Invariant.present(root.toAbsolutePath().getParent(), "directory around " + root));
+        Invariant.present(root.toAbsolutePath().getParent(), "parent directory of " + root));
     disk.syncDirectory(received);
     disk.rename(received, home);
     disk.syncDirectory(root);
     try (var batch = engine.batch()) {
-      // No files are dropped yet: until the mark is durable, the old data is still this peer's.
+      // No files are dropped yet: until the applying state is durable, the peer needs its old data.
       if (replaced.old() != null) {
         deleteRange(batch, replaced.old());
       }
@@ -93,7 +92,7 @@ public final class SnapshotInstaller {
     deleteRemains();
   }
 
-  /// Finishes an installation that a crash cut off.
+  /// Finishes an installation that a crash interrupted.
   public void resume(PeerState applying) throws IOException {
     var home = home(applying.region().id());
     var plan = home.resolve(PLAN);
@@ -117,8 +116,8 @@ public final class SnapshotInstaller {
     finish(decoded, at, applying.peerId(), home);
   }
 
-  /// Deletes what a crash left of installations that were never begun or are finished: at the
-  /// start, once those that were under way have been resumed.
+  /// Deletes the files of installations that never began or have finished. Call it at startup,
+  /// after the interrupted ones are resumed.
   public void deleteRemains() throws IOException {
     disk.deleteRecursively(root);
   }
@@ -174,7 +173,7 @@ public final class SnapshotInstaller {
             || SnapshotBuilder.checksum(file) != expected.crc32c()) {
           throw new CairnException(
               ErrorCode.REQUEST_FAILED,
-              "snapshot file " + path + " did not arrive as it was sent; it will be sent again");
+              "snapshot file " + path + " has the wrong size or checksum; it will be sent again");
         }
       }
     }

@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Snapshots that leave this store and that come to it. Building and putting in run on one small
-/// pool; how many are under way is bounded, and whoever comes too late is told so and tries again.
+/// Sends and installs a store's snapshots on one small pool. Concurrent sends are limited; one
+/// beyond the limit fails, and Raft retries it.
 ///
 /// Thread-safe.
 public final class SnapshotTraffic implements AutoCloseable {
@@ -41,8 +41,8 @@ public final class SnapshotTraffic implements AutoCloseable {
   private final AtomicInteger installing = new AtomicInteger();
   private final AtomicInteger others = new AtomicInteger();
 
-  /// Keeps files of up to `sendingMax` snapshots on their way below `root`; what a crash left there
-  /// of unsent snapshots is deleted.
+  /// Keeps the files of up to `sendingMax` outgoing snapshots under `root`, and deletes any that a
+  /// crash left there.
   public SnapshotTraffic(
       SnapshotBuilder builder,
       SnapshotInstaller installer,
@@ -61,9 +61,9 @@ public final class SnapshotTraffic implements AutoCloseable {
     this.pool = pool;
     disk.deleteRecursively(sendRoot);
     disk.createDirectories(sendRoot);
-    // The installer keeps files beside, which must not get lost with the directory around them.
+    // The installer's files are under the same root, so its directory entry must be durable.
     disk.syncDirectory(
-        Invariant.present(root.toAbsolutePath().getParent(), "directory around " + root));
+        Invariant.present(root.toAbsolutePath().getParent(), "parent directory of " + root));
   }
 
   /// Finishes the installations that a crash interrupted. Call it before any peer is opened.
@@ -71,18 +71,18 @@ public final class SnapshotTraffic implements AutoCloseable {
     installer.recover();
   }
 
-  /// How many snapshots are being built or sent.
+  /// The number of snapshots being built or sent.
   public int sending() {
     return sending.get();
   }
 
-  /// How many snapshots are being put in.
+  /// The number of snapshots being installed.
   public int installing() {
     return installing.get();
   }
 
-  /// Runs other slow work on the same pool; false if too much of it waits. It never takes the room
-  /// of snapshots that have arrived.
+  /// Runs other slow work on the same pool; returns false if too much is queued. It never uses the
+  /// queue capacity that received snapshots need.
   public boolean tryRun(Runnable work) {
     return tryRun(work, OTHERS_MAX);
   }
@@ -100,8 +100,8 @@ public final class SnapshotTraffic implements AutoCloseable {
     return taken;
   }
 
-  /// Builds a snapshot of the group's Region and sends it to `to`; `done` hears whether it got
-  /// there.
+  /// Builds a snapshot of the group's Region and sends it to `to`; `done` receives whether it was
+  /// delivered.
   ///
   /// @param term the leader's term
   public void send(Group group, long term, PeerRef to, GroupStamp stamp, Consumer<Boolean> done) {
@@ -152,7 +152,7 @@ public final class SnapshotTraffic implements AutoCloseable {
     done.accept(delivered);
   }
 
-  /// Puts a received snapshot in, then calls `done`.
+  /// Installs a received snapshot, then calls `done`.
   public void install(
       SnapshotMeta meta,
       SnapshotHeader header,
@@ -167,13 +167,14 @@ public final class SnapshotTraffic implements AutoCloseable {
             installer.install(
                 header, new ApplyState(meta.index(), meta.term()), peerId, old, files.directory());
           } catch (IOException e) {
-            throw new UncheckedIOException("cannot put in snapshot " + files.directory(), e);
+            throw new UncheckedIOException("cannot install snapshot " + files.directory(), e);
           }
           installing.decrementAndGet();
           done.run();
         };
     if (!pool.tryExecute(work)) {
-      throw new IllegalStateException("snapshot pool is full or closed with a snapshot to put in");
+      throw new IllegalStateException(
+          "cannot install a snapshot: the snapshot pool is full or closed");
     }
   }
 

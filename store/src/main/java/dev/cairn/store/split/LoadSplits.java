@@ -17,9 +17,9 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Divides the Regions led here that are read too much.
+/// Splits the Regions led here whose read load is too high.
 ///
-/// Thread: the store's duties.
+/// Thread: the store ticker.
 public final class LoadSplits {
   private static final Logger logger = LoggerFactory.getLogger(LoadSplits.class);
 
@@ -55,7 +55,7 @@ public final class LoadSplits {
               logger
                   .atDebug()
                   .addKeyValue("region", region.id())
-                  .log("region is read much, but at no key could it be divided usefully");
+                  .log("load-based split skipped: no split key would balance the load");
         }
       }
     }
@@ -67,12 +67,12 @@ public final class LoadSplits {
         .atInfo()
         .addKeyValue("region", region.id())
         .addKeyValue("key", key)
-        .log("region is read much and is divided");
+        .log("load-based split triggered");
     var keys = RegionBounds.withGuards(List.of(key), region.range());
     var wish =
         new SplitMessage.Request(
             region.epoch().version(), keys, outcome -> ended(region.id(), outcome));
-    // If its mailbox is full, it is as hot at the next looks.
+    // If the mailbox is full, a later check finds the Region hot again.
     var _ = multiRaft.trySend(region.id(), wish);
   }
 
@@ -82,7 +82,7 @@ public final class LoadSplits {
           .atInfo()
           .addKeyValue("region", region)
           .addKeyValue("reason", error.message())
-          .log("region that is read much is not divided");
+          .log("load-based split failed");
     }
   }
 }

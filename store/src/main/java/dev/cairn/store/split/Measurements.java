@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
-/// Finds out how large Regions are, on another thread, and only so many at a time. Thread-safe.
+/// Runs split checks in the background, with a limit on how many are queued. Thread-safe.
 public final class Measurements {
   private static final int MEASURING_MAX = 64;
 
@@ -19,7 +19,7 @@ public final class Measurements {
   private final Predicate<Runnable> elsewhere;
   private final AtomicInteger measuring = new AtomicInteger();
 
-  /// @param elsewhere runs something on another thread, if there is room for it
+  /// @param elsewhere runs a task in the background, or returns false if its queue is full
   public Measurements(Engine engine, PeerConfig config, Predicate<Runnable> elsewhere) {
     this.engine = engine;
     this.config = config;

@@ -6,13 +6,13 @@ import dev.cairn.store.peer.SplitLimits;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// When it is worth measuring a leader's Region: at first, after so much was written that it may
-/// have become too large, and now and then.
+/// Decides when a leader's Region needs a split check: initially, after enough writes that it may
+/// be too large, and periodically.
 ///
 /// Thread: the peer's poller.
 final class SizeWatch {
-  /// After a sixteenth of a part's size was written, a Region may have outgrown its limit by no
-  /// more than that.
+  /// A check is due once this fraction of the split size is written, which bounds how far a Region
+  /// outgrows its limit.
   private static final int FRACTION = 16;
 
   private final Clock clock;
@@ -27,19 +27,18 @@ final class SizeWatch {
     this.limits = limits;
   }
 
-  /// These were committed.
   void wrote(List<Entry> entries) {
     for (var entry : entries) {
       writtenBytes += entry.data().length;
     }
   }
 
-  /// Whether nothing calls for being measured.
+  /// Whether the last measured size is still accurate enough.
   boolean isKnown() {
     return known && !measuring && writtenBytes < Math.max(1, limits.get().splitBytes() / FRACTION);
   }
 
-  /// Whether to measure now. If so, [#measured] or [#failed] must follow.
+  /// Returns whether to check now. If so, [#measured] or [#failed] must follow.
   boolean begin() {
     boolean fresh = clock.monotonicNanos() - measuredNanos < limits.get().refresh().toNanos();
     if (measuring || (isKnown() && fresh)) {
@@ -50,7 +49,6 @@ final class SizeWatch {
     return true;
   }
 
-  /// The size is known until more is written.
   void measured() {
     measuring = false;
     known = true;
@@ -62,7 +60,7 @@ final class SizeWatch {
     known = false;
   }
 
-  /// The Region's range is another one: what was measured means nothing any more.
+  /// Discards the measured size, because the Region's range or data has changed.
   void forget() {
     known = false;
   }

@@ -11,25 +11,24 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Divides a Region at one key or several. Its peers become peers of every part; the last part, or
-/// the first, goes on as the Region that was.
+/// The command that splits a Region at one or more keys. Every resulting Region has peers on the
+/// same stores, and the last or the first keeps the original id.
 ///
 /// ```
 /// data = confVer(8) version(8) rightDerive(1) count(4) part{count}
 /// part = keyLength(4) key region(8) count(4) peer(8){count}
 /// ```
 ///
-/// Epoch: n new Regions raise the version by n, to the same for all.
+/// With n new Regions, all resulting Regions get the original epoch version plus n.
 ///
-/// @param epoch the epoch that it was made for
+/// @param epoch the epoch that it was proposed under
 /// @param rightDerive whether the last part keeps the Region's id; otherwise the first
-/// @param parts the new Regions, in the order of keys
+/// @param parts the new Regions, in key order
 public record Split(Epoch epoch, boolean rightDerive, List<Part> parts) {
-  /// One place where a Region is cut, and who the new Region there is.
+  /// A split key and the ids of the new Region there.
   ///
-  /// @param key the first key of what lies right of the cut
-  /// @param region the new Region's id
-  /// @param peers the ids of its peers, in the order of the Region's own
+  /// @param key the first key to the right of the split
+  /// @param peers the new peer ids, in the order of the original Region's peers
   public record Part(Key key, long region, List<Long> peers) {
     public Part {
       peers = List.copyOf(peers);
@@ -40,7 +39,6 @@ public record Split(Epoch epoch, boolean rightDerive, List<Part> parts) {
     parts = List.copyOf(parts);
   }
 
-  /// The entry's data.
   public byte[] encode() {
     int size = 8 + 8 + 1 + 4;
     for (var part : parts) {
@@ -57,7 +55,6 @@ public record Split(Epoch epoch, boolean rightDerive, List<Part> parts) {
     return buffer.array();
   }
 
-  /// Reads an entry's data.
   public static Split decode(ByteBuffer buffer) {
     var epoch = new Epoch(buffer.getLong(), buffer.getLong());
     boolean rightDerive = buffer.get() != 0;
@@ -77,17 +74,16 @@ public record Split(Epoch epoch, boolean rightDerive, List<Part> parts) {
     return new Split(epoch, rightDerive, parts);
   }
 
-  /// Where a Region is divided that somebody wants divided at `key`: never between a transaction's
-  /// key and the records that lie behind it. A raw key that only looks as if it were behind one is
-  /// cut as well, and what is left of it will do.
+  /// Strips any suffix after an encoded key, so that a split never separates a transactional key
+  /// from its versions. A raw key that only looks like one is shortened too, which is harmless.
   public static Key placeFor(Key key) {
     return Key.of(MemComparable.withoutWhatFollows(key.bytes()));
   }
 
-  /// Why a Region cannot be divided at these keys, or null. They must lie inside it, behind its
-  /// start, and ascend.
+  /// Returns why the Region cannot be split at these keys, or null. They must be inside it, after
+  /// its start key, and ascending.
   ///
-  /// @param encoded whether clients decode where Regions begin, so that all keys must be encoded
+  /// @param encoded whether clients decode Region boundaries, so that all keys must be encoded
   public static @Nullable String refuseKeys(List<Key> keys, Region region, boolean encoded) {
     if (keys.isEmpty()) {
       return "no key to split at";
@@ -111,13 +107,13 @@ public record Split(Epoch epoch, boolean rightDerive, List<Part> parts) {
     return null;
   }
 
-  /// Why it makes no sense for this Region, or null.
+  /// Returns why this split does not apply to the Region, or null.
   public @Nullable String refuse(Region region) {
     if (!epoch.equals(region.epoch())) {
-      return "made for epoch " + epoch + ", the region is at " + region.epoch();
+      return "stale epoch " + epoch + ", the region is at " + region.epoch();
     }
     if (region.peers().stream().anyMatch(peer -> isInJointChange(peer.role()))) {
-      return "the region is inside a joint change, which is left first";
+      return "the region is in a joint configuration and must leave it first";
     }
     if (region.flashback() != 0) {
       return "the region is in a flashback";
@@ -137,7 +133,7 @@ public record Split(Epoch epoch, boolean rightDerive, List<Part> parts) {
     };
   }
 
-  /// What becomes of the Region, in the order of keys: one Region more than there are parts.
+  /// Returns the resulting Regions in key order, one more than there are parts.
   public List<Region> apply(Region region) {
     var next = new Epoch(epoch.confVer(), epoch.version() + parts.size());
     var regions = new ArrayList<Region>(parts.size() + 1);

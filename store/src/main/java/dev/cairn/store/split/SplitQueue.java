@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// A peer's splits under way, and who waits for them.
+/// Tracks a peer's pending splits and their callbacks.
 ///
 /// Thread: the peer's poller.
 final class SplitQueue {
@@ -23,17 +23,17 @@ final class SplitQueue {
     this.region = region;
   }
 
-  /// Whether no split is under way.
+  /// Whether no split is proposed; those that wait for ids do not count.
   boolean isEmpty() {
     return proposed.isEmpty();
   }
 
-  /// PD is asked for the ids that this split needs.
+  /// Records a split that waits for ids from PD.
   void awaitIds(Consumer<SplitOutcome> done) {
     awaitingIds.add(done);
   }
 
-  /// PD has answered; false if whoever waited has been refused meanwhile.
+  /// Records PD's response. Returns false if the split has failed in the meantime.
   boolean hasIds(Consumer<SplitOutcome> done) {
     return awaitingIds.remove(done);
   }
@@ -48,8 +48,8 @@ final class SplitQueue {
     }
   }
 
-  /// The split that stands at `index` in `term` has ended so. Whoever waits for one that stood
-  /// there or before in another term hears that it was overtaken.
+  /// Completes the split at `index` in `term`. Other proposals up to that index were overwritten,
+  /// and fail with StaleCommand.
   void ended(long index, long term, SplitOutcome outcome) {
     while (!proposed.isEmpty() && proposed.getFirst().index() <= index) {
       var first = proposed.removeFirst();
@@ -61,7 +61,7 @@ final class SplitQueue {
     }
   }
 
-  /// Nobody will be answered by applying any more.
+  /// Fails all pending splits.
   void abandon(RegionError error) {
     awaitingIds.forEach(done -> refuse(done, error));
     awaitingIds.clear();

@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 
-/// Starts leader transfers: on PD's order, before a shutdown, and away from a degraded disk.
+/// Starts leader transfers: on PD's command, before a shutdown, and away from a degraded disk.
 /// Nothing here waits for the disk.
 ///
 /// Thread: the peer's poller.

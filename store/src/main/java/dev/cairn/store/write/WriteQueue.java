@@ -14,12 +14,11 @@ import dev.cairn.store.message.WriteRequest;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A peer's writes under way: gathered, proposed together as one log entry, answered when that
-/// entry is applied.
+/// Batches a peer's writes into log entries and tracks their callbacks until the entries commit.
 ///
-/// While one entry is written to the disk and the next waits for that, a third would only queue
-/// behind them. So writes gather until then, and the busier the Region, the more of them share the
-/// cost of an entry.
+/// While one entry is being written to the disk and the next waits for it, a third would only queue
+/// behind them. So writes accumulate until then, and the busier the Region, the more writes share
+/// the cost of an entry.
 ///
 /// Thread: the peer's poller.
 public final class WriteQueue {
@@ -43,8 +42,8 @@ public final class WriteQueue {
     this.proposed = new PendingProposals(times);
   }
 
-  /// Takes a write that was accepted under the Region's present epoch, unless it rests on what was
-  /// read in another term.
+  /// Adds a write that was validated against the current epoch. Rejects it if it depends on a read
+  /// from another term.
   void add(WriteRequest request) {
     if (request.readTerm() != 0 && request.readTerm() != group.term()) {
       refuse(List.of(request.done()), new RegionError.StaleCommand());
@@ -68,15 +67,15 @@ public final class WriteQueue {
     }
   }
 
-  /// Proposes what was gathered, unless it is as soon in the log if it waits for company.
+  /// Proposes the batch, unless waiting for more writes would not delay it.
   public void endTurn() {
     if (!group.isAppending()) {
       propose();
     }
   }
 
-  /// Proposes what was gathered, under the version under which it was accepted, whatever the
-  /// Region's is by now; but in no other term, for others may have written before that began.
+  /// Proposes the batch under the epoch version that it was validated against, even if that has
+  /// changed. It is rejected in a later term, since another leader may have written in between.
   public void propose() {
     if (writes.isEmpty()) {
       return;
@@ -96,12 +95,12 @@ public final class WriteQueue {
     propose(LogEntryCodec.writes(version, accepted, size), askers);
   }
 
-  /// How many writes were proposed here since the peer's start.
+  /// The number of writes proposed since the peer was opened.
   public long allWrites() {
     return allWrites;
   }
 
-  /// How large they were.
+  /// Their total size in bytes.
   public long allBytes() {
     return allBytes;
   }
@@ -130,11 +129,10 @@ public final class WriteQueue {
     return proposed.committed(index, term);
   }
 
-  /// This peer does not lead, and takes nothing more. If that is for want of a quorum, it may be
-  /// long until a leader's log tells what becomes of what was proposed: nobody is kept waiting for
-  /// that.
+  /// Called when this peer is not the leader. After a loss of quorum it may take long until a new
+  /// leader's log decides the proposed writes, so they fail as undetermined at once.
   public void ledNoMore(Transition.Cause cause) {
-    // Which refuses it, now.
+    // Raft rejects the proposal, which fails the batch with NotLeader.
     propose();
     if (cause == Transition.Cause.QUORUM_SILENT) {
       abandon("the leader lost its quorum");
