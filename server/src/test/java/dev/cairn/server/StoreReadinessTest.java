@@ -261,7 +261,7 @@ final class StoreReadinessTest {
     // The previous run left one file at that level.
     assertTurns(
         "compaction",
-        "files to merge first",
+        "L0 files awaiting compaction",
         () -> {
           change("storage.flow-control.l0-files-threshold", "1");
           return () -> change("storage.flow-control.l0-files-threshold", null);

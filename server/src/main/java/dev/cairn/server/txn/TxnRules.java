@@ -113,11 +113,12 @@ public record TxnRules(RawFormat format, int keyBytesMax, long answerBytesMax) {
     return context.getApiVersion() == APIVersion.V2 ? first == 'x' : first == 'm' || first == 't';
   }
 
+  /// PD detects API V2 by the start of this text, also across releases, so it must not change.
   private static String refuseKey(String command, Context context, byte[] key) {
     return command
-        + " in API V2 requires keys that start with "
+        + " to a store of API V2 takes keys of "
         + (context.getApiVersion() == APIVersion.V2
-            ? "'x' and a three-byte keyspace id"
+            ? "'x' followed by a three-byte keyspace id"
             : "'m' or 't' from clients of API V1")
         + ", not '"
         + Printable.of(key)

@@ -110,6 +110,6 @@ final class PdMembersTest {
     emptied.start();
     pass(5);
     assertThat(Objects.requireNonNull(cluster.violation()).why())
-        .contains("this PD's disk was emptied or brought back from an old copy");
+        .contains("this member's data directory was wiped or restored from an old copy");
   }
 }

@@ -106,6 +106,6 @@ final class SplitTest {
             REGION.range(),
             EPOCH,
             List.of(new Peer(1, 10, Peer.Role.VOTER), new Peer(2, 20, Peer.Role.INCOMING_VOTER)));
-    assertThat(split(true, part("f", 100)).refuse(joint)).contains("joint change");
+    assertThat(split(true, part("f", 100)).refuse(joint)).contains("joint configuration");
   }
 }
