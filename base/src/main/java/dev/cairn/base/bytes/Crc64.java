@@ -24,8 +24,8 @@ public final class Crc64 {
     }
     for (int slice = 1; slice < SLICES; slice++) {
       for (int i = 0; i < 256; i++) {
-        long before = tables[slice - 1][i];
-        tables[slice][i] = (before >>> 8) ^ tables[0][(int) before & 0xff];
+        long previous = tables[slice - 1][i];
+        tables[slice][i] = (previous >>> 8) ^ tables[0][(int) previous & 0xff];
       }
     }
     return tables;
@@ -34,10 +34,10 @@ public final class Crc64 {
   /// Adds `bytes` to the checksum.
   public void update(byte[] bytes) {
     long crc = state;
-    int at = 0;
-    for (; at + SLICES <= bytes.length; at += SLICES) {
+    int offset = 0;
+    for (; offset + SLICES <= bytes.length; offset += SLICES) {
       for (int i = 0; i < SLICES; i++) {
-        crc ^= (bytes[at + i] & 0xffL) << (8 * i);
+        crc ^= (bytes[offset + i] & 0xffL) << (8 * i);
       }
       long mixed = 0;
       for (int i = 0; i < SLICES; i++) {
@@ -45,8 +45,8 @@ public final class Crc64 {
       }
       crc = mixed;
     }
-    for (; at < bytes.length; at++) {
-      crc = (crc >>> 8) ^ TABLES[0][(int) (crc ^ bytes[at]) & 0xff];
+    for (; offset < bytes.length; offset++) {
+      crc = (crc >>> 8) ^ TABLES[0][(int) (crc ^ bytes[offset]) & 0xff];
     }
     state = crc;
   }

@@ -62,12 +62,12 @@ public final class Key implements Comparable<Key> {
 
   @Override
   public int hashCode() {
-    int known = hash;
-    if (known == 0) {
-      known = Arrays.hashCode(bytes);
-      hash = known;
+    int cached = hash;
+    if (cached == 0) {
+      cached = Arrays.hashCode(bytes);
+      hash = cached;
     }
-    return known;
+    return cached;
   }
 
   /// Escapes non-printable bytes as `\xHH`, for logs.

@@ -41,7 +41,7 @@ public final class MemComparable {
       return false;
     }
     int zeros = MARKER - Byte.toUnsignedInt(bytes[length - 1]);
-    return zeros > 0 && zeros <= GROUP && isFilledUp(bytes, length - 1, zeros);
+    return zeros > 0 && zeros <= GROUP && hasValidPadding(bytes, length - 1, zeros);
   }
 
   /// Strips the suffix, such as a timestamp, that follows an encoded key. Returns `bytes` unchanged
@@ -54,21 +54,21 @@ public final class MemComparable {
     if (end >= bytes.length) {
       return bytes;
     }
-    byte[] before = Arrays.copyOf(bytes, end);
-    return isEncoded(before) ? before : bytes;
+    byte[] prefix = Arrays.copyOf(bytes, end);
+    return isEncoded(prefix) ? prefix : bytes;
   }
 
   /// The smallest key whose encoded form is not before `bound`, which may be any bytes.
   public static byte[] firstKeyFrom(byte[] bound) {
     var key = new ByteArrayOutputStream();
-    for (int at = 0; ; at += GROUP + 1) {
-      byte[] group = Arrays.copyOfRange(bound, at, at + GROUP);
-      int least = lengthWithoutZeros(group);
-      int marker = at + GROUP < bound.length ? Byte.toUnsignedInt(bound[at + GROUP]) : 0;
+    for (int offset = 0; ; offset += GROUP + 1) {
+      byte[] group = Arrays.copyOfRange(bound, offset, offset + GROUP);
+      int minLength = lengthWithoutZeros(group);
+      int marker = offset + GROUP < bound.length ? Byte.toUnsignedInt(bound[offset + GROUP]) : 0;
       int length = GROUP - (MARKER - marker);
       if (length < GROUP) {
-        boolean hasSuffix = bound.length > at + GROUP + 1;
-        key.write(group, 0, Math.max(least, hasSuffix ? length + 1 : length));
+        boolean hasSuffix = bound.length > offset + GROUP + 1;
+        key.write(group, 0, Math.max(minLength, hasSuffix ? length + 1 : length));
         return key.toByteArray();
       }
       key.writeBytes(group);
@@ -99,7 +99,7 @@ public final class MemComparable {
   }
 
   /// Whether all groups but the last are full, and the last ends in `zeros` zero bytes.
-  private static boolean isFilledUp(byte[] encoded, int last, int zeros) {
+  private static boolean hasValidPadding(byte[] encoded, int last, int zeros) {
     for (int marker = GROUP; marker < last; marker += GROUP + 1) {
       if (Byte.toUnsignedInt(encoded[marker]) != MARKER) {
         return false;

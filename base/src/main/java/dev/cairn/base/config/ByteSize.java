@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 ///
 /// Units are case-insensitive powers of 1024 (`KB` equals `KiB`). A bare number means bytes.
 public record ByteSize(long bytes) implements Comparable<ByteSize> {
-  private static final Pattern FORM =
+  private static final Pattern PATTERN =
       Pattern.compile("([0-9]+(?:\\.[0-9]+)?)\\s*(?:([KMGTPE]?)(?:I?B)?)");
   private static final String PREFIXES = "KMGTPE";
 
@@ -41,7 +41,7 @@ public record ByteSize(long bytes) implements Comparable<ByteSize> {
 
   /// Parses `text`. The message of the [IllegalArgumentException] describes the expected form.
   public static ByteSize parse(String text) {
-    var matcher = FORM.matcher(text.strip().toUpperCase(Locale.ROOT));
+    var matcher = PATTERN.matcher(text.strip().toUpperCase(Locale.ROOT));
     if (!matcher.matches()) {
       throw new IllegalArgumentException("a size such as \"256MiB\", not \"" + text + "\"");
     }

@@ -36,13 +36,14 @@ public final class ConfigBinder {
 
   private static <T extends Record> T bindOne(T base, ConfigSource source) {
     var problems = new ArrayList<String>();
-    var known = KeyNames.all(base.getClass());
+    var knownKeys = KeyNames.all(base.getClass());
     var bound =
         switch (source) {
           case ConfigSource.Document document ->
-              new DocumentBinding(document, known, problems).bind(base, document.root(), List.of());
+              new DocumentBinding(document, knownKeys, problems)
+                  .bind(base, document.root(), List.of());
           case ConfigSource.Flags flags -> {
-            refuseUnknown(flags, known, problems);
+            rejectUnknownFlags(flags, knownKeys, problems);
             yield new FlagBinding(flags, problems).bind(base, "");
           }
         };
@@ -54,17 +55,17 @@ public final class ConfigBinder {
     return result;
   }
 
-  private static void refuseUnknown(
-      ConfigSource.Flags flags, List<String> known, List<String> problems) {
+  private static void rejectUnknownFlags(
+      ConfigSource.Flags flags, List<String> knownKeys, List<String> problems) {
     for (var flag : flags.byKey().values()) {
-      if (!known.contains(flag.key())) {
-        problems.add(unknown(flag.name(), flag.key(), known));
+      if (!knownKeys.contains(flag.key())) {
+        problems.add(unknownKeyMessage(flag.name(), flag.key(), knownKeys));
       }
     }
   }
 
-  private static String unknown(String where, String key, List<String> known) {
-    var nearest = KeyNames.nearest(key, known);
+  private static String unknownKeyMessage(String where, String key, List<String> knownKeys) {
+    var nearest = KeyNames.nearest(key, knownKeys);
     return where
         + ": unknown key '"
         + key
@@ -81,8 +82,8 @@ public final class ConfigBinder {
       constructor.setAccessible(true);
       return (Record) constructor.newInstance(values);
     } catch (InvocationTargetException e) {
-      if (e.getCause() instanceof IllegalArgumentException refusal) {
-        problems.add(where + ": " + refusal.getMessage());
+      if (e.getCause() instanceof IllegalArgumentException invalid) {
+        problems.add(where + ": " + invalid.getMessage());
         return base;
       }
       throw new CairnException(ErrorCode.BUG, base.getClass() + " threw in its constructor", e);
@@ -93,25 +94,26 @@ public final class ConfigBinder {
 
   /// Binds one TOML document, collecting all problems.
   private record DocumentBinding(
-      ConfigSource.Document document, List<String> known, List<String> problems) {
+      ConfigSource.Document document, List<String> knownKeys, List<String> problems) {
 
     Record bind(Record base, TomlTable table, List<String> path) {
       var components = base.getClass().getRecordComponents();
       var values = new @Nullable Object[components.length];
-      Set<String> left = new LinkedHashSet<>(table.keySet());
+      Set<String> unboundKeys = new LinkedHashSet<>(table.keySet());
       for (int i = 0; i < components.length; i++) {
         var key = KeyNames.kebab(components[i].getName());
         var current = ValueTypes.read(components[i], base);
         values[i] =
-            left.remove(key)
+            unboundKeys.remove(key)
                 ? value(components[i], current, table.get(List.of(key)), append(path, key))
                 : current;
       }
-      for (var key : left) {
+      for (var key : unboundKeys) {
         var unknownPath = append(path, key);
-        problems.add(unknown(where(unknownPath), String.join(".", unknownPath), known));
+        problems.add(
+            unknownKeyMessage(location(unknownPath), String.join(".", unknownPath), knownKeys));
       }
-      var where = path.isEmpty() ? document.name() : where(path) + ": [" + join(path) + "]";
+      var where = path.isEmpty() ? document.name() : location(path) + ": [" + join(path) + "]";
       return rebuild(base, values, where, problems);
     }
 
@@ -124,18 +126,18 @@ public final class ConfigBinder {
         if (found instanceof TomlTable inner) {
           return bind(nested, inner, path);
         }
-        problems.add(where(path) + ": '" + join(path) + "' expects a table");
+        problems.add(location(path) + ": '" + join(path) + "' expects a table");
         return current;
       }
       try {
         return ValueTypes.fromToml(component, found);
       } catch (IllegalArgumentException e) {
-        problems.add(where(path) + ": '" + join(path) + "' expects " + e.getMessage());
+        problems.add(location(path) + ": '" + join(path) + "' expects " + e.getMessage());
         return current;
       }
     }
 
-    private String where(List<String> path) {
+    private String location(List<String> path) {
       var position = document.root().inputPositionOf(path);
       return position == null ? document.name() : document.name() + ":" + position.line();
     }
@@ -145,9 +147,9 @@ public final class ConfigBinder {
     }
 
     private static List<String> append(List<String> path, String key) {
-      var longer = new ArrayList<>(path);
-      longer.add(key);
-      return longer;
+      var extended = new ArrayList<>(path);
+      extended.add(key);
+      return extended;
     }
   }
 
@@ -157,20 +159,22 @@ public final class ConfigBinder {
     Record bind(Record base, String prefix) {
       var components = base.getClass().getRecordComponents();
       var values = new @Nullable Object[components.length];
-      var touched = new ArrayList<String>();
+      var overridden = new ArrayList<String>();
       for (int i = 0; i < components.length; i++) {
         var key = prefix + KeyNames.kebab(components[i].getName());
-        values[i] = value(components[i], ValueTypes.read(components[i], base), key, touched);
+        values[i] = value(components[i], ValueTypes.read(components[i], base), key, overridden);
       }
-      return touched.isEmpty() ? base : rebuild(base, values, String.join(", ", touched), problems);
+      return overridden.isEmpty()
+          ? base
+          : rebuild(base, values, String.join(", ", overridden), problems);
     }
 
     private @Nullable Object value(
-        RecordComponent component, @Nullable Object current, String key, List<String> touched) {
+        RecordComponent component, @Nullable Object current, String key, List<String> overridden) {
       if (current instanceof Record nested && KeyNames.isTable(component.getType())) {
         var bound = bind(nested, key + ".");
         if (!bound.equals(nested)) {
-          touched.add(key);
+          overridden.add(key);
         }
         return bound;
       }
@@ -178,7 +182,7 @@ public final class ConfigBinder {
       if (flag == null) {
         return current;
       }
-      touched.add(flag.name());
+      overridden.add(flag.name());
       try {
         return ValueTypes.fromText(component, flag.value());
       } catch (IllegalArgumentException e) {

@@ -17,7 +17,7 @@ public sealed interface ConfigSource {
   static ConfigSource toml(String name, String text) {
     var parsed = Toml.parse(text);
     if (parsed.hasErrors()) {
-      var what =
+      var message =
           parsed.errors().stream()
               .map(error ->
                   name
@@ -28,7 +28,7 @@ public sealed interface ConfigSource {
                       + ": "
                       + String.valueOf(error.getMessage()).replace('\n', ' '))
               .collect(Collectors.joining("; "));
-      throw new CairnException(ErrorCode.CONFIG_INVALID, what);
+      throw new CairnException(ErrorCode.CONFIG_INVALID, message);
     }
     return new Document(name, parsed);
   }

@@ -17,7 +17,7 @@ public final class ConfigText {
   /// Renders TOML that [ConfigBinder] reads back to an equal record.
   public static String toToml(Record config) {
     var out = new StringBuilder();
-    table(config, List.of(), out);
+    appendTable(config, List.of(), out);
     return out.toString();
   }
 
@@ -59,7 +59,7 @@ public final class ConfigText {
     };
   }
 
-  private static void table(Record config, List<String> path, StringBuilder out) {
+  private static void appendTable(Record config, List<String> path, StringBuilder out) {
     var tables = new ArrayList<Map.Entry<String, Object>>();
     for (var component : config.getClass().getRecordComponents()) {
       var key = KeyNames.kebab(component.getName());
@@ -76,7 +76,7 @@ public final class ConfigText {
     for (var inner : tables) {
       var innerPath = new ArrayList<>(path);
       innerPath.add(inner.getKey());
-      header(innerPath, out);
+      appendHeader(innerPath, out);
       switch (inner.getValue()) {
         case Map<?, ?> map ->
             map.forEach((key, value) ->
@@ -84,13 +84,13 @@ public final class ConfigText {
                     .append(" = ")
                     .append(quoted(String.valueOf(value)))
                     .append('\n'));
-        case Record nested -> table(nested, innerPath, out);
+        case Record nested -> appendTable(nested, innerPath, out);
         default -> throw new IllegalStateException("not a table: " + inner.getValue());
       }
     }
   }
 
-  private static void header(List<String> path, StringBuilder out) {
+  private static void appendHeader(List<String> path, StringBuilder out) {
     if (!out.isEmpty()) {
       out.append('\n');
     }

@@ -15,13 +15,13 @@ public final class DurationText {
   private static final long[] NANOS = {
     86_400_000_000_000L, 3_600_000_000_000L, 60_000_000_000L, 1_000_000_000L, 1_000_000L, 1_000L, 1L
   };
-  private static final Pattern FORM = form();
+  private static final Pattern PATTERN = buildPattern();
 
   private DurationText() {}
 
   /// Parses `text`. The message of the [IllegalArgumentException] describes the expected form.
   public static Duration parse(String text) {
-    var matcher = FORM.matcher(text.strip());
+    var matcher = PATTERN.matcher(text.strip());
     if (!matcher.matches() || text.isBlank()) {
       throw new IllegalArgumentException(
           "a duration such as \"10s\", \"250ms\" or \"1h30m\", not \"" + text + "\"");
@@ -41,11 +41,11 @@ public final class DurationText {
 
   /// Formats `duration`. [#parse(String)] accepts the result.
   public static String of(Duration duration) {
-    var rest = duration.toNanos();
+    var remaining = duration.toNanos();
     var out = new StringBuilder();
-    for (int unit = 0; unit < UNITS.length && rest > 0; unit++) {
-      var amount = rest / NANOS[unit];
-      rest %= NANOS[unit];
+    for (int unit = 0; unit < UNITS.length && remaining > 0; unit++) {
+      var amount = remaining / NANOS[unit];
+      remaining %= NANOS[unit];
       if (amount > 0) {
         out.append(amount).append(UNITS[unit]);
       }
@@ -53,11 +53,11 @@ public final class DurationText {
     return out.isEmpty() ? "0s" : out.toString();
   }
 
-  private static Pattern form() {
-    var form = new StringBuilder();
+  private static Pattern buildPattern() {
+    var regex = new StringBuilder();
     for (var unit : UNITS) {
-      form.append("(?:").append(NUMBER).append(unit).append(")?");
+      regex.append("(?:").append(NUMBER).append(unit).append(")?");
     }
-    return Pattern.compile(form.toString());
+    return Pattern.compile(regex.toString());
   }
 }

@@ -46,14 +46,14 @@ final class KeyNames {
 
   /// The known key closest to `unknown`: a misspelling, or the right name in the wrong table.
   static Optional<String> nearest(String unknown, List<String> known) {
-    var wanted = unknown.toLowerCase(Locale.ROOT).replace('_', '-');
+    var normalized = unknown.toLowerCase(Locale.ROOT).replace('_', '-');
     String best = null;
-    int bestDistance = Math.max(2, wanted.length() / 3) + 1;
+    int bestDistance = Math.max(2, normalized.length() / 3) + 1;
     for (var key : known) {
       var distance =
-          lastPart(key).equals(lastPart(wanted)) && !key.equals(wanted)
-              ? Math.min(2, distance(wanted, key))
-              : distance(wanted, key);
+          lastPart(key).equals(lastPart(normalized)) && !key.equals(normalized)
+              ? Math.min(2, distance(normalized, key))
+              : distance(normalized, key);
       if (distance < bestDistance) {
         best = key;
         bestDistance = distance;

@@ -40,12 +40,12 @@ final class ValueTypes {
       case null -> throw new IllegalArgumentException("a value");
       case TomlArray array -> list(component, array);
       case TomlTable table -> map(component, table);
-      case Boolean flag -> need(component, flag, component.getType() == boolean.class);
+      case Boolean flag -> requireType(component, flag, component.getType() == boolean.class);
       case Long number -> number(component, number);
-      case Double number -> need(component, number, component.getType() == double.class);
+      case Double number -> requireType(component, number, component.getType() == double.class);
       case String text ->
-          isQuoted(component.getType()) ? fromText(component, text) : refuse(component, found);
-      default -> refuse(component, found);
+          isQuoted(component.getType()) ? fromText(component, text) : rejectValue(component, found);
+      default -> rejectValue(component, found);
     };
   }
 
@@ -56,7 +56,7 @@ final class ValueTypes {
       if (type == String.class) {
         return text;
       } else if (type == boolean.class) {
-        return bool(text);
+        return parseBoolean(text);
       } else if (type == int.class) {
         return Integer.parseInt(text);
       } else if (type == long.class) {
@@ -72,9 +72,9 @@ final class ValueTypes {
       } else if (type == List.class) {
         return text.isBlank() ? List.of() : List.of(text.split("\\s*,\\s*"));
       } else if (type == Map.class) {
-        return pairs(text);
+        return parsePairs(text);
       } else if (type.isEnum()) {
-        return constant(type, text);
+        return parseEnum(type, text);
       }
     } catch (NumberFormatException | InvalidPathException e) {
       throw new IllegalArgumentException(expected(component) + ", not \"" + text + "\"", e);
@@ -102,17 +102,17 @@ final class ValueTypes {
     } else if (type == ByteSize.class) {
       return new ByteSize(number);
     }
-    return refuse(component, number);
+    return rejectValue(component, number);
   }
 
   private static Object list(RecordComponent component, TomlArray array) {
     if (component.getType() != List.class) {
-      return refuse(component, "a list");
+      return rejectValue(component, "a list");
     }
     var values = new ArrayList<String>();
     for (int i = 0; i < array.size(); i++) {
       if (!(array.get(i) instanceof String text)) {
-        return refuse(component, array.get(i));
+        return rejectValue(component, array.get(i));
       }
       values.add(text);
     }
@@ -121,19 +121,19 @@ final class ValueTypes {
 
   private static Object map(RecordComponent component, TomlTable table) {
     if (component.getType() != Map.class) {
-      return refuse(component, "a table");
+      return rejectValue(component, "a table");
     }
     var values = new LinkedHashMap<String, String>();
     for (var key : table.keySet()) {
       if (!(table.get(List.of(key)) instanceof String text)) {
-        return refuse(component, table.get(List.of(key)));
+        return rejectValue(component, table.get(List.of(key)));
       }
       values.put(key, text);
     }
     return Collections.unmodifiableMap(values);
   }
 
-  private static Map<String, String> pairs(String text) {
+  private static Map<String, String> parsePairs(String text) {
     var values = new LinkedHashMap<String, String>();
     for (var pair : text.isBlank() ? new String[0] : text.split(",", -1)) {
       var equals = pair.indexOf('=');
@@ -145,13 +145,13 @@ final class ValueTypes {
     return Collections.unmodifiableMap(values);
   }
 
-  private static Object constant(Class<?> type, String text) {
+  private static Object parseEnum(Class<?> type, String text) {
     for (var constant : type.getEnumConstants()) {
       if (constantName(constant).equalsIgnoreCase(text)) {
         return constant;
       }
     }
-    throw new IllegalArgumentException(names(type) + ", not \"" + text + "\"");
+    throw new IllegalArgumentException(describeConstants(type) + ", not \"" + text + "\"");
   }
 
   /// `READ_ONLY` is written `read-only`.
@@ -159,14 +159,14 @@ final class ValueTypes {
     return ((Enum<?>) constant).name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  private static String names(Class<?> type) {
+  private static String describeConstants(Class<?> type) {
     return "one of "
         + Arrays.stream(type.getEnumConstants())
             .map(ValueTypes::constantName)
             .collect(Collectors.joining(", "));
   }
 
-  private static boolean bool(String text) {
+  private static boolean parseBoolean(String text) {
     return switch (text) {
       case "true" -> true;
       case "false" -> false;
@@ -174,11 +174,11 @@ final class ValueTypes {
     };
   }
 
-  private static Object need(RecordComponent component, Object value, boolean fits) {
-    return fits ? value : refuse(component, value);
+  private static Object requireType(RecordComponent component, Object value, boolean matchesType) {
+    return matchesType ? value : rejectValue(component, value);
   }
 
-  private static Object refuse(RecordComponent component, @Nullable Object found) {
+  private static Object rejectValue(RecordComponent component, @Nullable Object found) {
     var shown = found instanceof String text ? "\"" + text + "\"" : String.valueOf(found);
     throw new IllegalArgumentException(expected(component) + ", not " + shown);
   }
@@ -202,7 +202,7 @@ final class ValueTypes {
     } else if (type == Map.class) {
       return "a table of strings";
     } else if (type.isEnum()) {
-      return names(type);
+      return describeConstants(type);
     }
     return "a string in quotes";
   }

@@ -13,52 +13,52 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each instance is confined to one thread.
 public final class LateWakes {
-  private static final ThreadLocal<@Nullable LateWakes> MINE = new ThreadLocal<>();
+  private static final ThreadLocal<@Nullable LateWakes> CURRENT = new ThreadLocal<>();
 
-  private final Executor endOfTurn;
-  private @Nullable SystemLoop first;
+  private final Executor afterPendingWork;
+  private @Nullable SystemLoop deferred;
 
-  private LateWakes(Executor endOfTurn) {
-    this.endOfTurn = endOfTurn;
+  private LateWakes(Executor afterPendingWork) {
+    this.afterPendingWork = afterPendingWork;
   }
 
   /// Enables deferred wake-ups for the calling thread.
   ///
-  /// @param endOfTurn runs a task on this thread after its pending work
-  public static void begin(Executor endOfTurn) {
-    MINE.set(new LateWakes(endOfTurn));
+  /// @param afterPendingWork runs a task on this thread after its pending work
+  public static void begin(Executor afterPendingWork) {
+    CURRENT.set(new LateWakes(afterPendingWork));
   }
 
   /// Wakes a loop that has received a task, immediately or deferred.
   static void wake(SystemLoop loop) {
-    var mine = MINE.get();
-    if (mine == null) {
+    var current = CURRENT.get();
+    if (current == null) {
       loop.wake();
     } else {
-      mine.add(loop);
+      current.add(loop);
     }
   }
 
   private void add(SystemLoop loop) {
-    if (first != null) {
-      end();
+    if (deferred != null) {
+      flush();
       loop.wake();
       return;
     }
-    first = loop;
+    deferred = loop;
     try {
-      endOfTurn.execute(this::end);
+      afterPendingWork.execute(this::flush);
     } catch (RejectedExecutionException _) {
       // The thread is shutting down.
-      end();
+      flush();
     }
   }
 
-  private void end() {
-    var waiting = first;
-    first = null;
-    if (waiting != null) {
-      waiting.wake();
+  private void flush() {
+    var pending = deferred;
+    deferred = null;
+    if (pending != null) {
+      pending.wake();
     }
   }
 }

@@ -49,20 +49,20 @@ public record LineFile(Disk disk, Path directory, String name) {
   public void write(Map<String, String> lines) throws IOException {
     var text = new StringBuilder();
     new TreeMap<>(lines).forEach((key, value) -> text.append(key + "=" + value + "\n"));
-    var aside = directory.resolve(name + ".new");
-    try (var file = disk.openForWrite(aside)) {
+    var temporary = directory.resolve(name + ".new");
+    try (var file = disk.openForWrite(temporary)) {
       file.truncate(0);
       file.write(UTF_8.encode(text.toString()), 0);
       file.sync();
     }
-    disk.rename(aside, path());
+    disk.rename(temporary, path());
     disk.syncDirectory(directory);
   }
 
   /// Adds or overwrites the given entries and keeps the others.
   public void amend(Map<String, String> lines) throws IOException {
-    var all = read();
-    all.putAll(lines);
-    write(all);
+    var merged = read();
+    merged.putAll(lines);
+    write(merged);
   }
 }

@@ -27,10 +27,10 @@ public final class QueueLoad {
     waiting.incrementAndGet();
     return () -> {
       waiting.decrementAndGet();
-      long begun = clock.monotonicNanos();
+      long startNanos = clock.monotonicNanos();
       task.run();
-      long took = clock.monotonicNanos() - begun;
-      meanNanos.updateAndGet(mean -> mean + (took - mean) / SMOOTHING);
+      long elapsedNanos = clock.monotonicNanos() - startNanos;
+      meanNanos.updateAndGet(mean -> mean + (elapsedNanos - mean) / SMOOTHING);
     };
   }
 

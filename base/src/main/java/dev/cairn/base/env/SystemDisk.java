@@ -25,7 +25,7 @@ final class SystemDisk implements Disk {
 
   /// Directories locked by this process. POSIX releases a lock when the process closes any
   /// descriptor of the file, so a second attempt must not even open it.
-  private static final Set<Path> HELD_HERE = ConcurrentHashMap.newKeySet();
+  private static final Set<Path> LOCKED_DIRECTORIES = ConcurrentHashMap.newKeySet();
 
   @Override
   public File openForRead(Path path) throws IOException {
@@ -91,15 +91,15 @@ final class SystemDisk implements Disk {
   @Override
   public long usableBytes(Path path) throws IOException {
     // Unlike Files.getFileStore, this opens no file, so it works when descriptors are exhausted.
-    return known(path).getUsableSpace();
+    return requireKnownSize(path).getUsableSpace();
   }
 
   @Override
   public long totalBytes(Path path) throws IOException {
-    return known(path).getTotalSpace();
+    return requireKnownSize(path).getTotalSpace();
   }
 
-  private static java.io.File known(Path path) throws IOException {
+  private static java.io.File requireKnownSize(Path path) throws IOException {
     var file = path.toFile();
     if (file.getTotalSpace() == 0) {
       throw new IOException("cannot determine the size of the file system at " + path);
@@ -110,7 +110,7 @@ final class SystemDisk implements Disk {
   @Override
   public Lock lock(Path directory) throws IOException {
     Path real = directory.toRealPath();
-    if (!HELD_HERE.add(real)) {
+    if (!LOCKED_DIRECTORIES.add(real)) {
       throw inUse(directory, "locked by this process");
     }
     boolean held = false;
@@ -126,10 +126,10 @@ final class SystemDisk implements Disk {
       if (!held) {
         throw inUse(directory, "locked by another process");
       }
-      return new HeldDirectory(real, channel);
+      return new DirectoryLock(real, channel);
     } finally {
       if (!held) {
-        HELD_HERE.remove(real);
+        LOCKED_DIRECTORIES.remove(real);
       }
     }
   }
@@ -139,17 +139,17 @@ final class SystemDisk implements Disk {
     return new Syncs(syncs.sum(), syncNanos.sum());
   }
 
-  private static CairnException inUse(Path directory, String by) {
+  private static CairnException inUse(Path directory, String reason) {
     return new CairnException(
-        ErrorCode.DATA_DIR_IN_USE, "data directory " + directory + " is in use: " + by);
+        ErrorCode.DATA_DIR_IN_USE, "data directory " + directory + " is in use: " + reason);
   }
 
-  private record HeldDirectory(Path directory, FileChannel channel) implements Lock {
+  private record DirectoryLock(Path directory, FileChannel channel) implements Lock {
     @Override
     public void close() throws IOException {
       if (channel.isOpen()) {
         channel.close();
-        HELD_HERE.remove(directory);
+        LOCKED_DIRECTORIES.remove(directory);
       }
     }
   }
@@ -171,17 +171,17 @@ final class SystemDisk implements Disk {
 
     @Override
     public void write(ByteBuffer buffer, long position) throws IOException {
-      long at = position;
+      long offset = position;
       while (buffer.hasRemaining()) {
-        at += channel.write(buffer, at);
+        offset += channel.write(buffer, offset);
       }
     }
 
     @Override
     public void sync() throws IOException {
-      long begun = System.nanoTime();
+      long startNanos = System.nanoTime();
       channel.force(false);
-      syncNanos.add(System.nanoTime() - begun);
+      syncNanos.add(System.nanoTime() - startNanos);
       syncs.increment();
     }
 

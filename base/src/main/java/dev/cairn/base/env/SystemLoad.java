@@ -35,15 +35,15 @@ public record SystemLoad(int cpuPercent, long totalMemory, long usedMemory) {
   /// @param total the memory limit of this process
   static long usedOnLinux(Path root, long total) {
     try {
-      var machine = root.resolve("proc/meminfo");
-      long all = number(machine, "MemTotal:") * KIB;
-      if (all <= total) {
-        return all - number(machine, "MemAvailable:") * KIB;
+      var meminfo = root.resolve("proc/meminfo");
+      long machineTotal = readNumber(meminfo, "MemTotal:") * KIB;
+      if (machineTotal <= total) {
+        return machineTotal - readNumber(meminfo, "MemAvailable:") * KIB;
       }
-      var group = group(root);
+      var group = cgroupDirectory(root);
       return Files.exists(group.resolve("memory.current"))
-          ? number(group.resolve("memory.current"), "")
-              - number(group.resolve("memory.stat"), "inactive_file ")
+          ? readNumber(group.resolve("memory.current"), "")
+              - readNumber(group.resolve("memory.stat"), "inactive_file ")
           : 0;
     } catch (IOException failed) {
       throw new UncheckedIOException("cannot read memory usage", failed);
@@ -51,18 +51,18 @@ public record SystemLoad(int cpuPercent, long totalMemory, long usedMemory) {
   }
 
   /// In a container, the process's cgroup is often mounted as the root cgroup.
-  private static Path group(Path root) throws IOException {
-    var all = root.resolve("sys/fs/cgroup");
+  private static Path cgroupDirectory(Path root) throws IOException {
+    var cgroupRoot = root.resolve("sys/fs/cgroup");
     for (var line : Files.readAllLines(root.resolve("proc/self/cgroup"))) {
       if (line.startsWith("0::/")) {
-        var own = all.resolve(line.substring("0::/".length()));
-        return Files.exists(own.resolve("memory.current")) ? own : all;
+        var ownCgroup = cgroupRoot.resolve(line.substring("0::/".length()));
+        return Files.exists(ownCgroup.resolve("memory.current")) ? ownCgroup : cgroupRoot;
       }
     }
-    return all;
+    return cgroupRoot;
   }
 
-  private static long number(Path file, String name) throws IOException {
+  private static long readNumber(Path file, String name) throws IOException {
     for (var line : Files.readAllLines(file)) {
       if (line.startsWith(name)) {
         return Long.parseLong(line.substring(name.length()).replaceAll("[^0-9]", ""));

@@ -13,11 +13,11 @@ import java.util.function.Consumer;
 ///
 /// Pools are not watched: their work may take long. Thread-safe.
 public final class WatchedLoops implements Loops {
-  private static final long ANSWERED = 0;
+  private static final long NO_PROBE_PENDING = 0;
 
   private final Loops loops;
   private final Clock clock;
-  private final Set<Watched> open = ConcurrentHashMap.newKeySet();
+  private final Set<WatchedLoop> open = ConcurrentHashMap.newKeySet();
 
   /// Watches the loops that it opens through `loops`.
   public WatchedLoops(Loops loops, Clock clock) {
@@ -28,16 +28,16 @@ public final class WatchedLoops implements Loops {
   /// The loops that have not run their last probe, with the probe's age. Probes the others again.
   public Map<String, Duration> silent() {
     long now = clock.monotonicNanos();
-    var silent = new TreeMap<String, Duration>();
+    var stalled = new TreeMap<String, Duration>();
     for (var loop : open) {
-      long asked = loop.askedNanos.get();
-      if (asked == ANSWERED) {
-        loop.ask(now);
+      long sentNanos = loop.probeSentNanos.get();
+      if (sentNanos == NO_PROBE_PENDING) {
+        loop.sendProbe(now);
       } else {
-        silent.put(loop.name, Duration.ofNanos(now - asked));
+        stalled.put(loop.name, Duration.ofNanos(now - sentNanos));
       }
     }
-    return silent;
+    return stalled;
   }
 
   /// The number of open loops.
@@ -52,7 +52,7 @@ public final class WatchedLoops implements Loops {
 
   /// Watches a loop that was opened elsewhere, until the returned one is closed.
   public Loop watch(String name, Loop loop) {
-    var watched = new Watched(name, loop);
+    var watched = new WatchedLoop(name, loop);
     open.add(watched);
     return watched;
   }
@@ -67,19 +67,19 @@ public final class WatchedLoops implements Loops {
     loops.spawn(name, task);
   }
 
-  private final class Watched implements Loop {
+  private final class WatchedLoop implements Loop {
     private final String name;
     private final Loop loop;
-    private final AtomicLong askedNanos = new AtomicLong(ANSWERED);
+    private final AtomicLong probeSentNanos = new AtomicLong(NO_PROBE_PENDING);
 
-    Watched(String name, Loop loop) {
+    WatchedLoop(String name, Loop loop) {
       this.name = name;
       this.loop = loop;
     }
 
-    void ask(long now) {
-      askedNanos.set(now == ANSWERED ? 1 : now);
-      loop.execute(() -> askedNanos.set(ANSWERED));
+    void sendProbe(long now) {
+      probeSentNanos.set(now == NO_PROBE_PENDING ? 1 : now);
+      loop.execute(() -> probeSentNanos.set(NO_PROBE_PENDING));
     }
 
     @Override

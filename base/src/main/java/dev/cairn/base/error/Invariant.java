@@ -9,24 +9,24 @@ public final class Invariant {
   private Invariant() {}
 
   /// Throws [CairnException] with code [ErrorCode#BUG] unless `holds`.
-  public static void check(boolean holds, String broken) {
+  public static void check(boolean holds, String message) {
     if (!holds) {
-      throw new CairnException(ErrorCode.BUG, broken);
+      throw new CairnException(ErrorCode.BUG, message);
     }
   }
 
   /// Returns `value`, or throws with code [ErrorCode#BUG] if it is null.
-  public static <T> T present(@Nullable T value, String what) {
+  public static <T> T present(@Nullable T value, String description) {
     if (value == null) {
-      throw new CairnException(ErrorCode.BUG, "missing: " + what);
+      throw new CairnException(ErrorCode.BUG, "missing: " + description);
     }
     return value;
   }
 
   /// Like [#check(boolean, String)], with a lazily built message.
-  public static void check(boolean holds, Supplier<String> broken) {
+  public static void check(boolean holds, Supplier<String> message) {
     if (!holds) {
-      throw new CairnException(ErrorCode.BUG, broken.get());
+      throw new CairnException(ErrorCode.BUG, message.get());
     }
   }
 }

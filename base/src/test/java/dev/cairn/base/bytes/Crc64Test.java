@@ -9,14 +9,14 @@ import org.junit.jupiter.api.Test;
 
 final class Crc64Test {
   @Test
-  void theCheckValueOfTheCatalogueComesOut() {
+  void matchesTheStandardCheckValue() {
     var crc = new Crc64();
     crc.update("123456789".getBytes(US_ASCII));
     assertThat(crc.value()).isEqualTo(0x995DC9BBDF1939FAL);
   }
 
   @Test
-  void howTheBytesAreCutDoesNotMatter() {
+  void theChecksumDoesNotDependOnChunking() {
     var dice = new Random(7);
     var bytes = new byte[1000];
     dice.nextBytes(bytes);

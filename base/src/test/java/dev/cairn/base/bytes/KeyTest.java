@@ -67,13 +67,13 @@ final class KeyTest {
   }
 
   @Test
-  void aKeyIsShownSoThatItCanBeTyped() {
+  void toStringEscapesNonPrintableBytes() {
     assertThat(Key.of(new byte[] {'a', ' ', '~', '\\', 0, 0x1f, 0x7f, (byte) 0xff}))
         .hasToString("a ~\\\\\\x00\\x1F\\x7F\\xFF");
   }
 
   @Test
-  void aRangeHasItsStartAndNotItsEnd() {
+  void aRangeIncludesItsStartAndExcludesItsEnd() {
     var range = new KeyRange(Key.of("b"), Key.of("d"));
     assertThat(range.contains(Key.of("b"))).isTrue();
     assertThat(range.contains(Key.of("c\u00ff"))).isTrue();

@@ -24,21 +24,22 @@ final class MemComparableTest {
   }
 
   @Test
-  void theOrderStaysWhateverFollows() {
+  void encodingPreservesOrderWithAnySuffix() {
     var random = new Random(3);
     for (int i = 0; i < 10_000; i++) {
-      byte[] one = any(random);
-      byte[] other = any(random);
+      byte[] one = randomKey(random);
+      byte[] other = randomKey(random);
       assertThat(MemComparable.decode(MemComparable.encode(one))).isEqualTo(one);
-      assertThat(MemComparable.withoutWhatFollows(followed(one, random.nextInt())))
+      assertThat(MemComparable.withoutWhatFollows(withSuffix(one, random.nextInt())))
           .isEqualTo(MemComparable.encode(one));
       int before = Integer.signum(Arrays.compareUnsigned(one, other));
-      assertThat(Integer.signum(Arrays.compareUnsigned(followed(one, 0xff), followed(other, 0))))
+      assertThat(
+              Integer.signum(Arrays.compareUnsigned(withSuffix(one, 0xff), withSuffix(other, 0))))
           .isEqualTo(before == 0 ? 1 : before);
     }
   }
 
-  private static byte[] any(Random random) {
+  private static byte[] randomKey(Random random) {
     byte[] bytes = new byte[random.nextInt(20)];
     for (int i = 0; i < bytes.length; i++) {
       bytes[i] = (byte) (random.nextInt(3) - 1);
@@ -46,7 +47,7 @@ final class MemComparableTest {
     return bytes;
   }
 
-  private static byte[] followed(byte[] key, int by) {
+  private static byte[] withSuffix(byte[] key, int by) {
     byte[] encoded = MemComparable.encode(key);
     byte[] longer = Arrays.copyOf(encoded, encoded.length + 1);
     longer[encoded.length] = (byte) by;
@@ -63,7 +64,7 @@ final class MemComparableTest {
         "abcdefgh\u00ff",
         "abcdefgh\u00fe\0\0\0\0\0\0\0\0\u00f7"
       })
-  void whatIsNoEncodedKeyIsRefused(String text) {
+  void decodingRejectsInvalidInput(String text) {
     assertThatThrownBy(() -> MemComparable.decode(bytes(text)))
         .isInstanceOf(IllegalArgumentException.class);
   }
@@ -78,7 +79,7 @@ final class MemComparableTest {
         "abc\0\0\0\0\0\u00fa",
         "a raw key, and a long one"
       })
-  void whatFollowsNoEncodedKeyStays(String text) {
+  void noSuffixIsStrippedFromAnUnencodedKey(String text) {
     assertThat(MemComparable.withoutWhatFollows(bytes(text))).isEqualTo(bytes(text));
   }
 }

@@ -87,7 +87,7 @@ final class ConfigBinderTest {
   }
 
   @Test
-  void whatIsNotNamedKeepsItsDefault() {
+  void unsetKeysKeepTheirDefaults() {
     var config =
         ConfigBinder.bind(
             Root.defaults(), ConfigSource.toml("f.toml", "server.raft.election-ticks = 3"));
@@ -114,7 +114,7 @@ final class ConfigBinderTest {
   }
 
   @Test
-  void anUnknownKeyIsRefusedWithItsPlaceAndTheNearestOne() {
+  void anUnknownKeyIsReportedWithItsLocationAndASuggestion() {
     refused("limit = 1\n\n[server]\nadr = \"x\"\n")
         .hasMessage("f.toml:4: unknown key 'server.adr'; did you mean 'server.addr'?");
     refused("tick-interval = \"1s\"")
@@ -126,7 +126,7 @@ final class ConfigBinderTest {
   }
 
   @Test
-  void aWrongTypeIsRefusedWithItsPlaceAndWhatWasExpected() {
+  void aWrongTypeIsReportedWithItsLocationAndTheExpectedType() {
     refused("[server.raft]\nelection-ticks = \"ten\"")
         .hasMessageContaining(
             "f.toml:2: 'server.raft.election-ticks' expects a whole number, not \"ten\"");
@@ -146,13 +146,13 @@ final class ConfigBinderTest {
   }
 
   @Test
-  void whatTheRecordRefusesIsReportedWithItsTable() {
+  void aValidationFailureIsReportedWithItsTable() {
     refused("[server.raft]\nelection-ticks = 1")
         .hasMessageContaining("f.toml:1: [server.raft]: election-ticks is at least 2");
   }
 
   @Test
-  void allProblemsAreNamedAtOnce() {
+  void allProblemsAreReportedTogether() {
     refused("limit = \"x\"\nlmit = 3").hasMessageContaining("f.toml:1").hasMessageContaining(":2");
   }
 

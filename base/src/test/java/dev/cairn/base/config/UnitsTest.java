@@ -30,7 +30,7 @@ final class UnitsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "MiB", "-1", "1XB", "1 2", "99999EiB", "1.2.3"})
-  void whatIsNoSizeIsRefused(String text) {
+  void invalidSizesAreRejected(String text) {
     assertThatThrownBy(() -> ByteSize.parse(text)).isInstanceOf(IllegalArgumentException.class);
   }
 
@@ -52,7 +52,7 @@ final class UnitsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", " ", "10", "s", "1s1h", "-1s", "1 fortnight", "99999999999d"})
-  void whatIsNoDurationIsRefused(String text) {
+  void invalidDurationsAreRejected(String text) {
     assertThatThrownBy(() -> DurationText.parse(text)).isInstanceOf(IllegalArgumentException.class);
   }
 

@@ -29,7 +29,8 @@ final class LateWakesTest {
   }
 
   /// Submits `tasks` tasks in sequence from a thread that defers wake-ups.
-  private void runs(int tasks, Executor endOfTurn, Runnable turn) throws InterruptedException {
+  private void assertTasksRun(int tasks, Executor endOfTurn, Runnable turn)
+      throws InterruptedException {
     for (int round = 0; round < ROUNDS; round++) {
       var done = new CountDownLatch(tasks);
       var thread =
@@ -47,9 +48,9 @@ final class LateWakesTest {
   }
 
   @Test
-  void aLoneTaskIsRunWhenTheTurnEnds() throws InterruptedException {
+  void aSingleTaskRunsAfterThePendingWork() throws InterruptedException {
     var queued = new ArrayDeque<Runnable>();
-    runs(
+    assertTasksRun(
         1,
         queued::add,
         () -> {
@@ -60,13 +61,13 @@ final class LateWakesTest {
   }
 
   @Test
-  void theSecondTaskWaitsForNobody() throws InterruptedException {
-    runs(2, _ -> {}, () -> {});
+  void aSecondTaskWakesTheLoopImmediately() throws InterruptedException {
+    assertTasksRun(2, _ -> {}, () -> {});
   }
 
   @Test
-  void aThreadThatEndsWakesAtOnce() throws InterruptedException {
-    runs(
+  void aStoppingThreadWakesTheLoopImmediately() throws InterruptedException {
+    assertTasksRun(
         1,
         _ -> {
           throw new RejectedExecutionException();

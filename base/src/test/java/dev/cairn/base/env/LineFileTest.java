@@ -20,7 +20,7 @@ final class LineFileTest {
   }
 
   @Test
-  void itSaysWhatWasWrittenLast() throws IOException {
+  void readReturnsTheLastWrite() throws IOException {
     var file = new LineFile(SystemEnv.create().disk(), dir, "NOTES");
     assertThat(file.exists()).isFalse();
     assertThat(file.read()).isEmpty();

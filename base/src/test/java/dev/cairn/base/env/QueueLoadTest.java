@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 final class QueueLoadTest {
-  private static final class HandClock implements Clock {
+  private static final class ManualClock implements Clock {
     private long nanos = 1;
 
     void passMillis(long millis) {
@@ -23,11 +23,11 @@ final class QueueLoadTest {
     }
   }
 
-  private final HandClock clock = new HandClock();
+  private final ManualClock clock = new ManualClock();
   private final QueueLoad load = new QueueLoad(clock, 2);
 
   @Test
-  void theWaitIsWhatWaitsTimesWhatATaskTakesOverTheThreads() {
+  void theEstimateIsQueueLengthTimesMeanDurationPerThread() {
     assertThat(load.estimatedWaitMillis()).isZero();
     for (int i = 0; i < 100; i++) {
       load.queued(() -> clock.passMillis(8)).run();
@@ -40,7 +40,7 @@ final class QueueLoadTest {
   }
 
   @Test
-  void whatWasNotQueuedDoesNotWait() {
+  void aRejectedTaskIsNotCounted() {
     for (int i = 0; i < 100; i++) {
       load.queued(() -> clock.passMillis(8)).run();
     }

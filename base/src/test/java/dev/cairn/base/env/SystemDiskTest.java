@@ -44,7 +44,7 @@ final class SystemDiskTest {
   }
 
   @Test
-  void aDirectoryIsLockedForOneHolderUntilThatLetsGo() throws IOException {
+  void aDirectoryLockIsExclusiveUntilReleased() throws IOException {
     try (var _ = disk.lock(directory)) {
       assertInUse();
       assertInUse();
@@ -75,7 +75,7 @@ final class SystemDiskTest {
   }
 
   @Test
-  void aLockThatIsClosedTwiceLetsGoOnce() throws IOException {
+  void closingALockTwiceReleasesItOnce() throws IOException {
     var first = disk.lock(directory);
     first.close();
     try (var _ = disk.lock(directory)) {
@@ -85,7 +85,7 @@ final class SystemDiskTest {
   }
 
   @Test
-  void whatIsWrittenSyncedAndRenamedCanBeRead() throws IOException {
+  void aSyncedAndRenamedFileCanBeRead() throws IOException {
     var path = directory.resolve("new");
     write(path, "content");
     disk.rename(path, directory.resolve("name"));
@@ -104,7 +104,7 @@ final class SystemDiskTest {
   }
 
   @Test
-  void namesAreListedInOrderAndOfNoDirectoryThereAreNone() throws IOException {
+  void listingIsSortedAndEmptyForAMissingDirectory() throws IOException {
     for (String name : new String[] {"b", "a", "c"}) {
       write(directory.resolve(name), "");
     }
@@ -135,7 +135,7 @@ final class SystemDiskTest {
   }
 
   @Test
-  void deletingTakesTheWholeTreeAndIsContentWithNothing() throws IOException {
+  void recursiveDeleteRemovesTheTreeAndIgnoresAMissingPath() throws IOException {
     disk.createDirectories(directory.resolve("a/b/c"));
     write(directory.resolve("a/b/file"), "x");
     disk.deleteRecursively(directory.resolve("a"));

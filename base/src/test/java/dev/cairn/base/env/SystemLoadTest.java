@@ -20,13 +20,13 @@ final class SystemLoadTest {
   }
 
   @Test
-  void whatFilesAreCachedInIsFree() throws IOException {
+  void thePageCacheCountsAsFreeMemory() throws IOException {
     write("proc/meminfo", "MemTotal:  8000 kB\nMemFree:  100 kB\nMemAvailable:  6000 kB\n");
     assertThat(SystemLoad.usedOnLinux(root, 8000 * KIB)).isEqualTo(2000 * KIB);
   }
 
   @Test
-  void inAContainerItsOwnNumbersCount() throws IOException {
+  void aContainerReportsItsCgroupUsage() throws IOException {
     write("proc/meminfo", "MemTotal:  8000 kB\nMemAvailable:  6000 kB\n");
     write("proc/self/cgroup", "0::/system.slice/cairn.service\n");
     assertThat(SystemLoad.usedOnLinux(root, 1000 * KIB)).isZero();

@@ -28,14 +28,14 @@ final class SystemLoopTest {
   }
 
   /// Waits until the loop has run all queued tasks.
-  private void settle() throws InterruptedException {
+  private void drain() throws InterruptedException {
     var passed = new CountDownLatch(1);
     loop.execute(passed::countDown);
     passed.await();
   }
 
   @Test
-  void tasksRunInTheOrderInWhichAThreadHandsThemIn() throws InterruptedException {
+  void tasksRunInSubmissionOrder() throws InterruptedException {
     var runs = Collections.synchronizedList(new ArrayList<int[]>());
     var threads = new ArrayList<Thread>();
     for (int thread = 0; thread < 4; thread++) {
@@ -52,7 +52,7 @@ final class SystemLoopTest {
     for (var thread : threads) {
       thread.join();
     }
-    settle();
+    drain();
     var next = new int[4];
     for (int[] run : runs) {
       assertThat(run[1]).isEqualTo(next[run[0]]++);
@@ -61,7 +61,7 @@ final class SystemLoopTest {
   }
 
   @Test
-  void aLoopThatSleepsIsWokenByEveryTask() throws InterruptedException {
+  void everyTaskWakesAParkedLoop() throws InterruptedException {
     var done = new Semaphore(0);
     for (int i = 0; i < 20_000; i++) {
       loop.execute(done::release);
@@ -71,7 +71,7 @@ final class SystemLoopTest {
   }
 
   @Test
-  void tasksRunOnTheLoopsOwnThreadAndKnowIt() throws InterruptedException {
+  void tasksRunOnTheLoopThread() throws InterruptedException {
     var inLoop = new LinkedBlockingQueue<Boolean>();
     var names = new LinkedBlockingQueue<String>();
     loop.execute(() -> {
@@ -84,7 +84,7 @@ final class SystemLoopTest {
   }
 
   @Test
-  void timersNeverRunEarlyAndThoseOfALaterMomentRunLater() throws InterruptedException {
+  void timersRunInDeadlineOrderAndNeverEarly() throws InterruptedException {
     var late = new LinkedBlockingQueue<Long>();
     for (int millis : new int[] {30, 1, 0, 20, 10, 5}) {
       var delay = Duration.ofMillis(millis);
@@ -126,7 +126,7 @@ final class SystemLoopTest {
   }
 
   @Test
-  void closingRunsWhatWasHandedInAndDropsTimers() throws InterruptedException {
+  void closingRunsQueuedTasksAndDropsTimers() throws InterruptedException {
     var gate = new CountDownLatch(1);
     var ran = new AtomicInteger();
     loop.execute(() -> {
@@ -193,7 +193,7 @@ final class SystemLoopTest {
   }
 
   @Test
-  void aFailureIsHeardOnTheLoopSoThatTheHandlerMayCloseIt() throws InterruptedException {
+  void theFatalHandlerRunsOnTheLoopAndMayCloseIt() throws InterruptedException {
     var heard = new LinkedBlockingQueue<Loop>();
     var closing = new LinkedBlockingQueue<Loop>();
     var other =

@@ -22,7 +22,7 @@ final class SystemLoopsTest {
   }
 
   @Test
-  void aFullPoolSaysSoAndAClosedOneRunsWhatItTook() {
+  void aFullPoolRejectsTasksAndClosingRunsTheAcceptedOnes() {
     var ran = new AtomicInteger();
     var pool = new SystemLoops().pool("pool", 1, 2, failures::add);
     int taken = 0;
@@ -56,7 +56,7 @@ final class SystemLoopsTest {
   }
 
   @Test
-  void whatWaitsRunsOnAVirtualThreadOfThatName() throws InterruptedException {
+  void spawnUsesANamedVirtualThread() throws InterruptedException {
     var threads = new LinkedBlockingQueue<Thread>();
     new SystemLoops().spawn("waiting", () -> threads.add(Thread.currentThread()));
     var thread = threads.take();

@@ -12,9 +12,9 @@ final class WatchedLoopsTest {
   private final AtomicReference<Throwable> fatal = new AtomicReference<>();
 
   /// Probes all loops and waits until the given ones have responded.
-  private void ask(Loop... living) throws InterruptedException {
+  private void probe(Loop... responsive) throws InterruptedException {
     loops.silent();
-    for (var loop : living) {
+    for (var loop : responsive) {
       var answered = new CountDownLatch(1);
       loop.execute(answered::countDown);
       answered.await();
@@ -22,11 +22,11 @@ final class WatchedLoopsTest {
   }
 
   @Test
-  void whoeverHangsIsNamedUntilItGoesOn() throws InterruptedException {
+  void aStalledLoopIsReportedUntilItResumes() throws InterruptedException {
     var end = new CountDownLatch(1);
     try (var well = loops.open("well", fatal::set);
         var hanging = loops.open("hanging", fatal::set)) {
-      ask(well, hanging);
+      probe(well, hanging);
       assertThat(loops.silent()).isEmpty();
       hanging.execute(() -> {
         try {
@@ -35,11 +35,11 @@ final class WatchedLoopsTest {
           throw new IllegalStateException(e);
         }
       });
-      ask(well);
-      ask(well);
+      probe(well);
+      probe(well);
       assertThat(loops.silent()).containsOnlyKeys("hanging");
       end.countDown();
-      ask(well, hanging);
+      probe(well, hanging);
       assertThat(loops.silent()).isEmpty();
     }
     assertThat(loops.count()).isZero();
@@ -47,7 +47,7 @@ final class WatchedLoopsTest {
   }
 
   @Test
-  void whoeverHasDiedIsNamed() throws InterruptedException {
+  void aFailedLoopIsReported() throws InterruptedException {
     var dead = new CountDownLatch(1);
     var loop = loops.open("dead", _ -> dead.countDown());
     loop.execute(() -> {
