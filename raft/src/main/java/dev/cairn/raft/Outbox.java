@@ -17,15 +17,15 @@ final class Outbox {
   private List<Long> droppedReads = new ArrayList<>();
   private List<Long> snapshotsWanted = new ArrayList<>();
   private List<Transition> transitions = new ArrayList<>();
-  private HardState handed;
+  private HardState lastHardState;
   private long number;
-  private long promiseNumber;
+  private long termVoteOutputNumber;
   private long persistedNumber;
   private long reportedStarted;
   private long reportedConfirmed;
 
   Outbox(HardState stored) {
-    handed = stored;
+    lastHardState = stored;
   }
 
   void send(Message message) {
@@ -44,7 +44,7 @@ final class Outbox {
     droppedReads.add(id);
   }
 
-  void wantSnapshot(long peer) {
+  void requestSnapshot(long peer) {
     snapshotsWanted.add(peer);
   }
 
@@ -53,8 +53,8 @@ final class Outbox {
   }
 
   /// Whether this term and vote are durable.
-  boolean isPromiseDurable(HardState now) {
-    return now.samePromise(handed) && persistedNumber >= promiseNumber;
+  boolean isTermVoteDurable(HardState current) {
+    return current.samePromise(lastHardState) && persistedNumber >= termVoteOutputNumber;
   }
 
   void onPersisted(long outputNumber) {
@@ -66,14 +66,14 @@ final class Outbox {
     persistedNumber = Math.max(persistedNumber, outputNumber);
   }
 
-  boolean hasAny(HardState now, RaftLog log, long roundStarted, long roundConfirmed) {
+  boolean hasAny(HardState current, RaftLog log, long roundStarted, long roundConfirmed) {
     return !messages.isEmpty()
         || !afterPersisted.isEmpty()
         || !reads.isEmpty()
         || !droppedReads.isEmpty()
         || !snapshotsWanted.isEmpty()
         || !transitions.isEmpty()
-        || !now.equals(handed)
+        || !current.equals(lastHardState)
         || log.hasUnhanded()
         || log.hasCommitted()
         || log.wantsCommitSaved()
@@ -82,18 +82,22 @@ final class Outbox {
   }
 
   Output take(
-      HardState now, RaftLog log, long maxCommittedBytes, long roundStarted, long roundConfirmed) {
+      HardState current,
+      RaftLog log,
+      long maxCommittedBytes,
+      long roundStarted,
+      long roundConfirmed) {
     number++;
-    boolean promises = !now.samePromise(handed);
-    if (promises) {
-      promiseNumber = number;
+    boolean termVoteChanged = !current.samePromise(lastHardState);
+    if (termVoteChanged) {
+      termVoteOutputNumber = number;
     }
     boolean savesCommit = log.wantsCommitSaved();
     if (savesCommit) {
       log.saveCommit(number);
     }
-    HardState changed = now.equals(handed) && !savesCommit ? null : now;
-    handed = now;
+    HardState changed = current.equals(lastHardState) && !savesCommit ? null : current;
+    lastHardState = current;
     reportedStarted = roundStarted;
     reportedConfirmed = roundConfirmed;
     @Nullable SnapshotMeta snapshot = log.unhandedSnapshot();
@@ -104,7 +108,7 @@ final class Outbox {
             changed,
             entries,
             snapshot,
-            promises || savesCommit || snapshot != null || !entries.isEmpty(),
+            termVoteChanged || savesCommit || snapshot != null || !entries.isEmpty(),
             messages,
             afterPersisted,
             log.takeCommitted(maxCommittedBytes),
@@ -114,11 +118,11 @@ final class Outbox {
             roundStarted,
             roundConfirmed,
             transitions);
-    startAfresh();
+    reset();
     return output;
   }
 
-  private void startAfresh() {
+  private void reset() {
     messages = new ArrayList<>();
     afterPersisted = new ArrayList<>();
     reads = new ArrayList<>();

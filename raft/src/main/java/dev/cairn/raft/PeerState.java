@@ -24,9 +24,9 @@ final class PeerState {
   private long vote;
   private Role role = new Follower(0);
   private Configuration configuration;
-  private PeerSet lost = PeerSet.EMPTY;
-  private Configuration deciding;
-  private int ticksWithoutContact;
+  private PeerSet failedPeers = PeerSet.EMPTY;
+  private Configuration effectiveConfiguration;
+  private int electionElapsed;
   private int electionTimeout;
   private int ticksWithoutLeader;
   private long roundStarted;
@@ -48,7 +48,7 @@ final class PeerState {
     this.term = stored.term();
     this.vote = stored.vote();
     this.configuration = configuration;
-    this.deciding = configuration;
+    this.effectiveConfiguration = configuration;
     // The last contact with a leader is not persisted, so after a restart assume that its lease is
     // live. A peer that never saw an election has no lease to respect.
     this.ticksWithoutLeader = stored.term() <= RaftConfig.INITIAL_TERM ? config.electionTicks() : 0;
@@ -97,26 +97,27 @@ final class PeerState {
 
   void setConfiguration(Configuration next) {
     configuration = next;
-    decide();
+    updateEffectiveConfiguration();
   }
 
   /// The configuration used for elections and commits. In unsafe recovery (force leader) it
   /// excludes the failed peers if the others have no quorum without them.
-  Configuration deciding() {
-    return deciding;
+  Configuration effectiveConfiguration() {
+    return effectiveConfiguration;
   }
 
   /// Sets the permanently failed peers. Returns whether the effective configuration changed.
-  boolean lose(PeerSet peers) {
-    var before = deciding;
-    lost = peers;
-    decide();
-    return !deciding.equals(before);
+  boolean setFailedPeers(PeerSet peers) {
+    var before = effectiveConfiguration;
+    failedPeers = peers;
+    updateEffectiveConfiguration();
+    return !effectiveConfiguration.equals(before);
   }
 
-  private void decide() {
-    boolean othersCan = configuration.quorum().has(peer -> !lost.contains(peer));
-    deciding = othersCan ? configuration : configuration.without(lost, self);
+  private void updateEffectiveConfiguration() {
+    boolean survivorsHaveQuorum = configuration.quorum().has(peer -> !failedPeers.contains(peer));
+    effectiveConfiguration =
+        survivorsHaveQuorum ? configuration : configuration.without(failedPeers, self);
   }
 
   HardState hardState() {
@@ -170,35 +171,35 @@ final class PeerState {
   // Timers.
 
   void tickTimers() {
-    ticksWithoutContact++;
+    electionElapsed++;
     if (ticksWithoutLeader < config.electionTicks()) {
       ticksWithoutLeader++;
     }
   }
 
   boolean electionTimedOut() {
-    return ticksWithoutContact >= electionTimeout;
+    return electionElapsed >= electionTimeout;
   }
 
   void restartElectionTimer() {
-    ticksWithoutContact = 0;
+    electionElapsed = 0;
     electionTimeout = jitter.pick(config.electionTicks(), 2 * config.electionTicks());
   }
 
   /// Sets a short, randomized election timeout.
-  void electSoon() {
-    ticksWithoutContact = 0;
+  void shortenElectionTimeout() {
+    electionElapsed = 0;
     int soonest = config.heartbeatTicks();
     electionTimeout = jitter.pick(soonest, soonest + Math.max(1, config.electionTicks() / 2));
   }
 
   /// Stops respecting the leader's lease.
-  void forgetPromise() {
+  void expireLeaderLease() {
     ticksWithoutLeader = config.electionTicks();
   }
 
-  void heardLeader() {
-    ticksWithoutContact = 0;
+  void onLeaderContact() {
+    electionElapsed = 0;
     ticksWithoutLeader = 0;
     if (electionTimeout < config.electionTicks()) {
       restartElectionTimer();
@@ -207,8 +208,8 @@ final class PeerState {
 
   /// Whether it heard from a leader within the minimum election timeout, and so must not help elect
   /// another. This holds across term changes, as the leader's lease does.
-  boolean isPromised() {
-    return config.guardsLeader() && ticksWithoutLeader < config.electionTicks();
+  boolean isInLeaderLease() {
+    return config.hasLeaderStickiness() && ticksWithoutLeader < config.electionTicks();
   }
 
   // Heartbeat rounds, numbered over the node's lifetime.
@@ -227,13 +228,13 @@ final class PeerState {
 
   // Responses.
 
-  boolean isPromiseDurable() {
-    return out.isPromiseDurable(hardState());
+  boolean isTermVoteDurable() {
+    return out.isTermVoteDurable(hardState());
   }
 
   /// Sends a message once the term and vote are durable.
-  void sendOncePromised(Message message) {
-    if (isPromiseDurable()) {
+  void sendAfterTermVoteDurable(Message message) {
+    if (isTermVoteDurable()) {
       out.send(message);
     } else {
       out.sendAfterPersisted(message);
@@ -241,9 +242,9 @@ final class PeerState {
   }
 
   /// Sends a message once the log up to `index` is durable too.
-  void sendOnceDurable(Message message, long index) {
+  void sendAfterLogDurable(Message message, long index) {
     if (index <= log.persisted()) {
-      sendOncePromised(message);
+      sendAfterTermVoteDurable(message);
     } else {
       out.sendAfterPersisted(message);
     }
@@ -257,17 +258,17 @@ final class PeerState {
   /// The commit index reported to other peers, capped at the applied index. Followers therefore
   /// never serve data that the leader's lease reads cannot see yet, and a peer that reports a conf
   /// change still knows it after a crash.
-  long toldCommit() {
+  long reportedCommit() {
     return Math.min(log.commit(), log.applied());
   }
 
-  /// The commit index that a leader sends to its followers: [#toldCommit], except that a transfer
-  /// also announces a committed configuration change that the leader has not applied. The target
-  /// must apply it, and the leader's disk may be hung. No lease is allowed until the leader has
-  /// applied that change, so followers still never get ahead of lease reads.
+  /// The commit index that a leader sends to its followers: [#reportedCommit], except that a
+  /// transfer also announces a committed configuration change that the leader has not applied. The
+  /// target must apply it, and the leader's disk may be hung. No lease is allowed until the leader
+  /// has applied that change, so followers still never get ahead of lease reads.
   long announcedCommit() {
     return role instanceof Leader leader && leader.transfer().isActive()
-        ? Math.max(toldCommit(), Math.min(log.commit(), log.lastPendingChange()))
-        : toldCommit();
+        ? Math.max(reportedCommit(), Math.min(log.commit(), log.lastPendingChange()))
+        : reportedCommit();
   }
 }

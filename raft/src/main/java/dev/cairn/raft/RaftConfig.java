@@ -57,7 +57,7 @@ public record RaftConfig(
   }
 
   /// Whether voters ignore vote requests while they hear from a leader, which leases require.
-  boolean guardsLeader() {
+  boolean hasLeaderStickiness() {
     return preVote || checkQuorum;
   }
 }

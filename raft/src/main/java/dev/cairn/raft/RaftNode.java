@@ -76,22 +76,22 @@ import java.util.List;
 public final class RaftNode {
   private final PeerState state;
   private final RaftLog log;
-  private final Transfers transfers;
-  private final Replication replication;
-  private final Elections elections;
-  private final Following following;
-  private final Proposals proposals;
-  private final Reads reads;
+  private final LeaderTransferHandler transfers;
+  private final LeaderReplication replication;
+  private final ElectionHandler elections;
+  private final FollowerReplication followerReplication;
+  private final ProposalHandler proposals;
+  private final ReadIndexHandler reads;
 
   private RaftNode(PeerState state) {
     this.state = state;
     this.log = state.log();
-    this.transfers = new Transfers(state);
-    this.replication = new Replication(state, transfers);
-    this.elections = new Elections(state, replication);
-    this.following = new Following(state);
-    this.proposals = new Proposals(state, replication);
-    this.reads = new Reads(state);
+    this.transfers = new LeaderTransferHandler(state);
+    this.replication = new LeaderReplication(state, transfers);
+    this.elections = new ElectionHandler(state, replication);
+    this.followerReplication = new FollowerReplication(state);
+    this.proposals = new ProposalHandler(state, replication);
+    this.reads = new ReadIndexHandler(state);
   }
 
   /// Creates a node from persisted state. The log must hold the term at `applied` and all later
@@ -127,7 +127,7 @@ public final class RaftNode {
         "message delivered to the wrong peer: to, self",
         message.to(),
         state.self());
-    if (elections.admit(message)) {
+    if (elections.checkTerm(message)) {
       dispatch(message);
     }
   }
@@ -145,29 +145,29 @@ public final class RaftNode {
   /// Proposes a conf change. The application must decode `data` to `change` when it applies the
   /// entry.
   public ProposeResult proposeChange(byte[] data, MembershipChange change) {
-    return proposals.proposeChange(data, change);
+    return proposals.proposeConfChange(data, change);
   }
 
   /// Applies a committed conf change and returns the new configuration. Does nothing while a
   /// snapshot is being installed, since its configuration is already in effect.
   public Configuration applyChange(MembershipChange change) {
-    return proposals.apply(change);
+    return proposals.applyConfChange(change);
   }
 
   /// Skips a committed conf change that every peer's state machine rejects.
   public void refuseChange() {
-    proposals.refuse();
+    proposals.rejectConfChange();
   }
 
   /// Appends entries after `prevIndex` that are known to be committed without a leader, as when a
   /// Region merge carries them in another group's log. Term and role are unchanged. Returns false
   /// if the log has no matching entry at `prevIndex`.
   public boolean learnCommitted(long prevIndex, long prevTerm, List<Entry> entries) {
-    boolean learnt = following.learn(prevIndex, prevTerm, entries);
+    boolean appended = followerReplication.appendCommitted(prevIndex, prevTerm, entries);
     if (state.role() instanceof Leader leader) {
       leader.uncommitted().committed(log.commit());
     }
-    return learnt;
+    return appended;
   }
 
   /// Returns entries from index `from`, up to `maxBytes` but at least one if any exist.
@@ -229,10 +229,10 @@ public final class RaftNode {
   /// peers never return, that this peer has the longest surviving log, and that no other peer is
   /// forced too. Not persisted.
   public boolean decideWithout(PeerSet lost) {
-    if (state.lose(lost) && state.role() instanceof Leader leader) {
-      replication.reconfigured(leader);
+    if (state.setFailedPeers(lost) && state.role() instanceof Leader leader) {
+      replication.onConfChange(leader);
     }
-    return !state.deciding().equals(state.configuration());
+    return !state.effectiveConfiguration().equals(state.configuration());
   }
 
   /// Campaigns immediately unless that would violate a leader's lease. Returns whether it did.
@@ -249,13 +249,13 @@ public final class RaftNode {
 
   /// Whether [#takeOutput] would return any work.
   public boolean hasOutput() {
-    sendDue();
+    sendPending();
     return state.out().hasAny(state.hardState(), log, state.roundStarted(), state.roundConfirmed());
   }
 
   /// Returns the work accumulated since the last output.
   public Output takeOutput() {
-    sendDue();
+    sendPending();
     return state
         .out()
         .take(
@@ -271,7 +271,7 @@ public final class RaftNode {
     state.out().onPersisted(outputNumber);
     log.onPersisted(outputNumber);
     if (state.role() instanceof Leader leader) {
-      replication.ownLogDurable(leader);
+      replication.onLogPersisted(leader);
     } else {
       elections.onPersisted();
     }
@@ -281,7 +281,7 @@ public final class RaftNode {
   public void onApplied(long index) {
     log.onApplied(index);
     if (state.role() instanceof Leader leader) {
-      replication.applied(leader, index);
+      replication.onApplied(leader, index);
     } else {
       elections.onApplied();
     }
@@ -322,7 +322,7 @@ public final class RaftNode {
   /// timers. The time for which a leader's lease is respected resumes where it stopped.
   public void wake() {
     if (state.role() instanceof Leader leader) {
-      replication.wake(leader);
+      replication.wakeUp(leader);
     } else {
       state.restartElectionTimer();
     }
@@ -376,7 +376,7 @@ public final class RaftNode {
 
   /// The highest commit index seen, which may be past the end of this log.
   public long heardCommit() {
-    return Math.max(log.commit(), following.heardCommit());
+    return Math.max(log.commit(), followerReplication.leaderCommit());
   }
 
   /// Whether more than one entry is neither durable here nor committed.
@@ -412,25 +412,25 @@ public final class RaftNode {
         peerStatus());
   }
 
-  private void sendDue() {
+  private void sendPending() {
     if (state.role() instanceof Leader leader) {
       proposals.leaveJointIfDue(leader);
-      replication.sendDue(leader);
+      replication.sendPending(leader);
     } else {
-      following.tellOfChange();
+      followerReplication.reportAppliedConfChange();
     }
   }
 
   private void dispatch(Message message) {
     switch (message) {
-      case Message.Append append -> following.onAppend(append);
+      case Message.Append append -> followerReplication.onAppend(append);
       case Message.AppendReply reply -> replication.onAppendReply(reply);
-      case Message.Heartbeat heartbeat -> following.onHeartbeat(heartbeat);
+      case Message.Heartbeat heartbeat -> followerReplication.onHeartbeat(heartbeat);
       case Message.HeartbeatReply reply -> replication.onHeartbeatReply(reply);
       case Message.VoteRequest request -> elections.onVoteRequest(request);
       case Message.VoteReply reply -> elections.onVoteReply(reply);
-      case Message.InstallSnapshot snapshot -> following.onInstallSnapshot(snapshot);
-      case Message.TimeoutNow now -> elections.onTimeoutNow(now);
+      case Message.InstallSnapshot snapshot -> followerReplication.onInstallSnapshot(snapshot);
+      case Message.TimeoutNow timeoutNow -> elections.onTimeoutNow(timeoutNow);
       case Message.ReadIndexRequest request -> reads.onRequest(request);
       case Message.ReadIndexReply reply -> reads.onReply(reply);
     }
@@ -444,7 +444,7 @@ public final class RaftNode {
   }
 
   private static PeerStatus peerStatus(PeerProgress progress) {
-    PeerStatus.State how =
+    PeerStatus.State replicationState =
         switch (progress.progress()) {
           case Progress.Probing _ -> PeerStatus.State.PROBING;
           case Progress.Replicating _ -> PeerStatus.State.REPLICATING;
@@ -452,7 +452,7 @@ public final class RaftNode {
         };
     return new PeerStatus(
         progress.peer(),
-        how,
+        replicationState,
         progress.match(),
         progress.next(),
         progress.committed(),

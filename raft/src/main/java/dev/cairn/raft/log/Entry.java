@@ -10,7 +10,7 @@ public final class Entry {
   /// The bytes added to the data length when an entry is counted against limits.
   public static final int OVERHEAD = 24;
 
-  private static final byte[] NOTHING = new byte[0];
+  private static final byte[] NO_DATA = new byte[0];
 
   private final long term;
   private final long index;
@@ -27,7 +27,7 @@ public final class Entry {
 
   /// The no-op entry that a leader appends at the start of its term.
   public static Entry empty(long term, long index) {
-    return new Entry(term, index, EntryKind.NORMAL, NOTHING);
+    return new Entry(term, index, EntryKind.NORMAL, NO_DATA);
   }
 
   /// The term in which it was proposed.

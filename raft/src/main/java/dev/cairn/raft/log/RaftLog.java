@@ -18,15 +18,15 @@ public final class RaftLog {
 
   private final LogView view;
   private final UnstableTail tail;
-  private final PendingChanges changes = new PendingChanges();
+  private final PendingConfChanges pendingConfChanges = new PendingConfChanges();
   private long commit;
   private long applying;
   private long applied;
   private long savedCommit;
   private long savingCommit;
   private long savingNumber;
-  private long restored;
-  private long lastDecided;
+  private long snapshotIndex;
+  private long lastDecidedIndex;
 
   /// Opens the persisted log.
   public RaftLog(LogView view, long commit, long applied) {
@@ -47,27 +47,27 @@ public final class RaftLog {
     this.savedCommit = this.commit;
     this.applying = applied;
     this.applied = applied;
-    this.lastDecided = applied;
-    findChanges(last);
+    this.lastDecidedIndex = applied;
+    scanConfChanges(last);
   }
 
-  private void findChanges(long last) {
+  private void scanConfChanges(long last) {
     for (long from = applied + 1; from <= last; ) {
       List<Entry> page = view.entries(from, last + 1, SCAN_BYTES);
-      page.forEach(this::noteChange);
+      page.forEach(this::trackConfChange);
       from += page.size();
     }
-    learnCommitFromChanges();
+    commitProvenConfChanges();
   }
 
-  private void noteChange(Entry entry) {
+  private void trackConfChange(Entry entry) {
     if (entry.kind() == EntryKind.CHANGE) {
-      changes.add(entry.index());
+      pendingConfChanges.add(entry.index());
     }
   }
 
-  private void learnCommitFromChanges() {
-    commit = Math.max(commit, changes.proven());
+  private void commitProvenConfChanges() {
+    commit = Math.max(commit, pendingConfChanges.lastProvenCommitted());
   }
 
   /// The first readable index. The term of the index before it is also available.
@@ -130,8 +130,8 @@ public final class RaftLog {
         entry.index(),
         lastIndex());
     tail.append(entry);
-    noteChange(entry);
-    learnCommitFromChanges();
+    trackConfChange(entry);
+    commitProvenConfChanges();
   }
 
   /// Appends a leader's entries after `prevIndex`, truncating any conflict. Returns the last
@@ -140,19 +140,20 @@ public final class RaftLog {
     if (!matches(prevIndex, prevTerm)) {
       return -1;
     }
-    int known = 0;
-    while (known < entries.size() && matches(prevIndex + 1 + known, entries.get(known).term())) {
-      known++;
+    int matching = 0;
+    while (matching < entries.size()
+        && matches(prevIndex + 1 + matching, entries.get(matching).term())) {
+      matching++;
     }
-    if (known < entries.size()) {
-      long from = prevIndex + 1 + known;
+    if (matching < entries.size()) {
+      long from = prevIndex + 1 + matching;
       Invariant.check(
           from > commit, "append conflicts with a committed entry: index, commit", from, commit);
       if (from <= lastIndex()) {
         tail.truncateFrom(from);
-        changes.truncateFrom(from);
+        pendingConfChanges.truncateFrom(from);
       }
-      for (Entry entry : entries.subList(known, entries.size())) {
+      for (Entry entry : entries.subList(matching, entries.size())) {
         append(entry);
       }
     }
@@ -167,11 +168,11 @@ public final class RaftLog {
         meta.index(),
         commit);
     tail.restore(meta, commit);
-    changes.truncateFrom(0);
+    pendingConfChanges.truncateFrom(0);
     commit = meta.index();
     applying = meta.index();
-    restored = meta.index();
-    lastDecided = meta.index();
+    snapshotIndex = meta.index();
+    lastDecidedIndex = meta.index();
   }
 
   /// Advances the commit index. Returns whether it changed.
@@ -206,23 +207,23 @@ public final class RaftLog {
       return tail.slice(from, to, maxBytes);
     }
     long stored = Math.min(to, tail.offset());
-    List<Entry> front = view.entries(from, stored, maxBytes);
+    List<Entry> storedEntries = view.entries(from, stored, maxBytes);
     Invariant.check(
-        !front.isEmpty() && front.getFirst().index() == from,
+        !storedEntries.isEmpty() && storedEntries.getFirst().index() == from,
         "log storage did not return the requested entry: index, entries returned",
         from,
-        front.size());
-    long weight = 0;
-    for (Entry entry : front) {
-      weight += entry.weight();
+        storedEntries.size());
+    long bytes = 0;
+    for (Entry entry : storedEntries) {
+      bytes += entry.weight();
     }
-    if (from + front.size() < stored || stored == to || weight >= maxBytes) {
-      return front;
+    if (from + storedEntries.size() < stored || stored == to || bytes >= maxBytes) {
+      return storedEntries;
     }
-    List<Entry> all = new ArrayList<>(front);
-    for (Entry entry : tail.slice(stored, to, maxBytes - weight)) {
-      weight += entry.weight();
-      if (weight > maxBytes) {
+    List<Entry> all = new ArrayList<>(storedEntries);
+    for (Entry entry : tail.slice(stored, to, maxBytes - bytes)) {
+      bytes += entry.weight();
+      if (bytes > maxBytes) {
         break;
       }
       all.add(entry);
@@ -232,20 +233,20 @@ public final class RaftLog {
 
   /// Whether [#takeCommitted] would return entries.
   public boolean hasCommitted() {
-    return applying < applicable();
+    return applying < lastApplicableIndex();
   }
 
   /// A conf change is handed out only after a commit index that covers it is durable. Otherwise a
   /// crash could revert this peer to the old configuration with no other peer to correct it.
-  private long applicable() {
+  private long lastApplicableIndex() {
     long end = Math.min(commit, tail.persisted());
-    long unsaved = changes.firstAfter(savedCommit);
+    long unsaved = pendingConfChanges.firstAfter(savedCommit);
     return unsaved == 0 ? end : Math.min(end, unsaved - 1);
   }
 
   /// Whether a conf change is waiting for the commit index to be persisted.
   public boolean wantsCommitSaved() {
-    long unsaved = changes.firstAfter(Math.max(savedCommit, savingCommit));
+    long unsaved = pendingConfChanges.firstAfter(Math.max(savedCommit, savingCommit));
     return unsaved != 0 && unsaved <= commit;
   }
 
@@ -260,7 +261,7 @@ public final class RaftLog {
     if (!hasCommitted()) {
       return List.of();
     }
-    List<Entry> next = slice(applying + 1, applicable() + 1, maxBytes);
+    List<Entry> next = slice(applying + 1, lastApplicableIndex() + 1, maxBytes);
     applying += next.size();
     return next;
   }
@@ -278,8 +279,9 @@ public final class RaftLog {
   /// Records that the first pending conf change was applied or rejected.
   public void onChangeDecided() {
     Invariant.check(
-        changes.anyUpTo(applying), "applied or rejected a conf change that was not handed out");
-    lastDecided = changes.removeFirst();
+        pendingConfChanges.anyUpTo(applying),
+        "applied or rejected a conf change that was not handed out");
+    lastDecidedIndex = pendingConfChanges.removeFirst();
   }
 
   /// Whether entries or a snapshot are waiting for the next output.
@@ -312,7 +314,7 @@ public final class RaftLog {
 
   /// Whether a snapshot is not applied yet; entries applied until then precede it.
   public boolean isInstalling() {
-    return applied < restored;
+    return applied < snapshotIndex;
   }
 
   /// The commit index.
@@ -332,22 +334,22 @@ public final class RaftLog {
 
   /// Whether the log has an unapplied conf change, committed or not.
   public boolean hasPendingChange() {
-    return !changes.isEmpty();
+    return !pendingConfChanges.isEmpty();
   }
 
   /// Whether the log has a committed but unapplied conf change.
   public boolean hasCommittedPendingChange() {
-    return changes.anyUpTo(commit);
+    return pendingConfChanges.anyUpTo(commit);
   }
 
   /// The index of the last unapplied conf change, or 0.
   public long lastPendingChange() {
-    return changes.last();
+    return pendingConfChanges.last();
   }
 
   /// The index of the last conf change applied or rejected. After a restart or snapshot, the
   /// applied index at that point.
   public long lastDecidedChange() {
-    return lastDecided;
+    return lastDecidedIndex;
   }
 }

@@ -18,7 +18,7 @@ final class UnstableTail {
   /// The index of the first of `entries`, or the last index plus one if there are none.
   private long offset;
 
-  private long handed;
+  private long handedOutIndex;
   private long persisted;
   private @Nullable SnapshotMeta snapshot;
   private boolean snapshotHanded;
@@ -37,7 +37,7 @@ final class UnstableTail {
 
   UnstableTail(long lastStored) {
     offset = lastStored + 1;
-    handed = lastStored;
+    handedOutIndex = lastStored;
     persisted = lastStored;
   }
 
@@ -75,30 +75,30 @@ final class UnstableTail {
     } else {
       entries.subList(Math.toIntExact(index - offset), entries.size()).clear();
     }
-    vouchBelow(index);
+    invalidateFrom(index);
   }
 
   /// Restarts the log after this snapshot. Earlier entries count as durable only up to
   /// `matchIndex`.
-  void restore(SnapshotMeta meta, long agreed) {
+  void restore(SnapshotMeta meta, long matchIndex) {
     entries.clear();
-    vouchBelow(agreed + 1);
+    invalidateFrom(matchIndex + 1);
     offset = meta.index() + 1;
-    handed = meta.index();
+    handedOutIndex = meta.index();
     snapshot = meta;
     snapshotHanded = false;
   }
 
-  private void vouchBelow(long index) {
+  private void invalidateFrom(long index) {
     for (Write write : writes) {
       write.upTo = Math.min(write.upTo, index - 1);
     }
-    handed = Math.min(handed, index - 1);
+    handedOutIndex = Math.min(handedOutIndex, index - 1);
     persisted = Math.min(persisted, index - 1);
   }
 
   boolean hasUnhanded() {
-    return handed < lastIndex() || (snapshot != null && !snapshotHanded);
+    return handedOutIndex < lastIndex() || (snapshot != null && !snapshotHanded);
   }
 
   /// The snapshot for the next output, unless an earlier output had it.
@@ -111,11 +111,11 @@ final class UnstableTail {
     if (!hasUnhanded()) {
       return List.of();
     }
-    List<Entry> fresh = slice(handed + 1, lastIndex() + 1, Long.MAX_VALUE);
+    List<Entry> newEntries = slice(handedOutIndex + 1, lastIndex() + 1, Long.MAX_VALUE);
     writes.add(new Write(number, snapshot != null && !snapshotHanded, lastIndex()));
-    handed = lastIndex();
+    handedOutIndex = lastIndex();
     snapshotHanded = snapshot != null;
-    return fresh;
+    return newEntries;
   }
 
   /// Records that the outputs up to this number are durable.
@@ -138,10 +138,10 @@ final class UnstableTail {
     int first = Math.toIntExact(from - offset);
     int limit = Math.toIntExact(to - offset);
     int last = first;
-    long weight = 0;
+    long bytes = 0;
     while (last < limit) {
-      weight += entries.get(last).weight();
-      if (last > first && weight > maxBytes) {
+      bytes += entries.get(last).weight();
+      if (last > first && bytes > maxBytes) {
         break;
       }
       last++;

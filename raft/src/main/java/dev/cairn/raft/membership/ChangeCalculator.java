@@ -18,68 +18,73 @@ public final class ChangeCalculator {
   private ChangeCalculator() {}
 
   /// Applies a change as simple, enter-joint or leave-joint, according to its transition.
-  public static ChangeOutcome apply(Configuration now, MembershipChange change) {
+  public static ChangeOutcome apply(Configuration current, MembershipChange change) {
     if (change.leavesJoint()) {
-      return leaveJoint(now);
+      return leaveJoint(current);
     }
     return change.entersJoint()
-        ? enterJoint(now, change.changes(), change.autoLeaves())
-        : simple(now, change.changes());
+        ? enterJoint(current, change.changes(), change.autoLeaves())
+        : simple(current, change.changes());
   }
 
   /// Applies changes that alter at most one voter.
-  public static ChangeOutcome simple(Configuration now, List<Change> changes) {
-    if (now.isJoint()) {
+  public static ChangeOutcome simple(Configuration current, List<Change> changes) {
+    if (current.isJoint()) {
       return new Refused(
           "cannot make a simple conf change in a joint configuration; leave it first");
     }
-    Draft draft = new Draft(now.voters(), PeerSet.EMPTY, now.learners(), PeerSet.EMPTY);
-    changes.forEach(draft::change);
-    if (draft.voters.isEmpty()) {
+    Builder builder =
+        new Builder(current.voters(), PeerSet.EMPTY, current.learners(), PeerSet.EMPTY);
+    changes.forEach(builder::change);
+    if (builder.voters.isEmpty()) {
       return new Refused("no voter would be left");
     }
-    int altered = draft.voters.minus(now.voters()).size() + now.voters().minus(draft.voters).size();
+    int altered =
+        builder.voters.minus(current.voters()).size()
+            + current.voters().minus(builder.voters).size();
     if (altered > 1) {
       return new Refused(
           "a simple conf change cannot alter " + altered + " voters; use joint consensus");
     }
-    return new Changed(draft.configuration(false));
+    return new Changed(builder.configuration(false));
   }
 
   /// Enters a joint configuration, in which both the old and the new voters count until it is left.
   public static ChangeOutcome enterJoint(
-      Configuration now, List<Change> changes, boolean autoLeave) {
-    if (now.isJoint()) {
+      Configuration current, List<Change> changes, boolean autoLeave) {
+    if (current.isJoint()) {
       return new Refused("already in a joint configuration; leave it first");
     }
-    if (now.voters().isEmpty()) {
+    if (current.voters().isEmpty()) {
       return new Refused("cannot enter a joint configuration without voters");
     }
-    Draft draft = new Draft(now.voters(), now.voters(), now.learners(), PeerSet.EMPTY);
-    changes.forEach(draft::change);
-    if (draft.voters.isEmpty()) {
+    Builder builder =
+        new Builder(current.voters(), current.voters(), current.learners(), PeerSet.EMPTY);
+    changes.forEach(builder::change);
+    if (builder.voters.isEmpty()) {
       return new Refused("no voter would be left");
     }
-    return new Changed(draft.configuration(autoLeave));
+    return new Changed(builder.configuration(autoLeave));
   }
 
   /// Leaves the joint configuration: only the incoming voters count, and demoted voters become
   /// learners.
-  public static ChangeOutcome leaveJoint(Configuration now) {
-    if (!now.isJoint()) {
+  public static ChangeOutcome leaveJoint(Configuration current) {
+    if (!current.isJoint()) {
       return new Refused("not in a joint configuration");
     }
-    return new Changed(Configuration.of(now.voters(), now.learners().union(now.learnersNext())));
+    return new Changed(
+        Configuration.of(current.voters(), current.learners().union(current.learnersNext())));
   }
 
   /// A mutable configuration to which changes are applied in turn.
-  private static final class Draft {
+  private static final class Builder {
     private PeerSet voters;
     private final PeerSet outgoing;
     private PeerSet learners;
     private PeerSet learnersNext;
 
-    Draft(PeerSet voters, PeerSet outgoing, PeerSet learners, PeerSet learnersNext) {
+    Builder(PeerSet voters, PeerSet outgoing, PeerSet learners, PeerSet learnersNext) {
       this.voters = voters;
       this.outgoing = outgoing;
       this.learners = learners;
@@ -94,12 +99,12 @@ public final class ChangeCalculator {
       remove(peer);
       switch (change.kind()) {
         case ADD_VOTER -> voters = voters.with(peer);
-        case ADD_LEARNER -> learn(peer);
+        case ADD_LEARNER -> addLearner(peer);
         case REMOVE -> {}
       }
     }
 
-    private void learn(long peer) {
+    private void addLearner(long peer) {
       if (outgoing.contains(peer)) {
         learnersNext = learnersNext.with(peer);
       } else {

@@ -59,18 +59,18 @@ public record Configuration(
   /// The configuration without permanently failed peers. If no voter survives, `last` becomes the
   /// only voter, even if it was a learner.
   public Configuration without(PeerSet lost, long last) {
-    var others = voters.minus(lost);
-    var outgoingOthers = outgoing.minus(lost);
-    var learning = learners.minus(lost);
-    if (others.isEmpty() && outgoingOthers.isEmpty()) {
-      return of(PeerSet.of(last), learning.without(last));
+    var survivingVoters = voters.minus(lost);
+    var survivingOutgoing = outgoing.minus(lost);
+    var survivingLearners = learners.minus(lost);
+    if (survivingVoters.isEmpty() && survivingOutgoing.isEmpty()) {
+      return of(PeerSet.of(last), survivingLearners.without(last));
     }
     return new Configuration(
-        others,
-        outgoingOthers,
-        learning,
+        survivingVoters,
+        survivingOutgoing,
+        survivingLearners,
         learnersNext.minus(lost),
-        autoLeave && !outgoingOthers.isEmpty());
+        autoLeave && !survivingOutgoing.isEmpty());
   }
 
   /// Whether this is a joint configuration.

@@ -16,8 +16,8 @@ public final class PeerProgress {
   private long readIndex;
   private long sentRound;
   private long answeredRound;
-  private long nudgedRound;
-  private boolean nudge;
+  private long lastResendRound;
+  private boolean emptyAppendDue;
   private boolean active = true;
   private boolean gone;
   private Progress progress = new Probing();
@@ -102,13 +102,13 @@ public final class PeerProgress {
   /// resumes after it, without a snapshot if those entries are still in the log.
   public void heardCommit(long index, long firstIndex) {
     committed = Math.max(committed, index);
-    boolean knowsMore =
+    boolean canSkipAhead =
         switch (progress) {
           case Probing _ -> next <= index;
           case Replicating _ -> false;
           case AwaitingSnapshot _ -> firstIndex <= index + 1;
         };
-    if (knowsMore) {
+    if (canSkipAhead) {
       probeFrom(index + 1);
     }
   }
@@ -123,11 +123,11 @@ public final class PeerProgress {
   /// unacknowledged, schedules another to detect a lost message, at most once per timer round.
   public void answered(long round, long timerRound, long lastIndex) {
     answeredRound = Math.max(answeredRound, round);
-    if (round > sentRound && nudgedRound < timerRound) {
-      nudgedRound = timerRound;
+    if (round > sentRound && lastResendRound < timerRound) {
+      lastResendRound = timerRound;
       switch (progress) {
         case Probing probing -> probing.resume();
-        case Replicating _ -> nudge = match < lastIndex;
+        case Replicating _ -> emptyAppendDue = match < lastIndex;
         case AwaitingSnapshot _ -> {}
       }
     }
@@ -136,7 +136,7 @@ public final class PeerProgress {
   /// Whether entries may be sent now.
   public boolean maySend() {
     return switch (progress) {
-      case Probing probing -> !probing.isWaiting();
+      case Probing probing -> !probing.isPaused();
       case Replicating replicating -> !replicating.inflights().isFull();
       case AwaitingSnapshot _ -> false;
     };
@@ -144,7 +144,7 @@ public final class PeerProgress {
 
   /// Whether an empty append is due, which the peer rejects if an earlier one was lost.
   public boolean mustNudge() {
-    return nudge;
+    return emptyAppendDue;
   }
 
   /// Whether an empty append can carry the commit index to the peer.
@@ -161,9 +161,9 @@ public final class PeerProgress {
   public void sent(long last, long commit, long round, long bytes) {
     sentRound = round;
     sentCommit = Math.max(sentCommit, Math.min(commit, last));
-    nudge = false;
+    emptyAppendDue = false;
     switch (progress) {
-      case Probing probing -> probing.waitForAnswer();
+      case Probing probing -> probing.pause();
       case Replicating replicating -> {
         if (last >= next) {
           next = last + 1;
@@ -179,24 +179,24 @@ public final class PeerProgress {
   /// Records that the peer's log matches up to `index`; `firstIndex` is the leader's first index.
   /// Returns whether the match index advanced.
   public boolean accepted(long index, long firstIndex) {
-    boolean news = index > match;
+    boolean advanced = index > match;
     match = Math.max(match, index);
     next = Math.max(next, match + 1);
     switch (progress) {
       case Probing probing -> {
-        if (news || index == match) {
+        if (advanced || index == match) {
           probing.resume();
-          replicate();
+          becomeReplicating();
         }
       }
       case Replicating replicating -> replicating.inflights().freeUpTo(index);
       case AwaitingSnapshot _ -> {
-        if (news && match + 1 >= firstIndex) {
-          replicate();
+        if (advanced && match + 1 >= firstIndex) {
+          becomeReplicating();
         }
       }
     }
-    return news;
+    return advanced;
   }
 
   /// Records a rejected append at index `rejected`, with a possible match at `hint`. Returns false
@@ -240,7 +240,7 @@ public final class PeerProgress {
 
   /// Waits for a snapshot that includes `applied`, because the next entry is compacted.
   public void awaitSnapshot(long applied) {
-    nudge = false;
+    emptyAppendDue = false;
     progress = new AwaitingSnapshot(applied);
   }
 
@@ -256,17 +256,17 @@ public final class PeerProgress {
   /// Sends no more probes until the peer responds.
   public void pauseProbing() {
     if (progress instanceof Probing probing) {
-      probing.waitForAnswer();
+      probing.pause();
     }
   }
 
   private void probeFrom(long index) {
-    nudge = false;
+    emptyAppendDue = false;
     next = index;
     progress = new Probing();
   }
 
-  private void replicate() {
+  private void becomeReplicating() {
     next = match + 1;
     progress = new Replicating(maxInflight);
   }

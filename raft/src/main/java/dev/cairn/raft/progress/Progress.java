@@ -10,18 +10,18 @@ package dev.cairn.raft.progress;
 public sealed interface Progress {
   /// One append at a time, to find where the logs diverge.
   final class Probing implements Progress {
-    private boolean waiting;
+    private boolean paused;
 
-    boolean isWaiting() {
-      return waiting;
+    boolean isPaused() {
+      return paused;
     }
 
-    void waitForAnswer() {
-      waiting = true;
+    void pause() {
+      paused = true;
     }
 
     void resume() {
-      waiting = false;
+      paused = false;
     }
   }
 

@@ -79,12 +79,12 @@ public final class ProgressTable {
 
   /// Whether a quorum, including `self`, was active in this period. Starts a new period.
   public boolean checkQuorum(long self) {
-    boolean heard =
+    boolean quorumActive =
         quorum.has(peer -> {
           PeerProgress progress = get(peer);
           return peer == self || (progress != null && progress.isActive());
         });
     peers.forEach(PeerProgress::forgetActivity);
-    return heard;
+    return quorumActive;
   }
 }

@@ -10,37 +10,39 @@ public final class ForwardedReads {
   /// The maximum number of pending reads.
   public static final int MAX = 16_384;
 
-  private Set<Long> young = new LinkedHashSet<>();
-  private Set<Long> old = new LinkedHashSet<>();
+  private Set<Long> currentPeriod = new LinkedHashSet<>();
+  private Set<Long> previousPeriod = new LinkedHashSet<>();
   private int ticks;
 
   /// Adds a read. Returns false if the limit is reached or the id is already pending.
   public boolean add(long id) {
-    return young.size() + old.size() < MAX && !old.contains(id) && young.add(id);
+    return currentPeriod.size() + previousPeriod.size() < MAX
+        && !previousPeriod.contains(id)
+        && currentPeriod.add(id);
   }
 
   /// Removes a read. Returns whether it was pending.
   public boolean remove(long id) {
-    return young.remove(id) || old.remove(id);
+    return currentPeriod.remove(id) || previousPeriod.remove(id);
   }
 
   /// Advances one tick. At the end of a period, drops the reads that were pending at its start.
   public void tick(int period, LongConsumer dropped) {
-    if (young.isEmpty() && old.isEmpty()) {
+    if (currentPeriod.isEmpty() && previousPeriod.isEmpty()) {
       ticks = 0;
     } else if (++ticks >= period) {
       ticks = 0;
-      old.forEach(dropped::accept);
-      old = young;
-      young = new LinkedHashSet<>();
+      previousPeriod.forEach(dropped::accept);
+      previousPeriod = currentPeriod;
+      currentPeriod = new LinkedHashSet<>();
     }
   }
 
   /// Drops all pending reads.
   public void drain(LongConsumer dropped) {
-    old.forEach(dropped::accept);
-    young.forEach(dropped::accept);
-    old.clear();
-    young.clear();
+    previousPeriod.forEach(dropped::accept);
+    currentPeriod.forEach(dropped::accept);
+    previousPeriod.clear();
+    currentPeriod.clear();
   }
 }

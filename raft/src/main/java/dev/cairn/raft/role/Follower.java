@@ -6,7 +6,7 @@ import dev.cairn.raft.read.ForwardedReads;
 public final class Follower implements Role {
   private final long leader;
   private final ForwardedReads reads = new ForwardedReads();
-  private boolean summoned;
+  private boolean timeoutNowPending;
 
   /// Follows this leader, or none if 0.
   public Follower(long leader) {
@@ -25,12 +25,12 @@ public final class Follower implements Role {
 
   /// Records a TimeoutNow that arrived while this peer could not campaign.
   public void summon() {
-    summoned = true;
+    timeoutNowPending = true;
   }
 
   /// Whether a TimeoutNow is pending.
   public boolean isSummoned() {
-    return summoned;
+    return timeoutNowPending;
   }
 
   @Override

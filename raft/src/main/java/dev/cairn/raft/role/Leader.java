@@ -15,7 +15,7 @@ public final class Leader implements Role {
   private long timerRound;
   private long confirmedRound;
   private long lastChange;
-  private long spread;
+  private long broadcastCommitIndex;
   private boolean mayHaveToSend = true;
 
   /// Creates a leader whose term starts at index `termStart` and whose last conf change is at or
@@ -35,13 +35,13 @@ public final class Leader implements Role {
 
   /// Requests that this commit index be broadcast immediately.
   public void spread(long commit) {
-    spread = commit;
+    broadcastCommitIndex = commit;
     mayHaveToSend = true;
   }
 
   /// The commit index to broadcast immediately.
   public long spread() {
-    return spread;
+    return broadcastCommitIndex;
   }
 
   /// The index of the first entry of this term.
@@ -81,8 +81,8 @@ public final class Leader implements Role {
   }
 
   /// Advances one tick. Returns whether a heartbeat is due.
-  public boolean tickHeartbeat(int every) {
-    if (++ticksSinceHeartbeat < every) {
+  public boolean tickHeartbeat(int intervalTicks) {
+    if (++ticksSinceHeartbeat < intervalTicks) {
       return false;
     }
     ticksSinceHeartbeat = 0;
@@ -90,8 +90,8 @@ public final class Leader implements Role {
   }
 
   /// Advances one tick. Returns whether a quorum check is due.
-  public boolean tickQuorumCheck(int every) {
-    if (++ticksSinceQuorumCheck < every) {
+  public boolean tickQuorumCheck(int intervalTicks) {
+    if (++ticksSinceQuorumCheck < intervalTicks) {
       return false;
     }
     ticksSinceQuorumCheck = 0;

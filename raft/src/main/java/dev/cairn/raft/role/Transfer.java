@@ -4,9 +4,9 @@ package dev.cairn.raft.role;
 public final class Transfer {
   private long target;
   private int elapsed;
-  private boolean told;
+  private boolean timeoutNowSentInTerm;
   private long round;
-  private boolean targetTold;
+  private boolean timeoutNowSentToTarget;
 
   /// The target peer, or 0 if no transfer is in progress.
   public long target() {
@@ -28,7 +28,7 @@ public final class Transfer {
     target = peer;
     elapsed = 0;
     round = askRound;
-    targetTold = false;
+    timeoutNowSentToTarget = false;
   }
 
   /// The heartbeat round that asks the target for its applied index.
@@ -38,7 +38,7 @@ public final class Transfer {
 
   /// Whether the current target has been sent TimeoutNow.
   public boolean isTargetTold() {
-    return targetTold;
+    return timeoutNowSentToTarget;
   }
 
   /// Aborts the transfer.
@@ -53,13 +53,13 @@ public final class Transfer {
 
   /// Records that TimeoutNow was sent to the target.
   public void told() {
-    told = true;
-    targetTold = true;
+    timeoutNowSentInTerm = true;
+    timeoutNowSentToTarget = true;
   }
 
   /// Whether TimeoutNow was sent in this term. It may arrive arbitrarily late, and the election it
   /// starts ignores leases.
   public boolean anybodyTold() {
-    return told;
+    return timeoutNowSentInTerm;
   }
 }

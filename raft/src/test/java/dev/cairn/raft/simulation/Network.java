@@ -13,28 +13,28 @@ final class Network {
   private final SplittableRandom random;
   private final List<Message> underWay = new ArrayList<>();
   private final long[] cut = new long[64];
-  private final List<Late> late = new ArrayList<>();
+  private final List<DelayedMessage> late = new ArrayList<>();
   private long now;
   private double loss;
   private double doubling;
   private double reordering;
   private double lateness;
 
-  private record Late(Message message, long due) {}
+  private record DelayedMessage(Message message, long due) {}
 
   Network(SplittableRandom random) {
     this.random = random;
   }
 
-  void behave(Chances chances) {
-    loss = chances.loss;
-    doubling = chances.doubling;
-    reordering = chances.reordering;
-    lateness = chances.lateness;
+  void configure(EventWeights weights) {
+    loss = weights.loss;
+    doubling = weights.doubling;
+    reordering = weights.reordering;
+    lateness = weights.lateness;
   }
 
   /// Delivers all further messages immediately and in order.
-  void calm() {
+  void disableFaults() {
     loss = 0;
     doubling = 0;
     reordering = 0;
@@ -44,7 +44,7 @@ final class Network {
   }
 
   /// Releases delayed messages that are due.
-  void passTime(long time) {
+  void advanceTime(long time) {
     now = time;
     for (int i = late.size() - 1; i >= 0; i--) {
       if (late.get(i).due <= now) {
@@ -67,7 +67,7 @@ final class Network {
       return;
     }
     if (random.nextDouble() < lateness) {
-      late.add(new Late(message, now + random.nextInt(150)));
+      late.add(new DelayedMessage(message, now + random.nextInt(150)));
       return;
     }
     underWay.add(message);

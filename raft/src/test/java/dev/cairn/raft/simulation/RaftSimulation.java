@@ -19,12 +19,12 @@ class RaftSimulation {
   private static final int WORLDS_TO_SEE_A_MISTAKE = 500;
 
   private static void run(long seed, Map<String, Long> counts) {
-    new World(seed, Mutation.NONE, counts).run(STEPS_OF_A_WORLD);
+    new SimulatedGroup(seed, RaftMutant.NONE, counts).run(STEPS_OF_A_WORLD);
   }
 
   @Test
   @Tag("seeded")
-  void nothingThatRaftPromisesIsBrokenInAMillionSteps() {
+  void safetyHoldsForAMillionSteps() {
     Map<String, Long> counts = new TreeMap<>();
     String replay = System.getProperty("raft.seed");
     if (replay != null) {
@@ -46,14 +46,14 @@ class RaftSimulation {
   /// Tests the checker: each mutant must be caught within a fixed set of seeds.
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-  void knownMistakesAreSeen(Mutation mutation) {
+  void mutantsAreDetected(RaftMutant mutation) {
     SplittableRandom seeds = new SplittableRandom(2026);
     int worlds = 0;
     AssertionError seen = null;
     while (seen == null && worlds < WORLDS_TO_SEE_A_MISTAKE) {
       worlds++;
       try {
-        new World(seeds.nextLong(), mutation, new TreeMap<>()).run(STEPS_OF_A_WORLD);
+        new SimulatedGroup(seeds.nextLong(), mutation, new TreeMap<>()).run(STEPS_OF_A_WORLD);
       } catch (AssertionError broken) {
         seen = broken;
       }
@@ -70,7 +70,7 @@ class RaftSimulation {
   /// Seeds that once found a bug.
   @ParameterizedTest
   @ValueSource(longs = {1, -7858840971702528909L})
-  void whatWasFoundOnceStaysFixed(long seed) {
+  void regressionSeedsPass(long seed) {
     run(seed, new TreeMap<>());
   }
 }

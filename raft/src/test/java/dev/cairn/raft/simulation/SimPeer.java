@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// The state machine is a hash of the applied entries.
 final class SimPeer {
   private final long id;
-  private final World world;
+  private final SimulatedGroup world;
   private final RaftConfig config;
   private final SimDisk disk;
   private final SplittableRandom random;
@@ -46,7 +46,7 @@ final class SimPeer {
   private long lastRound;
   private long leaseUntil;
 
-  SimPeer(long id, World world, RaftConfig config, SimDisk disk, SplittableRandom random) {
+  SimPeer(long id, SimulatedGroup world, RaftConfig config, SimDisk disk, SplittableRandom random) {
     this.id = id;
     this.world = world;
     this.config = config;
@@ -74,7 +74,7 @@ final class SimPeer {
     return node;
   }
 
-  boolean leads() {
+  boolean isLeader() {
     return node != null && node.role() == RoleKind.LEADER;
   }
 
@@ -110,11 +110,11 @@ final class SimPeer {
 
   private void beginPrefixes(long index) {
     firstKnownPrefix = index;
-    setPrefix(index, world.oracle().committedPrefix(index));
+    setPrefix(index, world.checker().committedPrefix(index));
   }
 
   private void addPrefix(Entry entry) {
-    setPrefix(entry.index(), Oracle.mix(prefix(entry.index() - 1), entry));
+    setPrefix(entry.index(), SafetyChecker.mix(prefix(entry.index() - 1), entry));
   }
 
   // Start and crash.
@@ -126,7 +126,7 @@ final class SimPeer {
     }
     applied = disk.applied();
     configuration = disk.configuration();
-    state = world.oracle().committedPrefix(applied);
+    state = world.checker().committedPrefix(applied);
     node =
         RaftNode.create(config, id, disk.hardState(), configuration, applied, disk, world::jitter);
   }
@@ -135,7 +135,7 @@ final class SimPeer {
   void crash() {
     int survives = random.nextInt(unwritten.size() + 1);
     for (int i = 0; i < survives; i++) {
-      disk.write(unwritten.removeFirst(), world.mutation() == Mutation.FORGETS_VOTES);
+      disk.write(unwritten.removeFirst(), world.mutation() == RaftMutant.FORGETS_VOTES);
     }
     node = null;
     unwritten.clear();
@@ -149,7 +149,7 @@ final class SimPeer {
   // The loop.
 
   /// Takes an output, if any, and sends its immediate messages.
-  void pump() {
+  void processOutput() {
     if (!node().hasOutput()) {
       return;
     }
@@ -159,19 +159,19 @@ final class SimPeer {
       beginPrefixes(snapshot.index());
     }
     output.entries().forEach(this::addPrefix);
-    world.oracle().sawOutput(this, output);
-    noteRounds(output);
+    world.checker().checkOutput(this, output);
+    recordRounds(output);
     output.messages().forEach(world::send);
-    if (world.mutation() == Mutation.ANSWERS_BEFORE_STORING) {
+    if (world.mutation() == RaftMutant.ANSWERS_BEFORE_STORING) {
       output.afterPersisted().forEach(world::send);
     }
     unwritten.add(output);
     unapplied.addAll(
-        world.mutation() == Mutation.APPLIES_UNCOMMITTED ? output.entries() : output.committed());
+        world.mutation() == RaftMutant.APPLIES_UNCOMMITTED ? output.entries() : output.committed());
     for (ReadReady ready : output.reads()) {
       Long committedBefore = reads.remove(ready.id());
       if (committedBefore != null) {
-        world.oracle().sawRead(this, ready, committedBefore);
+        world.checker().checkRead(this, ready, committedBefore);
         world.count("reads");
       }
     }
@@ -183,7 +183,7 @@ final class SimPeer {
     }
   }
 
-  private void noteRounds(Output output) {
+  private void recordRounds(Output output) {
     for (long round = lastRound + 1; round <= output.roundStarted(); round++) {
       roundBegan.put(round, world.now());
     }
@@ -198,16 +198,16 @@ final class SimPeer {
   }
 
   /// Persists and acknowledges up to `limit` outputs.
-  void write(int most) {
+  void write(int limit) {
     Output last = null;
-    for (int i = 0; i < most && !unwritten.isEmpty(); i++) {
+    for (int i = 0; i < limit && !unwritten.isEmpty(); i++) {
       last = unwritten.removeFirst();
-      disk.write(last, world.mutation() == Mutation.FORGETS_VOTES);
+      disk.write(last, world.mutation() == RaftMutant.FORGETS_VOTES);
       SnapshotMeta snapshot = last.snapshot();
       if (snapshot != null) {
         unapplied.add(snapshot);
       }
-      if (world.mutation() != Mutation.ANSWERS_BEFORE_STORING) {
+      if (world.mutation() != RaftMutant.ANSWERS_BEFORE_STORING) {
         last.afterPersisted().forEach(world::send);
       }
     }
@@ -225,8 +225,8 @@ final class SimPeer {
   }
 
   /// Applies up to `limit` entries.
-  void apply(int most) {
-    for (int i = 0; i < most && !unapplied.isEmpty(); i++) {
+  void apply(int limit) {
+    for (int i = 0; i < limit && !unapplied.isEmpty(); i++) {
       switch (unapplied.removeFirst()) {
         case SnapshotMeta meta -> install(meta);
         case Entry entry -> apply(entry);
@@ -238,19 +238,19 @@ final class SimPeer {
 
   private void install(SnapshotMeta meta) {
     applied = meta.index();
-    state = world.oracle().committedPrefix(applied);
+    state = world.checker().committedPrefix(applied);
     configuration = meta.configuration();
     node().onApplied(applied);
     world.count("snapshots");
   }
 
   private void apply(Entry entry) {
-    state = Oracle.mix(state, entry);
+    state = SafetyChecker.mix(state, entry);
     applied = entry.index();
     if (entry.kind() == EntryKind.CHANGE) {
       applyChange(ChangeCodec.decode(entry.data()));
     }
-    world.oracle().sawApplied(this, entry, state);
+    world.checker().checkApplied(this, entry, state);
   }
 
   private void applyChange(MembershipChange change) {
@@ -259,7 +259,7 @@ final class SimPeer {
     }
     // Rejects the conf changes at certain indexes, identically on every peer.
     boolean refused = !change.leavesJoint() && applied % 7 == 0;
-    if (refused || (world.mutation() == Mutation.SKIPS_CHANGES && random.nextBoolean())) {
+    if (refused || (world.mutation() == RaftMutant.SKIPS_CHANGES && random.nextBoolean())) {
       node().refuseChange();
     } else {
       node().applyChange(change);
@@ -285,9 +285,9 @@ final class SimPeer {
   // Reads.
 
   void read(long readId) {
-    long committed = world.oracle().maxCommitted();
-    if (world.mutation() == Mutation.READS_WITHOUT_ASKING && leads()) {
-      world.oracle().sawRead(this, new ReadReady(readId, node().commit()), committed);
+    long committed = world.checker().maxCommitted();
+    if (world.mutation() == RaftMutant.READS_WITHOUT_ASKING && isLeader()) {
+      world.checker().checkRead(this, new ReadReady(readId, node().commit()), committed);
       return;
     }
     if (reads.size() < 50) {
@@ -297,9 +297,9 @@ final class SimPeer {
   }
 
   void checkLease() {
-    boolean allowed = leads() && world.mutation() == Mutation.LEASE_NOT_ALLOWED;
+    boolean allowed = isLeader() && world.mutation() == RaftMutant.LEASE_NOT_ALLOWED;
     if (leaseUntil > world.now() && (allowed || node().leaseAllowed())) {
-      world.oracle().sawLease(this);
+      world.checker().checkLease(this);
       world.count("leases");
     }
   }
@@ -311,7 +311,7 @@ final class SimPeer {
     }
     SnapshotMeta meta = new SnapshotMeta(applied, disk.term(applied), configuration);
     world.send(new Message.InstallSnapshot(id, to, node().term(), meta));
-    world.laterReport(id, to);
+    world.scheduleSnapshotReport(id, to);
   }
 
   @Override

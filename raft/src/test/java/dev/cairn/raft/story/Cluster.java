@@ -60,7 +60,7 @@ final class Cluster {
   }
 
   /// Adds an uninitialized peer.
-  Cluster withBlank(long id) {
+  Cluster withUninitialized(long id) {
     SimDisk disk = new SimDisk(0, 0, Configuration.EMPTY);
     members.put(id, new Member(this, id, CONFIG, disk, (from, _) -> from + (int) id));
     return this;
@@ -84,7 +84,7 @@ final class Cluster {
     for (int i = 0; i < 10_000; i++) {
       boolean busy = false;
       for (Member member : members.values()) {
-        busy |= member.turn();
+        busy |= member.processOutput();
       }
       while (!underWay.isEmpty()) {
         busy = true;
@@ -128,7 +128,7 @@ final class Cluster {
     node(from).reportSnapshot(to, SnapshotStatus.DELIVERED);
   }
 
-  void snapshotsStayBehind() {
+  void holdSnapshots() {
     snapshotsTravel = false;
   }
 
@@ -156,11 +156,11 @@ final class Cluster {
 
   // Faults.
 
-  void lose(Predicate<Message> which) {
-    lost = which;
+  void drop(Predicate<Message> filter) {
+    lost = filter;
   }
 
-  void loseNothing() {
+  void dropNothing() {
     lost = _ -> false;
   }
 
@@ -177,8 +177,8 @@ final class Cluster {
   }
 
   /// Holds matching messages until released.
-  void hold(Predicate<Message> which) {
-    holds = which;
+  void hold(Predicate<Message> filter) {
+    holds = filter;
   }
 
   void releaseHeld() {
@@ -215,18 +215,18 @@ final class Cluster {
   }
 
   /// Lets the old leader's lease expire on the others, then makes this peer campaign.
-  void electLater(long id) {
+  void electAfterLeaseExpiry(long id) {
     ticksOf(id, CONFIG.electionTicks() + (int) id);
     settle();
   }
 
   long propose(long id, String data) {
-    long index = proposeQuietly(id, data);
+    long index = proposeWithoutSettling(id, data);
     settle();
     return index;
   }
 
-  long proposeQuietly(long id, String data) {
+  long proposeWithoutSettling(long id, String data) {
     ProposeResult result = node(id).propose(bytes(data));
     assertThat(result).isInstanceOf(Accepted.class);
     return result instanceof Accepted accepted ? accepted.index() : 0;
@@ -248,7 +248,7 @@ final class Cluster {
 
   // Inspection.
 
-  /// All messages sent since [#forgetSent].
+  /// All messages sent since [#clearSent].
   List<Message> sent() {
     return sent;
   }
@@ -257,7 +257,7 @@ final class Cluster {
     return sent.stream().filter(kind::isInstance).map(kind::cast).toList();
   }
 
-  void forgetSent() {
+  void clearSent() {
     sent.clear();
   }
 

@@ -40,7 +40,7 @@ class ElectionStoryTest {
   }
 
   @Test
-  void aSoleVoterWithASlowDiskDoesNotStandAgainWhileItsVoteIsBeingWritten() {
+  void soleVoterDoesNotCampaignAgainWhileItsVoteIsBeingPersisted() {
     Cluster cluster = Cluster.of(1);
     cluster.member(1).holdDisk();
     cluster.ticks(1);
@@ -65,16 +65,16 @@ class ElectionStoryTest {
   }
 
   @Test
-  void aVoterGivesOneVoteATermAlsoOverARestart() {
+  void voterVotesOncePerTermAcrossRestarts() {
     Cluster cluster = Cluster.with(without(false, false), Configuration.ofVoters(1, 2, 3));
-    cluster.lose(message -> message.from() == 1 && message.to() == 3);
+    cluster.drop(message -> message.from() == 1 && message.to() == 3);
     cluster.node(1).campaign();
-    cluster.lose(message -> message instanceof Message.VoteReply || message.to() == 3);
+    cluster.drop(message -> message instanceof Message.VoteReply || message.to() == 3);
     cluster.settle();
     assertThat(cluster.member(2).disk().hardState()).isEqualTo(new HardState(6, 1, 5));
     cluster.crash(1, 2);
     cluster.restart(2);
-    cluster.loseNothing();
+    cluster.dropNothing();
     cluster.node(3).campaign();
     cluster.settle();
     assertThat(cluster.node(3).role()).isEqualTo(RoleKind.CANDIDATE);
@@ -82,7 +82,7 @@ class ElectionStoryTest {
   }
 
   @Test
-  void afterAVoteThatWasSplitTheNextElectionIsSoon() {
+  void splitVoteIsRetriedSoon() {
     Cluster cluster = Cluster.of(1, 2, 3);
     cluster.crash(3);
     cluster.node(1).campaign();
@@ -95,7 +95,7 @@ class ElectionStoryTest {
   }
 
   @Test
-  void nobodyVotesForALogThatLacksWhatItHas() {
+  void candidateWithAnOutdatedLogGetsNoVote() {
     Cluster cluster = Cluster.with(without(false, false), Configuration.ofVoters(1, 2, 3));
     cluster.elect(1);
     cluster.isolate(3);
@@ -103,23 +103,23 @@ class ElectionStoryTest {
     assertThat(cluster.member(2).durableLog()).contains("7@6:a");
     cluster.crash(1);
     cluster.onlyBetween(2, 3);
-    cluster.electLater(3);
+    cluster.electAfterLeaseExpiry(3);
     assertThat(cluster.node(3).role()).isEqualTo(RoleKind.CANDIDATE);
-    cluster.electLater(2);
+    cluster.electAfterLeaseExpiry(2);
     cluster.assertLeader(2);
     cluster.ticks(2);
     assertThat(cluster.member(3).applied()).containsExactly("a");
   }
 
   @Test
-  void aPeerThatWasAwayDoesNotDisturbALiveLeader() {
+  void rejoiningPeerDoesNotDisruptTheLeader() {
     Cluster cluster = Cluster.of(1, 2, 3);
     cluster.elect(1);
     cluster.isolate(3);
     cluster.ticks(40);
     assertThat(cluster.node(3).role()).isEqualTo(RoleKind.PRE_CANDIDATE);
     assertThat(cluster.node(3).term()).as("asks without entering a term").isEqualTo(6);
-    cluster.loseNothing();
+    cluster.dropNothing();
     cluster.ticks(20);
     cluster.assertLeader(1);
     cluster.assertFollower(3);
@@ -127,14 +127,14 @@ class ElectionStoryTest {
   }
 
   @Test
-  void withoutPreVoteTheReturningPeerMovesTheTermButVotersStillGuardTheLeader() {
+  void withoutPreVoteARejoiningPeerRaisesTheTermButVotersRespectTheLease() {
     Cluster cluster = Cluster.with(without(false, true), Configuration.ofVoters(1, 2, 3));
     cluster.elect(1);
     cluster.isolate(3);
     cluster.ticks(40);
     long away = cluster.node(3).term();
     assertThat(away).isGreaterThan(6);
-    cluster.loseNothing();
+    cluster.dropNothing();
     // The candidate's requests are ignored, but its term reaches the old leader and it rejoins.
     cluster.ticks(30);
     assertThat(cluster.node(2).term()).isGreaterThanOrEqualTo(away);
@@ -170,14 +170,14 @@ class ElectionStoryTest {
     cluster.ticksOf(3, 12);
     cluster.ticksOf(2, 12);
     cluster.assertLeader(2);
-    cluster.loseNothing();
+    cluster.dropNothing();
     cluster.ticks(3);
     cluster.assertFollower(1);
     assertThat(cluster.node(1).leader()).isEqualTo(2);
   }
 
   @Test
-  void learnersNeitherStandNorCount() {
+  void learnersNeitherCampaignNorCount() {
     Configuration configuration = Configuration.of(PeerSet.of(1, 2), PeerSet.of(3));
     Cluster cluster = Cluster.with(Cluster.CONFIG, configuration);
     assertThat(cluster.node(3).campaign()).isFalse();
@@ -185,7 +185,7 @@ class ElectionStoryTest {
     cluster.isolate(2);
     long index = cluster.propose(1, "a");
     assertThat(cluster.node(1).commit()).isLessThan(index);
-    cluster.loseNothing();
+    cluster.dropNothing();
     cluster.ticks(4);
     assertThat(cluster.node(1).commit()).isEqualTo(index);
     assertThat(cluster.member(3).applied()).containsExactly("a");
@@ -201,13 +201,13 @@ class ElectionStoryTest {
     cluster.isolate(3);
     cluster.ticksOf(3, 2 * Cluster.CONFIG.electionTicks());
     assertThat(cluster.node(3).leader()).isZero();
-    cluster.loseNothing();
+    cluster.dropNothing();
     cluster.ticks(4);
     assertThat(cluster.node(3).leader()).isEqualTo(1);
   }
 
   @Test
-  void aLearnerThatIsAskedVotesForItMayBeAVoterAndNotKnow() {
+  void learnerVotesBecauseItMayHaveBeenPromoted() {
     Configuration configuration = Configuration.of(PeerSet.of(1, 2), PeerSet.of(3));
     Cluster cluster = Cluster.with(Cluster.CONFIG, configuration);
     cluster.node(3).step(new Message.VoteRequest(2, 3, 6, false, 5, 5, false, 5, 5));
@@ -218,8 +218,8 @@ class ElectionStoryTest {
   }
 
   @Test
-  void aBlankPeerNeverStands() {
-    Cluster cluster = Cluster.of(1).withBlank(2);
+  void uninitializedPeerNeverCampaigns() {
+    Cluster cluster = Cluster.of(1).withUninitialized(2);
     cluster.ticksOf(2, 100);
     cluster.assertFollower(2);
     assertThat(cluster.node(2).campaign()).isFalse();

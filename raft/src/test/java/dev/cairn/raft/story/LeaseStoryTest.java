@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /// Leader leases (thesis 6.4.1), including restarts, leader transfers and conf changes.
 class LeaseStoryTest {
-  private static Cluster led() {
+  private static Cluster clusterWithLeader() {
     Cluster cluster = Cluster.of(1, 2, 3);
     cluster.elect(1);
     cluster.ticks(2);
@@ -19,12 +19,12 @@ class LeaseStoryTest {
     return cluster;
   }
 
-  private static Message.VoteRequest asks(long from, long to, boolean pre) {
+  private static Message.VoteRequest voteRequest(long from, long to, boolean pre) {
     return new Message.VoteRequest(from, to, 7, pre, 100, 6, false, 5, 5);
   }
 
   @Test
-  void onlyTheLeaderMayHaveOneAndOnlyWithAnEntryOfItsTermCommitted() {
+  void leaseNeedsALeaderThatCommittedInItsTerm() {
     Cluster cluster = Cluster.of(1, 2, 3);
     cluster.hold(message -> message instanceof Message.Append);
     cluster.elect(1);
@@ -35,50 +35,50 @@ class LeaseStoryTest {
   }
 
   @Test
-  void aVoterThatHearsALeaderKeepsItsVote() {
-    Cluster cluster = led();
+  void voterWithholdsItsVoteDuringTheLease() {
+    Cluster cluster = clusterWithLeader();
     cluster.isolate(1);
     cluster.ticksOf(2, 9);
-    cluster.forgetSent();
-    cluster.node(2).step(asks(3, 2, true));
-    cluster.node(2).step(asks(3, 2, false));
+    cluster.clearSent();
+    cluster.node(2).step(voteRequest(3, 2, true));
+    cluster.node(2).step(voteRequest(3, 2, false));
     cluster.settle();
     assertThat(cluster.sent(Message.VoteReply.class)).isEmpty();
     assertThat(cluster.node(2).term()).isEqualTo(6);
     cluster.ticksOf(2, 1);
-    cluster.node(2).step(asks(3, 2, true));
+    cluster.node(2).step(voteRequest(3, 2, true));
     cluster.settle();
     assertThat(cluster.sent(Message.VoteReply.class)).anyMatch(reply -> !reply.rejected());
   }
 
   @Test
-  void aVoterThatRestartsKeepsThePromiseThatItMayHaveMade() {
-    Cluster cluster = led();
+  void restartedVoterRespectsAPossibleLease() {
+    Cluster cluster = clusterWithLeader();
     cluster.crash(2);
     cluster.isolate(1);
     cluster.restart(2);
-    cluster.forgetSent();
+    cluster.clearSent();
     assertThat(cluster.node(2).campaign()).as("its own vote is one, too").isFalse();
-    cluster.node(2).step(asks(3, 2, true));
-    cluster.node(2).step(asks(3, 2, false));
+    cluster.node(2).step(voteRequest(3, 2, true));
+    cluster.node(2).step(voteRequest(3, 2, false));
     cluster.ticksOf(2, 9);
-    cluster.node(2).step(asks(3, 2, false));
+    cluster.node(2).step(voteRequest(3, 2, false));
     cluster.settle();
     assertThat(cluster.sent(Message.VoteReply.class)).isEmpty();
     cluster.ticksOf(2, 1);
-    cluster.node(2).step(asks(3, 2, false));
+    cluster.node(2).step(voteRequest(3, 2, false));
     cluster.settle();
     assertThat(cluster.sent(Message.VoteReply.class)).anyMatch(reply -> !reply.rejected());
   }
 
   @Test
-  void thePromiseOutlivesTheTermInWhichItWasMade() {
-    Cluster cluster = led();
+  void leaseIsRespectedAcrossATermChange() {
+    Cluster cluster = clusterWithLeader();
     cluster.isolate(1);
     // A higher term does not end the old leader's lease.
     cluster.node(2).step(new Message.VoteReply(3, 2, 9, true, true, 5, 5));
     assertThat(cluster.node(2).term()).isEqualTo(9);
-    cluster.forgetSent();
+    cluster.clearSent();
     cluster.node(2).step(new Message.VoteRequest(3, 2, 10, false, 100, 6, false, 5, 5));
     cluster.settle();
     assertThat(cluster.sent(Message.VoteReply.class)).isEmpty();
@@ -96,8 +96,8 @@ class LeaseStoryTest {
   }
 
   @Test
-  void aSoleVoterWithAnUndecidedChangeInItsLogWaits() {
-    Cluster cluster = Cluster.of(1).withBlank(2);
+  void soleVoterWithAPendingConfChangeWaits() {
+    Cluster cluster = Cluster.of(1).withUninitialized(2);
     cluster.elect(1);
     cluster.change(1, Kind.ADD_VOTER, 2);
     cluster.ticks(4);
@@ -112,9 +112,9 @@ class LeaseStoryTest {
   }
 
   @Test
-  void whoeverHandsOverGivesItUpFirstAndForTheWholeTerm() {
-    Cluster cluster = led();
-    cluster.lose(message -> message instanceof Message.TimeoutNow);
+  void leaderTransferDisablesTheLeaseForTheTerm() {
+    Cluster cluster = clusterWithLeader();
+    cluster.drop(message -> message instanceof Message.TimeoutNow);
     cluster.node(1).transferLeader(2);
     assertThat(cluster.node(1).leaseAllowed()).isFalse();
     cluster.settle();
@@ -126,8 +126,8 @@ class LeaseStoryTest {
   }
 
   @Test
-  void aTransferThatEndsBeforeAnybodyWasToldCostsNothing() {
-    Cluster cluster = led();
+  void transferAbortedBeforeTimeoutNowKeepsTheLease() {
+    Cluster cluster = clusterWithLeader();
     cluster.isolate(2);
     cluster.propose(1, "a");
     cluster.node(1).transferLeader(2);
@@ -138,27 +138,27 @@ class LeaseStoryTest {
   }
 
   @Test
-  void aCampaignThatTheLeaderAskedForIsNotBoundByPromises() {
-    Cluster cluster = led();
+  void transferCampaignIgnoresTheLease() {
+    Cluster cluster = clusterWithLeader();
     cluster.node(1).transferLeader(2);
     cluster.settle();
     cluster.assertLeader(2);
   }
 
   @Test
-  void whileMembersChangeThereIsNone() {
-    Cluster cluster = led();
+  void noLeaseDuringAConfChange() {
+    Cluster cluster = clusterWithLeader();
     cluster.isolate(1);
     cluster.change(1, Kind.REMOVE, 3);
     assertThat(cluster.node(1).leaseAllowed()).isFalse();
-    cluster.loseNothing();
+    cluster.dropNothing();
     cluster.ticks(4);
     assertThat(cluster.node(1).configuration()).hasToString("voters=(1 2)");
     assertThat(cluster.node(1).leaseAllowed()).isTrue();
   }
 
   @Test
-  void withoutGuardsThereAreNoLeases() {
+  void noLeaseWithoutPreVoteOrCheckQuorum() {
     RaftConfig unguarded =
         new RaftConfig(10, 2, 1 << 20, 256, 1 << 20, 1 << 20, false, false, false);
     Cluster cluster = Cluster.with(unguarded, Configuration.ofVoters(1, 2, 3));

@@ -23,7 +23,7 @@ class LostQuorumStoryTest {
   }
 
   @Test
-  void theLastOfThreeGoesOnWithAllThatItHad() {
+  void lastOfThreeContinuesWithItsWholeLog() {
     Cluster cluster = Cluster.of(1, 2, 3);
     cluster.elect(2);
     cluster.propose(2, "a");
@@ -47,12 +47,12 @@ class LostQuorumStoryTest {
 
   /// Peer 1 has an entry that it committed with the failed peers only.
   @Test
-  void amongSeveralLeftTheShorterLogCannotWin() {
+  void survivorWithTheShorterLogCannotWin() {
     Cluster cluster = Cluster.of(1, 2, 3, 4, 5);
     cluster.elect(5);
     cluster.isolate(2);
     cluster.propose(5, "a");
-    cluster.loseNothing();
+    cluster.dropNothing();
     cluster.crash(3, 4, 5);
     PeerSet lost = PeerSet.of(3, 4, 5);
 
@@ -72,7 +72,7 @@ class LostQuorumStoryTest {
   }
 
   @Test
-  void whereTheOthersHaveAQuorumNothingIsDecidedWithoutIt() {
+  void forcingHasNoEffectIfTheSurvivorsHaveAQuorum() {
     Cluster cluster = Cluster.of(1, 2, 3);
     assertThat(cluster.node(1).decideWithout(PeerSet.of(3))).isFalse();
     cluster.crash(2, 3);
@@ -83,7 +83,8 @@ class LostQuorumStoryTest {
   /// All incoming voters have failed; the survivor was being demoted.
   @Test
   void aJointChangeIsLeftFirst() {
-    Cluster cluster = Cluster.of(1, 2, 3).withBlank(4).withBlank(5).withBlank(6);
+    Cluster cluster =
+        Cluster.of(1, 2, 3).withUninitialized(4).withUninitialized(5).withUninitialized(6);
     cluster.elect(2);
     cluster.propose(2, "a");
     for (long id = 4; id <= 6; id++) {
@@ -129,7 +130,7 @@ class LostQuorumStoryTest {
   }
 
   @Test
-  void aRestartForgetsItAndItCanBeToldAgain() {
+  void forcingIsLostOnRestartAndCanBeRepeated() {
     Cluster cluster = Cluster.of(1, 2, 3);
     cluster.elect(2);
     cluster.propose(2, "a");

@@ -121,7 +121,7 @@ final class Member {
   }
 
   /// Processes one output; false if there was none.
-  boolean turn() {
+  boolean processOutput() {
     if (down || !node.hasOutput()) {
       return write();
     }
@@ -137,7 +137,7 @@ final class Member {
       batches.add(output.committed());
     }
     unapplied.addAll(output.committed());
-    applyWhatMay();
+    applyReady();
     output.snapshotsWanted().forEach(peer -> cluster.snapshotWanted(id, peer));
     write();
     return true;
@@ -160,7 +160,7 @@ final class Member {
     return true;
   }
 
-  private void applyWhatMay() {
+  private void applyReady() {
     while (!applyingHolds && !unapplied.isEmpty()) {
       apply(unapplied.removeFirst());
     }
@@ -189,7 +189,7 @@ final class Member {
 
   void releaseApplying() {
     applyingHolds = false;
-    applyWhatMay();
+    applyReady();
   }
 
   /// Discards all state that is not on disk.

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 
 /// The Raft paper, section 6; thesis, chapter 4.
 class MembershipStoryTest {
-  private static MembershipChange joint(Transition road, Change... changes) {
-    return new MembershipChange(List.of(changes), road);
+  private static MembershipChange joint(Transition transition, Change... changes) {
+    return new MembershipChange(List.of(changes), transition);
   }
 
   private static void assertDropped(ProposeResult result, Reason reason) {
@@ -33,8 +33,8 @@ class MembershipStoryTest {
   }
 
   @Test
-  void aBlankPeerBecomesALearnerCatchesUpAndIsPromoted() {
-    Cluster cluster = Cluster.of(1, 2).withBlank(3);
+  void newPeerBecomesALearnerCatchesUpAndIsPromoted() {
+    Cluster cluster = Cluster.of(1, 2).withUninitialized(3);
     cluster.elect(1);
     cluster.propose(1, "a");
     cluster.member(1).compact();
@@ -51,13 +51,13 @@ class MembershipStoryTest {
   }
 
   @Test
-  void onlyOneChangeIsUnderWay() {
+  void onlyOneConfChangeIsPending() {
     Cluster cluster = Cluster.of(1, 2, 3);
     cluster.elect(1);
     cluster.isolate(1);
     assertThat(cluster.change(1, Kind.REMOVE, 3)).isInstanceOf(Accepted.class);
     assertDropped(cluster.change(1, Kind.REMOVE, 2), Reason.CHANGE_PENDING);
-    cluster.loseNothing();
+    cluster.dropNothing();
     cluster.ticks(4);
     assertThat(cluster.change(1, Kind.REMOVE, 2)).isInstanceOf(Accepted.class);
   }
@@ -65,7 +65,7 @@ class MembershipStoryTest {
   @Test
   void aChangeWaitsForTheFirstEntryOfTheTerm() {
     Cluster cluster = Cluster.of(1, 2, 3);
-    cluster.lose(message -> message instanceof Message.Append);
+    cluster.drop(message -> message instanceof Message.Append);
     cluster.elect(1);
     assertDropped(cluster.change(1, Kind.REMOVE, 3), Reason.CHANGE_PENDING);
   }
@@ -79,8 +79,8 @@ class MembershipStoryTest {
   }
 
   @Test
-  void severalChangesGoThroughAJointConfigurationAndLeaveItBythemselves() {
-    Cluster cluster = Cluster.of(1, 2, 3).withBlank(4).withBlank(5);
+  void severalChangesEnterAJointConfigurationAndAutoLeave() {
+    Cluster cluster = Cluster.of(1, 2, 3).withUninitialized(4).withUninitialized(5);
     cluster.elect(1);
     cluster.change(
         1,
@@ -103,7 +103,7 @@ class MembershipStoryTest {
 
   @Test
   void anExplicitJointConfigurationNeedsBothHalvesUntilToldToLeave() {
-    Cluster cluster = Cluster.of(1, 2, 3).withBlank(4).withBlank(5);
+    Cluster cluster = Cluster.of(1, 2, 3).withUninitialized(4).withUninitialized(5);
     cluster.elect(1);
     cluster.change(
         1,
@@ -119,7 +119,7 @@ class MembershipStoryTest {
     cluster.onlyBetween(1, 4, 5);
     long index = cluster.propose(1, "a");
     assertThat(cluster.node(1).commit()).as("no majority of 1 2 3").isLessThan(index);
-    cluster.loseNothing();
+    cluster.dropNothing();
     cluster.ticks(4);
     assertThat(cluster.node(1).commit()).isEqualTo(index);
     cluster.change(1, MembershipChange.LEAVE_JOINT);
@@ -131,7 +131,7 @@ class MembershipStoryTest {
   }
 
   @Test
-  void aLeaderThatIsRemovedStepsDownOnceTheOthersKnowAndHandsOver() {
+  void removedLeaderTransfersOnceTheOthersKnow() {
     Cluster cluster = Cluster.of(1, 2, 3);
     cluster.elect(1);
     cluster.ticks(2);
@@ -146,11 +146,11 @@ class MembershipStoryTest {
   }
 
   @Test
-  void aRemovedLeaderHandsOverToOneThatKnowsOfTheChange() {
+  void removedLeaderTransfersToAPeerThatKnowsTheChange() {
     Cluster cluster = Cluster.of(1, 2, 3, 4);
     cluster.elect(1);
     cluster.ticks(2);
-    cluster.lose(message -> message.to() == 2 && told(message));
+    cluster.drop(message -> message.to() == 2 && told(message));
     cluster.change(1, Kind.REMOVE, 1);
     assertThat(cluster.sent(Message.TimeoutNow.class))
         .singleElement()
@@ -159,16 +159,16 @@ class MembershipStoryTest {
   }
 
   @Test
-  void aRemovedLeaderGoesOnAndTakesNothingNewUntilTheOthersKnow() {
+  void removedLeaderLeadsButDropsProposalsUntilTheOthersKnow() {
     Cluster cluster = Cluster.of(1, 2, 3);
     cluster.elect(1);
     cluster.ticks(2);
-    cluster.lose(message -> message instanceof Message.AppendReply reply && reply.commit() >= 7);
+    cluster.drop(message -> message instanceof Message.AppendReply reply && reply.commit() >= 7);
     cluster.change(1, Kind.REMOVE, 1);
     cluster.assertLeader(1);
     assertThat(cluster.node(1).leaseAllowed()).isFalse();
     assertDropped(cluster.node(1).propose(Cluster.bytes("a")), Reason.RETIRING);
-    cluster.loseNothing();
+    cluster.dropNothing();
     cluster.ticks(3);
     cluster.assertFollower(1);
   }
@@ -176,20 +176,20 @@ class MembershipStoryTest {
   /// The new sole voter may not know that the joint configuration has ended, and so needs the vote
   /// of a removed peer with a longer log.
   @Test
-  void aCandidateWithAnOldConfigurationLearnsOfTheChangeFromWhoRefusesIt() {
+  void candidateLearnsOfAConfChangeFromARejection() {
     Cluster cluster = Cluster.of(1, 2);
     cluster.elect(1);
     cluster.ticks(2);
     RaftNode two = cluster.node(2);
-    cluster.lose(message -> message instanceof Message.Append a && a.commit() >= 7);
+    cluster.drop(message -> message instanceof Message.Append a && a.commit() >= 7);
     cluster.change(1, Kind.REMOVE, 1);
     assertThat(two.configuration()).hasToString("voters=(1 2)");
-    cluster.lose(message -> message.from() == 1);
+    cluster.drop(message -> message.from() == 1);
     cluster.ticksOf(1, 30);
     cluster.assertFollower(1);
     cluster.ticksOf(2, 12);
     assertThat(two.role()).isEqualTo(RoleKind.PRE_CANDIDATE);
-    cluster.loseNothing();
+    cluster.dropNothing();
     cluster.ticks(30);
     cluster.assertLeader(2);
     assertThat(two.configuration()).hasToString("voters=(2)");
@@ -197,21 +197,21 @@ class MembershipStoryTest {
 
   /// Only the new voter's log is long enough to win, but it does not know that it is a voter.
   @Test
-  void aVoterLearnsFromTheCandidateThatItMayStandItself() {
-    Cluster cluster = Cluster.of(1).withBlank(2);
+  void voterLearnsFromAVoteRequestThatItMayCampaign() {
+    Cluster cluster = Cluster.of(1).withUninitialized(2);
     cluster.elect(1);
     cluster.change(1, Kind.ADD_LEARNER, 2);
     cluster.ticks(4);
     MembershipChange promotion = MembershipChange.simple(Kind.ADD_VOTER, 2);
     Member one = cluster.member(1);
     one.node().proposeChange(ChangeCodec.encode(promotion), promotion);
-    one.turn();
+    one.processOutput();
     one.holdDisk();
-    one.turn();
-    cluster.proposeQuietly(1, "a");
-    one.turn();
+    one.processOutput();
+    cluster.proposeWithoutSettling(1, "a");
+    one.processOutput();
     one.releaseDisk();
-    one.turn();
+    one.processOutput();
     cluster.crash(1);
     cluster.settle();
     cluster.restart(1);
@@ -225,19 +225,19 @@ class MembershipStoryTest {
 
   /// Entries committed in a later term may conflict with those that this term's leader still sends.
   @Test
-  void whoLearnsFromALaterTermEntersItFirst() {
-    Cluster cluster = Cluster.of(1, 2, 3).withBlank(4);
+  void peerEntersALaterTermBeforeUsingItsCommitIndex() {
+    Cluster cluster = Cluster.of(1, 2, 3).withUninitialized(4);
     cluster.elect(1);
     cluster.ticks(2);
     RaftNode three = cluster.node(3);
     long term = three.term();
     // Peer 3 has the change but does not know that it is committed.
-    cluster.lose(message -> message.to() == 3 && told(message));
+    cluster.drop(message -> message.to() == 3 && told(message));
     cluster.change(1, Kind.ADD_LEARNER, 4);
     assertThat(three.configuration()).hasToString("voters=(1 2 3)");
     cluster.isolate(3);
     cluster.ticksOf(3, 11);
-    cluster.loseNothing();
+    cluster.dropNothing();
     long commit = cluster.node(1).status().commit();
     var poll = new Message.VoteRequest(2, 3, term + 2, true, commit, term, false, commit, term);
     cluster.post(poll);
@@ -250,12 +250,12 @@ class MembershipStoryTest {
   /// Two conf changes in a log prove the first committed, so the peer must not campaign with the
   /// configuration before it.
   @Test
-  void nobodyStandsByAConfigurationTwoChangesOld() {
-    Cluster cluster = Cluster.of(1, 2, 3).withBlank(4).withBlank(5);
+  void noPeerCampaignsWithAConfigurationTwoChangesOld() {
+    Cluster cluster = Cluster.of(1, 2, 3).withUninitialized(4).withUninitialized(5);
     cluster.elect(1);
     cluster.ticks(2);
     // Peer 3 gets both entries but never a commit index.
-    cluster.lose(message -> message.to() == 3 && told(message));
+    cluster.drop(message -> message.to() == 3 && told(message));
     cluster.change(1, Kind.ADD_VOTER, 4);
     cluster.change(1, Kind.ADD_VOTER, 5);
     assertThat(cluster.node(1).configuration()).hasToString("voters=(1 2 3 4 5)");
@@ -272,7 +272,7 @@ class MembershipStoryTest {
 
   @Test
   void aChangeThatWasAppliedIsKnownAfterACrash() {
-    Cluster cluster = Cluster.of(1, 2, 3).withBlank(4);
+    Cluster cluster = Cluster.of(1, 2, 3).withUninitialized(4);
     cluster.elect(1);
     cluster.change(1, Kind.ADD_LEARNER, 4);
     cluster.ticks(4);
@@ -284,7 +284,7 @@ class MembershipStoryTest {
 
   @Test
   void aChangeIsKnownOnceAQuorumHasAppliedIt() {
-    Cluster cluster = Cluster.of(1, 2, 3).withBlank(4);
+    Cluster cluster = Cluster.of(1, 2, 3).withUninitialized(4);
     cluster.elect(1);
     cluster.ticks(4);
     assertThat(cluster.node(1).isChangeKnown()).isTrue();
@@ -298,10 +298,10 @@ class MembershipStoryTest {
 
   @Test
   void aNewLeaderIsNotSureOfAChangeThatItAppliedBefore() {
-    Cluster cluster = Cluster.of(1, 2, 3).withBlank(4);
+    Cluster cluster = Cluster.of(1, 2, 3).withUninitialized(4);
     cluster.elect(1);
     // Peer 3 does not learn that the change is committed.
-    cluster.lose(message -> message.to() == 3 && told(message));
+    cluster.drop(message -> message.to() == 3 && told(message));
     cluster.change(1, Kind.ADD_LEARNER, 4);
     assertThat(cluster.node(2).configuration()).hasToString("voters=(1 2 3) learners=(4)");
     cluster.isolate(1);
@@ -309,7 +309,7 @@ class MembershipStoryTest {
         message.to() == 2
             && (message instanceof Message.AppendReply
                 || message instanceof Message.HeartbeatReply));
-    cluster.electLater(2);
+    cluster.electAfterLeaseExpiry(2);
     cluster.ticks(12);
     cluster.assertLeader(2);
     assertThat(cluster.node(2).isChangeKnown()).isFalse();

@@ -79,13 +79,13 @@ class PaperFiguresTest {
       leader.tick();
     }
     Deque<Message> messages = new ArrayDeque<>();
-    carryOut(leader, leaderDisk, new ArrayDeque<>());
+    processOutputs(leader, leaderDisk, new ArrayDeque<>());
     leader.step(new Message.VoteReply(2, 1, leader.term(), false, false, SHIFT, SHIFT));
     assertThat(leader.role()).as(name).isEqualTo(RoleKind.LEADER);
     int appends = 0;
     for (int round = 0; round < 50; round++) {
-      carryOut(leader, leaderDisk, messages);
-      carryOut(follower, followerDisk, messages);
+      processOutputs(leader, leaderDisk, messages);
+      processOutputs(follower, followerDisk, messages);
       while (!messages.isEmpty()) {
         Message message = messages.removeFirst();
         appends += message instanceof Append ? 1 : 0;
@@ -109,7 +109,7 @@ class PaperFiguresTest {
         (from, _) -> from + extraTicks);
   }
 
-  private static void carryOut(RaftNode node, SimDisk disk, Deque<Message> messages) {
+  private static void processOutputs(RaftNode node, SimDisk disk, Deque<Message> messages) {
     while (node.hasOutput()) {
       Output output = node.takeOutput();
       disk.write(output, false);
@@ -136,8 +136,8 @@ class PaperFiguresTest {
     long contested = cluster.propose(1, "two");
     cluster.crash(1);
     // (b) S5 is elected by S3 and S4 and appends another entry at that index.
-    cluster.lose(message -> message instanceof Append || message.from() < 3 || message.to() < 3);
-    cluster.electLater(5);
+    cluster.drop(message -> message instanceof Append || message.from() < 3 || message.to() < 3);
+    cluster.electAfterLeaseExpiry(5);
     cluster.assertLeader(5);
     long rival = cluster.propose(5, "three");
     cluster.crash(5);
@@ -145,7 +145,7 @@ class PaperFiguresTest {
     // (c) S1 returns, is elected and has "two" on a majority; its own term's entry is not
     // replicated yet.
     cluster.restart(1);
-    cluster.lose(message ->
+    cluster.drop(message ->
         message.from() > 3
             || message.to() > 3
             || (message instanceof Append append
@@ -159,12 +159,12 @@ class PaperFiguresTest {
     assertThat(cluster.node(1).commit()).as("two is not committed").isLessThan(contested);
     assertThat(rival).isGreaterThanOrEqualTo(contested);
     // (e) As soon as an entry of its own term is on a majority, both are committed.
-    cluster.lose(message -> message.from() > 3 || message.to() > 3);
+    cluster.drop(message -> message.from() > 3 || message.to() > 3);
     cluster.ticks(3);
     assertThat(cluster.node(1).commit()).isGreaterThan(contested);
     assertThat(cluster.member(2).applied()).containsExactly("two");
     cluster.restart(5);
-    cluster.loseNothing();
+    cluster.dropNothing();
     cluster.ticks(30);
     assertThat(cluster.member(5).applied()).containsExactly("two");
   }

@@ -25,7 +25,7 @@ class ReadStoryTest {
   void manyReadsShareOneRound() {
     Cluster cluster = Cluster.of(1, 2, 3);
     cluster.elect(1);
-    cluster.forgetSent();
+    cluster.clearSent();
     for (int id = 1; id <= 100; id++) {
       cluster.node(1).readIndex(id);
     }
@@ -65,10 +65,10 @@ class ReadStoryTest {
   }
 
   @Test
-  void aReadWhoseQuestionIsLostIsDroppedAfterAWhile() {
+  void readWhoseRequestIsLostExpires() {
     Cluster cluster = Cluster.of(1, 2, 3);
     cluster.elect(1);
-    cluster.lose(message -> message instanceof Message.ReadIndexRequest);
+    cluster.drop(message -> message instanceof Message.ReadIndexRequest);
     cluster.node(3).readIndex(7);
     cluster.ticks(21);
     assertThat(cluster.member(3).droppedReads()).containsExactly(7L);
@@ -92,7 +92,7 @@ class ReadStoryTest {
     Cluster cluster = Cluster.of(1, 2, 3);
     cluster.elect(1);
     cluster.ticks(2);
-    cluster.lose(message -> message instanceof Message.ReadIndexRequest);
+    cluster.drop(message -> message instanceof Message.ReadIndexRequest);
     cluster.node(3).readIndex(7);
     cluster.node(1).transferLeader(2);
     cluster.settle();
@@ -110,7 +110,7 @@ class ReadStoryTest {
     cluster.assertLeader(2);
     cluster.propose(2, "new");
     cluster.assertLeader(1);
-    cluster.loseNothing();
+    cluster.dropNothing();
     cluster.node(1).readIndex(1);
     cluster.settle();
     assertThat(cluster.member(1).reads()).isEmpty();
@@ -127,7 +127,7 @@ class ReadStoryTest {
   }
 
   @Test
-  void roundsRiseOverTheNodesLifeAndAreConfirmedByAQuorum() {
+  void roundsIncreaseAcrossTermsAndAreConfirmedByAQuorum() {
     Cluster cluster = Cluster.of(1, 2, 3);
     cluster.elect(1);
     long first = cluster.member(1).roundConfirmed();

@@ -33,7 +33,7 @@ class ReplicationStoryTest {
   }
 
   @Test
-  void whatIsProposedIsAppliedByAllInOrder() {
+  void proposalsAreAppliedByAllInOrder() {
     Cluster cluster = Cluster.of(1, 2, 3);
     cluster.elect(1);
     cluster.propose(1, "a");
@@ -46,9 +46,9 @@ class ReplicationStoryTest {
   void manyProposalsBetweenTwoOutputsTravelInOneAppend() {
     Cluster cluster = Cluster.of(1, 2, 3);
     cluster.elect(1);
-    cluster.forgetSent();
+    cluster.clearSent();
     for (int i = 0; i < 20; i++) {
-      cluster.proposeQuietly(1, "x");
+      cluster.proposeWithoutSettling(1, "x");
     }
     cluster.settle();
     assertThat(cluster.sent(Append.class)).hasSize(2).allMatch(a -> a.entries().size() == 20);
@@ -96,7 +96,7 @@ class ReplicationStoryTest {
   }
 
   @Test
-  void aLogThatWentAstrayIsFoundByTermsNotByIndexes() {
+  void divergentLogIsProbedTermByTerm() {
     Cluster cluster = Cluster.of(1, 2, 3);
     cluster.elect(1);
     cluster.isolate(1);
@@ -111,8 +111,8 @@ class ReplicationStoryTest {
       cluster.propose(2, "kept");
     }
     cluster.ticksOf(1, 20);
-    cluster.loseNothing();
-    cluster.forgetSent();
+    cluster.dropNothing();
+    cluster.clearSent();
     cluster.ticks(6);
     assertThat(cluster.member(1).applied()).hasSize(50).containsOnly("kept");
     assertThat(cluster.sent(AppendReply.class).stream().filter(AppendReply::reject))
@@ -121,33 +121,33 @@ class ReplicationStoryTest {
   }
 
   @Test
-  void aFollowerThatDoesNotAnswerIsSentAWindowAndNoMore() {
+  void inflightLimitBoundsAppendsToASilentFollower() {
     Cluster cluster = Cluster.with(config(1, 4, 1 << 20, 1 << 20), Configuration.ofVoters(1, 2, 3));
     cluster.elect(1);
     cluster.ticks(2);
     cluster.isolate(3);
-    cluster.forgetSent();
+    cluster.clearSent();
     for (int i = 0; i < 20; i++) {
       cluster.propose(1, "x");
     }
     assertThat(cluster.sent(Append.class).stream().filter(a -> a.to() == 3)).hasSize(4);
     assertThat(cluster.sent(Append.class).stream().filter(a -> a.to() == 2))
         .hasSizeGreaterThanOrEqualTo(20);
-    cluster.loseNothing();
+    cluster.dropNothing();
     cluster.ticks(6);
     assertThat(cluster.member(3).applied()).hasSize(20);
   }
 
   @Test
-  void messagesAreNoLargerThanAskedForButForASingleLargerEntry() {
+  void messageSizeIsLimitedExceptForASingleLargeEntry() {
     Cluster cluster =
         Cluster.with(config(3 * WEIGHT, 256, 1 << 20, 1 << 20), Configuration.ofVoters(1, 2));
     cluster.elect(1);
-    cluster.forgetSent();
+    cluster.clearSent();
     for (int i = 0; i < 7; i++) {
-      cluster.proposeQuietly(1, "x");
+      cluster.proposeWithoutSettling(1, "x");
     }
-    cluster.proposeQuietly(1, "large".repeat(100));
+    cluster.proposeWithoutSettling(1, "large".repeat(100));
     cluster.settle();
     assertThat(cluster.sent(Append.class).stream().map(a -> a.entries().size()))
         .startsWith(3, 3, 1, 1);
@@ -162,23 +162,23 @@ class ReplicationStoryTest {
     cluster.isolate(3);
     cluster.node(1).reportUnreachable(3);
     assertThat(peer(cluster, 1, 3).state()).isEqualTo(PeerStatus.State.PROBING);
-    cluster.forgetSent();
+    cluster.clearSent();
     for (int i = 0; i < 5; i++) {
       cluster.propose(1, "x");
     }
     assertThat(cluster.sent(Append.class).stream().filter(a -> a.to() == 3)).hasSize(1);
-    cluster.loseNothing();
+    cluster.dropNothing();
     cluster.ticks(4);
     assertThat(peer(cluster, 1, 3).state()).isEqualTo(PeerStatus.State.REPLICATING);
   }
 
   @Test
-  void nothingIsSentToAPeerThatIsGoneForGoodAndTheOthersGoOn() {
+  void gonePeerGetsNoMessagesAndTheOthersContinue() {
     Cluster cluster = Cluster.of(1, 2, 3);
     cluster.elect(1);
     cluster.isolate(3);
     cluster.node(1).reportGone(3);
-    cluster.forgetSent();
+    cluster.clearSent();
     cluster.propose(1, "a");
     cluster.ticks(50);
     assertThat(cluster.sent()).isNotEmpty().noneMatch(message -> message.to() == 3);
@@ -187,7 +187,7 @@ class ReplicationStoryTest {
   }
 
   @Test
-  void whatWaitsToBeCommittedIsBounded() {
+  void uncommittedBytesAreBounded() {
     Cluster cluster =
         Cluster.with(config(1 << 20, 256, 2 * WEIGHT, 1 << 20), Configuration.ofVoters(1, 2, 3));
     cluster.elect(1);
@@ -198,7 +198,7 @@ class ReplicationStoryTest {
     assertThat(third)
         .isInstanceOfSatisfying(
             Dropped.class, d -> assertThat(d.reason()).isEqualTo(Reason.UNCOMMITTED_FULL));
-    cluster.loseNothing();
+    cluster.dropNothing();
     cluster.ticks(4);
     cluster.propose(1, "c");
     cluster.ticks(2);
@@ -206,7 +206,7 @@ class ReplicationStoryTest {
   }
 
   @Test
-  void aSingleProposalOverTheBoundIsLetIn() {
+  void singleProposalOverTheLimitIsAccepted() {
     Cluster cluster =
         Cluster.with(config(1 << 20, 256, 10, 1 << 20), Configuration.ofVoters(1, 2, 3));
     cluster.elect(1);
@@ -216,13 +216,13 @@ class ReplicationStoryTest {
   }
 
   @Test
-  void committedEntriesAreGivenOutInPages() {
+  void committedEntriesArePaginated() {
     Cluster cluster =
         Cluster.with(config(1 << 20, 256, 1 << 20, 3 * WEIGHT), Configuration.ofVoters(1, 2, 3));
     cluster.elect(1);
     cluster.member(2).batches().clear();
     for (int i = 0; i < 10; i++) {
-      cluster.proposeQuietly(1, "x");
+      cluster.proposeWithoutSettling(1, "x");
     }
     cluster.settle();
     cluster.ticks(2);
@@ -232,7 +232,7 @@ class ReplicationStoryTest {
   }
 
   @Test
-  void aBatchIsTakenAsAWhole() {
+  void batchIsAcceptedAtomically() {
     Cluster cluster = Cluster.of(1, 2, 3);
     cluster.elect(1);
     ProposeResult result = cluster.node(1).propose(List.of(Cluster.bytes("a"), Cluster.bytes("b")));
@@ -251,7 +251,7 @@ class ReplicationStoryTest {
   }
 
   @Test
-  void aCommitIsToldAtOnceOnlyIfAskedFor() {
+  void commitIndexIsBroadcastOnlyOnRequest() {
     Cluster quiet = Cluster.of(1, 2, 3);
     quiet.elect(1);
     quiet.propose(1, "a");
@@ -265,7 +265,7 @@ class ReplicationStoryTest {
 
   /// An entry is written, replaced and written again; only the last write counts.
   @Test
-  void aLateConfirmationDoesNotVouchForWhatWasWrittenAfterIt() {
+  void latePersistAcknowledgementDoesNotCoverLaterWrites() {
     Cluster cluster = Cluster.of(1, 2, 3);
     cluster.elect(1);
     cluster.ticks(2);
@@ -289,13 +289,13 @@ class ReplicationStoryTest {
   }
 
   @Test
-  void followersAreToldNoMoreThanTheLeaderHasApplied() {
+  void sentCommitIndexIsCappedAtTheAppliedIndex() {
     Cluster cluster = Cluster.of(1, 2, 3);
     cluster.elect(1);
     cluster.ticks(4);
     long before = cluster.node(1).commit();
     cluster.member(1).holdDisk();
-    long index = cluster.proposeQuietly(1, "a");
+    long index = cluster.proposeWithoutSettling(1, "a");
     cluster.ticks(4);
     assertThat(cluster.node(1).commit()).as("two of three have it").isEqualTo(index);
     assertThat(cluster.node(2).commit()).isEqualTo(before);

@@ -28,9 +28,9 @@ class SnapshotStoryTest {
   }
 
   @Test
-  void aFollowerWhoseEntriesAreGoneGetsASnapshotAndThenEntriesAgain() {
+  void followerBehindTheCompactedLogGetsASnapshotThenEntries() {
     Cluster cluster = withAFollowerLeftBehind();
-    cluster.loseNothing();
+    cluster.dropNothing();
     cluster.ticks(6);
     assertThat(cluster.member(3).installed())
         .isEqualTo(new SnapshotMeta(16, 6, Configuration.ofVoters(1, 2, 3)));
@@ -42,14 +42,14 @@ class SnapshotStoryTest {
   }
 
   @Test
-  void whileOneIsUnderWayNoEntriesAreSentAndItIsWantedOnce() {
+  void snapshotIsRequestedOnceAndPausesAppends() {
     Cluster cluster = withAFollowerLeftBehind();
-    cluster.snapshotsStayBehind();
-    cluster.loseNothing();
+    cluster.holdSnapshots();
+    cluster.dropNothing();
     cluster.ticks(6);
     assertThat(cluster.snapshotsWanted()).containsExactly(3L);
     assertThat(stateOfThree(cluster)).isEqualTo(PeerStatus.State.AWAITING_SNAPSHOT);
-    cluster.forgetSent();
+    cluster.clearSent();
     cluster.propose(1, "y");
     cluster.ticks(10);
     assertThat(cluster.sent(Message.Append.class)).noneMatch(append -> append.to() == 3);
@@ -57,21 +57,21 @@ class SnapshotStoryTest {
   }
 
   @Test
-  void aFollowerKnowsHowMuchItLacksBeforeAnyOfThatComes() {
+  void followerKnowsItsLagBeforeTheSnapshotArrives() {
     Cluster cluster = withAFollowerLeftBehind();
-    cluster.snapshotsStayBehind();
+    cluster.holdSnapshots();
     cluster.restart(3);
-    cluster.loseNothing();
+    cluster.dropNothing();
     cluster.ticks(6);
     assertThat(cluster.node(3).commit()).isLessThan(cluster.node(1).commit());
     assertThat(cluster.node(3).heardCommit()).isEqualTo(cluster.node(1).commit());
   }
 
   @Test
-  void oneThatFailedIsWantedAgain() {
+  void failedSnapshotIsRequestedAgain() {
     Cluster cluster = withAFollowerLeftBehind();
-    cluster.snapshotsStayBehind();
-    cluster.loseNothing();
+    cluster.holdSnapshots();
+    cluster.dropNothing();
     cluster.ticks(6);
     cluster.node(1).reportSnapshot(3, SnapshotStatus.FAILED);
     cluster.ticks(4);
@@ -82,10 +82,10 @@ class SnapshotStoryTest {
   }
 
   @Test
-  void whoLearnsByOtherWaysWhatItLackedGetsEntriesAgain() {
+  void followerThatCatchesUpByOtherMeansGetsEntriesAgain() {
     Cluster cluster = withAFollowerLeftBehind();
-    cluster.snapshotsStayBehind();
-    cluster.loseNothing();
+    cluster.holdSnapshots();
+    cluster.dropNothing();
     cluster.ticks(6);
     assertThat(stateOfThree(cluster)).isEqualTo(PeerStatus.State.AWAITING_SNAPSHOT);
     var missing = cluster.node(2).entries(7, Long.MAX_VALUE);
@@ -99,14 +99,14 @@ class SnapshotStoryTest {
   }
 
   @Test
-  void nobodyIsSentOneWhoIsNotThere() {
+  void inactivePeerGetsNoSnapshot() {
     Cluster cluster = withAFollowerLeftBehind();
     cluster.ticks(40);
     assertThat(cluster.snapshotsWanted()).isEmpty();
   }
 
   @Test
-  void anOldOneChangesNothing() {
+  void staleSnapshotIsIgnored() {
     Cluster cluster = Cluster.of(1, 2, 3);
     cluster.elect(1);
     SnapshotMeta old = cluster.member(1).snapshot();
@@ -119,7 +119,7 @@ class SnapshotStoryTest {
   }
 
   @Test
-  void oneThatAgreesWithTheLogOnlyMovesTheCommitIndex() {
+  void snapshotMatchingTheLogOnlyAdvancesTheCommitIndex() {
     Cluster cluster = Cluster.of(1, 2, 3);
     cluster.elect(1);
     cluster.propose(1, "a");
@@ -131,8 +131,8 @@ class SnapshotStoryTest {
   }
 
   @Test
-  void oneInWhichThePeerDoesNotOccurIsNotForIt() {
-    Cluster cluster = Cluster.of(1, 2).withBlank(3);
+  void snapshotWithoutThisPeerIsIgnored() {
+    Cluster cluster = Cluster.of(1, 2).withUninitialized(3);
     cluster.elect(1);
     cluster.node(3).step(new Message.InstallSnapshot(1, 3, 6, cluster.member(1).snapshot()));
     cluster.settle();
@@ -140,10 +140,10 @@ class SnapshotStoryTest {
   }
 
   @Test
-  void theAnswerWaitsUntilItIsDurable() {
+  void responseWaitsUntilTheSnapshotIsDurable() {
     Cluster cluster = withAFollowerLeftBehind();
     cluster.member(3).holdDisk();
-    cluster.loseNothing();
+    cluster.dropNothing();
     cluster.ticks(6);
     assertThat(cluster.node(1).status().peers().getLast().match()).isLessThan(16);
     cluster.crash(3);

@@ -70,7 +70,7 @@ class StalledLeaderStoryTest {
   }
 
   @Test
-  void aTargetThatDoesNotReplyIsNotToldAndTheLeaseReturns() {
+  void silentTargetGetsNoTimeoutNowAndTheLeaseReturns() {
     cluster.isolate(2);
     transferTo(2);
     cluster.ticks(12);
@@ -89,7 +89,7 @@ class StalledLeaderStoryTest {
 
   @Test
   void aForcedTransferReplacesALeaderThatCannotCommitTheChange() {
-    cluster.lose(
+    cluster.drop(
         message -> message instanceof Message.Append && message.from() == 1 && message.to() == 3);
     stallWithPendingChange();
     transferTo(2);
@@ -114,7 +114,7 @@ class StalledLeaderStoryTest {
     cluster.isolate(3);
     cluster.propose(1, "a");
     cluster.crash(1);
-    cluster.loseNothing();
+    cluster.dropNothing();
     cluster.ticks(50);
     cluster.assertFollower(2);
     cluster.ticks(60);

@@ -26,7 +26,7 @@ class TransferStoryTest {
   }
 
   @Test
-  void aFollowerHasNothingToHandOver() {
+  void followerCannotTransferLeadership() {
     Cluster cluster = Cluster.of(1, 2, 3);
     cluster.elect(1);
     cluster.ticks(2);
@@ -45,7 +45,7 @@ class TransferStoryTest {
     cluster.settle();
     cluster.assertLeader(1);
     assertThat(cluster.sent(Message.TimeoutNow.class)).isEmpty();
-    cluster.loseNothing();
+    cluster.dropNothing();
     cluster.ticks(4);
     cluster.assertLeader(2);
     cluster.ticks(2);
@@ -53,7 +53,7 @@ class TransferStoryTest {
   }
 
   @Test
-  void meanwhileNothingIsProposedAndAfterATimeoutItIsGivenUp() {
+  void transferBlocksProposalsUntilItTimesOut() {
     Cluster cluster = Cluster.of(1, 2, 3);
     cluster.elect(1);
     cluster.isolate(2);
@@ -82,7 +82,7 @@ class TransferStoryTest {
   }
 
   @Test
-  void aNewWishReplacesTheOld() {
+  void newTransferReplacesTheOld() {
     Cluster cluster = Cluster.of(1, 2, 3);
     cluster.elect(1);
     cluster.ticks(2);
@@ -95,7 +95,7 @@ class TransferStoryTest {
   }
 
   @Test
-  void aTargetThatHasYetToApplyAChangeOfMembersStandsAsSoonAsItHas() {
+  void targetCampaignsOnceItHasAppliedTheConfChange() {
     Cluster cluster = Cluster.of(1, 2, 3);
     cluster.elect(1);
     cluster.member(2).holdApplying();
@@ -109,14 +109,14 @@ class TransferStoryTest {
   }
 
   @Test
-  void aTargetThatWasToldInVainIsToldAgainWithTheNextTick() {
+  void lostTimeoutNowIsResentOnTheNextTick() {
     Cluster cluster = Cluster.of(1, 2, 3);
     cluster.elect(1);
-    cluster.lose(message -> message instanceof Message.TimeoutNow);
+    cluster.drop(message -> message instanceof Message.TimeoutNow);
     cluster.node(1).transferLeader(2);
     cluster.settle();
     cluster.assertLeader(1);
-    cluster.loseNothing();
+    cluster.dropNothing();
     cluster.ticks(1);
     cluster.assertLeader(2);
   }

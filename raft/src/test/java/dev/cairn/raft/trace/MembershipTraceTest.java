@@ -26,7 +26,7 @@ class MembershipTraceTest {
         "confchange/simple_promote_demote.txt",
         "confchange/zero.txt"
       })
-  void changesAsTheTraceSays(String file) {
+  void confChangesMatchTheTrace(String file) {
     Configuration configuration = Configuration.EMPTY;
     ProgressTable progress = new ProgressTable(256);
     long lastIndex = 0;
@@ -35,14 +35,14 @@ class MembershipTraceTest {
     for (TraceCase trace : cases) {
       switch (change(configuration, trace)) {
         case Refused refused -> {
-          assertThat(refused.reason()).as(trace.place()).isNotBlank();
-          assertThat(trace.expected().getFirst()).as(trace.place()).doesNotStartWith("voters=");
+          assertThat(refused.reason()).as(trace.location()).isNotBlank();
+          assertThat(trace.expected().getFirst()).as(trace.location()).doesNotStartWith("voters=");
         }
         case Changed changed -> {
           configuration = changed.configuration();
           progress.reconfigure(configuration, lastIndex);
-          assertThat(picture(configuration, progress))
-              .as(trace.place())
+          assertThat(describe(configuration, progress))
+              .as(trace.location())
               .isEqualTo(trace.expected());
         }
       }
@@ -58,7 +58,7 @@ class MembershipTraceTest {
           ChangeCalculator.enterJoint(
               now, changes, "true".equals(trace.arguments().get("autoleave")));
       case "leave-joint" -> ChangeCalculator.leaveJoint(now);
-      default -> throw new IllegalArgumentException(trace.place() + ": " + trace.command());
+      default -> throw new IllegalArgumentException(trace.location() + ": " + trace.command());
     };
   }
 
@@ -73,7 +73,7 @@ class MembershipTraceTest {
     return new Change(kind, Long.parseLong(token.substring(1)));
   }
 
-  private static List<String> picture(Configuration configuration, ProgressTable progress) {
+  private static List<String> describe(Configuration configuration, ProgressTable progress) {
     List<String> lines = new ArrayList<>();
     lines.add(configuration.toString());
     for (PeerProgress peer : progress.all()) {

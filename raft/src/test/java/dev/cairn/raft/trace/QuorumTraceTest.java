@@ -22,7 +22,7 @@ class QuorumTraceTest {
 
   @ParameterizedTest
   @MethodSource("cases")
-  void decidesAsTheTraceSays(TraceCase trace) {
+  void quorumResultsMatchTheTrace(TraceCase trace) {
     PeerSet first = peers(trace.list("cfg"));
     PeerSet second = peers(trace.list("cfgj"));
     String expected = trace.expected().getLast();
@@ -49,7 +49,7 @@ class QuorumTraceTest {
         assertThat(Joint.of(second, first).result(id -> votes.getOrDefault(id, Vote.MISSING)))
             .isEqualTo(result);
       }
-      default -> throw new IllegalArgumentException(trace.place() + ": " + trace.command());
+      default -> throw new IllegalArgumentException(trace.location() + ": " + trace.command());
     }
   }
 

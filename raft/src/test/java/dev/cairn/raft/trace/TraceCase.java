@@ -11,13 +11,13 @@ import java.util.Map;
 
 /// One case of a trace file.
 ///
-/// @param place file and line, for messages
+/// @param location file and line, for messages
 /// @param command its first word
 /// @param arguments the `name=value` pairs after it; a value is one word or a list in parentheses
 /// @param input the words of the lines between the command and `----`
 /// @param expected the lines after `----`
 record TraceCase(
-    String place,
+    String location,
     String command,
     Map<String, String> arguments,
     List<String> input,
@@ -63,7 +63,7 @@ record TraceCase(
   }
 
   private static TraceCase parse(
-      String place, String head, List<String> input, List<String> expected) {
+      String location, String head, List<String> input, List<String> expected) {
     String compact = head.replace(", ", ",");
     List<String> words = List.of(compact.split(" ", -1));
     Map<String, String> arguments = new LinkedHashMap<>();
@@ -73,7 +73,7 @@ record TraceCase(
     }
     List<String> tokens = new ArrayList<>();
     input.forEach(line -> tokens.addAll(List.of(line.split(" ", -1))));
-    return new TraceCase(place, words.getFirst(), arguments, tokens, expected);
+    return new TraceCase(location, words.getFirst(), arguments, tokens, expected);
   }
 
   boolean has(String argument) {
@@ -90,6 +90,6 @@ record TraceCase(
 
   @Override
   public String toString() {
-    return place;
+    return location;
   }
 }

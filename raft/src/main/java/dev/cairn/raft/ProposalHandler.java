@@ -25,14 +25,14 @@ import org.jspecify.annotations.Nullable;
 /// 2. A quorum of the current configuration commits it.
 /// 3. It takes effect on each peer when that peer applies the entry.
 /// 4. For a joint change with auto-leave, the leader proposes leaving, which repeats 2 and 3.
-final class Proposals {
-  private static final byte[] LEAVE = new byte[0];
+final class ProposalHandler {
+  private static final byte[] LEAVE_JOINT_DATA = new byte[0];
 
   private final PeerState state;
   private final RaftLog log;
-  private final Replication replication;
+  private final LeaderReplication replication;
 
-  Proposals(PeerState state, Replication replication) {
+  ProposalHandler(PeerState state, LeaderReplication replication) {
     this.state = state;
     this.log = state.log();
     this.replication = replication;
@@ -45,46 +45,46 @@ final class Proposals {
     if (!(state.role() instanceof Leader leader)) {
       return new NotLeader(state.leader());
     }
-    long weight = 0;
-    for (byte[] one : data) {
-      weight += (long) one.length + Entry.OVERHEAD;
+    long bytes = 0;
+    for (byte[] payload : data) {
+      bytes += (long) payload.length + Entry.OVERHEAD;
     }
-    Dropped dropped = whyNot(leader, weight);
+    Dropped dropped = checkProposal(leader, bytes);
     if (dropped != null) {
       return dropped;
     }
     long first = log.lastIndex() + 1;
-    for (byte[] one : data) {
-      append(EntryKind.NORMAL, one);
+    for (byte[] payload : data) {
+      append(EntryKind.NORMAL, payload);
     }
-    leader.uncommitted().add(log.lastIndex(), weight);
+    leader.uncommitted().add(log.lastIndex(), bytes);
     leader.poke();
     return new Accepted(first, state.term());
   }
 
-  private @Nullable Dropped whyNot(Leader leader, long weight) {
+  private @Nullable Dropped checkProposal(Leader leader, long bytes) {
     if (leader.transfer().isActive()) {
       return new Dropped(
           Reason.TRANSFERRING, "leader transfer in progress to peer " + leader.transfer().target());
     }
-    if (!state.deciding().isVoter(state.self())) {
+    if (!state.effectiveConfiguration().isVoter(state.self())) {
       return new Dropped(Reason.RETIRING, "peer %d is no longer a voter".formatted(state.self()));
     }
-    if (!leader.uncommitted().admits(weight)) {
+    if (!leader.uncommitted().admits(bytes)) {
       return new Dropped(
           Reason.UNCOMMITTED_FULL,
           "%d bytes are uncommitted; %d more would exceed the limit of %d"
-              .formatted(leader.uncommitted().bytes(), weight, leader.uncommitted().max()));
+              .formatted(leader.uncommitted().bytes(), bytes, leader.uncommitted().max()));
     }
     return null;
   }
 
-  ProposeResult proposeChange(byte[] data, MembershipChange change) {
+  ProposeResult proposeConfChange(byte[] data, MembershipChange change) {
     if (!(state.role() instanceof Leader leader)) {
       return new NotLeader(state.leader());
     }
-    long weight = (long) data.length + Entry.OVERHEAD;
-    Dropped dropped = whyNot(leader, weight);
+    long bytes = (long) data.length + Entry.OVERHEAD;
+    Dropped dropped = checkProposal(leader, bytes);
     if (dropped != null) {
       return dropped;
     }
@@ -105,8 +105,8 @@ final class Proposals {
     return switch (ChangeCalculator.apply(state.configuration(), change)) {
       case Refused refused -> new Dropped(Reason.CHANGE_REFUSED, refused.reason());
       case Changed _ -> {
-        appendChange(leader, data);
-        leader.uncommitted().add(log.lastIndex(), weight);
+        appendConfChange(leader, data);
+        leader.uncommitted().add(log.lastIndex(), bytes);
         yield new Accepted(log.lastIndex(), state.term());
       }
     };
@@ -116,13 +116,13 @@ final class Proposals {
     log.append(new Entry(state.term(), log.lastIndex() + 1, kind, data));
   }
 
-  private void appendChange(Leader leader, byte[] data) {
+  private void appendConfChange(Leader leader, byte[] data) {
     append(EntryKind.CHANGE, data);
     leader.changeAppended(log.lastIndex());
     leader.poke();
   }
 
-  Configuration apply(MembershipChange change) {
+  Configuration applyConfChange(MembershipChange change) {
     if (log.isInstalling()) {
       // The entry was handed out before a snapshot whose configuration already includes it.
       return state.configuration();
@@ -140,13 +140,13 @@ final class Proposals {
       log.onChangeDecided();
       state.setConfiguration(changed.configuration());
       if (state.role() instanceof Leader leader) {
-        replication.reconfigured(leader);
+        replication.onConfChange(leader);
       }
     }
     return state.configuration();
   }
 
-  void refuse() {
+  void rejectConfChange() {
     if (!log.isInstalling()) {
       log.onChangeDecided();
       if (state.role() instanceof Leader leader) {
@@ -161,7 +161,7 @@ final class Proposals {
         && !log.hasPendingChange()
         && !leader.transfer().isActive()
         && state.hasCommittedInTerm(leader)) {
-      appendChange(leader, LEAVE);
+      appendConfChange(leader, LEAVE_JOINT_DATA);
     }
   }
 }

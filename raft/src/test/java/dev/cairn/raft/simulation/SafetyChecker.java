@@ -16,12 +16,12 @@ import java.util.TreeMap;
 
 /// Checks every observed event against Raft's safety properties (Raft paper figure 3). Logs are
 /// compared by prefix hashes, so each check covers only what changed.
-final class Oracle {
-  private record Place(long index, long term) {}
+final class SafetyChecker {
+  private record EntryId(long index, long term) {}
 
   private record Ballot(long voter, long term) {}
 
-  private final Map<Place, Long> prefixes = new HashMap<>();
+  private final Map<EntryId, Long> prefixes = new HashMap<>();
   private final Map<Long, Long> leaders = new HashMap<>();
   private final Map<Ballot, Long> votes = new HashMap<>();
   private final Map<Long, Configuration> configurations = new HashMap<>();
@@ -33,7 +33,7 @@ final class Oracle {
 
   /// @param trustsDisks whether to check sent messages against the disk; false if the mutant breaks
   ///   the disk
-  Oracle(long initialIndex, boolean trustsDisks) {
+  SafetyChecker(long initialIndex, boolean trustsDisks) {
     this.maxCommitted = initialIndex;
     this.trustsDisks = trustsDisks;
   }
@@ -55,36 +55,37 @@ final class Oracle {
     return committed[Math.toIntExact(index)];
   }
 
-  private static void require(boolean holds, String broken) {
+  private static void require(boolean holds, String violation) {
     if (!holds) {
-      throw new SafetyViolation(broken);
+      throw new SafetyViolation(violation);
     }
   }
 
   /// Checks an output, whose entries are already in the peer's log.
-  void sawOutput(SimPeer peer, Output output) {
+  void checkOutput(SimPeer peer, Output output) {
     for (Entry entry : output.entries()) {
       Long before =
-          prefixes.putIfAbsent(new Place(entry.index(), entry.term()), peer.prefix(entry.index()));
+          prefixes.putIfAbsent(
+              new EntryId(entry.index(), entry.term()), peer.prefix(entry.index()));
       require(
           before == null || before == peer.prefix(entry.index()),
           "log matching: " + entry + " of peer " + peer.id() + " has another past");
     }
-    sawCommit(peer);
+    checkCommit(peer);
     for (Transition transition : output.transitions()) {
       if (transition.role() == RoleKind.LEADER) {
-        sawLeader(peer, transition.term());
+        checkLeader(peer, transition.term());
       }
     }
     if (trustsDisks) {
-      output.messages().forEach(message -> sawPromise(peer, message));
+      output.messages().forEach(message -> checkDurable(peer, message));
     }
     for (Entry entry : output.committed()) {
       require(peer.disk().holds(entry), entry + " is to be applied and not durable at " + peer);
     }
   }
 
-  private void sawCommit(SimPeer peer) {
+  private void checkCommit(SimPeer peer) {
     long commit = peer.node().commit();
     if (commit <= maxCommitted) {
       require(
@@ -105,7 +106,7 @@ final class Oracle {
     committedByTerm.merge(peer.node().term(), commit, Math::max);
   }
 
-  private void sawLeader(SimPeer peer, long term) {
+  private void checkLeader(SimPeer peer, long term) {
     Long other = leaders.putIfAbsent(term, peer.id());
     require(
         other == null,
@@ -122,7 +123,7 @@ final class Oracle {
   }
 
   /// The state behind a message sent immediately must already be durable.
-  private static void sawPromise(SimPeer peer, Message message) {
+  private static void checkDurable(SimPeer peer, Message message) {
     HardState durable = peer.disk().hardState();
     switch (message) {
       case Message.VoteReply reply when !reply.pre() && !reply.rejected() ->
@@ -139,7 +140,7 @@ final class Oracle {
     }
   }
 
-  void sawSent(Message message) {
+  void checkSent(Message message) {
     if (message instanceof Message.VoteReply reply && !reply.pre() && !reply.rejected()) {
       Long other = votes.putIfAbsent(new Ballot(reply.from(), reply.term()), reply.to());
       require(other == null || other == reply.to(), "a second vote: " + reply + ", " + other);
@@ -147,7 +148,7 @@ final class Oracle {
   }
 
   /// Checks the state machine's hash after an entry is applied.
-  void sawApplied(SimPeer peer, Entry entry, long state) {
+  void checkApplied(SimPeer peer, Entry entry, long state) {
     require(
         state == committedPrefix(entry.index()),
         "state machine safety: " + peer + " applied another " + entry);
@@ -159,14 +160,14 @@ final class Oracle {
   }
 
   /// Checks a read that started when the commit index was `committedBefore`.
-  void sawRead(SimPeer peer, ReadReady ready, long committedBefore) {
+  void checkRead(SimPeer peer, ReadReady ready, long committedBefore) {
     require(
         ready.index() >= committedBefore,
         "stale read at " + peer + ": " + ready + " though " + committedBefore + " was committed");
   }
 
   /// Checks a peer that considers its lease valid.
-  void sawLease(SimPeer peer) {
+  void checkLease(SimPeer peer) {
     require(
         peer.node().commit() >= maxCommitted,
         "stale lease: " + peer + " though " + maxCommitted + " is committed");

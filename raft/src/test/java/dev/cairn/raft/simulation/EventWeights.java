@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /// The event and fault probabilities of one run. Each run draws its own (swarm testing).
-final class Chances {
+final class EventWeights {
   static final int TIME = 0;
   static final int DELIVER = 1;
   static final int WRITE = 2;
@@ -42,7 +42,7 @@ final class Chances {
   private final int[] upTo = new int[OTHER + 1];
 
   /// @param mutation selects the faults that expose it
-  Chances(SplittableRandom random, Mutation mutation) {
+  EventWeights(SplittableRandom random, RaftMutant mutation) {
     theme =
         switch (mutation) {
           case FORGETS_VOTES -> Theme.CHURN;
@@ -104,8 +104,8 @@ final class Chances {
     }
   }
 
-  private static int rarely(SplittableRandom random, int most) {
-    return random.nextInt(3) == 0 ? 0 : 1 + random.nextInt(most);
+  private static int rarely(SplittableRandom random, int max) {
+    return random.nextInt(3) == 0 ? 0 : 1 + random.nextInt(max);
   }
 
   int pick(SplittableRandom random) {

@@ -8,12 +8,12 @@ import java.util.Arrays;
 /// (4.1). Only the quorums of consecutive configurations overlap, so no peer may elect or commit
 /// with a configuration two changes behind the newest in use. Two rules ensure that:
 /// - A leader proposes a change only when its log has no unapplied one. So change k+1 in a log
-///   proves that change k is committed ([#proven]).
+///   proves that change k is committed ([#lastProvenCommitted]).
 /// - No peer campaigns while a change known to be committed is unapplied ([#anyUpTo]).
 ///
 /// An election winner has all committed entries, so its configuration is the newest or the one
 /// before it.
-final class PendingChanges {
+final class PendingConfChanges {
   private long[] indexes = new long[0];
   private int count;
 
@@ -48,7 +48,7 @@ final class PendingChanges {
   }
 
   /// The last change that a later one proves committed, or 0.
-  long proven() {
+  long lastProvenCommitted() {
     return count > 1 ? indexes[count - 2] : 0;
   }
 

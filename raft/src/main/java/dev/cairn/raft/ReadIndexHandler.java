@@ -11,23 +11,23 @@ import dev.cairn.raft.role.PreCandidate;
 /// Handles read index requests, which give linearizable reads without a log entry (thesis 6.4).
 ///
 /// On the leader a read waits for an entry of the current term to commit, and for a heartbeat round
-/// that starts after it. A follower forwards it to the leader. [Replication] starts and confirms
-/// the rounds.
-final class Reads {
+/// that starts after it. A follower forwards it to the leader. [LeaderReplication] starts and
+/// confirms the rounds.
+final class ReadIndexHandler {
   private final PeerState state;
 
-  Reads(PeerState state) {
+  ReadIndexHandler(PeerState state) {
     this.state = state;
   }
 
   void readIndex(long id) {
-    boolean waits =
+    boolean queued =
         switch (state.role()) {
           case Leader leader -> enqueue(leader, new Read(state.self(), id));
           case Follower follower -> follower.leader() != 0 && forward(follower, id);
           case PreCandidate _, Candidate _ -> false;
         };
-    if (!waits) {
+    if (!queued) {
       state.out().dropRead(id);
     }
   }
@@ -41,7 +41,8 @@ final class Reads {
     if (!follower.reads().add(id)) {
       return false;
     }
-    state.sendOncePromised(new ReadIndexRequest(state.self(), follower.leader(), state.term(), id));
+    state.sendAfterTermVoteDurable(
+        new ReadIndexRequest(state.self(), follower.leader(), state.term(), id));
     return true;
   }
 
@@ -61,9 +62,9 @@ final class Reads {
   /// ignores it. A leader transfer does that, and so can a conf change that leaves a single voter.
   boolean leaseAllowed() {
     return state.role() instanceof Leader leader
-        && state.config().guardsLeader()
+        && state.config().hasLeaderStickiness()
         && state.hasCommittedInTerm(leader)
-        && state.deciding().isVoter(state.self())
+        && state.effectiveConfiguration().isVoter(state.self())
         && !leader.transfer().isActive()
         && !leader.transfer().anybodyTold()
         && !state.log().hasPendingChange();

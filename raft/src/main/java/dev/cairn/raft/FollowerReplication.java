@@ -16,19 +16,19 @@ import java.util.List;
 
 /// The follower's side of log replication: handles appends, heartbeats and snapshots (Raft paper
 /// 5.3 and 7).
-final class Following {
+final class FollowerReplication {
   private final PeerState state;
   private final RaftLog log;
-  private long toldOfChange;
-  private long heardCommit;
+  private long reportedConfChangeIndex;
+  private long leaderCommit;
 
-  Following(PeerState state) {
+  FollowerReplication(PeerState state) {
     this.state = state;
     this.log = state.log();
-    this.toldOfChange = log.lastDecidedChange();
+    this.reportedConfChangeIndex = log.lastDecidedChange();
   }
 
-  private void hear(long leader) {
+  private void onLeaderMessage(long leader) {
     Invariant.check(
         !(state.role() instanceof Leader),
         "two leaders in one term: other leader, term",
@@ -39,54 +39,54 @@ final class Following {
           state.leader() == 0, "two leaders in one term: known, sender", state.leader(), leader);
       state.become(new Follower(leader), Cause.LEADER_HEARD);
     }
-    state.heardLeader();
+    state.onLeaderContact();
   }
 
   void onHeartbeat(Heartbeat message) {
-    hear(message.from());
-    heardCommit = Math.max(heardCommit, message.committed());
+    onLeaderMessage(message.from());
+    leaderCommit = Math.max(leaderCommit, message.committed());
     log.commitTo(message.commit());
-    state.sendOncePromised(
+    state.sendAfterTermVoteDurable(
         new HeartbeatReply(
-            state.self(), message.from(), state.term(), message.round(), state.toldCommit()));
+            state.self(), message.from(), state.term(), message.round(), state.reportedCommit()));
   }
 
   /// The highest commit index received from a leader, which may be past the end of this log.
-  long heardCommit() {
-    return heardCommit;
+  long leaderCommit() {
+    return leaderCommit;
   }
 
   void onAppend(Append message) {
-    hear(message.from());
-    heardCommit = Math.max(heardCommit, message.commit());
+    onLeaderMessage(message.from());
+    leaderCommit = Math.max(leaderCommit, message.commit());
     checkOrder(message.prevIndex(), message.entries());
-    long agreed = merge(message.prevIndex(), message.prevTerm(), message.entries());
-    if (agreed < 0) {
+    long matchIndex = maybeAppend(message.prevIndex(), message.prevTerm(), message.entries());
+    if (matchIndex < 0) {
       reject(message);
     } else {
-      log.commitTo(Math.min(message.commit(), agreed));
-      accept(message.from(), agreed);
+      log.commitTo(Math.min(message.commit(), matchIndex));
+      accept(message.from(), matchIndex);
     }
   }
 
-  private long merge(long prevIndex, long prevTerm, List<Entry> entries) {
+  private long maybeAppend(long prevIndex, long prevTerm, List<Entry> entries) {
     if (prevIndex >= log.commit()) {
       return log.merge(prevIndex, prevTerm, entries);
     }
     // The sender has every committed entry, so the logs match up to the commit index, even where
     // ours is compacted.
-    long known = Math.min(log.commit() - prevIndex, entries.size());
+    long skipped = Math.min(log.commit() - prevIndex, entries.size());
     long commit = log.commit();
     return log.merge(
-        commit, log.term(commit), entries.subList(Math.toIntExact(known), entries.size()));
+        commit, log.term(commit), entries.subList(Math.toIntExact(skipped), entries.size()));
   }
 
   /// Appends entries that the application knows are committed, without a leader. This is safe in
   /// any role, because any conflicting entry is uncommitted. Returns false if there is a gap before
   /// them.
-  boolean learn(long prevIndex, long prevTerm, List<Entry> entries) {
+  boolean appendCommitted(long prevIndex, long prevTerm, List<Entry> entries) {
     checkOrder(prevIndex, entries);
-    if (merge(prevIndex, prevTerm, entries) < 0) {
+    if (maybeAppend(prevIndex, prevTerm, entries) < 0) {
       return false;
     }
     log.commitTo(prevIndex + entries.size());
@@ -106,17 +106,18 @@ final class Following {
   }
 
   private void accept(long leader, long index) {
-    state.sendOnceDurable(
-        new AppendReply(state.self(), leader, state.term(), index, false, 0, 0, state.toldCommit()),
+    state.sendAfterLogDurable(
+        new AppendReply(
+            state.self(), leader, state.term(), index, false, 0, 0, state.reportedCommit()),
         index);
   }
 
   /// Reports an applied conf change immediately instead of on the next heartbeat, because the
   /// leader waits for a quorum to know of it.
-  void tellOfChange() {
+  void reportAppliedConfChange() {
     long change = log.lastDecidedChange();
-    if (change > toldOfChange && change <= log.applied()) {
-      toldOfChange = change;
+    if (change > reportedConfChangeIndex && change <= log.applied()) {
+      reportedConfChangeIndex = change;
       if (state.leader() != 0) {
         accept(state.leader(), log.applied());
       }
@@ -125,7 +126,7 @@ final class Following {
 
   private void reject(Append message) {
     long hint = log.lastPossibleMatch(message.prevIndex(), message.prevTerm());
-    state.sendOncePromised(
+    state.sendAfterTermVoteDurable(
         new AppendReply(
             state.self(),
             message.from(),
@@ -134,13 +135,13 @@ final class Following {
             true,
             hint,
             log.term(hint),
-            state.toldCommit()));
+            state.reportedCommit()));
   }
 
   void onInstallSnapshot(InstallSnapshot message) {
-    hear(message.from());
+    onLeaderMessage(message.from());
     SnapshotMeta meta = message.meta();
-    heardCommit = Math.max(heardCommit, meta.index());
+    leaderCommit = Math.max(leaderCommit, meta.index());
     if (meta.index() > log.commit()) {
       if (log.matches(meta.index(), meta.term())) {
         log.commitTo(meta.index());

@@ -7,8 +7,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// Hibernation, and committed entries that arrive without a leader.
-class RestStoryTest {
-  private static Cluster quiet() {
+class HibernationStoryTest {
+  private static Cluster idleCluster() {
     Cluster cluster = Cluster.of(1, 2, 3);
     cluster.elect(1);
     cluster.propose(1, "a");
@@ -31,13 +31,13 @@ class RestStoryTest {
     for (long id = 1; id <= 3; id++) {
       assertThat(cluster.node(id).isSettled()).isTrue();
     }
-    cluster.proposeQuietly(1, "b");
+    cluster.proposeWithoutSettling(1, "b");
     assertThat(cluster.node(1).isSettled()).isFalse();
   }
 
   @Test
   void aGroupWithASilentPeerIsNotSettled() {
-    Cluster cluster = quiet();
+    Cluster cluster = idleCluster();
     cluster.crash(3);
     cluster.ticks(25);
     assertThat(cluster.node(1).isSettled()).isFalse();
@@ -47,10 +47,10 @@ class RestStoryTest {
   }
 
   @Test
-  void aLeaderThatWakesIsHeardAndChecksItsQuorumLater() {
-    Cluster cluster = quiet();
+  void wokenLeaderSendsHeartbeatsAndDefersItsQuorumCheck() {
+    Cluster cluster = idleCluster();
     cluster.ticksOf(1, 9);
-    cluster.forgetSent();
+    cluster.clearSent();
     cluster.node(1).wake();
     cluster.ticksOf(1, 1);
     assertThat(cluster.sent()).isNotEmpty();
@@ -58,8 +58,8 @@ class RestStoryTest {
   }
 
   @Test
-  void aFollowerThatWakesCountsANewElectionTimeout() {
-    Cluster cluster = quiet();
+  void wokenFollowerRestartsItsElectionTimer() {
+    Cluster cluster = idleCluster();
     cluster.crash(1);
     cluster.ticksOf(2, 9);
     cluster.node(2).wake();
@@ -68,8 +68,8 @@ class RestStoryTest {
   }
 
   @Test
-  void whoHearsThatTheLeadersMachineIsSilentElectsAnotherSoon() {
-    Cluster cluster = quiet();
+  void silentLeaderReportTriggersAnEarlyElection() {
+    Cluster cluster = idleCluster();
     cluster.crash(1);
     cluster.node(2).leaderSilent();
     cluster.node(3).leaderSilent();
@@ -78,8 +78,8 @@ class RestStoryTest {
   }
 
   @Test
-  void aLeaderThatIsHeardAfterAllIsFollowedAsLongAsBefore() {
-    Cluster cluster = quiet();
+  void leaderContactRestoresTheNormalElectionTimeout() {
+    Cluster cluster = idleCluster();
     cluster.node(2).leaderSilent();
     cluster.ticks(2);
     cluster.isolate(1);
@@ -88,8 +88,8 @@ class RestStoryTest {
   }
 
   @Test
-  void committedEntriesAreTakenOverWithoutALeadersWord() {
-    Cluster cluster = quiet();
+  void committedEntriesAreLearnedWithoutALeader() {
+    Cluster cluster = idleCluster();
     cluster.isolate(3);
     cluster.propose(1, "b");
     cluster.propose(1, "c");
@@ -105,8 +105,8 @@ class RestStoryTest {
   }
 
   @Test
-  void entriesBehindAGapAreNot() {
-    Cluster cluster = quiet();
+  void entriesAfterAGapAreNotLearned() {
+    Cluster cluster = idleCluster();
     cluster.isolate(3);
     cluster.propose(1, "b");
     cluster.propose(1, "c");

@@ -24,16 +24,16 @@ import dev.cairn.raft.role.UncommittedWindow;
 /// A peer grants its vote if the candidate's term is at least its own, it has not voted for another
 /// peer in that term, and the candidate's log is at least as up to date. Except in a leader
 /// transfer, it must also not have heard from a leader within the minimum election timeout.
-final class Elections {
+final class ElectionHandler {
   /// A peer that avoids leadership may have the only complete log, so it cannot wait forever.
   private static final int DEFERRED_ELECTION_TIMEOUTS = 6;
 
   private final PeerState state;
   private final RaftLog log;
-  private final Replication replication;
+  private final LeaderReplication replication;
   private long leaderlessTicks;
 
-  Elections(PeerState state, Replication replication) {
+  ElectionHandler(PeerState state, LeaderReplication replication) {
     this.state = state;
     this.log = state.log();
     this.replication = replication;
@@ -42,20 +42,20 @@ final class Elections {
   // Terms.
 
   /// Compares terms and adopts a higher one. Returns whether to process the message.
-  boolean admit(Message message) {
+  boolean checkTerm(Message message) {
     if (message.term() == state.term()) {
       return true;
     }
-    return message.term() > state.term() ? admitNewer(message) : answerOlder(message);
+    return message.term() > state.term() ? onHigherTerm(message) : onLowerTerm(message);
   }
 
-  private boolean admitNewer(Message message) {
-    boolean asksOnly = message instanceof VoteRequest request && request.pre();
-    boolean answersAsking = message instanceof VoteReply reply && reply.pre() && !reply.rejected();
-    if (asksOnly || answersAsking) {
+  private boolean onHigherTerm(Message message) {
+    boolean isPreVoteRequest = message instanceof VoteRequest request && request.pre();
+    boolean isPreVoteGrant = message instanceof VoteReply reply && reply.pre() && !reply.rejected();
+    if (isPreVoteRequest || isPreVoteGrant) {
       return true;
     }
-    if (message instanceof VoteRequest request && isGuarded(request)) {
+    if (message instanceof VoteRequest request && isBlockedByLease(request)) {
       return false;
     }
     state.enterTerm(message.term(), 0);
@@ -71,21 +71,21 @@ final class Elections {
 
   /// Replies to a stale leader or candidate with the current term, which it might otherwise never
   /// learn: for example when a follower raised its term during a partition.
-  private boolean answerOlder(Message message) {
+  private boolean onLowerTerm(Message message) {
     if (isFromLeader(message)) {
-      state.sendOncePromised(
+      state.sendAfterTermVoteDurable(
           new AppendReply(
-              state.self(), message.from(), state.term(), 0, true, 0, 0, state.toldCommit()));
+              state.self(), message.from(), state.term(), 0, true, 0, 0, state.reportedCommit()));
     } else if (message instanceof VoteRequest request) {
-      state.sendOncePromised(replyTo(request.from(), state.term(), request.pre(), true));
+      state.sendAfterTermVoteDurable(voteReply(request.from(), state.term(), request.pre(), true));
     }
     return false;
   }
 
-  private boolean isGuarded(VoteRequest request) {
+  private boolean isBlockedByLease(VoteRequest request) {
     return !request.transfer()
-        && (state.isPromised()
-            || (state.role() instanceof Leader && state.config().guardsLeader()));
+        && (state.isInLeaderLease()
+            || (state.role() instanceof Leader && state.config().hasLeaderStickiness()));
   }
 
   // Campaigns.
@@ -95,9 +95,9 @@ final class Elections {
       follower.reads().tick(state.config().electionTicks(), state.out()::dropRead);
     }
     // A candidate waits for its own vote to be persisted; campaigning again would void it.
-    boolean atOnce = state.role() instanceof Follower && state.leader() == 0 && decidesAlone();
+    boolean immediately = state.role() instanceof Follower && state.leader() == 0 && isSoleVoter();
     leaderlessTicks = state.leader() == 0 ? leaderlessTicks + 1 : 0;
-    if ((atOnce || state.electionTimedOut()) && mayStand() && !defersCampaign()) {
+    if ((immediately || state.electionTimedOut()) && isPromotable() && !defersCampaign()) {
       campaign();
     } else if (state.electionTimedOut() && state.leader() != 0) {
       // A peer that cannot campaign must still forget a leader that has failed or removed it.
@@ -112,7 +112,9 @@ final class Elections {
 
   /// Campaigns immediately, unless voting for itself would violate a leader's lease.
   boolean campaignNow() {
-    if (state.role() instanceof Leader || !mayStand() || (state.isPromised() && !decidesAlone())) {
+    if (state.role() instanceof Leader
+        || !isPromotable()
+        || (state.isInLeaderLease() && !isSoleVoter())) {
       return false;
     }
     campaign();
@@ -123,56 +125,56 @@ final class Elections {
   /// during hibernation.
   void onLeaderSilent() {
     if (state.role() instanceof Follower follower && follower.leader() != 0) {
-      state.forgetPromise();
-      state.electSoon();
+      state.expireLeaderLease();
+      state.shortenElectionTimeout();
     }
   }
 
   /// Whether this is the only voter and no pending conf change could have added another.
-  private boolean decidesAlone() {
+  private boolean isSoleVoter() {
     return state.configuration().isSoleVoter(state.self()) && !log.hasPendingChange();
   }
 
-  private boolean mayStand() {
-    return state.deciding().isVoter(state.self())
+  private boolean isPromotable() {
+    return state.effectiveConfiguration().isVoter(state.self())
         && !log.isRestoring()
         && !log.hasCommittedPendingChange();
   }
 
   private void campaign() {
     if (state.config().preVote()) {
-      poll();
+      startPreVote();
     } else {
-      stand(false);
+      becomeCandidate(false);
     }
   }
 
-  private void poll() {
+  private void startPreVote() {
     Ballots ballots = new Ballots();
     state.become(new PreCandidate(ballots), Cause.CAMPAIGN);
     ballots.record(state.self(), true);
-    PeerSet voters = state.deciding().allVoters();
+    PeerSet voters = state.effectiveConfiguration().allVoters();
     for (int i = 0; i < voters.size(); i++) {
       if (voters.get(i) != state.self()) {
-        state.out().send(requestTo(voters.get(i), state.term() + 1, true, false));
+        state.out().send(voteRequest(voters.get(i), state.term() + 1, true, false));
       }
     }
-    count();
+    tallyVotes();
   }
 
-  private void stand(boolean transfer) {
+  private void becomeCandidate(boolean transfer) {
     state.enterTerm(state.term() + 1, state.self());
     state.become(new Candidate(new Ballots()), transfer ? Cause.TRANSFER : Cause.CAMPAIGN);
-    PeerSet voters = state.deciding().allVoters();
+    PeerSet voters = state.effectiveConfiguration().allVoters();
     for (int i = 0; i < voters.size(); i++) {
       if (voters.get(i) != state.self()) {
-        state.out().sendAfterPersisted(requestTo(voters.get(i), state.term(), false, transfer));
+        state.out().sendAfterPersisted(voteRequest(voters.get(i), state.term(), false, transfer));
       }
     }
   }
 
-  private VoteRequest requestTo(long peer, long term, boolean pre, boolean transfer) {
-    long commit = state.toldCommit();
+  private VoteRequest voteRequest(long peer, long term, boolean pre, boolean transfer) {
+    long commit = state.reportedCommit();
     return new VoteRequest(
         state.self(),
         peer,
@@ -189,9 +191,10 @@ final class Elections {
     if (state.policy().avoidsLeadership()) {
       return;
     }
-    boolean follows = state.role() instanceof Follower || state.role() instanceof PreCandidate;
-    if (follows && message.from() != state.self() && mayStand()) {
-      stand(true);
+    boolean isNotCampaigning =
+        state.role() instanceof Follower || state.role() instanceof PreCandidate;
+    if (isNotCampaigning && message.from() != state.self() && isPromotable()) {
+      becomeCandidate(true);
     } else if (state.role() instanceof Follower follower) {
       follower.summon();
     }
@@ -199,71 +202,71 @@ final class Elections {
 
   /// Retries a deferred TimeoutNow, since the conf change that blocked it may now be applied.
   void onApplied() {
-    if (state.role() instanceof Follower follower && follower.isSummoned() && mayStand()) {
-      stand(true);
+    if (state.role() instanceof Follower follower && follower.isSummoned() && isPromotable()) {
+      becomeCandidate(true);
     }
   }
 
   /// Counts the candidate's own vote once it is persisted.
   void onPersisted() {
-    if (state.role() instanceof Candidate candidate && state.isPromiseDurable()) {
+    if (state.role() instanceof Candidate candidate && state.isTermVoteDurable()) {
       candidate.ballots().record(state.self(), true);
-      count();
+      tallyVotes();
     }
   }
 
   // Votes.
 
   void onVoteRequest(VoteRequest request) {
-    if (isGuarded(request)) {
+    if (isBlockedByLease(request)) {
       return;
     }
     // Enter the candidate's term before using its commit index, which may conflict with entries
     // that our leader still sends.
-    long candidates = request.pre() ? request.term() - 1 : request.term();
-    if (candidates > state.term()) {
-      state.enterTerm(candidates, 0);
+    long candidateTerm = request.pre() ? request.term() - 1 : request.term();
+    if (candidateTerm > state.term()) {
+      state.enterTerm(candidateTerm, 0);
       state.become(new Follower(0), Cause.HIGHER_TERM);
     }
-    learnsOfChange(request.commit(), request.commitTerm());
-    boolean free =
+    maybeCommitConfChange(request.commit(), request.commitTerm());
+    boolean canVote =
         state.vote() == request.from()
             || (state.vote() == 0 && state.leader() == 0)
             || (request.pre() && request.term() > state.term());
-    boolean grant = free && log.isUpToDate(request.lastIndex(), request.lastTerm());
+    boolean grant = canVote && log.isUpToDate(request.lastIndex(), request.lastTerm());
     if (grant && !request.pre()) {
       state.voteFor(request.from());
       state.restartElectionTimer();
     }
-    state.sendOncePromised(
-        replyTo(request.from(), grant ? request.term() : state.term(), request.pre(), !grant));
+    state.sendAfterTermVoteDurable(
+        voteReply(request.from(), grant ? request.term() : state.term(), request.pre(), !grant));
   }
 
-  private VoteReply replyTo(long candidate, long term, boolean pre, boolean rejected) {
+  private VoteReply voteReply(long candidate, long term, boolean pre, boolean rejected) {
     // Granting a pre-vote does not move the candidate to our term, so withhold our commit index.
-    long commit = pre && !rejected && term <= state.term() ? 0 : state.toldCommit();
+    long commit = pre && !rejected && term <= state.term() ? 0 : state.reportedCommit();
     return new VoteReply(state.self(), candidate, term, pre, rejected, commit, log.term(commit));
   }
 
   void onVoteReply(VoteReply reply) {
-    if (learnsOfChange(reply.commit(), reply.commitTerm())) {
+    if (maybeCommitConfChange(reply.commit(), reply.commitTerm())) {
       return;
     }
     switch (state.role()) {
-      case PreCandidate poll when reply.pre() -> {
+      case PreCandidate preCandidate when reply.pre() -> {
         // A grant carries the requested term; ignore one from an earlier pre-vote.
         if (reply.rejected() || reply.term() == state.term() + 1) {
-          poll.ballots().record(reply.from(), !reply.rejected());
-          count();
+          preCandidate.ballots().record(reply.from(), !reply.rejected());
+          tallyVotes();
         }
       }
       case Candidate candidate when !reply.pre() -> {
         candidate.ballots().record(reply.from(), !reply.rejected());
-        count();
+        tallyVotes();
         if (reply.rejected() && state.role() instanceof Candidate && state.config().preVote()) {
           // It just won the pre-vote, so this is a split vote: retry soon. Without pre-vote, fast
           // retries by a peer with a short log would block every election.
-          state.electSoon();
+          state.shortenElectionTimeout();
         }
       }
       case Follower _, PreCandidate _, Candidate _, Leader _ -> {}
@@ -273,7 +276,7 @@ final class Elections {
   /// Adopts a commit index from a vote message, which is valid from any sender in any term. If that
   /// commits a pending conf change, ends the campaign, which may depend on removed voters, and
   /// returns true.
-  private boolean learnsOfChange(long commit, long commitTerm) {
+  private boolean maybeCommitConfChange(long commit, long commitTerm) {
     if (state.role() instanceof Leader
         || !log.matches(commit, commitTerm)
         || !log.commitTo(commit)
@@ -286,38 +289,38 @@ final class Elections {
     return true;
   }
 
-  private void count() {
+  private void tallyVotes() {
     Ballots ballots =
         switch (state.role()) {
-          case PreCandidate poll -> poll.ballots();
+          case PreCandidate preCandidate -> preCandidate.ballots();
           case Candidate candidate -> candidate.ballots();
           case Follower _, Leader _ -> new Ballots();
         };
-    switch (ballots.result(state.deciding().quorum())) {
+    switch (ballots.result(state.effectiveConfiguration().quorum())) {
       case PENDING -> {}
       case LOST -> state.become(new Follower(0), Cause.LOST);
       case WON -> {
         if (state.role() instanceof PreCandidate) {
-          stand(false);
+          becomeCandidate(false);
         } else {
-          lead();
+          becomeLeader();
         }
       }
     }
   }
 
-  private void lead() {
+  private void becomeLeader() {
     leaderlessTicks = 0;
     RaftConfig config = state.config();
     long termStart = log.lastIndex() + 1;
     long lastChange = Math.max(log.lastPendingChange(), log.lastDecidedChange());
     log.append(Entry.empty(state.term(), termStart));
     ProgressTable progress = new ProgressTable(config.maxInflight());
-    progress.reconfigure(state.deciding(), termStart);
+    progress.reconfigure(state.effectiveConfiguration(), termStart);
     Leader leader =
         new Leader(
             termStart, lastChange, progress, new UncommittedWindow(config.maxUncommittedBytes()));
     state.become(leader, Cause.WON);
-    replication.begin(leader);
+    replication.onBecomeLeader(leader);
   }
 }

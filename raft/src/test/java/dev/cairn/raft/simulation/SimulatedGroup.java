@@ -18,37 +18,38 @@ import org.jspecify.annotations.Nullable;
 
 /// One simulated cluster. Its seed determines the peers, their settings, the fault rates and every
 /// step.
-final class World {
+final class SimulatedGroup {
   private static final int TICK = 4;
   private static final int MAX_PEERS = 7;
   private static final List<Kind> KINDS = List.of(Kind.values());
   private static final List<Transition> ROADS = List.of(Transition.values());
 
-  private record Report(long from, long to, long due) {}
+  private record SnapshotReport(long from, long to, long due) {}
 
   private final long seed;
-  private final Mutation mutation;
+  private final RaftMutant mutation;
   private final SplittableRandom random;
-  private final Oracle oracle;
+  private final SafetyChecker checker;
   private final Network network;
   private final List<SimPeer> peers = new ArrayList<>();
-  private final List<Report> reports = new ArrayList<>();
+  private final List<SnapshotReport> reports = new ArrayList<>();
   private final Map<String, Long> counts;
   private final RaftConfig config;
-  private final Chances chances;
+  private final EventWeights weights;
   private long now;
   private long nextId = 1;
 
-  World(long seed, Mutation mutation, Map<String, Long> counts) {
+  SimulatedGroup(long seed, RaftMutant mutation, Map<String, Long> counts) {
     this.seed = seed;
     this.mutation = mutation;
     this.counts = counts;
     this.random = new SplittableRandom(seed);
-    this.oracle = new Oracle(RaftConfig.INITIAL_INDEX, mutation != Mutation.FORGETS_VOTES);
+    this.checker =
+        new SafetyChecker(RaftConfig.INITIAL_INDEX, mutation != RaftMutant.FORGETS_VOTES);
     this.network = new Network(random.split());
-    this.chances = new Chances(random, mutation);
+    this.weights = new EventWeights(random, mutation);
     this.config = randomConfig();
-    boolean small = chances.theme == Chances.Theme.LEASES;
+    boolean small = weights.theme == EventWeights.Theme.LEASES;
     int voters = small ? 2 + random.nextInt(3) : 1 + random.nextInt(5);
     int learners = small ? 0 : random.nextInt(3);
     PeerSet votes = PeerSet.EMPTY;
@@ -67,7 +68,7 @@ final class World {
       peers.add(peer);
       peer.start();
     }
-    network.behave(chances);
+    network.configure(weights);
   }
 
   private RaftConfig randomConfig() {
@@ -78,7 +79,7 @@ final class World {
         switch (mutation) {
           case FORGETS_VOTES -> 0;
           case LEASE_TOO_LONG -> 2;
-          default -> chances.theme == Chances.Theme.LEASES ? 9 : random.nextInt(10);
+          default -> weights.theme == EventWeights.Theme.LEASES ? 9 : random.nextInt(10);
         };
     return new RaftConfig(
         election,
@@ -94,14 +95,14 @@ final class World {
 
   /// Election timeouts are either well spread or so close that peers campaign together.
   int jitter(int from, int to) {
-    return random.nextInt(from, chances.inStep ? from + 2 : to);
+    return random.nextInt(from, weights.inStep ? from + 2 : to);
   }
 
-  Oracle oracle() {
-    return oracle;
+  SafetyChecker checker() {
+    return checker;
   }
 
-  Mutation mutation() {
+  RaftMutant mutation() {
     return mutation;
   }
 
@@ -112,7 +113,7 @@ final class World {
   /// Voters respect a lease for one tick less than the election timeout.
   long leaseDuration() {
     long lease = (config.electionTicks() - 1L) * TICK;
-    return mutation == Mutation.LEASE_TOO_LONG ? lease * 10 : lease;
+    return mutation == RaftMutant.LEASE_TOO_LONG ? lease * 10 : lease;
   }
 
   void count(String what) {
@@ -120,13 +121,13 @@ final class World {
   }
 
   void send(Message message) {
-    oracle.sawSent(message);
+    checker.checkSent(message);
     network.send(message);
   }
 
   /// Schedules the snapshot status report to its sender.
-  void laterReport(long from, long to) {
-    reports.add(new Report(from, to, now + random.nextInt(40)));
+  void scheduleSnapshotReport(long from, long to) {
+    reports.add(new SnapshotReport(from, to, now + random.nextInt(40)));
   }
 
   // Steps.
@@ -144,22 +145,22 @@ final class World {
   }
 
   private void step() {
-    int choice = chances.pick(random);
-    if (choice == Chances.TIME) {
-      passTime();
-    } else if (choice == Chances.DELIVER) {
+    int choice = weights.pick(random);
+    if (choice == EventWeights.TIME) {
+      advanceTime();
+    } else if (choice == EventWeights.DELIVER) {
       deliver();
-    } else if (choice == Chances.NET) {
+    } else if (choice == EventWeights.NET) {
       changeNetwork();
     } else {
       SimPeer peer = choosePeer(choice);
       if (peer.isUp()) {
         act(peer, choice);
-      } else if (choice == Chances.RESTART) {
+      } else if (choice == EventWeights.RESTART) {
         peer.start();
         count("restarts");
       }
-      pumpPerhaps(peer);
+      maybeProcessOutput(peer);
     }
     checkLeases();
   }
@@ -172,11 +173,11 @@ final class World {
       SimPeer peer = peers.get((first + i) % peers.size());
       boolean useful =
           switch (choice) {
-            case Chances.WRITE -> peer.unwritten() > 0;
-            case Chances.APPLY -> peer.unapplied() > 0;
-            case Chances.PROPOSE, Chances.CHANGE -> anybody || peer.leads();
-            case Chances.CRASH -> anybody ? peer.isUp() : peer.leads();
-            case Chances.RESTART -> !peer.isUp();
+            case EventWeights.WRITE -> peer.unwritten() > 0;
+            case EventWeights.APPLY -> peer.unapplied() > 0;
+            case EventWeights.PROPOSE, EventWeights.CHANGE -> anybody || peer.isLeader();
+            case EventWeights.CRASH -> anybody ? peer.isUp() : peer.isLeader();
+            case EventWeights.RESTART -> !peer.isUp();
             default -> true;
           };
       if (useful) {
@@ -186,31 +187,31 @@ final class World {
     return peers.get(first);
   }
 
-  private void pumpPerhaps(SimPeer peer) {
-    if (peer.isUp() && random.nextInt(10) < chances.pumpsOfTen) {
-      peer.pump();
+  private void maybeProcessOutput(SimPeer peer) {
+    if (peer.isUp() && random.nextInt(10) < weights.pumpsOfTen) {
+      peer.processOutput();
     }
   }
 
   private void checkLeases() {
     for (SimPeer peer : peers) {
-      if (peer.leads()) {
+      if (peer.isLeader()) {
         peer.checkLease();
       }
     }
   }
 
-  private void passTime() {
+  private void advanceTime() {
     now++;
-    network.passTime(now);
+    network.advanceTime(now);
     for (SimPeer peer : peers) {
       if (peer.isUp() && (now + peer.id()) % TICK == 0 && random.nextInt(20) != 0) {
         peer.node().tick();
-        pumpPerhaps(peer);
+        maybeProcessOutput(peer);
       }
     }
     for (int i = reports.size() - 1; i >= 0; i--) {
-      Report report = reports.get(i);
+      SnapshotReport report = reports.get(i);
       if (report.due <= now) {
         reports.remove(i);
         SimPeer from = peer(report.from);
@@ -229,14 +230,14 @@ final class World {
 
   private void deliver() {
     if (network.isEmpty()) {
-      passTime();
+      advanceTime();
       return;
     }
     Message message = network.next();
     SimPeer to = peer(message.to());
     if (to.isUp()) {
       to.node().step(message);
-      pumpPerhaps(to);
+      maybeProcessOutput(to);
     }
   }
 
@@ -246,14 +247,14 @@ final class World {
       return;
     }
     if (random.nextInt(3) == 0) {
-      cutSome();
+      cutRandomLinks();
     } else {
-      cutApart();
+      partition();
     }
   }
 
   /// Cuts random links, in one or both directions.
-  private void cutSome() {
+  private void cutRandomLinks() {
     for (int a = 1; a <= MAX_PEERS; a++) {
       for (int b = 1; b <= MAX_PEERS; b++) {
         if (random.nextInt(3) == 0) {
@@ -264,7 +265,7 @@ final class World {
   }
 
   /// Partitions some peers, or only the leader, from the rest.
-  private void cutApart() {
+  private void partition() {
     SimPeer leader = leader();
     long side = random.nextLong();
     if (leader != null && random.nextBoolean()) {
@@ -284,23 +285,23 @@ final class World {
 
   private void act(SimPeer peer, int choice) {
     switch (choice) {
-      case Chances.WRITE -> peer.write(1 + random.nextInt(3));
-      case Chances.APPLY -> peer.apply(1 + random.nextInt(5));
-      case Chances.PROPOSE -> propose(peer);
-      case Chances.READ -> peer.read(nextId++);
-      case Chances.CRASH -> peer.crash();
-      case Chances.COMPACT -> {
+      case EventWeights.WRITE -> peer.write(1 + random.nextInt(3));
+      case EventWeights.APPLY -> peer.apply(1 + random.nextInt(5));
+      case EventWeights.PROPOSE -> propose(peer);
+      case EventWeights.READ -> peer.read(nextId++);
+      case EventWeights.CRASH -> peer.crash();
+      case EventWeights.COMPACT -> {
         peer.flush();
         peer.compact(random.nextInt(8));
       }
-      case Chances.CHANGE -> proposeChange(peer);
-      case Chances.TRANSFER -> peer.node().transferLeader(1 + random.nextInt(MAX_PEERS));
-      case Chances.OTHER -> other(peer);
+      case EventWeights.CHANGE -> proposeChange(peer);
+      case EventWeights.TRANSFER -> peer.node().transferLeader(1 + random.nextInt(MAX_PEERS));
+      case EventWeights.OTHER -> runRareAction(peer);
       default -> {}
     }
   }
 
-  private void other(SimPeer peer) {
+  private void runRareAction(SimPeer peer) {
     switch (random.nextInt(6)) {
       case 0, 3, 4 -> peer.node().campaign();
       case 1 -> peer.node().broadcastHeartbeat();
@@ -321,7 +322,7 @@ final class World {
   }
 
   private void proposeChange(SimPeer peer) {
-    if (!peer.leads()) {
+    if (!peer.isLeader()) {
       return;
     }
     MembershipChange change = randomChange(peer.node().configuration());
@@ -347,11 +348,11 @@ final class World {
 
   private void recover() {
     network.heal();
-    network.calm();
+    network.disableFaults();
     peers.stream().filter(peer -> !peer.isUp()).forEach(SimPeer::start);
     long proposedAt = 0;
     for (int round = 0; round < 4000; round++) {
-      calmRound();
+      runFaultFreeRound();
       SimPeer leader = leader();
       if (leader == null) {
         continue;
@@ -376,7 +377,7 @@ final class World {
             .formatted(peers, last == null ? "no leader" : last.node().status().peers()));
   }
 
-  private void calmRound() {
+  private void runFaultFreeRound() {
     for (int i = 0; i < TICK; i++) {
       now++;
       for (SimPeer peer : peers) {
@@ -387,7 +388,7 @@ final class World {
     }
     for (SimPeer peer : peers) {
       for (int i = 0; i < 3; i++) {
-        peer.pump();
+        peer.processOutput();
         peer.write(peer.unwritten());
         peer.apply(peer.unapplied());
       }
@@ -405,7 +406,7 @@ final class World {
   private @Nullable SimPeer leader() {
     SimPeer best = null;
     for (SimPeer peer : peers) {
-      if (peer.leads() && (best == null || peer.node().term() > best.node().term())) {
+      if (peer.isLeader() && (best == null || peer.node().term() > best.node().term())) {
         best = peer;
       }
     }

@@ -13,10 +13,10 @@ import dev.cairn.raft.role.Leader;
 ///
 /// The leader gives up after one election timeout. After TimeoutNow it takes no lease for the rest
 /// of its term, because that election does not wait for leases.
-final class Transfers {
+final class LeaderTransferHandler {
   private final PeerState state;
 
-  Transfers(PeerState state) {
+  LeaderTransferHandler(PeerState state) {
     this.state = state;
   }
 
@@ -81,7 +81,7 @@ final class Transfers {
   }
 
   /// Aborts the transfer if its target is no longer a voter.
-  void reconfigured(Leader leader) {
+  void onConfChange(Leader leader) {
     if (!state.configuration().voters().contains(leader.transfer().target())) {
       leader.transfer().abort();
     }

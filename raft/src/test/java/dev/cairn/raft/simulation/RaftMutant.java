@@ -1,7 +1,7 @@
 package dev.cairn.raft.simulation;
 
 /// Deliberate application bugs (mutants), enabled to prove that the checker detects them.
-enum Mutation {
+enum RaftMutant {
   /// None.
   NONE,
   /// The vote is not persisted.

@@ -25,21 +25,21 @@ import java.util.List;
 ///
 /// The commit index sent to followers is capped at the applied index; see
 /// [PeerState#announcedCommit].
-final class Replication {
+final class LeaderReplication {
   private final PeerState state;
   private final RaftLog log;
-  private final Transfers transfers;
+  private final LeaderTransferHandler transfers;
 
-  Replication(PeerState state, Transfers transfers) {
+  LeaderReplication(PeerState state, LeaderTransferHandler transfers) {
     this.state = state;
     this.log = state.log();
     this.transfers = transfers;
   }
 
   /// Starts a new leader's term with an immediate heartbeat round.
-  void begin(Leader leader) {
-    applied(leader, log.applied());
-    ownLogDurable(leader);
+  void onBecomeLeader(Leader leader) {
+    onApplied(leader, log.applied());
+    onLogPersisted(leader);
     startTimerRound(leader);
   }
 
@@ -51,7 +51,7 @@ final class Replication {
       state.become(new Follower(0), Transition.Cause.QUORUM_SILENT);
       return;
     }
-    commitWhatAQuorumHas(leader);
+    maybeCommit(leader);
     transfers.tick(leader);
     if (leader.tickHeartbeat(config.heartbeatTicks())) {
       startTimerRound(leader);
@@ -70,7 +70,7 @@ final class Replication {
   }
 
   /// Restarts the quorum check, since no heartbeats were sent during hibernation.
-  void wake(Leader leader) {
+  void wakeUp(Leader leader) {
     leader.restartQuorumCheck();
     startTimerRound(leader);
   }
@@ -78,24 +78,24 @@ final class Replication {
   // Sending.
 
   /// Builds all pending messages.
-  void sendDue(Leader leader) {
+  void sendPending(Leader leader) {
     if (!leader.mayHaveToSend()) {
       return;
     }
     leader.sentAll();
-    boolean asksTarget =
+    boolean probesTransferTarget =
         leader.transfer().isActive() && leader.transfer().round() > state.roundStarted();
-    if (asksTarget || (state.hasCommittedInTerm(leader) && leader.reads().wantsRound())) {
+    if (probesTransferTarget || (state.hasCommittedInTerm(leader) && leader.reads().wantsRound())) {
       startRound(leader);
     }
     for (PeerProgress progress : leader.progress().all()) {
-      if (isThere(progress)) {
+      if (isLiveRemote(progress)) {
         sendTo(leader, progress);
       }
     }
   }
 
-  private boolean isThere(PeerProgress progress) {
+  private boolean isLiveRemote(PeerProgress progress) {
     return progress.peer() != state.self() && !progress.isGone();
   }
 
@@ -137,7 +137,7 @@ final class Replication {
 
   private boolean sendEntries(PeerProgress progress) {
     if (progress.next() < log.firstIndex()) {
-      wantSnapshot(progress);
+      requestSnapshot(progress);
       return false;
     }
     long maxBytes = state.config().maxBytesPerMessage();
@@ -148,7 +148,7 @@ final class Replication {
   private boolean sendAppend(PeerProgress progress, List<Entry> entries) {
     long prev = progress.next() - 1;
     if (prev < log.firstIndex() - 1) {
-      wantSnapshot(progress);
+      requestSnapshot(progress);
       return false;
     }
     state
@@ -170,10 +170,10 @@ final class Replication {
     return true;
   }
 
-  private void wantSnapshot(PeerProgress progress) {
+  private void requestSnapshot(PeerProgress progress) {
     if (progress.isActive()) {
       progress.awaitSnapshot(log.applied());
-      state.out().wantSnapshot(progress.peer());
+      state.out().requestSnapshot(progress.peer());
     } else {
       progress.unreachable();
       progress.pauseProbing();
@@ -189,14 +189,14 @@ final class Replication {
       leader.reads().roundBegins(round, log.commit());
     }
     for (PeerProgress progress : leader.progress().all()) {
-      if (isThere(progress)) {
+      if (isLiveRemote(progress)) {
         long committed = state.announcedCommit();
-        long known = Math.min(progress.match(), committed);
+        long followerCommit = Math.min(progress.match(), committed);
         state
             .out()
             .send(
                 new Heartbeat(
-                    state.self(), progress.peer(), state.term(), known, committed, round));
+                    state.self(), progress.peer(), state.term(), followerCommit, committed, round));
       }
     }
     confirmRounds(leader);
@@ -211,22 +211,22 @@ final class Replication {
     long round = leader.progress().confirmedRound(state.self(), state.roundStarted());
     if (round > leader.confirmedRound()) {
       leader.confirmed(round);
-      leader.reads().confirm(round, this::answerRead);
+      leader.reads().confirm(round, this::respondToRead);
       leader.poke();
     }
   }
 
-  private void answerRead(Confirmed confirmed) {
-    long asker = confirmed.read().from();
+  private void respondToRead(Confirmed confirmed) {
+    long requester = confirmed.read().from();
     long id = confirmed.read().id();
-    if (asker == state.self()) {
+    if (requester == state.self()) {
       state.out().read(new ReadReady(id, confirmed.index()));
     } else {
       state
           .out()
-          .send(new ReadIndexReply(state.self(), asker, state.term(), id, confirmed.index()));
+          .send(new ReadIndexReply(state.self(), requester, state.term(), id, confirmed.index()));
       if (state.role() instanceof Leader leader) {
-        PeerProgress progress = leader.progress().get(asker);
+        PeerProgress progress = leader.progress().get(requester);
         if (progress != null) {
           progress.readsAt(confirmed.index());
         }
@@ -235,7 +235,7 @@ final class Replication {
   }
 
   /// The applied index advanced, so a higher commit index can be sent.
-  void applied(Leader leader, long index) {
+  void onApplied(Leader leader, long index) {
     PeerProgress own = leader.progress().get(state.self());
     if (own != null) {
       own.heardCommit(index, log.firstIndex());
@@ -269,7 +269,7 @@ final class Replication {
         leader.poke();
         confirmRounds(leader);
         transfers.onReply(leader, progress);
-        retireIfKnown(leader);
+        maybeStepDownAfterRemoval(leader);
       }
     }
   }
@@ -283,11 +283,11 @@ final class Replication {
         if (message.reject()) {
           progress.rejected(message.index(), lastPossibleMatch(message));
         } else if (progress.accepted(message.index(), log.firstIndex())) {
-          commitWhatAQuorumHas(leader);
+          maybeCommit(leader);
         }
         progress.heardCommit(message.commit(), log.firstIndex());
         transfers.onReply(leader, progress);
-        retireIfKnown(leader);
+        maybeStepDownAfterRemoval(leader);
       }
     }
   }
@@ -332,50 +332,50 @@ final class Replication {
   // Committing.
 
   /// Updates the leader's own match index after its log is persisted.
-  void ownLogDurable(Leader leader) {
+  void onLogPersisted(Leader leader) {
     PeerProgress own = leader.progress().get(state.self());
     if (own != null) {
       own.ownLogDurable(log.persisted());
     }
-    commitWhatAQuorumHas(leader);
+    maybeCommit(leader);
   }
 
   /// A removed or demoted leader keeps leading until a quorum of the new voters knows that the
   /// change is committed; before that they may be unable to elect a leader without it. It then
   /// transfers to the one of them with the longest log.
-  private void retireIfKnown(Leader leader) {
-    if (state.deciding().isVoter(state.self())
+  private void maybeStepDownAfterRemoval(Leader leader) {
+    if (state.effectiveConfiguration().isVoter(state.self())
         || leader.progress().knownCommit() < leader.lastChange()) {
       return;
     }
-    sendDue(leader);
-    PeerProgress heir = null;
+    sendPending(leader);
+    PeerProgress successor = null;
     for (PeerProgress progress : leader.progress().all()) {
       if (!progress.isLearner()
           && progress.committed() >= leader.lastChange()
-          && (heir == null || progress.match() > heir.match())) {
-        heir = progress;
+          && (successor == null || progress.match() > successor.match())) {
+        successor = progress;
       }
     }
-    if (heir != null) {
-      state.out().send(new TimeoutNow(state.self(), heir.peer(), state.term()));
+    if (successor != null) {
+      state.out().send(new TimeoutNow(state.self(), successor.peer(), state.term()));
     }
     state.become(new Follower(0), Transition.Cause.REMOVED);
   }
 
   /// Switches to the quorum of a new configuration.
-  void reconfigured(Leader leader) {
-    leader.progress().reconfigure(state.deciding(), log.lastIndex());
-    transfers.reconfigured(leader);
-    ownLogDurable(leader);
+  void onConfChange(Leader leader) {
+    leader.progress().reconfigure(state.effectiveConfiguration(), log.lastIndex());
+    transfers.onConfChange(leader);
+    onLogPersisted(leader);
     confirmRounds(leader);
     leader.poke();
-    retireIfKnown(leader);
+    maybeStepDownAfterRemoval(leader);
   }
 
   /// Commits by counting replicas only for entries of the current term; earlier ones commit with
   /// them (Raft paper 5.4.2).
-  private void commitWhatAQuorumHas(Leader leader) {
+  private void maybeCommit(Leader leader) {
     long quorumIndex = leader.progress().committed();
     long index =
         Math.min(quorumIndex, state.policy().commitLimit(quorumIndex, leader.progress()::match));
