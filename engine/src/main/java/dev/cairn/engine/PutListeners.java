@@ -8,27 +8,30 @@ import org.jspecify.annotations.Nullable;
 
 /// The put listeners of an engine (see [Engine#onPut]). Thread-safe.
 public final class PutListeners {
-  private final Map<ColumnFamily, Supplier<PutListener>> all = new ConcurrentHashMap<>();
+  private final Map<ColumnFamily, Supplier<PutListener>> factories = new ConcurrentHashMap<>();
 
   /// Creates an empty registry.
   public PutListeners() {}
 
   /// Registers a listener factory for `family`.
   public void add(ColumnFamily family, Supplier<PutListener> listeners) {
-    all.merge(family, listeners, (some, more) -> () -> new Both(some.get(), more.get()));
+    factories.merge(
+        family,
+        listeners,
+        (existing, added) -> () -> new CompositeListener(existing.get(), added.get()));
   }
 
-  private record Both(PutListener one, PutListener other) implements PutListener {
+  private record CompositeListener(PutListener first, PutListener second) implements PutListener {
     @Override
     public void comes(byte[] key) {
-      one.comes(key);
-      other.comes(key);
+      first.comes(key);
+      second.comes(key);
     }
 
     @Override
     public void over() {
-      one.over();
-      other.over();
+      first.over();
+      second.over();
     }
   }
 
@@ -45,15 +48,15 @@ public final class PutListeners {
 
     /// The listener for `family`, created on first use, or null if none is registered.
     public @Nullable PutListener of(ColumnFamily family) {
-      var known = listeners.get(family);
-      if (known != null) {
-        return known;
+      var existing = listeners.get(family);
+      if (existing != null) {
+        return existing;
       }
-      var some = all.get(family);
-      if (some == null) {
+      var factory = factories.get(family);
+      if (factory == null) {
         return null;
       }
-      var listener = some.get();
+      var listener = factory.get();
       listeners.put(family, listener);
       return listener;
     }

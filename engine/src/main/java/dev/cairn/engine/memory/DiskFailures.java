@@ -8,9 +8,10 @@ import java.io.IOException;
 final class DiskFailures {
   private DiskFailures() {}
 
-  static CairnException of(String doing, IOException cause) {
-    String said = String.valueOf(cause.getMessage());
-    ErrorCode code = said.contains("No space left") ? ErrorCode.DISK_FULL : ErrorCode.DISK_FAILED;
-    return new CairnException(code, "could not " + doing + ": " + said, cause);
+  static CairnException of(String action, IOException cause) {
+    String message = String.valueOf(cause.getMessage());
+    ErrorCode code =
+        message.contains("No space left") ? ErrorCode.DISK_FULL : ErrorCode.DISK_FAILED;
+    return new CairnException(code, "could not " + action + ": " + message, cause);
   }
 }

@@ -15,19 +15,19 @@ final class MemoryBatch implements WriteBatch {
   private static final int CHANGE_BYTES = 12;
 
   private final MemoryEngine owner;
-  private final PutListeners.Told told;
+  private final PutListeners.Told putListeners;
   private final List<Change> changes = new ArrayList<>();
   private long bytes;
 
   MemoryBatch(MemoryEngine owner) {
     this.owner = owner;
-    this.told = owner.puts().begin();
+    this.putListeners = owner.puts().begin();
   }
 
   @Override
   public void put(ColumnFamily family, byte[] key, byte[] value) {
     checkKey(key);
-    told.tell(family, key);
+    putListeners.tell(family, key);
     changes.add(new Put(family, key.clone(), value.clone()));
     bytes += CHANGE_BYTES + key.length + value.length;
   }
@@ -63,7 +63,7 @@ final class MemoryBatch implements WriteBatch {
   public void clear() {
     changes.clear();
     bytes = 0;
-    told.over();
+    putListeners.over();
   }
 
   @Override
@@ -75,8 +75,8 @@ final class MemoryBatch implements WriteBatch {
     return owner == engine;
   }
 
-  State applyTo(State before) {
-    State state = before;
+  EngineState applyTo(EngineState before) {
+    EngineState state = before;
     for (Change change : changes) {
       Tree tree = state.of(change.family());
       Tree changed =

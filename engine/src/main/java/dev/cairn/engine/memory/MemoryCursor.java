@@ -15,7 +15,7 @@ final class MemoryCursor implements Cursor {
   private final byte[] start;
   private final byte @Nullable [] end;
   private final Runnable onClose;
-  private @Nullable Pair at;
+  private @Nullable Pair current;
   private boolean closed;
 
   MemoryCursor(Tree tree, KeyRange range, Runnable onClose) {
@@ -27,17 +27,17 @@ final class MemoryCursor implements Cursor {
 
   @Override
   public boolean seekToFirst() {
-    return stand(tree.ceiling(start));
+    return moveTo(tree.ceiling(start));
   }
 
   @Override
   public boolean seekToLast() {
-    return stand(end == null ? tree.last() : tree.lower(end));
+    return moveTo(end == null ? tree.last() : tree.lower(end));
   }
 
   @Override
   public boolean seek(byte[] key) {
-    return stand(tree.ceiling(Arrays.compareUnsigned(key, start) < 0 ? start : key));
+    return moveTo(tree.ceiling(Arrays.compareUnsigned(key, start) < 0 ? start : key));
   }
 
   @Override
@@ -45,22 +45,22 @@ final class MemoryCursor implements Cursor {
     if (end != null && Arrays.compareUnsigned(key, end) >= 0) {
       return seekToLast();
     }
-    return stand(tree.lower(after(key)));
+    return moveTo(tree.lower(successor(key)));
   }
 
   @Override
   public boolean next() {
-    return stand(tree.ceiling(after(pair().key)));
+    return moveTo(tree.ceiling(successor(pair().key)));
   }
 
   @Override
   public boolean previous() {
-    return stand(tree.lower(pair().key));
+    return moveTo(tree.lower(pair().key));
   }
 
   @Override
   public boolean valid() {
-    return at != null;
+    return current != null;
   }
 
   @Override
@@ -82,30 +82,30 @@ final class MemoryCursor implements Cursor {
   public void close() {
     if (!closed) {
       closed = true;
-      at = null;
+      current = null;
       onClose.run();
     }
   }
 
-  private boolean stand(@Nullable Pair pair) {
+  private boolean moveTo(@Nullable Pair pair) {
     Invariant.check(!closed, "the cursor is closed");
     boolean inside =
         pair != null
             && Arrays.compareUnsigned(pair.key, start) >= 0
             && (end == null || Arrays.compareUnsigned(pair.key, end) < 0);
-    at = inside ? pair : null;
+    current = inside ? pair : null;
     return inside;
   }
 
   private Pair pair() {
-    Pair pair = at;
+    Pair pair = current;
     if (pair == null) {
       throw new CairnException(ErrorCode.BUG, "the cursor is not positioned on a key");
     }
     return pair;
   }
 
-  private static byte[] after(byte[] key) {
+  private static byte[] successor(byte[] key) {
     return Arrays.copyOf(key, key.length + 1);
   }
 }

@@ -38,19 +38,19 @@ public final class MemoryEngine implements Engine {
   private final PutListeners puts = new PutListeners();
   private final AtomicInteger openCursors = new AtomicInteger();
   private final Set<MemorySnapshot> snapshots = ConcurrentHashMap.newKeySet();
-  private final Object writing = new Object();
+  private final Object writeLock = new Object();
 
-  private volatile State current;
-  private volatile State durable;
+  private volatile EngineState current;
+  private volatile EngineState durable;
   private volatile boolean closed;
   private long unflushedBytes;
 
   /// Creates an empty engine.
   public MemoryEngine(Disk disk, MemoryOptions options) {
-    this(disk, options, State.EMPTY);
+    this(disk, options, EngineState.EMPTY);
   }
 
-  private MemoryEngine(Disk disk, MemoryOptions options, State state) {
+  private MemoryEngine(Disk disk, MemoryOptions options, EngineState state) {
     this.disk = disk;
     this.options = options;
     this.current = state;
@@ -59,7 +59,7 @@ public final class MemoryEngine implements Engine {
 
   /// Opens the [#checkpoint] in `directory`.
   public static MemoryEngine openCheckpoint(Disk disk, Path directory, MemoryOptions options) {
-    State state = State.EMPTY;
+    EngineState state = EngineState.EMPTY;
     for (ColumnFamily family : ColumnFamily.values()) {
       Path file = fileOf(directory, family);
       if (disk.exists(file)) {
@@ -77,7 +77,7 @@ public final class MemoryEngine implements Engine {
 
   /// Like [#crash()], but the new engine keeps its files on `other`.
   public MemoryEngine crash(Disk other) {
-    synchronized (writing) {
+    synchronized (writeLock) {
       closed = true;
       return new MemoryEngine(other, options, durable);
     }
@@ -120,10 +120,10 @@ public final class MemoryEngine implements Engine {
   @Override
   public void write(WriteBatch batch) {
     boolean flushed;
-    synchronized (writing) {
+    synchronized (writeLock) {
       checkOpen();
       Invariant.check(
-          batch instanceof MemoryBatch mine && mine.belongsTo(this),
+          batch instanceof MemoryBatch memoryBatch && memoryBatch.belongsTo(this),
           "the batch belongs to another engine");
       current = ((MemoryBatch) batch).applyTo(current);
       flushed = false;
@@ -134,7 +134,7 @@ public final class MemoryEngine implements Engine {
         flushed = makeDurable();
       }
     }
-    tellIf(flushed);
+    notifyIfFlushed(flushed);
   }
 
   @Override
@@ -146,11 +146,11 @@ public final class MemoryEngine implements Engine {
   @Override
   public void flush() {
     boolean flushed;
-    synchronized (writing) {
+    synchronized (writeLock) {
       checkOpen();
       flushed = makeDurable();
     }
-    tellIf(flushed);
+    notifyIfFlushed(flushed);
   }
 
   @Override
@@ -171,7 +171,7 @@ public final class MemoryEngine implements Engine {
   /// open snapshots, but not from open cursors, and unflushed writes stay.
   @Override
   public void deleteFilesIn(ColumnFamily family, KeyRange range) {
-    synchronized (writing) {
+    synchronized (writeLock) {
       checkOpen();
       Tree flushed = durable.of(family);
       var dropped = new ArrayList<byte[]>();
@@ -212,18 +212,18 @@ public final class MemoryEngine implements Engine {
     long before = tree.bytesBefore(range.start().bytes());
     long total = (end == null ? tree.bytes() : tree.bytesBefore(end)) - before;
     Tree.Pair last = tree.ceiling(range.start().bytes());
-    var cuts = new ArrayList<byte[]>();
+    var splitKeys = new ArrayList<byte[]>();
     for (int part = 1; part < parts && last != null; part++) {
-      Tree.Pair cut = tree.afterBytes(before + Math.round((double) total * part / parts));
-      if (cut == null || !range.contains(Key.of(cut.key))) {
+      Tree.Pair splitPair = tree.afterBytes(before + Math.round((double) total * part / parts));
+      if (splitPair == null || !range.contains(Key.of(splitPair.key))) {
         break;
       }
-      if (Key.of(cut.key).compareTo(Key.of(last.key)) > 0) {
-        cuts.add(cut.key.clone());
-        last = cut;
+      if (Key.of(splitPair.key).compareTo(Key.of(last.key)) > 0) {
+        splitKeys.add(splitPair.key.clone());
+        last = splitPair;
       }
     }
-    return cuts;
+    return splitKeys;
   }
 
   @Override
@@ -236,14 +236,14 @@ public final class MemoryEngine implements Engine {
   public void ingest(ColumnFamily family, List<Path> files) {
     var pairs = new ArrayList<Tree.Pair>();
     files.forEach(file -> pairs.addAll(read(disk, file)));
-    var told = puts.begin();
-    pairs.forEach(pair -> told.tell(family, pair.key));
-    synchronized (writing) {
+    var putListeners = puts.begin();
+    pairs.forEach(pair -> putListeners.tell(family, pair.key));
+    synchronized (writeLock) {
       checkOpen();
       current = current.with(family, merged(current.of(family), pairs));
       durable = durable.with(family, merged(durable.of(family), pairs));
     }
-    told.over();
+    putListeners.over();
     for (Path file : files) {
       try {
         disk.delete(file);
@@ -255,14 +255,14 @@ public final class MemoryEngine implements Engine {
 
   @Override
   public void checkpoint(Path directory) {
-    State now;
+    EngineState now;
     boolean flushed;
-    synchronized (writing) {
+    synchronized (writeLock) {
       checkOpen();
       flushed = makeDurable();
       now = current;
     }
-    tellIf(flushed);
+    notifyIfFlushed(flushed);
     Invariant.check(!disk.exists(directory), () -> directory + " already exists");
     try {
       disk.createDirectories(directory);
@@ -278,14 +278,14 @@ public final class MemoryEngine implements Engine {
   @Override
   public SortedMap<String, Long> statistics() {
     checkOpen();
-    State now = current;
-    var numbers = new TreeMap<String, Long>();
-    numbers.put("memtable_bytes", now.bytes());
-    numbers.put("snapshots_and_cursors", (long) openCursors.get());
+    EngineState now = current;
+    var statistics = new TreeMap<String, Long>();
+    statistics.put("memtable_bytes", now.bytes());
+    statistics.put("snapshots_and_cursors", (long) openCursors.get());
     for (ColumnFamily family : ColumnFamily.values()) {
-      numbers.put("estimated_keys." + family.familyName(), now.of(family).count());
+      statistics.put("estimated_keys." + family.familyName(), now.of(family).count());
     }
-    return numbers;
+    return statistics;
   }
 
   @Override
@@ -306,13 +306,13 @@ public final class MemoryEngine implements Engine {
 
   /// Returns whether there were unflushed writes.
   private boolean makeDurable() {
-    boolean something = unflushedBytes > 0;
+    boolean hadUnflushed = unflushedBytes > 0;
     durable = current;
     unflushedBytes = 0;
-    return something;
+    return hadUnflushed;
   }
 
-  private void tellIf(boolean flushed) {
+  private void notifyIfFlushed(boolean flushed) {
     if (flushed) {
       flushListeners.forEach(Runnable::run);
     }

@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 
 /// The engine's state at one moment, minus the files deleted since. Thread-safe.
 final class MemorySnapshot implements Snapshot {
-  private final AtomicReference<State> state;
+  private final AtomicReference<EngineState> state;
   private final Consumer<MemorySnapshot> onClose;
   private final AtomicInteger open;
   private volatile boolean closed;
 
   /// Counts itself and its cursors in `open` until they are closed.
-  MemorySnapshot(State state, AtomicInteger open, Consumer<MemorySnapshot> onClose) {
+  MemorySnapshot(EngineState state, AtomicInteger open, Consumer<MemorySnapshot> onClose) {
     this.state = new AtomicReference<>(state);
     this.open = open;
     this.onClose = onClose;

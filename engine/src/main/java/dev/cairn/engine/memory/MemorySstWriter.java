@@ -18,7 +18,7 @@ final class MemorySstWriter implements SstWriter {
   private final Disk.File file;
   private final CRC32C crc = new CRC32C();
   private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
-  private byte @Nullable [] last;
+  private byte @Nullable [] lastKey;
   private long count;
   private long written;
   private boolean finished;
@@ -40,9 +40,9 @@ final class MemorySstWriter implements SstWriter {
     Invariant.check(!finished, () -> path + " is already finished");
     MemoryBatch.checkKey(key);
     Invariant.check(
-        last == null || Arrays.compareUnsigned(last, key) < 0,
+        lastKey == null || Arrays.compareUnsigned(lastKey, key) < 0,
         () -> "keys are not in ascending order in " + path);
-    last = key.clone();
+    lastKey = key.clone();
     count++;
     try {
       appendInt(key.length);
@@ -67,9 +67,9 @@ final class MemorySstWriter implements SstWriter {
     try {
       appendInt(SortedFile.END);
       append(ByteBuffer.allocate(Long.BYTES).putLong(count).array());
-      writeOut();
+      flushBuffer();
       appendInt((int) crc.getValue());
-      writeOut();
+      flushBuffer();
       file.sync();
     } catch (IOException e) {
       throw DiskFailures.of("finish " + path, e);
@@ -94,17 +94,17 @@ final class MemorySstWriter implements SstWriter {
   }
 
   private void append(byte[] bytes) throws IOException {
-    for (int at = 0; at < bytes.length; ) {
+    for (int offset = 0; offset < bytes.length; ) {
       if (!buffer.hasRemaining()) {
-        writeOut();
+        flushBuffer();
       }
-      int length = Math.min(buffer.remaining(), bytes.length - at);
-      buffer.put(bytes, at, length);
-      at += length;
+      int length = Math.min(buffer.remaining(), bytes.length - offset);
+      buffer.put(bytes, offset, length);
+      offset += length;
     }
   }
 
-  private void writeOut() throws IOException {
+  private void flushBuffer() throws IOException {
     buffer.flip();
     crc.update(buffer.duplicate());
     int length = buffer.remaining();

@@ -48,12 +48,12 @@ final class Tree {
   /// The pair with the smallest key that is `key` or greater.
   @Nullable Pair ceiling(byte[] key) {
     Pair best = null;
-    for (Node at = root; at != null; ) {
-      if (Arrays.compareUnsigned(key, at.pair.key) <= 0) {
-        best = at.pair;
-        at = at.left;
+    for (Node current = root; current != null; ) {
+      if (Arrays.compareUnsigned(key, current.pair.key) <= 0) {
+        best = current.pair;
+        current = current.left;
       } else {
-        at = at.right;
+        current = current.right;
       }
     }
     return best;
@@ -62,12 +62,12 @@ final class Tree {
   /// The pair with the greatest key that is smaller than `key`.
   @Nullable Pair lower(byte[] key) {
     Pair best = null;
-    for (Node at = root; at != null; ) {
-      if (Arrays.compareUnsigned(at.pair.key, key) < 0) {
-        best = at.pair;
-        at = at.right;
+    for (Node current = root; current != null; ) {
+      if (Arrays.compareUnsigned(current.pair.key, key) < 0) {
+        best = current.pair;
+        current = current.right;
       } else {
-        at = at.left;
+        current = current.left;
       }
     }
     return best;
@@ -75,11 +75,11 @@ final class Tree {
 
   /// The pair with the greatest key.
   @Nullable Pair last() {
-    Node at = root;
-    while (at != null && at.right != null) {
-      at = at.right;
+    Node current = root;
+    while (current != null && current.right != null) {
+      current = current.right;
     }
-    return at == null ? null : at.pair;
+    return current == null ? null : current.pair;
   }
 
   long count() {
@@ -105,29 +105,29 @@ final class Tree {
   /// Bytes of the pairs whose keys are smaller than `key`.
   long bytesBefore(byte[] key) {
     long sum = 0;
-    for (Node at = root; at != null; ) {
-      if (Arrays.compareUnsigned(at.pair.key, key) < 0) {
-        sum += bytes(at.left) + at.pair.bytes();
-        at = at.right;
+    for (Node current = root; current != null; ) {
+      if (Arrays.compareUnsigned(current.pair.key, key) < 0) {
+        sum += bytes(current.left) + current.pair.bytes();
+        current = current.right;
       } else {
-        at = at.left;
+        current = current.left;
       }
     }
     return sum;
   }
 
-  /// The first pair that has at least `wanted` bytes before it.
-  @Nullable Pair afterBytes(long wanted) {
+  /// The first pair that has at least `targetBytes` bytes before it.
+  @Nullable Pair afterBytes(long targetBytes) {
     Pair best = null;
     long skipped = 0;
-    for (Node at = root; at != null; ) {
-      long before = skipped + bytes(at.left);
-      if (before >= wanted) {
-        best = at.pair;
-        at = at.left;
+    for (Node current = root; current != null; ) {
+      long before = skipped + bytes(current.left);
+      if (before >= targetBytes) {
+        best = current.pair;
+        current = current.left;
       } else {
-        skipped = before + at.pair.bytes();
-        at = at.right;
+        skipped = before + current.pair.bytes();
+        current = current.right;
       }
     }
     return best;
@@ -219,15 +219,17 @@ final class Tree {
 
   /// Makes the right child the root, if there is one.
   private static Node rotateLeft(Node node) {
-    Node up = node.right;
-    return up == null ? node : new Node(new Node(node.left, node.pair, up.left), up.pair, up.right);
+    Node pivot = node.right;
+    return pivot == null
+        ? node
+        : new Node(new Node(node.left, node.pair, pivot.left), pivot.pair, pivot.right);
   }
 
   private static Node rotateRight(Node node) {
-    Node up = node.left;
-    return up == null
+    Node pivot = node.left;
+    return pivot == null
         ? node
-        : new Node(up.left, up.pair, new Node(up.right, node.pair, node.right));
+        : new Node(pivot.left, pivot.pair, new Node(pivot.right, node.pair, node.right));
   }
 
   private static int height(@Nullable Node node) {

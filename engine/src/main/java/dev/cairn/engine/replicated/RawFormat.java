@@ -71,16 +71,19 @@ public enum RawFormat {
   public byte[] encode(byte[] value, long expiry) {
     return switch (this) {
       case V1 -> value;
-      case V1TTL -> withRoom(value, EXPIRY_BYTES).putLong(expiry).array();
+      case V1TTL -> withSuffixSpace(value, EXPIRY_BYTES).putLong(expiry).array();
       case V2 ->
           expiry == NEVER
-              ? withRoom(value, 1).put((byte) 0).array()
-              : withRoom(value, EXPIRY_BYTES + 1).putLong(expiry).put((byte) EXPIRES).array();
+              ? withSuffixSpace(value, 1).put((byte) 0).array()
+              : withSuffixSpace(value, EXPIRY_BYTES + 1)
+                  .putLong(expiry)
+                  .put((byte) EXPIRES)
+                  .array();
     };
   }
 
-  private static ByteBuffer withRoom(byte[] value, int more) {
-    return ByteBuffer.allocate(value.length + more).put(value);
+  private static ByteBuffer withSuffixSpace(byte[] value, int suffixBytes) {
+    return ByteBuffer.allocate(value.length + suffixBytes).put(value);
   }
 
   /// The user's value, without the metadata.

@@ -41,23 +41,23 @@ public record Region(long id, KeyRange range, Epoch epoch, List<Peer> peers, lon
     return null;
   }
 
-  /// Whether a majority of the voters is outside the stores that match `gone`. In a joint state
+  /// Whether a majority of the voters is outside the stores that match `isLost`. In a joint state
   /// this must hold for both configurations.
-  public boolean hasQuorumWithout(LongPredicate gone) {
-    return hasMajority(Peer.Role.DEMOTING_VOTER, gone)
-        && hasMajority(Peer.Role.INCOMING_VOTER, gone);
+  public boolean hasQuorumWithout(LongPredicate isLost) {
+    return hasMajority(Peer.Role.DEMOTING_VOTER, isLost)
+        && hasMajority(Peer.Role.INCOMING_VOTER, isLost);
   }
 
-  private boolean hasMajority(Peer.Role besidesVoters, LongPredicate gone) {
-    int all = 0;
-    int left = 0;
+  private boolean hasMajority(Peer.Role jointRole, LongPredicate isLost) {
+    int voters = 0;
+    int surviving = 0;
     for (Peer peer : peers) {
-      if (peer.role() == Peer.Role.VOTER || peer.role() == besidesVoters) {
-        all++;
-        left += gone.test(peer.store()) ? 0 : 1;
+      if (peer.role() == Peer.Role.VOTER || peer.role() == jointRole) {
+        voters++;
+        surviving += isLost.test(peer.store()) ? 0 : 1;
       }
     }
-    return left > all / 2;
+    return surviving > voters / 2;
   }
 
   /// The peer with that id, or null.

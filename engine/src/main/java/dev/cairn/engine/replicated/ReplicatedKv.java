@@ -8,15 +8,15 @@ import org.jspecify.annotations.Nullable;
 /// For compatibility, requests are checked in this order: store, Region, leadership, peer, term,
 /// epoch, keys, size, load.
 public interface ReplicatedKv {
-  /// Replicates and applies a command. `done` is called exactly once: on the caller's thread if the
-  /// command is rejected immediately, otherwise on a store thread, which it must not block.
-  void write(RegionContext context, WriteCommand command, WriteListener done);
+  /// Replicates and applies a command. `listener` is called exactly once: on the caller's thread if
+  /// the command is rejected immediately, otherwise on a store thread, which it must not block.
+  void write(RegionContext context, WriteCommand command, WriteListener listener);
 
-  /// Requests a linearizable read, which sees every write acknowledged before this call. `ready` is
-  /// called exactly once: on the caller's thread for a lease read or an immediate rejection,
+  /// Requests a linearizable read, which sees every write acknowledged before this call. `callback`
+  /// is called exactly once: on the caller's thread for a lease read or an immediate rejection,
   /// otherwise on the store's read pool after a read index round. A stale read ([ReadFrom.Past])
   /// sees the data at its timestamp and completes immediately.
-  void read(RegionContext context, Consumer<ReadOutcome> ready);
+  void read(RegionContext context, Consumer<ReadOutcome> callback);
 
   /// The error for any request to a Region that this store redirects to other stores because of its
   /// disk, or null. Call it before queueing a request behind work that may be stuck on that disk.

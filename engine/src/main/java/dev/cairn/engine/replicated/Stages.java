@@ -62,8 +62,8 @@ public final class Stages {
   }
 
   /// Records the Raft entry that will carry the write, unless it is rejected first.
-  public void writtenIn(EntryTimes one) {
-    entry = one;
+  public void writtenIn(EntryTimes times) {
+    entry = times;
   }
 
   /// When the request arrived.
@@ -71,8 +71,8 @@ public final class Stages {
     return arrived;
   }
 
-  /// The consecutive stages of a request whose response was sent at `answered`.
-  public List<Stage> until(long answered) {
+  /// The consecutive stages of a request whose response was sent at `responseNanos`.
+  public List<Stage> until(long responseNanos) {
     var out = new ArrayList<Stage>();
     long since = arrived;
     if (begun != 0) {
@@ -83,16 +83,16 @@ public final class Stages {
       out.add(new Stage("lock", since, unblocked));
       since = unblocked;
     }
-    var log = entry;
-    if (log == null || log.proposed() == 0) {
-      out.add(new Stage("serve", since, answered));
+    var entryTimes = entry;
+    if (entryTimes == null || entryTimes.proposed() == 0) {
+      out.add(new Stage("serve", since, responseNanos));
     } else {
-      out.add(new Stage("prepare", since, log.proposed()));
-      if (log.committed() == 0) {
-        out.add(new Stage("commit", log.proposed(), answered));
+      out.add(new Stage("prepare", since, entryTimes.proposed()));
+      if (entryTimes.committed() == 0) {
+        out.add(new Stage("commit", entryTimes.proposed(), responseNanos));
       } else {
-        out.add(new Stage("commit", log.proposed(), log.committed()));
-        out.add(new Stage("apply", log.committed(), answered));
+        out.add(new Stage("commit", entryTimes.proposed(), entryTimes.committed()));
+        out.add(new Stage("apply", entryTimes.committed(), responseNanos));
       }
     }
     return out;

@@ -11,22 +11,22 @@ import org.rocksdb.RocksDBException;
 /// A native RocksDB write batch. One JNI call per change is cheaper than encoding the batch in
 /// Java. Not thread-safe.
 final class RocksBatch implements WriteBatch {
-  private final Families families;
-  private final Failures failures;
-  private final PutListeners.Told told;
+  private final ColumnFamilyHandles families;
+  private final RocksErrorMapper failures;
+  private final PutListeners.Told putListeners;
   private final org.rocksdb.WriteBatch batch = new org.rocksdb.WriteBatch();
   private int count;
 
-  RocksBatch(Families families, Failures failures, PutListeners puts) {
+  RocksBatch(ColumnFamilyHandles families, RocksErrorMapper failures, PutListeners puts) {
     this.families = families;
     this.failures = failures;
-    this.told = puts.begin();
+    this.putListeners = puts.begin();
   }
 
   @Override
   public void put(ColumnFamily family, byte[] key, byte[] value) {
     checkKey(key);
-    told.tell(family, key);
+    putListeners.tell(family, key);
     try {
       batch.put(families.of(family), key, value);
     } catch (RocksDBException e) {
@@ -48,11 +48,11 @@ final class RocksBatch implements WriteBatch {
 
   @Override
   public void deleteRange(ColumnFamily family, KeyRange range) {
-    if (Bounds.isVoid(range)) {
+    if (RangeBounds.isEmpty(range)) {
       return;
     }
     try {
-      batch.deleteRange(families.of(family), range.start().bytes(), Bounds.endOf(range));
+      batch.deleteRange(families.of(family), range.start().bytes(), RangeBounds.endOf(range));
     } catch (RocksDBException e) {
       throw failures.of("add a range deletion to a batch", e);
     }
@@ -73,20 +73,20 @@ final class RocksBatch implements WriteBatch {
   public void clear() {
     batch.clear();
     count = 0;
-    told.over();
+    putListeners.over();
   }
 
   @Override
   public void close() {
     batch.close();
-    told.over();
+    putListeners.over();
   }
 
   org.rocksdb.WriteBatch toRocks() {
     return batch;
   }
 
-  boolean belongsTo(Families others) {
+  boolean belongsTo(ColumnFamilyHandles others) {
     return families == others;
   }
 

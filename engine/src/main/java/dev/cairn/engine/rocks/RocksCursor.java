@@ -16,13 +16,13 @@ import org.rocksdb.Slice;
 /// A [Cursor] over a RocksDB iterator. RocksDB keeps pointers to the bounds, so the slices must
 /// live as long as the iterator. Not thread-safe.
 final class RocksCursor implements Cursor {
-  private static final ByteBuffer NOTHING = ByteBuffer.allocateDirect(0);
+  private static final ByteBuffer EMPTY_BUFFER = ByteBuffer.allocateDirect(0);
 
   private final RocksIterator iterator;
   private final ReadOptions options;
   private final @Nullable Slice lower;
   private final @Nullable Slice upper;
-  private final Reader reader;
+  private final RocksReader reader;
   private final AtomicInteger openCursors;
   private boolean valid;
   private boolean closed;
@@ -32,7 +32,7 @@ final class RocksCursor implements Cursor {
       ReadOptions options,
       @Nullable Slice lower,
       @Nullable Slice upper,
-      Reader reader) {
+      RocksReader reader) {
     this.iterator = iterator;
     this.options = options;
     this.lower = lower;
@@ -44,7 +44,11 @@ final class RocksCursor implements Cursor {
 
   /// Takes ownership of `options`.
   static RocksCursor open(
-      RocksDB db, ColumnFamilyHandle family, ReadOptions options, KeyRange range, Reader reader) {
+      RocksDB db,
+      ColumnFamilyHandle family,
+      ReadOptions options,
+      KeyRange range,
+      RocksReader reader) {
     Slice lower = range.start().isEmpty() ? null : new Slice(range.start().bytes());
     Slice upper = range.end().isEmpty() ? null : new Slice(range.end().bytes());
     if (lower != null) {
@@ -59,39 +63,39 @@ final class RocksCursor implements Cursor {
   @Override
   public boolean seekToFirst() {
     iterator.seekToFirst();
-    return arrived();
+    return updateValidity();
   }
 
   @Override
   public boolean seekToLast() {
     iterator.seekToLast();
-    return arrived();
+    return updateValidity();
   }
 
   @Override
   public boolean seek(byte[] key) {
     iterator.seek(key);
-    return arrived();
+    return updateValidity();
   }
 
   @Override
   public boolean seekForPrevious(byte[] key) {
     iterator.seekForPrev(key);
-    return arrived();
+    return updateValidity();
   }
 
   @Override
   public boolean next() {
     checkValid();
     iterator.next();
-    return arrived();
+    return updateValidity();
   }
 
   @Override
   public boolean previous() {
     checkValid();
     iterator.prev();
-    return arrived();
+    return updateValidity();
   }
 
   @Override
@@ -114,7 +118,7 @@ final class RocksCursor implements Cursor {
   @Override
   public int valueLength() {
     checkValid();
-    return iterator.value(NOTHING.duplicate());
+    return iterator.value(EMPTY_BUFFER.duplicate());
   }
 
   @Override
@@ -136,7 +140,7 @@ final class RocksCursor implements Cursor {
   }
 
   /// Only the status distinguishes the end of the range from a corrupt block.
-  private boolean arrived() {
+  private boolean updateValidity() {
     valid = iterator.isValid();
     if (!valid) {
       try {

@@ -47,10 +47,10 @@ public final class RocksEngine implements Engine {
   private final Path directory;
   private final RocksOptions options;
   private final RocksDB db;
-  private final Families families;
-  private final Settings settings;
-  private final Failures failures;
-  private final FlushListener flushes;
+  private final ColumnFamilyHandles families;
+  private final NativeOptions settings;
+  private final RocksErrorMapper errors;
+  private final FlushListener flushListener;
   private final BlockCache cache;
   private final boolean ownsCache;
 
@@ -58,8 +58,8 @@ public final class RocksEngine implements Engine {
   private final ReadOptions durableOptions;
   private final AtomicInteger openCursors = new AtomicInteger();
   private final PutListeners puts = new PutListeners();
-  private final Reader reader;
-  private final Reader cachedReader;
+  private final RocksReader reader;
+  private final RocksReader cachedReader;
   private volatile boolean closed;
 
   /// Loads the native library, which is slow. Other threads that need it wait for it.
@@ -67,14 +67,15 @@ public final class RocksEngine implements Engine {
     RocksDB.loadLibrary();
   }
 
-  private RocksEngine(Opened opened, RocksOptions options, BlockCache cache, boolean ownsCache) {
+  private RocksEngine(
+      OpenedDatabase opened, RocksOptions options, BlockCache cache, boolean ownsCache) {
     this.directory = opened.directory;
     this.options = options;
     this.db = opened.db;
     this.families = opened.families;
     this.settings = opened.settings;
-    this.failures = opened.failures;
-    this.flushes = opened.flushes;
+    this.errors = opened.errors;
+    this.flushListener = opened.flushListener;
     this.cache = cache;
     this.ownsCache = ownsCache;
     this.writeOptions =
@@ -83,9 +84,9 @@ public final class RocksEngine implements Engine {
     if (!options.walled()) {
       durableOptions.setReadTier(ReadTier.PERSISTED_TIER);
     }
-    this.reader = new Reader(db, families, failures, openCursors, null, ReadTier.READ_ALL_TIER);
+    this.reader = new RocksReader(db, families, errors, openCursors, null, ReadTier.READ_ALL_TIER);
     this.cachedReader =
-        new Reader(db, families, failures, openCursors, null, ReadTier.BLOCK_CACHE_TIER);
+        new RocksReader(db, families, errors, openCursors, null, ReadTier.BLOCK_CACHE_TIER);
   }
 
   /// Opens the engine in `directory` and creates it if there is none; the parent directory must
@@ -102,25 +103,26 @@ public final class RocksEngine implements Engine {
 
   private static RocksEngine open(
       Path directory, RocksOptions options, BlockCache cache, boolean ownsCache) {
-    var failures = new Failures(directory);
-    var flushes = new FlushListener();
-    var settings = new Settings(options, cache, flushes);
+    var errors = new RocksErrorMapper(directory);
+    var flushListener = new FlushListener();
+    var settings = new NativeOptions(options, cache, flushListener);
     var handles = new ArrayList<ColumnFamilyHandle>();
     try {
       RocksDB db =
           RocksDB.open(settings.database(), directory.toString(), settings.families(), handles);
       return new RocksEngine(
-          new Opened(directory, db, new Families(handles), settings, failures, flushes),
+          new OpenedDatabase(
+              directory, db, new ColumnFamilyHandles(handles), settings, errors, flushListener),
           options,
           cache,
           ownsCache);
     } catch (RocksDBException e) {
       settings.close();
-      flushes.close();
+      flushListener.close();
       if (ownsCache) {
         cache.close();
       }
-      throw failures.of("open the engine", e);
+      throw errors.of("open the engine", e);
     }
   }
 
@@ -155,7 +157,7 @@ public final class RocksEngine implements Engine {
     org.rocksdb.Snapshot now = db.getSnapshot();
     openCursors.incrementAndGet();
     return new RocksSnapshot(
-        new Reader(db, families, failures, openCursors, now, ReadTier.READ_ALL_TIER),
+        new RocksReader(db, families, errors, openCursors, now, ReadTier.READ_ALL_TIER),
         () -> {
           db.releaseSnapshot(now);
           openCursors.decrementAndGet();
@@ -165,14 +167,14 @@ public final class RocksEngine implements Engine {
   @Override
   public WriteBatch batch() {
     checkOpen();
-    return new RocksBatch(families, failures, puts);
+    return new RocksBatch(families, errors, puts);
   }
 
   @Override
   public void write(WriteBatch batch) {
     checkWritable();
     Invariant.check(
-        batch instanceof RocksBatch mine && mine.belongsTo(families),
+        batch instanceof RocksBatch rocksBatch && rocksBatch.belongsTo(families),
         "the batch belongs to another engine");
     if (batch.count() == 0) {
       return;
@@ -180,7 +182,7 @@ public final class RocksEngine implements Engine {
     try {
       db.write(writeOptions, ((RocksBatch) batch).toRocks());
     } catch (RocksDBException e) {
-      throw failures.ofWrite("write a batch", e);
+      throw errors.ofWrite("write a batch", e);
     }
   }
 
@@ -190,7 +192,7 @@ public final class RocksEngine implements Engine {
     try {
       return db.get(families.of(family), durableOptions, key);
     } catch (RocksDBException e) {
-      throw failures.of("read a durable value", e);
+      throw errors.of("read a durable value", e);
     }
   }
 
@@ -200,13 +202,13 @@ public final class RocksEngine implements Engine {
     try (var wait = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
       db.flush(wait, families.all());
     } catch (RocksDBException e) {
-      throw failures.ofWrite("flush", e);
+      throw errors.ofWrite("flush", e);
     }
   }
 
   @Override
   public void onFlushed(Runnable listener) {
-    flushes.add(listener);
+    flushListener.add(listener);
   }
 
   @Override
@@ -217,14 +219,14 @@ public final class RocksEngine implements Engine {
   @Override
   public void deleteFilesIn(ColumnFamily family, KeyRange range) {
     checkWritable();
-    if (Bounds.isVoid(range)) {
+    if (RangeBounds.isEmpty(range)) {
       return;
     }
     try {
       db.deleteFilesInRanges(
-          families.of(family), List.of(range.start().bytes(), Bounds.endOf(range)), false);
+          families.of(family), List.of(range.start().bytes(), RangeBounds.endOf(range)), false);
     } catch (RocksDBException e) {
-      throw failures.ofWrite("delete files", e);
+      throw errors.ofWrite("delete files", e);
     }
   }
 
@@ -232,9 +234,9 @@ public final class RocksEngine implements Engine {
   public void reclaim() {
     flush();
     try {
-      Reclaim.run(db, families);
+      TombstoneCompaction.run(db, families);
     } catch (RocksDBException e) {
-      throw failures.ofWrite("compact deleted data", e);
+      throw errors.ofWrite("compact deleted data", e);
     }
   }
 
@@ -242,7 +244,7 @@ public final class RocksEngine implements Engine {
   public long approximateSize(ColumnFamily family, KeyRange range) {
     checkOpen();
     try (var start = new Slice(range.start().bytes());
-        var end = new Slice(Bounds.endOf(range))) {
+        var end = new Slice(RangeBounds.endOf(range))) {
       return db.getApproximateSizes(
               families.of(family),
               List.of(new Range(start, end)),
@@ -254,14 +256,14 @@ public final class RocksEngine implements Engine {
   @Override
   public List<byte[]> splitKeys(ColumnFamily family, KeyRange range, int parts) {
     try (Cursor cursor = cursor(family, range)) {
-      return SplitKeys.find(cursor, range, parts, part -> approximateSize(family, part));
+      return SplitKeyFinder.find(cursor, range, parts, part -> approximateSize(family, part));
     }
   }
 
   @Override
   public SstWriter sstWriter(Path file) {
     checkOpen();
-    return new RocksSstWriter(file, failures);
+    return new RocksSstWriter(file, errors);
   }
 
   @Override
@@ -271,29 +273,29 @@ public final class RocksEngine implements Engine {
       return;
     }
     List<String> names = files.stream().map(Path::toString).toList();
-    var told = puts.begin();
+    var putListeners = puts.begin();
     try {
-      names.forEach(name -> look(name, told.of(family)));
-      takeOver(family, names);
+      names.forEach(name -> verifyAndReportKeys(name, putListeners.of(family)));
+      ingestWithRetries(family, names);
     } finally {
-      told.over();
+      putListeners.over();
     }
   }
 
-  private void takeOver(ColumnFamily family, List<String> names) {
-    try (var take = new IngestExternalFileOptions(true, true, true, false)) {
-      take.setWriteGlobalSeqno(false);
-      for (int attempt = 1; !takesOver(family, names, take, attempt); attempt++) {
+  private void ingestWithRetries(ColumnFamily family, List<String> names) {
+    try (var ingestOptions = new IngestExternalFileOptions(true, true, true, false)) {
+      ingestOptions.setWriteGlobalSeqno(false);
+      for (int attempt = 1; !tryIngest(family, names, ingestOptions, attempt); attempt++) {
         flush();
       }
     } catch (RocksDBException e) {
-      throw failures.ofWrite("ingest " + names, e);
+      throw errors.ofWrite("ingest " + names, e);
     }
   }
 
   /// Returns false if a memtable overlaps the files, so that the caller flushes first. A flush by
   /// the ingest itself would block all writes and can deadlock with other flushes.
-  private boolean takesOver(
+  private boolean tryIngest(
       ColumnFamily family, List<String> files, IngestExternalFileOptions options, int attempt)
       throws RocksDBException {
     try {
@@ -313,22 +315,23 @@ public final class RocksEngine implements Engine {
 
   /// Verifies the file and reports its keys. RocksDB would ingest a corrupt file and fail only on a
   /// later read.
-  private void look(String file, @Nullable PutListener listener) {
-    try (var plain = new Options();
-        var reader = new SstFileReader(plain)) {
+  private void verifyAndReportKeys(String file, @Nullable PutListener listener) {
+    try (var defaultOptions = new Options();
+        var reader = new SstFileReader(defaultOptions)) {
       reader.open(file);
       reader.verifyChecksum();
       if (listener != null) {
-        tellKeys(reader, listener);
+        reportKeys(reader, listener);
       }
     } catch (RocksDBException e) {
-      throw failures.ofForeignFile(Path.of(file), e);
+      throw errors.ofExternalFile(Path.of(file), e);
     }
   }
 
-  private static void tellKeys(SstFileReader reader, PutListener listener) throws RocksDBException {
-    try (var once = new ReadOptions().setFillCache(false);
-        var pairs = reader.newIterator(once)) {
+  private static void reportKeys(SstFileReader reader, PutListener listener)
+      throws RocksDBException {
+    try (var readOptions = new ReadOptions().setFillCache(false);
+        var pairs = reader.newIterator(readOptions)) {
       for (pairs.seekToFirst(); pairs.isValid(); pairs.next()) {
         listener.comes(pairs.key());
       }
@@ -342,14 +345,14 @@ public final class RocksEngine implements Engine {
     try (Checkpoint checkpoint = Checkpoint.create(db)) {
       checkpoint.createCheckpoint(to.toString());
     } catch (RocksDBException e) {
-      throw failures.of("write a checkpoint to " + to, e);
+      throw errors.of("write a checkpoint to " + to, e);
     }
   }
 
   @Override
   public SortedMap<String, Long> statistics() {
     checkOpen();
-    return Numbers.of(db, families, cache, failures);
+    return RocksStatistics.of(db, families, cache, errors);
   }
 
   @Override
@@ -374,7 +377,7 @@ public final class RocksEngine implements Engine {
     families.close();
     db.close();
     settings.close();
-    flushes.close();
+    flushListener.close();
     if (ownsCache) {
       cache.close();
     }
@@ -391,14 +394,14 @@ public final class RocksEngine implements Engine {
 
   private void checkWritable() {
     checkOpen();
-    failures.refuseAfterTragedy();
+    errors.checkNoWriteFailure();
   }
 
-  private record Opened(
+  private record OpenedDatabase(
       Path directory,
       RocksDB db,
-      Families families,
-      Settings settings,
-      Failures failures,
-      FlushListener flushes) {}
+      ColumnFamilyHandles families,
+      NativeOptions settings,
+      RocksErrorMapper errors,
+      FlushListener flushListener) {}
 }

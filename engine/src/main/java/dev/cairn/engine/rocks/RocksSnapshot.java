@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 
 /// A RocksDB snapshot, which pins a sequence number until it is closed. Thread-safe.
 final class RocksSnapshot implements Snapshot {
-  private final Reader reader;
+  private final RocksReader reader;
   private final Runnable release;
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  RocksSnapshot(Reader reader, Runnable release) {
+  RocksSnapshot(RocksReader reader, Runnable release) {
     this.reader = reader;
     this.release = release;
   }

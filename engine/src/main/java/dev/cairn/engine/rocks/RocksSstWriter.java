@@ -18,13 +18,13 @@ final class RocksSstWriter implements SstWriter {
   private static final int FORMAT_VERSION = 5;
 
   private final Path file;
-  private final Failures failures;
-  private final BloomFilter bloom = new BloomFilter(Settings.BLOOM_BITS_PER_KEY, false);
+  private final RocksErrorMapper failures;
+  private final BloomFilter bloom = new BloomFilter(NativeOptions.BLOOM_BITS_PER_KEY, false);
   private final EnvOptions environment = new EnvOptions();
   private final Options options;
   private final SstFileWriter writer;
 
-  RocksSstWriter(Path file, Failures failures) {
+  RocksSstWriter(Path file, RocksErrorMapper failures) {
     this.file = file;
     this.failures = failures;
     options =
@@ -35,7 +35,7 @@ final class RocksSstWriter implements SstWriter {
                     .setNoBlockCache(true)
                     .setFormatVersion(FORMAT_VERSION)
                     .setChecksumType(ChecksumType.kCRC32c)
-                    .setBlockSize(Settings.BLOCK_BYTES)
+                    .setBlockSize(NativeOptions.BLOCK_BYTES)
                     .setFilterPolicy(bloom));
     writer = new SstFileWriter(environment, options);
     try {

@@ -11,43 +11,43 @@ import org.rocksdb.SstFileReaderIterator;
 /// thread-safe.
 public final class SortedPairs implements AutoCloseable {
   private final Path file;
-  private final Failures failures;
+  private final RocksErrorMapper failures;
   private final Options options = new Options();
   private final ReadOptions reads = new ReadOptions().setFillCache(false);
   private final SstFileReader reader = new SstFileReader(options);
   private final SstFileReaderIterator pairs;
-  private boolean isBegun;
+  private boolean started;
 
-  private SortedPairs(Path file, Failures failures) throws RocksDBException {
+  private SortedPairs(Path file, RocksErrorMapper failures) throws RocksDBException {
     this.file = file;
     this.failures = failures;
     try {
       reader.open(file.toString());
       pairs = reader.newIterator(reads);
-    } catch (RocksDBException damaged) {
+    } catch (RocksDBException failure) {
       closeReader();
-      throw damaged;
+      throw failure;
     }
   }
 
   /// Opens `file`. Throws [dev.cairn.base.error.CorruptionException] if it is not a valid SST file.
   public static SortedPairs open(Path file) {
-    var failures = new Failures(file);
+    var failures = new RocksErrorMapper(file);
     try {
       return new SortedPairs(file, failures);
-    } catch (RocksDBException damaged) {
-      throw failures.ofForeignFile(file, damaged);
+    } catch (RocksDBException failure) {
+      throw failures.ofExternalFile(file, failure);
     }
   }
 
   /// Moves to the next pair; false at the end. Throws [dev.cairn.base.error.CorruptionException] if
   /// the file is corrupt there.
   public boolean next() {
-    if (isBegun) {
+    if (started) {
       pairs.next();
     } else {
       pairs.seekToFirst();
-      isBegun = true;
+      started = true;
     }
     if (pairs.isValid()) {
       return true;
@@ -55,8 +55,8 @@ public final class SortedPairs implements AutoCloseable {
     try {
       pairs.status();
       return false;
-    } catch (RocksDBException damaged) {
-      throw failures.ofForeignFile(file, damaged);
+    } catch (RocksDBException failure) {
+      throw failures.ofExternalFile(file, failure);
     }
   }
 

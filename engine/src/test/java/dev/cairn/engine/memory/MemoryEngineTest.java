@@ -28,7 +28,7 @@ final class MemoryEngineTest {
   @TempDir Path directory;
 
   @Test
-  void itFlushesByItselfAfterSoManyBytes() {
+  void itFlushesAutomaticallyAtTheThreshold() {
     var engine = new MemoryEngine(disk, new MemoryOptions(false, 1_000));
     var flushes = new AtomicInteger();
     engine.onFlushed(flushes::incrementAndGet);
@@ -43,7 +43,7 @@ final class MemoryEngineTest {
   }
 
   @Test
-  void anEngineThatCrashedAnswersNoMore() {
+  void aCrashedEngineRejectsCalls() {
     var engine = new MemoryEngine(disk, MemoryOptions.UNWALLED);
     engine.crash();
     assertThatThrownBy(() -> put(engine, "a", 1)).isInstanceOf(CairnException.class);
@@ -52,7 +52,7 @@ final class MemoryEngineTest {
   }
 
   @Test
-  void everyCutAndEveryFlippedByteOfAFileIsNoticed() throws IOException {
+  void everyTruncationAndFlippedByteOfAFileIsDetected() throws IOException {
     var engine = new MemoryEngine(disk, MemoryOptions.UNWALLED);
     Path file = directory.resolve("file");
     try (SstWriter writer = engine.sstWriter(file)) {

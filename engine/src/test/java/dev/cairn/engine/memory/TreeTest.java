@@ -16,7 +16,7 @@ final class TreeTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
-  void aTreeIsASortedMapThatKnowsItsBytes(long seed) {
+  void aTreeMatchesASortedMapAndTracksItsSize(long seed) {
     var random = new Random(seed);
     Tree tree = Tree.EMPTY;
     var model = new TreeMap<Key, byte[]>();
@@ -47,7 +47,7 @@ final class TreeTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void sortedInputGivesAFlatTree(boolean ascending) {
+  void sortedInputGivesABalancedTree(boolean ascending) {
     Tree tree = Tree.EMPTY;
     for (int i = 0; i < 4_096; i++) {
       int number = ascending ? i : 4_095 - i;
@@ -59,7 +59,7 @@ final class TreeTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void equalRangesHaveEqualDigestsHoweverTheyCameAbout(long seed) {
+  void equalRangesHaveEqualDigestsRegardlessOfHistory(long seed) {
     var random = new Random(seed);
     Tree tree = Tree.EMPTY;
     for (int i = 0; i < 500; i++) {

@@ -20,7 +20,7 @@ final class RawFormatTest {
   }
 
   @Test
-  void theBytesAreUpstreams() {
+  void theEncodingMatchesTikv() {
     byte[] value = bytes(7, 8);
     assertThat(RawFormat.V1.encode(value, 5)).isSameAs(value);
     assertThat(RawFormat.V1TTL.encode(value, RawFormat.NEVER))
@@ -34,7 +34,7 @@ final class RawFormatTest {
 
   @ParameterizedTest
   @EnumSource
-  void whatWasEncodedComesBack(RawFormat format) {
+  void valuesRoundTrip(RawFormat format) {
     for (byte[] value : new byte[][] {{}, bytes(0), bytes(1, 2, 3), new byte[100]}) {
       for (long expiry : new long[] {RawFormat.NEVER, 1, Long.MAX_VALUE, -1}) {
         byte[] stored = format.encode(value, expiry);
@@ -47,7 +47,7 @@ final class RawFormatTest {
 
   @ParameterizedTest
   @EnumSource(names = {"V1TTL", "V2"})
-  void aPairIsGoneFromTheSecondOfItsExpiryOn(RawFormat format) {
+  void aPairExpiresExactlyAtItsExpiryTime(RawFormat format) {
     byte[] stored = format.encode(bytes(1), 10);
     assertThat(format.isLive(stored, 9)).isTrue();
     assertThat(format.isLive(stored, 10)).isFalse();
@@ -64,7 +64,7 @@ final class RawFormatTest {
   }
 
   @Test
-  void timesToLiveAreCountedFromNowAndEndAtTheLastSecond() {
+  void aTtlCountsFromNowAndSaturates() {
     assertThat(RawFormat.expiry(0, 100)).isEqualTo(RawFormat.NEVER);
     assertThat(RawFormat.expiry(5, 100)).isEqualTo(105);
     assertThat(RawFormat.expiry(-1, 100)).isEqualTo(-1);
@@ -72,16 +72,16 @@ final class RawFormatTest {
   }
 
   @Test
-  void whatNoWriterWroteIsDamage() {
-    assertDamaged(RawFormat.V1TTL, bytes(0, 0, 0, 0, 0, 0, 0));
-    assertDamaged(RawFormat.V2, bytes());
-    assertDamaged(RawFormat.V2, bytes(0, 4));
-    assertDamaged(RawFormat.V2, bytes(0, 0, 0, 0, 1));
+  void malformedValuesAreReportedAsCorrupt() {
+    assertCorrupt(RawFormat.V1TTL, bytes(0, 0, 0, 0, 0, 0, 0));
+    assertCorrupt(RawFormat.V2, bytes());
+    assertCorrupt(RawFormat.V2, bytes(0, 4));
+    assertCorrupt(RawFormat.V2, bytes(0, 0, 0, 0, 1));
     assertThatIllegalArgumentException().isThrownBy(() -> RawFormat.ofCode((byte) 3));
     assertThatIllegalArgumentException().isThrownBy(() -> RawFormat.ofCode((byte) -1));
   }
 
-  private static void assertDamaged(RawFormat format, byte[] stored) {
+  private static void assertCorrupt(RawFormat format, byte[] stored) {
     assertThatThrownBy(() -> format.isLive(stored, 1))
         .isInstanceOfSatisfying(
             CairnException.class,

@@ -30,7 +30,7 @@ final class RocksEngineTest {
   @TempDir Path directory;
 
   @Test
-  void aDirectoryIsOpenOnce() {
+  void aDirectoryCannotBeOpenedTwice() {
     try (var engine = RocksEngine.open(directory, RocksOptions.unwalled())) {
       assertThatThrownBy(() -> RocksEngine.open(directory, RocksOptions.unwalled()))
           .isInstanceOfSatisfying(
@@ -41,7 +41,7 @@ final class RocksEngineTest {
   }
 
   @Test
-  void whatWasDeletedIsGivenBackWhenAskedFor() {
+  void reclaimFreesTheSpaceOfDeletedData() {
     try (var engine = RocksEngine.open(directory, RocksOptions.unwalled())) {
       fill(engine);
       engine.flush();
@@ -64,7 +64,7 @@ final class RocksEngineTest {
   /// If the ingest itself flushes an overlapping memtable, RocksDB fails or hangs during concurrent
   /// flushes.
   @Test
-  void filesAreTakenOverWhileOthersWriteAndFlush() throws InterruptedException {
+  void filesAreIngestedDuringConcurrentWritesAndFlushes() throws InterruptedException {
     var done = new AtomicBoolean();
     var others = new ArrayList<Thread>();
     try (var engine = RocksEngine.open(directory.resolve("db"), RocksOptions.unwalled())) {
@@ -73,7 +73,7 @@ final class RocksEngineTest {
       others.add(Thread.ofPlatform().start(() -> flushUntil(done, engine)));
       try {
         for (int i = 0; i < 100; i++) {
-          takeOver(engine, "value " + i);
+          ingest(engine, "value " + i);
         }
       } finally {
         done.set(true);
@@ -84,7 +84,7 @@ final class RocksEngineTest {
     }
   }
 
-  private void takeOver(Engine engine, String value) {
+  private void ingest(Engine engine, String value) {
     try (WriteBatch batch = engine.batch()) {
       batch.deleteRange(DEFAULT, new KeyRange(Key.of("taken"), Key.of("taken over")));
       engine.write(batch);
@@ -115,7 +115,7 @@ final class RocksEngineTest {
   }
 
   @Test
-  void whatWasDeletedPairByPairIsGivenBackByItself() {
+  void pointDeletionsAreCompactedAutomatically() {
     try (var engine = RocksEngine.open(directory, RocksOptions.unwalled())) {
       fill(engine);
       engine.flush();
@@ -146,8 +146,8 @@ final class RocksEngineTest {
     Path file = onlyFileEndingIn(".sst");
     flip(file, Files.size(file) / 2);
     try (var engine = RocksEngine.open(directory, RocksOptions.unwalled())) {
-      assertThatThrownBy(() -> readAll(engine)).satisfies(e -> saysCorrupt(e, file));
-      assertThatThrownBy(() -> getAll(engine)).satisfies(e -> saysCorrupt(e, file));
+      assertThatThrownBy(() -> readAll(engine)).satisfies(e -> assertCorrupt(e, file));
+      assertThatThrownBy(() -> getAll(engine)).satisfies(e -> assertCorrupt(e, file));
     }
   }
 
@@ -161,7 +161,7 @@ final class RocksEngineTest {
     byte[] content = Files.readAllBytes(file);
     Files.write(file, Arrays.copyOf(content, content.length - 1));
     assertThatThrownBy(() -> RocksEngine.open(directory, RocksOptions.unwalled()))
-        .satisfies(e -> saysCorrupt(e, file));
+        .satisfies(e -> assertCorrupt(e, file));
   }
 
   @Test
@@ -173,11 +173,11 @@ final class RocksEngineTest {
     Path file = onlyFileEndingIn(".sst");
     Files.delete(file);
     assertThatThrownBy(() -> RocksEngine.open(directory, RocksOptions.unwalled()))
-        .satisfies(e -> saysCorrupt(e, file));
+        .satisfies(e -> assertCorrupt(e, file));
   }
 
   @Test
-  void aFlippedByteInTheLogIsRefused() throws IOException {
+  void aFlippedByteInTheWalIsRejected() throws IOException {
     Path copy = directory.resolve("copy");
     try (var engine = RocksEngine.open(directory.resolve("home"), RocksOptions.withWal())) {
       fill(engine);
@@ -191,7 +191,7 @@ final class RocksEngineTest {
   }
 
   @Test
-  void aLogCutOffAtItsEndLosesTheLastWriteOnly() throws IOException {
+  void aTruncatedWalLosesOnlyTheLastWrite() throws IOException {
     Path copy = directory.resolve("copy");
     try (var engine = RocksEngine.open(directory.resolve("home"), RocksOptions.withWal())) {
       fill(engine);
@@ -208,20 +208,20 @@ final class RocksEngineTest {
   }
 
   @Test
-  void theFirstFailedWriteIsKept() throws IOException {
+  void allWritesFailAfterTheFirstFailure() throws IOException {
     Path home = directory.resolve("home");
     try (var engine = RocksEngine.open(home, RocksOptions.unwalled())) {
       put(engine, "a", "1");
       // Without its directory RocksDB cannot create the file that a flush needs.
       Files.move(home, directory.resolve("elsewhere"));
-      assertThatThrownBy(engine::flush).satisfies(RocksEngineTest::saysDiskFailed);
+      assertThatThrownBy(engine::flush).satisfies(RocksEngineTest::assertDiskFailed);
       Files.move(directory.resolve("elsewhere"), home);
       assertThatThrownBy(() -> put(engine, "b", "2"))
-          .satisfies(RocksEngineTest::saysDiskFailed)
+          .satisfies(RocksEngineTest::assertDiskFailed)
           .hasMessageContaining("rejects writes")
           .cause()
-          .satisfies(RocksEngineTest::saysDiskFailed);
-      assertThatThrownBy(engine::flush).satisfies(RocksEngineTest::saysDiskFailed);
+          .satisfies(RocksEngineTest::assertDiskFailed);
+      assertThatThrownBy(engine::flush).satisfies(RocksEngineTest::assertDiskFailed);
       assertThat(engine.get(DEFAULT, bytes("a"))).isEqualTo(bytes("1"));
     }
   }
@@ -275,14 +275,14 @@ final class RocksEngineTest {
     }
   }
 
-  private static void saysCorrupt(Throwable error, Path file) {
+  private static void assertCorrupt(Throwable error, Path file) {
     assertThat(error)
         .isInstanceOfSatisfying(
             CairnException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.FILE_CORRUPT))
         .hasMessageContaining(file.getFileName().toString());
   }
 
-  private static void saysDiskFailed(Throwable error) {
+  private static void assertDiskFailed(Throwable error) {
     assertThat(error)
         .isInstanceOfSatisfying(
             CairnException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DISK_FAILED));

@@ -30,12 +30,12 @@ final class EntryCache {
     return bytes.get();
   }
 
-  boolean isOverfull() {
+  boolean isOverLimit() {
     return bytes.get() > bytesMax;
   }
 
   /// The size to evict down to. It is below the limit so that eviction is rare.
-  long bytesAfterThinning() {
+  long evictionTargetBytes() {
     return bytesMax / 4 * 3;
   }
 }

@@ -29,7 +29,7 @@ final class EntryReader {
         continue;
       }
       int end = i + 1;
-      while (end < slots.count() && slots.entry(end) == null && near(slots, i, end)) {
+      while (end < slots.count() && slots.entry(end) == null && canCoalesce(slots, i, end)) {
         end++;
       }
       readRun(slots, i, end);
@@ -42,47 +42,49 @@ final class EntryReader {
     return entries;
   }
 
-  private static boolean near(EntrySlots slots, int first, int next) {
-    return near(slots.place(first), endOf(slots, next - 1), slots.place(next), endOf(slots, next));
+  private static boolean canCoalesce(EntrySlots slots, int first, int next) {
+    return canCoalesce(
+        slots.position(first), endOf(slots, next - 1), slots.position(next), endOf(slots, next));
   }
 
   /// Whether the entry from position `next` to offset `end` can join the read from position `first`
-  /// to offset `before`.
-  private static boolean near(long first, long before, long next, long end) {
-    long gap = Place.offset(next) - before;
-    return Place.segment(first) == Place.segment(next)
+  /// to offset `previousEnd`.
+  private static boolean canCoalesce(long first, long previousEnd, long next, long end) {
+    long gap = LogPosition.offset(next) - previousEnd;
+    return LogPosition.segment(first) == LogPosition.segment(next)
         && gap >= 0
         && gap <= GAP_MAX
-        && end - Place.offset(first) <= READ_MAX;
+        && end - LogPosition.offset(first) <= READ_MAX;
   }
 
   /// The end of the run of entries from `first` that one read of about `bytesMax` can fetch.
-  static int endOfRun(LiveParts live, int first, int bytesMax) {
+  static int endOfRun(LiveRecords live, int first, int bytesMax) {
     long bytes = live.length(first);
     int end = first + 1;
     while (end < live.count()
         && bytes < bytesMax
-        && near(live.place(first), endOf(live, end - 1), live.place(end), endOf(live, end))) {
+        && canCoalesce(
+            live.position(first), endOf(live, end - 1), live.position(end), endOf(live, end))) {
       bytes += live.length(end);
       end++;
     }
     return end;
   }
 
-  private static long endOf(LiveParts live, int i) {
-    return Place.offset(live.place(i)) + SegmentFormat.ENTRY_HEADER + live.length(i);
+  private static long endOf(LiveRecords live, int i) {
+    return LogPosition.offset(live.position(i)) + SegmentFormat.ENTRY_HEADER + live.length(i);
   }
 
   private static long endOf(EntrySlots slots, int i) {
-    return Place.offset(slots.place(i)) + SegmentFormat.ENTRY_HEADER + slots.length(i);
+    return LogPosition.offset(slots.position(i)) + SegmentFormat.ENTRY_HEADER + slots.length(i);
   }
 
   private static void readRun(EntrySlots slots, int first, int end) {
-    Segment segment = slots.held(Place.segment(slots.place(first)));
-    long from = Place.offset(slots.place(first));
+    Segment segment = slots.retainedSegment(LogPosition.segment(slots.position(first)));
+    long from = LogPosition.offset(slots.position(first));
     byte[] bytes = read(segment, from, (int) (endOf(slots, end - 1) - from));
     for (int i = first; i < end; i++) {
-      int at = (int) (Place.offset(slots.place(i)) - from);
+      int at = (int) (LogPosition.offset(slots.position(i)) - from);
       int length = slots.length(i);
       checkEntry(segment, from + at, bytes, at, slots.group(), slots.index(i), length);
       long term = SegmentFormat.getLong(bytes, at + 8);
@@ -127,7 +129,7 @@ final class EntryReader {
       Segment segment, long offset, byte[] bytes, int at, long group, long index, int length) {
     if (SegmentFormat.getInt(bytes, at) != length
         || SegmentFormat.getInt(bytes, at + 4)
-            != SegmentFormat.entryCheck(group, index, bytes, at, length)) {
+            != SegmentFormat.entryChecksum(group, index, bytes, at, length)) {
       throw new CorruptionException(
           segment.path(),
           offset,

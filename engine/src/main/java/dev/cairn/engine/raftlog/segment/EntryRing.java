@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 final class EntryRing {
   private static final int CAPACITY_MIN = 8;
 
-  private long[] places = {};
+  private long[] positions = {};
   private long[] terms = {};
   private int[] lengths = {};
   private @Nullable LogEntry[] cached = {};
@@ -42,11 +42,11 @@ final class EntryRing {
   private int slot(long index) {
     Invariant.check(
         contains(index), () -> "entry " + index + " is not in " + first + ".." + last());
-    return (head + (int) (index - first)) & (places.length - 1);
+    return (head + (int) (index - first)) & (positions.length - 1);
   }
 
-  long place(long index) {
-    return places[slot(index)];
+  long position(long index) {
+    return positions[slot(index)];
   }
 
   long term(long index) {
@@ -61,8 +61,8 @@ final class EntryRing {
     return cached[slot(index)];
   }
 
-  void move(long index, long place) {
-    places[slot(index)] = place;
+  void move(long index, long position) {
+    positions[slot(index)] = position;
   }
 
   void dropCached(long index) {
@@ -70,24 +70,24 @@ final class EntryRing {
   }
 
   /// Sets an entry, growing the ring in either direction. Skipped indexes become holes.
-  void put(long index, long place, long term, int length, @Nullable LogEntry entry) {
+  void put(long index, long position, long term, int length, @Nullable LogEntry entry) {
     if (size == 0) {
       head = 0;
       first = index;
     }
     if (index < first) {
-      int more = Math.toIntExact(first - index);
-      grow(Math.addExact(size, more));
-      head = (head - more) & (places.length - 1);
+      int added = Math.toIntExact(first - index);
+      grow(Math.addExact(size, added));
+      head = (head - added) & (positions.length - 1);
       first = index;
-      size += more;
+      size += added;
     } else if (index > last()) {
-      int more = Math.toIntExact(index - last());
-      grow(Math.addExact(size, more));
-      size += more;
+      int added = Math.toIntExact(index - last());
+      grow(Math.addExact(size, added));
+      size += added;
     }
     int slot = slot(index);
-    places[slot] = place;
+    positions[slot] = position;
     terms[slot] = term;
     lengths[slot] = length;
     cached[slot] = entry;
@@ -101,45 +101,45 @@ final class EntryRing {
 
   void removeFirst() {
     clearSlot(slot(first));
-    head = (head + 1) & (places.length - 1);
+    head = (head + 1) & (positions.length - 1);
     first++;
     size--;
     shrink();
   }
 
   private void clearSlot(int slot) {
-    places[slot] = 0;
+    positions[slot] = 0;
     terms[slot] = 0;
     lengths[slot] = 0;
     cached[slot] = null;
   }
 
   private void grow(int needed) {
-    if (needed > places.length) {
+    if (needed > positions.length) {
       Invariant.check(needed <= 1 << 30, "a group of the Raft log has more than 2^30 entries");
       resize(Math.max(CAPACITY_MIN, Integer.highestOneBit(needed - 1) << 1));
     }
   }
 
   private void shrink() {
-    if (places.length > CAPACITY_MIN && size < places.length / 8) {
-      resize(places.length / 2);
+    if (positions.length > CAPACITY_MIN && size < positions.length / 8) {
+      resize(positions.length / 2);
     }
   }
 
   private void resize(int capacity) {
-    var newPlaces = new long[capacity];
+    var newPositions = new long[capacity];
     var newTerms = new long[capacity];
     var newLengths = new int[capacity];
     var newCached = new @Nullable LogEntry[capacity];
     for (int i = 0; i < size; i++) {
-      int slot = (head + i) & (places.length - 1);
-      newPlaces[i] = places[slot];
+      int slot = (head + i) & (positions.length - 1);
+      newPositions[i] = positions[slot];
       newTerms[i] = terms[slot];
       newLengths[i] = lengths[slot];
       newCached[i] = cached[slot];
     }
-    places = newPlaces;
+    positions = newPositions;
     terms = newTerms;
     lengths = newLengths;
     cached = newCached;

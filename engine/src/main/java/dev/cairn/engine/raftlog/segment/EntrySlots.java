@@ -12,10 +12,10 @@ final class EntrySlots {
   private final long from;
   private final int count;
   private final @Nullable LogEntry[] entries;
-  private long[] places = {};
+  private long[] positions = {};
   private int[] lengths = {};
   private long[] terms = {};
-  private final List<Segment> held = new ArrayList<>(1);
+  private final List<Segment> retained = new ArrayList<>(1);
 
   EntrySlots(long group, long from, int count) {
     this.group = group;
@@ -36,30 +36,30 @@ final class EntrySlots {
     return count;
   }
 
-  void cached(int i, LogEntry entry) {
+  void setCached(int i, LogEntry entry) {
     entries[i] = entry;
   }
 
-  void onDisk(int i, long place, int length, long term) {
-    if (places.length == 0) {
-      places = new long[count];
+  void setOnDisk(int i, long position, int length, long term) {
+    if (positions.length == 0) {
+      positions = new long[count];
       lengths = new int[count];
       terms = new long[count];
     }
-    places[i] = place;
+    positions[i] = position;
     lengths[i] = length;
     terms[i] = term;
   }
 
-  void hold(Segment segment) {
-    if (held.isEmpty() || held.getLast() != segment) {
+  void retain(Segment segment) {
+    if (retained.isEmpty() || retained.getLast() != segment) {
       segment.retain();
-      held.add(segment);
+      retained.add(segment);
     }
   }
 
-  Segment held(int number) {
-    for (Segment segment : held) {
+  Segment retainedSegment(int number) {
+    for (Segment segment : retained) {
       if (segment.number() == number) {
         return segment;
       }
@@ -68,8 +68,8 @@ final class EntrySlots {
   }
 
   void release() {
-    held.forEach(Segment::release);
-    held.clear();
+    retained.forEach(Segment::release);
+    retained.clear();
   }
 
   @Nullable LogEntry entry(int i) {
@@ -80,8 +80,8 @@ final class EntrySlots {
     entries[i] = entry;
   }
 
-  long place(int i) {
-    return places[i];
+  long position(int i) {
+    return positions[i];
   }
 
   int length(int i) {

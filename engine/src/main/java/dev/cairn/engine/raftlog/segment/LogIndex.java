@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// The in-memory index of all groups. Any thread may read; only the write lock holder or recovery
 /// makes changes.
 final class LogIndex {
-  private final ConcurrentHashMap<Long, GroupLog> groups = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<Long, GroupIndex> groups = new ConcurrentHashMap<>();
   private final SegmentTable segments;
   private final EntryCache cache;
 
@@ -26,27 +26,27 @@ final class LogIndex {
     return cache;
   }
 
-  Map<Long, GroupLog> byId() {
+  Map<Long, GroupIndex> byId() {
     return groups;
   }
 
-  @Nullable GroupLog find(long group) {
+  @Nullable GroupIndex find(long group) {
     return groups.get(group);
   }
 
-  GroupLog get(long group) {
+  GroupIndex getOrCreate(long group) {
     var found = groups.get(group);
     if (found == null) {
-      found = new GroupLog(group, segments, cache);
+      found = new GroupIndex(group, segments, cache);
       groups.put(group, found);
     }
     return found;
   }
 
   void delete(long group) {
-    var gone = groups.remove(group);
-    if (gone != null) {
-      gone.delete();
+    var removed = groups.remove(group);
+    if (removed != null) {
+      removed.delete();
     }
   }
 
@@ -54,58 +54,63 @@ final class LogIndex {
     return new TreeSet<>(groups.keySet());
   }
 
-  List<GroupLog> ascending() {
+  List<GroupIndex> ascending() {
     var all = new ArrayList<>(groups.values());
-    all.sort(Comparator.comparingLong(GroupLog::id));
+    all.sort(Comparator.comparingLong(GroupIndex::id));
     return all;
   }
 
-  /// Applies a batch that was written at `place`.
-  void apply(SegmentBatch batch, long place) {
-    int segment = Place.segment(place);
-    byte[] bytes = batch.body().bytes();
-    for (Change change : batch.changes()) {
+  /// Applies a batch that was written at `position`.
+  void apply(SegmentBatch batch, long position) {
+    int segment = LogPosition.segment(position);
+    byte[] bytes = batch.encoder().bytes();
+    for (LogChange change : batch.changes()) {
       switch (change) {
-        case Change.Append append ->
-            get(append.group()).append(append.entries(), place + append.entriesAt());
-        case Change.SetHardState set -> get(set.group()).hardState(set.state(), segment);
-        case Change.Truncate cut ->
-            truncate(cut.group(), bytes[cut.at() + 9], cut.index(), cut.term(), segment);
-        case Change.SetNote set -> get(set.group()).note(set.note(), segment);
-        case Change.Delete delete -> delete(delete.group());
+        case LogChange.Append append ->
+            getOrCreate(append.group()).append(append.entries(), position + append.entriesOffset());
+        case LogChange.SetHardState set -> getOrCreate(set.group()).hardState(set.state(), segment);
+        case LogChange.Truncate truncation ->
+            truncate(
+                truncation.group(),
+                bytes[truncation.offset() + 9],
+                truncation.index(),
+                truncation.term(),
+                segment);
+        case LogChange.SetNote set -> getOrCreate(set.group()).note(set.note(), segment);
+        case LogChange.Delete delete -> delete(delete.group());
       }
     }
-    if (cache.isOverfull()) {
-      thinOutCache();
+    if (cache.isOverLimit()) {
+      evictOldEntries();
     }
   }
 
-  void truncate(long group, byte how, long index, long term, int segment) {
-    switch (how) {
+  void truncate(long group, byte mode, long index, long term, int segment) {
+    switch (mode) {
       case SegmentFormat.TRUNCATE_NOTHING -> {}
-      case SegmentFormat.TRUNCATE_PREFIX -> get(group).truncatePrefix(index, term, segment);
-      case SegmentFormat.TRUNCATE_ALL -> get(group).truncateAll(index, term, segment);
-      default -> Invariant.check(false, "unknown truncate mode " + how);
+      case SegmentFormat.TRUNCATE_PREFIX -> getOrCreate(group).truncatePrefix(index, term, segment);
+      case SegmentFormat.TRUNCATE_ALL -> getOrCreate(group).truncateAll(index, term, segment);
+      default -> Invariant.check(false, "unknown truncate mode " + mode);
     }
   }
 
   /// Evicts all but the entries in the newest part of the log that fits the eviction target.
-  private void thinOutCache() {
-    long oldest = stretchStart(cache.bytesAfterThinning());
-    for (GroupLog group : groups.values()) {
+  private void evictOldEntries() {
+    long oldest = positionBeforeEnd(cache.evictionTargetBytes());
+    for (GroupIndex group : groups.values()) {
       group.evictBefore(oldest);
     }
   }
 
   /// The position `bytes` before the end of the log.
-  private long stretchStart(long bytes) {
-    long left = bytes;
+  private long positionBeforeEnd(long bytes) {
+    long remaining = bytes;
     for (Segment segment : segments.all().reversed()) {
-      if (segment.end() >= left) {
-        return Place.of(segment.number(), segment.end() - left);
+      if (segment.end() >= remaining) {
+        return LogPosition.of(segment.number(), segment.end() - remaining);
       }
-      left -= segment.end();
+      remaining -= segment.end();
     }
-    return Place.NONE;
+    return LogPosition.NONE;
   }
 }

@@ -18,7 +18,7 @@ final class Segment {
   private final long firstSequence;
   private final Path path;
   private final Disk.File file;
-  private final AtomicInteger holders = new AtomicInteger(1);
+  private final AtomicInteger references = new AtomicInteger(1);
   private final AtomicLong liveBytes = new AtomicLong();
   private volatile long end;
   private volatile long fileBytes;
@@ -78,12 +78,12 @@ final class Segment {
   /// Keeps the file open until [#release]. The segment must still be open: the caller holds the
   /// monitor of a group whose index points into it.
   void retain() {
-    int before = holders.getAndIncrement();
-    Invariant.check(before > 0, () -> path + " was read after it was released");
+    int previous = references.getAndIncrement();
+    Invariant.check(previous > 0, () -> path + " was read after it was released");
   }
 
   void release() {
-    if (holders.decrementAndGet() == 0) {
+    if (references.decrementAndGet() == 0) {
       try {
         file.close();
       } catch (IOException failed) {

@@ -9,19 +9,19 @@ import java.util.List;
 
 /// A batch that is encoded as it is filled, so the writing thread does no encoding.
 final class SegmentBatch implements RaftLog.Batch {
-  private final Body body = new Body();
-  private final List<Change> changes = new ArrayList<>();
+  private final LogBatchEncoder encoder = new LogBatchEncoder();
+  private final List<LogChange> changes = new ArrayList<>();
 
-  Body body() {
-    return body;
+  LogBatchEncoder encoder() {
+    return encoder;
   }
 
-  List<Change> changes() {
+  List<LogChange> changes() {
     return changes;
   }
 
   void clear() {
-    body.clear();
+    encoder.clear();
     changes.clear();
   }
 
@@ -30,53 +30,53 @@ final class SegmentBatch implements RaftLog.Batch {
     if (entries.isEmpty()) {
       return;
     }
-    List<LogEntry> own = List.copyOf(entries);
-    long first = own.getFirst().index();
-    body.entriesHeader(SegmentFormat.APPEND, group, first, own.size());
-    int entriesAt = body.end();
+    List<LogEntry> copy = List.copyOf(entries);
+    long first = copy.getFirst().index();
+    encoder.entriesHeader(SegmentFormat.APPEND, group, first, copy.size());
+    int entriesOffset = encoder.end();
     long expected = first;
-    for (LogEntry entry : own) {
+    for (LogEntry entry : copy) {
       long index = expected++;
       Invariant.check(
           entry.index() == index,
           () -> "group " + group + ": got entry " + entry.index() + ", expected " + index);
-      body.entry(group, entry);
+      encoder.entry(group, entry);
     }
-    changes.add(new Change.Append(group, own, entriesAt));
+    changes.add(new LogChange.Append(group, copy, entriesOffset));
   }
 
   @Override
   public void hardState(long group, HardStateRecord state) {
-    body.hardState(group, state);
-    changes.add(new Change.SetHardState(group, state));
+    encoder.hardState(group, state);
+    changes.add(new LogChange.SetHardState(group, state));
   }
 
   @Override
   public void truncate(long group, long index, long term) {
-    int at = body.truncate(group, SegmentFormat.TRUNCATE_NOTHING, index, term);
-    changes.add(new Change.Truncate(group, index, term, at));
+    int offset = encoder.truncate(group, SegmentFormat.TRUNCATE_NOTHING, index, term);
+    changes.add(new LogChange.Truncate(group, index, term, offset));
   }
 
   @Override
   public void note(long group, byte[] note) {
-    byte[] own = note.clone();
-    body.note(group, own);
-    changes.add(new Change.SetNote(group, own));
+    byte[] copy = note.clone();
+    encoder.note(group, copy);
+    changes.add(new LogChange.SetNote(group, copy));
   }
 
   @Override
   public void delete(long group) {
-    body.delete(group);
-    changes.add(new Change.Delete(group));
+    encoder.delete(group);
+    changes.add(new LogChange.Delete(group));
   }
 
   @Override
   public boolean isEmpty() {
-    return body.isEmpty();
+    return encoder.isEmpty();
   }
 
   @Override
   public long sizeBytes() {
-    return body.end();
+    return encoder.end();
   }
 }

@@ -68,7 +68,7 @@ final class SegmentFormat {
   static final int FIRST_SEGMENT_BYTES = 1 + 8;
 
   private static final String SUFFIX = ".raftlog";
-  private static final String UNFINISHED_SUFFIX = ".raftlog.new";
+  private static final String TEMPORARY_SUFFIX = ".raftlog.new";
   private static final int NAME_DIGITS = 10;
   private static final long FILE_MAGIC = 0x0a4c_524e_5249_4143L; // "CAIRNRL\n"
   private static final int BATCH_MAGIC = 0x4843_5442; // "BTCH"
@@ -82,7 +82,7 @@ final class SegmentFormat {
 
   record FileHeader(int segment, long firstSequence, int firstSegment) {}
 
-  record BatchHeader(long sequence, int bodyLength, int bodyCheck, int records) {}
+  record BatchHeader(long sequence, int bodyLength, int bodyChecksum, int records) {}
 
   static int getInt(byte[] bytes, int at) {
     return (int) INT.get(bytes, at);
@@ -100,7 +100,7 @@ final class SegmentFormat {
     LONG.set(bytes, at, value);
   }
 
-  static int check(byte[] bytes, int from, int length) {
+  static int checksum(byte[] bytes, int from, int length) {
     var crc = new CRC32C();
     crc.update(bytes, from, length);
     return (int) crc.getValue();
@@ -110,12 +110,12 @@ final class SegmentFormat {
     return String.format("%0" + NAME_DIGITS + "d", segment) + SUFFIX;
   }
 
-  static String unfinishedName(int segment) {
-    return String.format("%0" + NAME_DIGITS + "d", segment) + UNFINISHED_SUFFIX;
+  static String temporaryName(int segment) {
+    return String.format("%0" + NAME_DIGITS + "d", segment) + TEMPORARY_SUFFIX;
   }
 
-  static boolean isUnfinished(String name) {
-    return name.endsWith(UNFINISHED_SUFFIX);
+  static boolean isTemporary(String name) {
+    return name.endsWith(TEMPORARY_SUFFIX);
   }
 
   /// The segment number in a file name, or 0 if it is not a segment's name.
@@ -141,7 +141,7 @@ final class SegmentFormat {
     putLong(bytes, 16, header.segment());
     putLong(bytes, 24, header.firstSequence());
     putLong(bytes, 32, header.firstSegment());
-    putInt(bytes, FILE_HEADER - 4, check(bytes, 0, FILE_HEADER - 4));
+    putInt(bytes, FILE_HEADER - 4, checksum(bytes, 0, FILE_HEADER - 4));
     return bytes;
   }
 
@@ -153,7 +153,7 @@ final class SegmentFormat {
     if (getLong(bytes, 0) != FILE_MAGIC) {
       throw new CorruptionException(file, 0, "not a Raft log segment");
     }
-    if (getInt(bytes, FILE_HEADER - 4) != check(bytes, 0, FILE_HEADER - 4)) {
+    if (getInt(bytes, FILE_HEADER - 4) != checksum(bytes, 0, FILE_HEADER - 4)) {
       throw new CorruptionException(file, 0, "the header fails its checksum");
     }
     int version = getInt(bytes, 8);
@@ -179,17 +179,17 @@ final class SegmentFormat {
     putInt(bytes, 0, BATCH_MAGIC);
     putLong(bytes, 8, header.sequence());
     putInt(bytes, 16, header.bodyLength());
-    putInt(bytes, 20, header.bodyCheck());
+    putInt(bytes, 20, header.bodyChecksum());
     putInt(bytes, 24, header.records());
     putInt(bytes, 28, 0);
-    putInt(bytes, 4, batchHeaderCheck(bytes, 0, segment, offset));
+    putInt(bytes, 4, batchHeaderChecksum(bytes, 0, segment, offset));
   }
 
   /// Parses the batch header at `at` in `bytes`, which is at `offset` in the segment. Null if it is
   /// not a valid header.
   static @Nullable BatchHeader readBatchHeader(byte[] bytes, int at, int segment, long offset) {
     if (getInt(bytes, at) != BATCH_MAGIC
-        || getInt(bytes, at + 4) != batchHeaderCheck(bytes, at, segment, offset)) {
+        || getInt(bytes, at + 4) != batchHeaderChecksum(bytes, at, segment, offset)) {
       return null;
     }
     var header =
@@ -202,18 +202,18 @@ final class SegmentFormat {
     return plausible ? header : null;
   }
 
-  private static int batchHeaderCheck(byte[] bytes, int at, int segment, long offset) {
-    byte[] place = new byte[16];
-    putLong(place, 0, segment);
-    putLong(place, 8, offset);
+  private static int batchHeaderChecksum(byte[] bytes, int at, int segment, long offset) {
+    byte[] position = new byte[16];
+    putLong(position, 0, segment);
+    putLong(position, 8, offset);
     var crc = new CRC32C();
     crc.update(bytes, at + 8, BATCH_HEADER - 8);
-    crc.update(place, 0, place.length);
+    crc.update(position, 0, position.length);
     return (int) crc.getValue();
   }
 
   /// Checksum of the entry of `length` bytes of data that begins at `at` in `bytes`.
-  static int entryCheck(long group, long index, byte[] bytes, int at, int length) {
+  static int entryChecksum(long group, long index, byte[] bytes, int at, int length) {
     byte[] identity = new byte[16];
     putLong(identity, 0, group);
     putLong(identity, 8, index);

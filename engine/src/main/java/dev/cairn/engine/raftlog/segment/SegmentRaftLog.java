@@ -26,14 +26,14 @@ import org.slf4j.LoggerFactory;
 ///
 /// [#write] empties the batch for reuse.
 ///
-/// The log is sealed with an empty batch when it is closed or idle; see [Recovery].
+/// The log is sealed with an empty batch when it is closed or idle; see [LogRecovery].
 public final class SegmentRaftLog implements RaftLog {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentRaftLog.class);
 
   private final SegmentTable segments;
   private final LogIndex index;
-  private final LogTail tail;
-  private final GarbageCollector collector;
+  private final LogAppender appender;
+  private final SegmentCollector collector;
   private final EntryCache cache;
 
   /// Held from a write's validation to its last index update. Fair, so that a busy writer and GC
@@ -41,18 +41,22 @@ public final class SegmentRaftLog implements RaftLog {
   private final ReentrantLock writeLock = new ReentrantLock(true);
 
   private boolean closed;
-  private long sequenceSeen;
+  private long sequenceAtLastCheck;
 
   /// Held during GC. Acquired before the write lock.
-  private final ReentrantLock collectionLock = new ReentrantLock();
+  private final ReentrantLock gcLock = new ReentrantLock();
 
   private SegmentRaftLog(
-      Disk disk, Path directory, SegmentRaftLogConfig config, LogIndex index, LogTail tail) {
-    this.segments = tail.segments();
+      Disk disk,
+      Path directory,
+      SegmentRaftLogConfig config,
+      LogIndex index,
+      LogAppender appender) {
+    this.segments = appender.segments();
     this.index = index;
     this.cache = index.cache();
-    this.tail = tail;
-    this.collector = new GarbageCollector(disk, directory, config, index, tail, writeLock);
+    this.appender = appender;
+    this.collector = new SegmentCollector(disk, directory, config, index, appender, writeLock);
   }
 
   /// Opens the log in `directory`, creating it if missing. The caller must have exclusive use of
@@ -63,16 +67,16 @@ public final class SegmentRaftLog implements RaftLog {
     boolean opened = false;
     try {
       createDurably(disk, directory);
-      var recovery = new Recovery(disk, directory, segments, index);
+      var recovery = new LogRecovery(disk, directory, segments, index);
       recovery.run();
-      var tail =
-          new LogTail(
+      var appender =
+          new LogAppender(
               disk, directory, config, segments, recovery.nextSequence(), recovery.firstSegment());
       if (segments.count() == 0) {
-        tail.begin(1);
+        appender.startSegment(1);
       }
       opened = true;
-      return new SegmentRaftLog(disk, directory, config, index, tail);
+      return new SegmentRaftLog(disk, directory, config, index, appender);
     } finally {
       if (!opened) {
         segments.all().forEach(Segment::release);
@@ -104,17 +108,17 @@ public final class SegmentRaftLog implements RaftLog {
   public void write(Batch batch) {
     Invariant.check(
         batch instanceof SegmentBatch, "the batch belongs to another Raft log implementation");
-    var own = (SegmentBatch) batch;
+    var segmentBatch = (SegmentBatch) batch;
     writeLock.lock();
     try {
       Invariant.check(!closed, "write to a closed Raft log");
-      tail.checkUsable();
-      if (own.isEmpty()) {
+      appender.checkUsable();
+      if (segmentBatch.isEmpty()) {
         return;
       }
-      new BatchPlan(index.byId()).decide(own);
-      tail.append(own.body(), place -> index.apply(own, place));
-      own.clear();
+      new BatchValidator(index.byId()).validateAndResolve(segmentBatch);
+      appender.append(segmentBatch.encoder(), position -> index.apply(segmentBatch, position));
+      segmentBatch.clear();
     } finally {
       writeLock.unlock();
     }
@@ -213,7 +217,7 @@ public final class SegmentRaftLog implements RaftLog {
   /// Collects at most one segment. Writers can run between the rewritten chunks.
   @Override
   public boolean collectGarbage() {
-    collectionLock.lock();
+    gcLock.lock();
     try {
       if (closed) {
         return false;
@@ -225,7 +229,7 @@ public final class SegmentRaftLog implements RaftLog {
       collector.collect();
       return collector.isDue();
     } finally {
-      collectionLock.unlock();
+      gcLock.unlock();
     }
   }
 
@@ -233,10 +237,10 @@ public final class SegmentRaftLog implements RaftLog {
   private void sealIfIdle() {
     writeLock.lock();
     try {
-      if (tail.nextSequence() == sequenceSeen) {
-        tail.seal();
+      if (appender.nextSequence() == sequenceAtLastCheck) {
+        appender.seal();
       }
-      sequenceSeen = tail.nextSequence();
+      sequenceAtLastCheck = appender.nextSequence();
     } finally {
       writeLock.unlock();
     }
@@ -247,8 +251,8 @@ public final class SegmentRaftLog implements RaftLog {
   public SortedSet<Long> heldBackBy() {
     int oldest = segments.oldest().number();
     var groups = new TreeSet<Long>();
-    for (GroupLog group : index.byId().values()) {
-      if (group.liveIn(oldest).bytes() > 0) {
+    for (GroupIndex group : index.byId().values()) {
+      if (group.liveRecordsIn(oldest).bytes() > 0) {
         groups.add(group.id());
       }
     }
@@ -263,26 +267,26 @@ public final class SegmentRaftLog implements RaftLog {
   /// Waits for a running GC to finish.
   @Override
   public void close() {
-    collectionLock.lock();
+    gcLock.lock();
     writeLock.lock();
     try {
       if (!closed) {
         closed = true;
-        sealAtLast();
+        sealOnClose();
         segments.all().forEach(Segment::release);
       }
     } finally {
       writeLock.unlock();
-      collectionLock.unlock();
+      gcLock.unlock();
     }
   }
 
-  private void sealAtLast() {
-    if (!tail.isUsable()) {
+  private void sealOnClose() {
+    if (!appender.isUsable()) {
       return;
     }
     try {
-      tail.seal();
+      appender.seal();
     } catch (CairnException failed) {
       // No data is lost.
       LOG.atWarn()

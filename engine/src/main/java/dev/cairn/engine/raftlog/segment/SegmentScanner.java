@@ -37,7 +37,7 @@ final class SegmentScanner {
       SegmentFormat.BatchHeader header,
       long bodyOffset,
       @SuppressWarnings("ArrayRecordComponent") byte[] bytes,
-      int bodyAt) {}
+      int bodyIndex) {}
 
   /// Where the next batch begins, or, when there is none, where the last one ended.
   long offset() {
@@ -54,7 +54,8 @@ final class SegmentScanner {
     if (!load(offset, SegmentFormat.BATCH_HEADER)) {
       return null;
     }
-    var header = SegmentFormat.readBatchHeader(window, at(offset), segment.number(), offset);
+    var header =
+        SegmentFormat.readBatchHeader(window, windowIndex(offset), segment.number(), offset);
     if (header == null || header.sequence() != sequence) {
       return null;
     }
@@ -62,22 +63,22 @@ final class SegmentScanner {
     if (offset + total > size || !load(offset, (int) total)) {
       return null;
     }
-    int bodyAt = at(offset) + SegmentFormat.BATCH_HEADER;
+    int bodyIndex = windowIndex(offset) + SegmentFormat.BATCH_HEADER;
     crc.reset();
-    crc.update(window, bodyAt, header.bodyLength());
-    if ((int) crc.getValue() != header.bodyCheck()) {
+    crc.update(window, bodyIndex, header.bodyLength());
+    if ((int) crc.getValue() != header.bodyChecksum()) {
       return null;
     }
-    var batch = new Batch(header, offset + SegmentFormat.BATCH_HEADER, window, bodyAt);
+    var batch = new Batch(header, offset + SegmentFormat.BATCH_HEADER, window, bodyIndex);
     offset += total;
     return batch;
   }
 
   /// The offset of the first batch header after `from` whose sequence is greater than `sequence`,
   /// or -1.
-  long laterHeader(long from, long sequence) {
+  long findLaterHeader(long from, long sequence) {
     for (long at = from; load(at, SegmentFormat.BATCH_HEADER); at++) {
-      var header = SegmentFormat.readBatchHeader(window, at(at), segment.number(), at);
+      var header = SegmentFormat.readBatchHeader(window, windowIndex(at), segment.number(), at);
       if (header != null && header.sequence() > sequence) {
         return at;
       }
@@ -89,14 +90,14 @@ final class SegmentScanner {
   long endOfContent(long from) {
     long end = from;
     for (long at = from; load(at, 1); at++) {
-      if (window[at(at)] != 0) {
+      if (window[windowIndex(at)] != 0) {
         end = at + 1;
       }
     }
     return end;
   }
 
-  private int at(long position) {
+  private int windowIndex(long position) {
     return (int) (position - windowStart);
   }
 
@@ -119,7 +120,7 @@ final class SegmentScanner {
     if (length > target.length) {
       target = new byte[length + WINDOW];
     }
-    System.arraycopy(window, at(kept == 0 ? windowStart : position), target, 0, kept);
+    System.arraycopy(window, windowIndex(kept == 0 ? windowStart : position), target, 0, kept);
     window = target;
     windowStart = position;
     var buffer = ByteBuffer.wrap(window, kept, window.length - kept);

@@ -26,25 +26,25 @@ final class SegmentTable {
   }
 
   Segment get(int number) {
-    List<Segment> now = segments;
-    int at = now.isEmpty() ? -1 : number - now.getFirst().number();
+    List<Segment> current = segments;
+    int at = current.isEmpty() ? -1 : number - current.getFirst().number();
     Invariant.check(
-        at >= 0 && at < now.size(),
+        at >= 0 && at < current.size(),
         () -> "the Raft log's index points to segment " + number + ", which does not exist");
-    return now.get(at);
+    return current.get(at);
   }
 
   void add(Segment segment) {
-    var more = new ArrayList<>(segments);
+    var updated = new ArrayList<>(segments);
     Invariant.check(
-        more.isEmpty() || more.getLast().number() + 1 == segment.number(),
+        updated.isEmpty() || updated.getLast().number() + 1 == segment.number(),
         () -> segment.path() + " is out of order");
-    more.add(segment);
-    segments = List.copyOf(more);
+    updated.add(segment);
+    segments = List.copyOf(updated);
   }
 
   void removeOldest() {
-    List<Segment> now = segments;
-    segments = List.copyOf(now.subList(1, now.size()));
+    List<Segment> current = segments;
+    segments = List.copyOf(current.subList(1, current.size()));
   }
 }

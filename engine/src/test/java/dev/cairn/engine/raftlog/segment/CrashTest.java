@@ -38,9 +38,9 @@ class CrashTest {
   }
 
   /// A reference log that applied the acknowledged batches and never crashed.
-  private SegmentRaftLog shadow() {
+  private SegmentRaftLog referenceLog() {
     var shadow = open(new CrashingDisk(), SegmentRaftLogConfig.defaults().withPrewriteBytes(0));
-    acknowledged.forEach(changes -> AnyChanges.write(shadow, changes));
+    acknowledged.forEach(changes -> RandomBatchGenerator.write(shadow, changes));
     return shadow;
   }
 
@@ -51,7 +51,7 @@ class CrashTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void acknowledgedBatchesSurviveAnyCrashAndABatchUnderWayDoesOrDoesNotAsAWhole(long seed) {
+  void acknowledgedBatchesSurviveAnyCrashAndAnInFlightBatchIsAtomic(long seed) {
     var random = new SplittableRandom(seed);
     try {
       for (int round = 0; round < ROUNDS; round++) {
@@ -63,9 +63,9 @@ class CrashTest {
   }
 
   private void runIntoACrash(SplittableRandom random) {
-    var shadow = shadow();
+    var shadow = referenceLog();
     if (random.nextInt(3) > 0) {
-      disk.cutAfter(random.nextInt(120));
+      disk.failAfter(random.nextInt(120));
     }
     String before = LogDump.of(shadow);
     String after = before;
@@ -74,10 +74,10 @@ class CrashTest {
       assertThat(LogDump.of(log)).isEqualTo(before);
       int batches = random.nextInt(40);
       for (int i = 0; i < batches; i++) {
-        underWay = AnyChanges.next(random, shadow);
-        AnyChanges.write(shadow, underWay);
+        underWay = RandomBatchGenerator.next(random, shadow);
+        RandomBatchGenerator.write(shadow, underWay);
         after = LogDump.of(shadow);
-        AnyChanges.write(log, underWay);
+        RandomBatchGenerator.write(log, underWay);
         acknowledged.add(underWay);
         underWay = List.of();
         before = after;
@@ -92,7 +92,7 @@ class CrashTest {
     if (random.nextBoolean()) {
       disk.crash(random);
     } else {
-      disk.mend(); // only the process died; its writes are still in the page cache
+      disk.clearFailures(); // only the process died; its writes are still in the page cache
     }
     String found;
     try (var log = open(disk, config(random))) {
@@ -116,7 +116,7 @@ class CrashTest {
     var random = new SplittableRandom(5);
     try (var log = open(disk, config)) {
       for (int i = 0; i < 150; i++) {
-        AnyChanges.write(log, AnyChanges.next(random, log));
+        RandomBatchGenerator.write(log, RandomBatchGenerator.next(random, log));
       }
     }
     return disk;
@@ -155,7 +155,7 @@ class CrashTest {
       String dump) {
     String at = "crash at step " + step;
     try (var log = open(disk, config)) {
-      disk.cutAfter(step);
+      disk.failAfter(step);
       while (log.collectGarbage()) {
         assertThat(LogDump.of(log)).as(at).isEqualTo(dump);
       }
@@ -176,18 +176,18 @@ class CrashTest {
   }
 
   @Test
-  void whatIsAcknowledgedAfterTheProcessDiedAtAnyStepSurvivesThePowerGoingOff() {
+  void writesAcknowledgedAfterAProcessCrashSurvivePowerLoss() {
     var config = SegmentRaftLogConfig.defaults().withSegmentBytes(512).withPrewriteBytes(64);
     for (long step = 0; step < 60; step++) {
       for (long seed = 1; seed <= 8; seed++) {
         var own = new CrashingDisk();
-        own.cutAfter(step);
+        own.failAfter(step);
         try (var log = open(own, config)) {
           LongStream.range(1, 60).forEach(term -> writeState(log, term));
         } catch (CairnException broken) {
           assertThat(broken.code()).isEqualTo(ErrorCode.DISK_FAILED);
         }
-        own.mend();
+        own.clearFailures();
         try (var log = open(own, config)) {
           writeState(log, 100);
         }
@@ -200,7 +200,8 @@ class CrashTest {
   }
 
   private static void writeState(RaftLog log, long term) {
-    AnyChanges.write(log, List.of(batch -> batch.hardState(1, new HardStateRecord(term, 0, 0))));
+    RandomBatchGenerator.write(
+        log, List.of(batch -> batch.hardState(1, new HardStateRecord(term, 0, 0))));
   }
 
   @Test
@@ -214,13 +215,13 @@ class CrashTest {
     assertThat(first.code()).isEqualTo(ErrorCode.DISK_FAILED);
     assertThat(first).hasMessageContaining(SegmentFormat.fileName(1));
     assertThatThrownBy(() -> writeState(log, 3)).isSameAs(first);
-    assertThatThrownBy(() -> AnyChanges.write(log, List.of())).isSameAs(first);
+    assertThatThrownBy(() -> RandomBatchGenerator.write(log, List.of())).isSameAs(first);
     assertThat(log.hardState(1).term()).isEqualTo(1);
     log.close();
   }
 
   @Test
-  void aFullDiskIsSaidToBeFullAndNothingThatWasAcknowledgedIsLost() {
+  void aFullDiskIsReportedAndLosesNoAcknowledgedWrite() {
     var config = SegmentRaftLogConfig.defaults().withSegmentBytes(512).withPrewriteBytes(64);
     var log = open(disk, config);
     disk.limitBytes(5000);
@@ -236,7 +237,7 @@ class CrashTest {
     }
     assertThat(first.code()).isEqualTo(ErrorCode.DISK_FULL);
     assertThat(term).isGreaterThan(20);
-    disk.mend();
+    disk.clearFailures();
     assertThatThrownBy(() -> writeState(log, 9999)).isSameAs(first);
     log.close();
     try (var again = open(disk, config)) {

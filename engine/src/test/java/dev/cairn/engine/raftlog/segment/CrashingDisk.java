@@ -147,11 +147,11 @@ final class CrashingDisk implements Disk {
     }
     durableNames = new TreeMap<>(names);
     pendingNames = new ArrayList<>();
-    mend();
+    clearFailures();
   }
 
   /// Clears injected failures without losing data.
-  synchronized void mend() {
+  synchronized void clearFailures() {
     operationsMax = Long.MAX_VALUE;
     bytesMax = Long.MAX_VALUE;
     syncsToFail = 0;
@@ -163,7 +163,7 @@ final class CrashingDisk implements Disk {
   }
 
   /// Makes every change and sync fail after `more` further ones.
-  synchronized void cutAfter(long more) {
+  synchronized void failAfter(long more) {
     operationsMax = operations + more;
   }
 
@@ -316,7 +316,7 @@ final class CrashingDisk implements Disk {
     return () -> {};
   }
 
-  private void checkRoom(Inode inode, long end) throws IOException {
+  private void checkCapacity(Inode inode, long end) throws IOException {
     long used = names.values().stream().mapToLong(each -> each.size).sum();
     if (used + Math.max(0, end - inode.size) > bytesMax) {
       throw new IOException("No space left on device");
@@ -356,7 +356,7 @@ final class CrashingDisk implements Disk {
       synchronized (CrashingDisk.this) {
         checkOpen();
         count("writing " + path);
-        checkRoom(inode, position + buffer.remaining());
+        checkCapacity(inode, position + buffer.remaining());
         inode.write(buffer, position);
       }
     }

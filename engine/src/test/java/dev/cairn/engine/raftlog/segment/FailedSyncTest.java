@@ -61,7 +61,7 @@ final class FailedSyncTest {
   }
 
   @Test
-  void whatRecoveryReturnsIsDurableEvenIfAnEarlierRecoveryFailedToSync() {
+  void recoveredStateIsDurableEvenIfAnEarlierRecoveryFailedToSync() {
     var random = new SplittableRandom(1);
     var disk = afterFailedSync(1, random);
     disk.failNextSync();
@@ -87,7 +87,7 @@ final class FailedSyncTest {
       }
       for (long step = 0; step < steps; step++) {
         var disk = failed.copy();
-        disk.cutAfter(step);
+        disk.failAfter(step);
         assertThatThrownBy(() -> open(disk)).isInstanceOf(CairnException.class);
         disk.crash(random);
         assertThat(recoveredTerm(disk))

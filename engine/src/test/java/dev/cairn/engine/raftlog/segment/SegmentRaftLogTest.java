@@ -41,7 +41,7 @@ class SegmentRaftLogTest {
   }
 
   @Test
-  void whatWasWrittenIsThereAfterOpeningAgain() {
+  void writesSurviveReopening() {
     var config = SegmentRaftLogConfig.defaults();
     try (var log = open(config)) {
       var batch = log.batch();
@@ -66,7 +66,7 @@ class SegmentRaftLogTest {
   }
 
   @Test
-  void segmentsGoOnceWhatTheyHeldIsDeadAndAGroupThatIsLeftBehindIsCarriedAlong() {
+  void gcDeletesDeadSegmentsAndRewritesALaggingGroup() {
     var config = SegmentRaftLogConfig.defaults().withSegmentBytes(4096).withCacheBytes(0);
     var disk = new CrashingDisk();
     try (var log = SegmentRaftLog.open(disk, directory, config)) {

@@ -16,20 +16,20 @@ import org.jspecify.annotations.Nullable;
 /// bisection: take the midpoint of two existing keys, seek to the next existing key, and estimate
 /// the size before it. A split key costs at most [#STEPS_MAX] seeks and size estimates, however
 /// large the range.
-final class SplitKeys {
+final class SplitKeyFinder {
   /// The maximum number of pairs to scan.
-  private static final int WALKED_PAIRS_MAX = 4096;
+  private static final int SCANNED_PAIRS_MAX = 4096;
 
   /// The maximum bytes of keys and values to scan.
-  private static final long WALKED_BYTES_MAX = 4 << 20;
+  private static final long SCANNED_BYTES_MAX = 4 << 20;
 
   /// Each step halves the key space, so this resolves keys that differ within 12 bytes.
   private static final int STEPS_MAX = 96;
 
   /// A split key may be off by the size of a part divided by this.
-  private static final int NEAR_ENOUGH = 16;
+  private static final int TOLERANCE_DIVISOR = 16;
 
-  private SplitKeys() {}
+  private SplitKeyFinder() {}
 
   /// `cursor` iterates over `range`; `sizeOf` estimates the size of a range in bytes.
   static List<byte[]> find(
@@ -38,17 +38,17 @@ final class SplitKeys {
       return List.of();
     }
     byte[] first = cursor.key();
-    List<byte[]> exact = walk(cursor, parts);
+    List<byte[]> exact = scan(cursor, parts);
     return exact != null ? exact : bisect(cursor, first, range, parts, sizeOf);
   }
 
   /// The exact split keys, or null if the range is too large to scan.
-  private static @Nullable List<byte[]> walk(Cursor cursor, int parts) {
+  private static @Nullable List<byte[]> scan(Cursor cursor, int parts) {
     var keys = new ArrayList<byte[]>();
     var ends = new ArrayList<Long>();
     long bytes = 0;
     do {
-      if (keys.size() == WALKED_PAIRS_MAX || bytes > WALKED_BYTES_MAX) {
+      if (keys.size() == SCANNED_PAIRS_MAX || bytes > SCANNED_BYTES_MAX) {
         return null;
       }
       byte[] key = cursor.key();
@@ -56,13 +56,13 @@ final class SplitKeys {
       bytes += key.length + cursor.valueLength();
       ends.add(bytes);
     } while (cursor.next());
-    var cuts = new ArrayList<byte[]>();
-    for (int i = 1; i < keys.size() && cuts.size() < parts - 1; i++) {
-      if (ends.get(i - 1) >= share(bytes, cuts.size() + 1, parts)) {
-        cuts.add(keys.get(i));
+    var splitKeys = new ArrayList<byte[]>();
+    for (int i = 1; i < keys.size() && splitKeys.size() < parts - 1; i++) {
+      if (ends.get(i - 1) >= share(bytes, splitKeys.size() + 1, parts)) {
+        splitKeys.add(keys.get(i));
       }
     }
-    return cuts;
+    return splitKeys;
   }
 
   private static List<byte[]> bisect(
@@ -72,26 +72,27 @@ final class SplitKeys {
       return List.of();
     }
     byte[] last = cursor.key();
-    var cuts = new ArrayList<byte[]>();
+    var splitKeys = new ArrayList<byte[]>();
     byte[] low = first;
-    var goal = new Goal(range.start(), total / parts / NEAR_ENOUGH, sizeOf);
+    var estimator = new SizeEstimator(range.start(), total / parts / TOLERANCE_DIVISOR, sizeOf);
     for (int part = 1; part < parts; part++) {
-      byte[] cut = cut(cursor, low, last, share(total, part, parts), goal);
-      if (Arrays.compareUnsigned(cut, low) <= 0) {
+      byte[] splitKey = findSplitKey(cursor, low, last, share(total, part, parts), estimator);
+      if (Arrays.compareUnsigned(splitKey, low) <= 0) {
         continue;
       }
-      cuts.add(cut);
-      low = cut;
+      splitKeys.add(splitKey);
+      low = splitKey;
     }
-    return cuts;
+    return splitKeys;
   }
 
-  /// A key between `low` and `high` with about `wanted` bytes before it.
-  private static byte[] cut(Cursor cursor, byte[] low, byte[] high, long wanted, Goal goal) {
+  /// A key between `low` and `high` with about `targetBytes` bytes before it.
+  private static byte[] findSplitKey(
+      Cursor cursor, byte[] low, byte[] high, long targetBytes, SizeEstimator estimator) {
     byte[] below = low;
     byte[] above = high;
     for (int step = 0; step < STEPS_MAX; step++) {
-      byte[] middle = between(below, above);
+      byte[] middle = midpoint(below, above);
       if (Arrays.compareUnsigned(middle, below) <= 0) {
         break;
       }
@@ -110,11 +111,11 @@ final class SplitKeys {
         }
         found = before;
       }
-      long before = goal.bytesBefore(found);
-      if (Math.abs(before - wanted) <= goal.slack) {
+      long before = estimator.bytesBefore(found);
+      if (Math.abs(before - targetBytes) <= estimator.slack) {
         return found;
       }
-      if (before < wanted) {
+      if (before < targetBytes) {
         below = found;
       } else {
         above = found;
@@ -124,7 +125,7 @@ final class SplitKeys {
   }
 
   /// The approximate midpoint of two keys, read as numbers two bytes longer than the longer key.
-  private static byte[] between(byte[] below, byte[] above) {
+  private static byte[] midpoint(byte[] below, byte[] above) {
     int digits = Math.max(below.length, above.length) + 2;
     BigInteger sum =
         new BigInteger(1, Arrays.copyOf(below, digits))
@@ -141,7 +142,7 @@ final class SplitKeys {
   }
 
   /// Estimates the bytes from `start` to a key. A split key may be off by `slack` bytes.
-  private record Goal(Key start, long slack, ToLongFunction<KeyRange> sizeOf) {
+  private record SizeEstimator(Key start, long slack, ToLongFunction<KeyRange> sizeOf) {
     long bytesBefore(byte[] key) {
       return sizeOf.applyAsLong(new KeyRange(start, Key.of(key)));
     }

@@ -16,10 +16,10 @@ import org.rocksdb.RocksDBException;
 ///
 /// It compacts one file with tombstones at a time, with the files that it overlaps below, so it
 /// needs little more temporary space than one compaction.
-final class Reclaim {
-  private Reclaim() {}
+final class TombstoneCompaction {
+  private TombstoneCompaction() {}
 
-  static void run(RocksDB db, Families families) throws RocksDBException {
+  static void run(RocksDB db, ColumnFamilyHandles families) throws RocksDBException {
     var byFamily = new HashMap<String, List<LiveFileMetaData>>();
     for (var file : db.getLiveFilesMetaData()) {
       if (file.numDeletions() > 0) {

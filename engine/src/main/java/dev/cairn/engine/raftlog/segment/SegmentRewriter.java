@@ -8,117 +8,120 @@ import java.util.function.LongConsumer;
 
 /// Rewrites the live records of one segment in chunks. It reads without a lock; then, under the
 /// write lock, it appends the records that are still live and updates the index. Not thread-safe.
-final class Rewriter {
+final class SegmentRewriter {
   private final Segment source;
   private final int chunkBytes;
-  private final LogTail tail;
+  private final LogAppender appender;
   private final ReentrantLock writeLock;
 
-  private final Body body = new Body();
-  private final List<GroupLog> groups = new ArrayList<>();
+  private final LogBatchEncoder encoder = new LogBatchEncoder();
+  private final List<GroupIndex> groups = new ArrayList<>();
   private final List<LiveEntry> entries = new ArrayList<>();
-  private final List<LongConsumer> moves = new ArrayList<>();
-  private long gathered;
+  private final List<LongConsumer> indexUpdates = new ArrayList<>();
+  private long pendingBytes;
 
-  Rewriter(Segment source, int chunkBytes, LogTail tail, ReentrantLock writeLock) {
+  SegmentRewriter(Segment source, int chunkBytes, LogAppender appender, ReentrantLock writeLock) {
     this.source = source;
     this.chunkBytes = chunkBytes;
-    this.tail = tail;
+    this.appender = appender;
     this.writeLock = writeLock;
   }
 
   /// An entry that was read: `length` bytes with its header, from `at` in `bytes`.
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record LiveEntry(
-      GroupLog group, long index, long place, byte[] bytes, int at, int length) {}
+      GroupIndex group, long index, long position, byte[] bytes, int at, int length) {}
 
   /// Rewrites one group's live records.
-  void rewrite(LiveParts live) {
+  void rewrite(LiveRecords live) {
     if (live.isEmpty()) {
       return;
     }
     if (live.hasState()) {
       groups.add(live.group());
-      gathered += live.stateBytes();
+      pendingBytes += live.stateBytes();
     }
     int i = 0;
     while (i < live.count()) {
       int end = EntryReader.endOfRun(live, i, chunkBytes);
       read(live, i, end);
       i = end;
-      if (gathered >= chunkBytes) {
-        append();
+      if (pendingBytes >= chunkBytes) {
+        appendChunk();
       }
     }
-    if (gathered >= chunkBytes) {
-      append();
+    if (pendingBytes >= chunkBytes) {
+      appendChunk();
     }
   }
 
   /// Appends the last chunk.
   void finish() {
-    if (gathered > 0) {
-      append();
+    if (pendingBytes > 0) {
+      appendChunk();
     }
   }
 
-  private void read(LiveParts live, int first, int end) {
-    long from = Place.offset(live.place(first));
+  private void read(LiveRecords live, int first, int end) {
+    long from = LogPosition.offset(live.position(first));
     int last = end - 1;
-    long until = Place.offset(live.place(last)) + SegmentFormat.ENTRY_HEADER + live.length(last);
+    long until =
+        LogPosition.offset(live.position(last)) + SegmentFormat.ENTRY_HEADER + live.length(last);
     byte[] bytes = EntryReader.read(source, from, (int) (until - from));
     for (int i = first; i < end; i++) {
-      long offset = Place.offset(live.place(i));
+      long offset = LogPosition.offset(live.position(i));
       int at = (int) (offset - from);
       long index = live.index(i);
       EntryReader.checkEntry(source, offset, bytes, at, live.group().id(), index, live.length(i));
       int length = SegmentFormat.ENTRY_HEADER + live.length(i);
-      entries.add(new LiveEntry(live.group(), index, live.place(i), bytes, at, length));
-      gathered += length;
+      entries.add(new LiveEntry(live.group(), index, live.position(i), bytes, at, length));
+      pendingBytes += length;
     }
   }
 
-  private void append() {
+  private void appendChunk() {
     writeLock.lock();
     try {
       groups.forEach(this::encodeState);
       encodeEntries();
-      if (!body.isEmpty()) {
-        tail.append(body, place -> moves.forEach(move -> move.accept(place)));
+      if (!encoder.isEmpty()) {
+        appender.append(
+            encoder, position -> indexUpdates.forEach(update -> update.accept(position)));
       }
     } finally {
       writeLock.unlock();
     }
-    body.clear();
-    moves.clear();
+    encoder.clear();
+    indexUpdates.clear();
     groups.clear();
     entries.clear();
-    gathered = 0;
+    pendingBytes = 0;
   }
 
   /// Encodes the current value of each state record of the group that is still in the segment.
-  private void encodeState(GroupLog group) {
+  private void encodeState(GroupIndex group) {
     long id = group.id();
     if (group.truncatedSegment() == source.number()) {
       long index = group.truncatedIndex();
       long term = group.truncatedTerm();
-      body.truncate(id, SegmentFormat.TRUNCATE_PREFIX, index, term);
-      moves.add(place -> group.truncatePrefix(index, term, Place.segment(place)));
+      encoder.truncate(id, SegmentFormat.TRUNCATE_PREFIX, index, term);
+      indexUpdates.add(
+          position -> group.truncatePrefix(index, term, LogPosition.segment(position)));
     }
     if (group.hardStateSegment() == source.number()) {
       var state = group.hardState();
-      body.hardState(id, state);
-      moves.add(place -> group.hardState(state, Place.segment(place)));
+      encoder.hardState(id, state);
+      indexUpdates.add(position -> group.hardState(state, LogPosition.segment(position)));
     }
     if (group.noteSegment() == source.number()) {
       byte[] note = Objects.requireNonNull(group.note());
-      body.note(id, note);
-      moves.add(place -> group.note(note, Place.segment(place)));
+      encoder.note(id, note);
+      indexUpdates.add(position -> group.note(note, LogPosition.segment(position)));
     }
   }
 
   private void encodeEntries() {
-    entries.removeIf(entry -> !entry.group.livesAt(entry.index, entry.place));
+    entries.removeIf(entry -> !entry.group.isLiveAt(entry.index, entry.position));
     int i = 0;
     while (i < entries.size()) {
       int end = i + 1;
@@ -126,16 +129,16 @@ final class Rewriter {
         end++;
       }
       LiveEntry first = entries.get(i);
-      body.entriesHeader(SegmentFormat.REWRITTEN, first.group.id(), first.index, end - i);
+      encoder.entriesHeader(SegmentFormat.REWRITTEN, first.group.id(), first.index, end - i);
       for (; i < end; i++) {
         LiveEntry entry = entries.get(i);
-        int at = body.rawEntry(entry.bytes, entry.at, entry.length);
-        moves.add(place -> entry.group.moved(entry.index, place + at));
+        int at = encoder.rawEntry(entry.bytes, entry.at, entry.length);
+        indexUpdates.add(position -> entry.group.relocate(entry.index, position + at));
       }
     }
   }
 
-  private static boolean follows(LiveEntry before, LiveEntry entry) {
-    return before.group == entry.group && before.index + 1 == entry.index;
+  private static boolean follows(LiveEntry previous, LiveEntry entry) {
+    return previous.group == entry.group && previous.index + 1 == entry.index;
   }
 }

@@ -9,10 +9,10 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /// Generates random batches that are valid for a log's current state, with each group at most once.
-final class AnyChanges {
+final class RandomBatchGenerator {
   private static final int GROUPS = 5;
 
-  private AnyChanges() {}
+  private RandomBatchGenerator() {}
 
   static List<Consumer<RaftLog.Batch>> next(SplittableRandom random, RaftLog log) {
     var changes = new ArrayList<Consumer<RaftLog.Batch>>();

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-class RecoveryTest {
+class LogRecoveryTest {
   private static final Path DIRECTORY = Path.of("/raft");
   private static final SegmentRaftLogConfig CONFIG =
       new SegmentRaftLogConfig(2000, 0, 0, 1000, 0.25);
@@ -43,7 +43,7 @@ class RecoveryTest {
     var random = new SplittableRandom(42);
     try (var log = SegmentRaftLog.open(disk, DIRECTORY, CONFIG)) {
       while (acknowledged.size() < 60) {
-        AnyChanges.write(log, AnyChanges.next(random, log));
+        RandomBatchGenerator.write(log, RandomBatchGenerator.next(random, log));
         Path file = newest();
         int end = disk.content(file).length;
         acknowledged.add(new Acknowledged(file, end, LogDump.of(log)));
@@ -79,7 +79,7 @@ class RecoveryTest {
   }
 
   @Test
-  void aLogCutAnywhereInItsNewestFileOpensWithTheBatchesBeforeTheCut() {
+  void aTruncatedNewestFileRecoversItsCompleteBatches() {
     writeSmallLog();
     byte[] whole = disk.content(newest());
     for (int size = 0; size <= whole.length; size++) {
@@ -95,7 +95,7 @@ class RecoveryTest {
   }
 
   @Test
-  void theSameWithZerosOrNoiseBehindTheCut() {
+  void aTornTailOfZerosOrNoiseIsDiscarded() {
     writeSmallLog();
     byte[] whole = disk.content(newest());
     var random = new SplittableRandom(7);
@@ -110,7 +110,7 @@ class RecoveryTest {
   }
 
   @Test
-  void aLogGoesOnAfterACut() {
+  void aLogAcceptsWritesAfterATornTail() {
     writeSmallLog();
     byte[] whole = disk.content(newest());
     var cut = with(newest(), Arrays.copyOf(whole, whole.length - 1));
@@ -118,7 +118,7 @@ class RecoveryTest {
     String dump;
     try (var log = SegmentRaftLog.open(cut, DIRECTORY, CONFIG)) {
       for (int i = 0; i < 10; i++) {
-        AnyChanges.write(log, AnyChanges.next(random, log));
+        RandomBatchGenerator.write(log, RandomBatchGenerator.next(random, log));
       }
       dump = LogDump.of(log);
     }
@@ -126,7 +126,7 @@ class RecoveryTest {
   }
 
   @Test
-  void aFlippedByteIsFoundUnlessItIsInTheVeryLastBatchWhichThenIsCutOff() {
+  void aFlippedByteIsDetectedExceptInTheLastBatchWhichIsDropped() {
     writeSmallLog();
     int count = acknowledged.size();
     var beforeLast = acknowledged.get(count - 2);
@@ -141,7 +141,7 @@ class RecoveryTest {
         if (file.equals(newest()) && at >= beforeLast.end) {
           assertThat(dump(damaged)).isEqualTo(beforeLast.dump);
         } else {
-          assertDamageIsNamed(damaged, file, at);
+          assertCorruptionIsReported(damaged, file, at);
         }
       }
     }
@@ -160,7 +160,7 @@ class RecoveryTest {
       if (at >= last.end) {
         assertThat(dump(damaged)).as("only the seal is damaged").isEqualTo(last.dump);
       } else {
-        assertDamageIsNamed(damaged, newest(), at);
+        assertCorruptionIsReported(damaged, newest(), at);
       }
     }
   }
@@ -169,7 +169,7 @@ class RecoveryTest {
   void aLogThatIsIdleIsSealedOnce() {
     int sealed;
     try (var log = SegmentRaftLog.open(disk, DIRECTORY, CONFIG)) {
-      AnyChanges.write(log, AnyChanges.next(new SplittableRandom(42), log));
+      RandomBatchGenerator.write(log, RandomBatchGenerator.next(new SplittableRandom(42), log));
       int written = disk.content(newest()).length;
       log.collectGarbage();
       log.collectGarbage();
@@ -180,7 +180,7 @@ class RecoveryTest {
     assertThat(disk.content(newest())).hasSize(sealed);
   }
 
-  private static void assertDamageIsNamed(CrashingDisk damaged, Path file, int at) {
+  private static void assertCorruptionIsReported(CrashingDisk damaged, Path file, int at) {
     assertThatThrownBy(() -> dump(damaged))
         .as("%s flipped at %d", file, at)
         .isInstanceOf(CairnException.class)
@@ -190,11 +190,11 @@ class RecoveryTest {
   }
 
   @Test
-  void anOlderFileThatIsCutAnywhereIsRefused() {
+  void aTruncatedOlderFileIsRejected() {
     writeSmallLog();
     byte[] whole = disk.content(file(1));
     for (int size = 0; size < whole.length; size++) {
-      assertDamageIsNamed(with(file(1), Arrays.copyOf(whole, size)), file(1), size);
+      assertCorruptionIsReported(with(file(1), Arrays.copyOf(whole, size)), file(1), size);
     }
   }
 
@@ -205,7 +205,7 @@ class RecoveryTest {
     for (int segment = 1; segment < newest; segment++) {
       var missing = disk.copy();
       missing.delete(file(segment));
-      assertDamageIsNamed(missing, file(segment), 0);
+      assertCorruptionIsReported(missing, file(segment), 0);
     }
   }
 
@@ -214,7 +214,7 @@ class RecoveryTest {
     writeSmallLog();
     byte[] content = disk.content(file(1));
     SegmentFormat.putInt(content, 8, SegmentFormat.VERSION + 1);
-    int check = SegmentFormat.check(content, 0, SegmentFormat.FILE_HEADER - 4);
+    int check = SegmentFormat.checksum(content, 0, SegmentFormat.FILE_HEADER - 4);
     SegmentFormat.putInt(content, SegmentFormat.FILE_HEADER - 4, check);
     assertThatThrownBy(() -> dump(with(file(1), content)))
         .isInstanceOfSatisfying(
@@ -226,11 +226,11 @@ class RecoveryTest {
   @Test
   void anotherSegmentsContentIsRefused() {
     writeSmallLog();
-    assertDamageIsNamed(with(file(2), disk.content(file(1))), file(2), 0);
+    assertCorruptionIsReported(with(file(2), disk.content(file(1))), file(2), 0);
   }
 
   @Test
-  void filesOfOthersAreLeftAlone() throws Exception {
+  void unrelatedFilesAreIgnored() throws Exception {
     writeSmallLog();
     for (String name : List.of("README", "1.raftlog", "00000000x1.raftlog", "0000000000.raftlog")) {
       disk.openForWrite(DIRECTORY.resolve(name)).close();

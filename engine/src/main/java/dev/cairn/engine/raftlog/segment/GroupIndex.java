@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// the entries, which later rewritten records fill.
 ///
 /// Also maintains the live byte counts of the segments.
-final class GroupLog {
+final class GroupIndex {
   private final long id;
   private final SegmentTable segments;
   private final EntryCache cache;
@@ -29,7 +29,7 @@ final class GroupLog {
   private int noteSegment;
   private long payloadBytes;
 
-  GroupLog(long id, SegmentTable segments, EntryCache cache) {
+  GroupIndex(long id, SegmentTable segments, EntryCache cache) {
     this.id = id;
     this.segments = segments;
     this.cache = cache;
@@ -63,7 +63,7 @@ final class GroupLog {
     if (index == truncatedIndex) {
       return truncatedTerm;
     }
-    checkThere(index, index + 1);
+    checkRange(index, index + 1);
     return entries.term(index);
   }
 
@@ -78,7 +78,7 @@ final class GroupLog {
   /// Selects entries for a read: the cached ones, and the positions of the others, whose segments
   /// are retained.
   synchronized EntrySlots slots(long from, long to, long bytesMax) {
-    checkThere(from, to);
+    checkRange(from, to);
     long bytes = 0;
     long until = from;
     while (until < to) {
@@ -93,11 +93,11 @@ final class GroupLog {
       long index = from + i;
       var cached = entries.cached(index);
       if (cached != null) {
-        slots.cached(i, cached);
+        slots.setCached(i, cached);
       } else {
-        long place = entries.place(index);
-        slots.onDisk(i, place, entries.length(index), entries.term(index));
-        slots.hold(segments.get(Place.segment(place)));
+        long position = entries.position(index);
+        slots.setOnDisk(i, position, entries.length(index), entries.term(index));
+        slots.retain(segments.get(LogPosition.segment(position)));
       }
     }
     return slots;
@@ -107,7 +107,7 @@ final class GroupLog {
     return entries.contains(index) && entries.cached(index) != null;
   }
 
-  private void checkThere(long from, long to) {
+  private void checkRange(long from, long to) {
     Invariant.check(
         from < to && entries.contains(from) && entries.contains(to - 1),
         () ->
@@ -117,44 +117,46 @@ final class GroupLog {
 
   // --- changes
 
-  /// Appends entries stored consecutively from `place`, replacing those from their first index on.
-  synchronized void append(List<LogEntry> added, long place) {
+  /// Appends entries stored consecutively from `position`, replacing those from their first index
+  /// on.
+  synchronized void append(List<LogEntry> added, long position) {
     dropFrom(added.getFirst().index());
-    long at = place;
+    long next = position;
     for (LogEntry entry : added) {
       int length = entry.data().length;
-      put(entry.index(), at, entry.term(), length, entry);
-      at += SegmentFormat.ENTRY_HEADER + length;
+      put(entry.index(), next, entry.term(), length, entry);
+      next += SegmentFormat.ENTRY_HEADER + length;
     }
   }
 
   /// Drops the entries from `index` on, which an append replaces.
   synchronized void dropFrom(long index) {
     while (!entries.isEmpty() && entries.last() >= index) {
-      killed(entries.last());
+      releaseEntry(entries.last());
       entries.removeLast();
     }
   }
 
   /// Sets one entry, replacing only it.
-  synchronized void put(long index, long place, long term, int length, @Nullable LogEntry toCache) {
+  synchronized void put(
+      long index, long position, long term, int length, @Nullable LogEntry toCache) {
     if (entries.contains(index)) {
-      killed(index);
+      releaseEntry(index);
     }
     boolean caches = toCache != null && cache.admits(length);
-    entries.put(index, place, term, length, caches ? toCache : null);
+    entries.put(index, position, term, length, caches ? toCache : null);
     if (caches) {
       cache.added(length);
       cachedFrom = Math.min(cachedFrom, index);
     }
     payloadBytes += length;
-    segments.get(Place.segment(place)).addLive(SegmentFormat.ENTRY_HEADER + (long) length);
+    segments.get(LogPosition.segment(position)).addLive(SegmentFormat.ENTRY_HEADER + (long) length);
   }
 
   /// Updates the byte counts for an entry that is about to be removed.
-  private void killed(long index) {
-    long place = entries.place(index);
-    if (place == Place.NONE) {
+  private void releaseEntry(long index) {
+    long position = entries.position(index);
+    if (position == LogPosition.NONE) {
       return;
     }
     int length = entries.length(index);
@@ -162,40 +164,42 @@ final class GroupLog {
       cache.removed(length);
     }
     payloadBytes -= length;
-    segments.get(Place.segment(place)).addLive(-(SegmentFormat.ENTRY_HEADER + (long) length));
+    segments
+        .get(LogPosition.segment(position))
+        .addLive(-(SegmentFormat.ENTRY_HEADER + (long) length));
   }
 
   synchronized void truncatePrefix(long index, long term, int segment) {
     while (!entries.isEmpty() && entries.first() <= index) {
-      killed(entries.first());
+      releaseEntry(entries.first());
       entries.removeFirst();
     }
-    truncatedAt(index, term, segment);
+    setTruncatedState(index, term, segment);
   }
 
   synchronized void truncateAll(long index, long term, int segment) {
     dropFrom(Long.MIN_VALUE);
-    truncatedAt(index, term, segment);
+    setTruncatedState(index, term, segment);
   }
 
-  private void truncatedAt(long index, long term, int segment) {
-    moveLive(truncatedSegment, segment, SegmentFormat.TRUNCATE_BYTES);
+  private void setTruncatedState(long index, long term, int segment) {
+    moveLiveBytes(truncatedSegment, segment, SegmentFormat.TRUNCATE_BYTES);
     truncatedSegment = segment;
     truncatedIndex = index;
     truncatedTerm = term;
   }
 
   synchronized void hardState(HardStateRecord state, int segment) {
-    moveLive(hardStateSegment, segment, SegmentFormat.HARD_STATE_BYTES);
+    moveLiveBytes(hardStateSegment, segment, SegmentFormat.HARD_STATE_BYTES);
     hardStateSegment = segment;
     hardState = state;
   }
 
   synchronized void note(byte[] newNote, int segment) {
     if (note != null) {
-      moveLive(noteSegment, 0, SegmentFormat.NOTE_HEADER + note.length);
+      moveLiveBytes(noteSegment, 0, SegmentFormat.NOTE_HEADER + note.length);
     }
-    moveLive(0, segment, SegmentFormat.NOTE_HEADER + newNote.length);
+    moveLiveBytes(0, segment, SegmentFormat.NOTE_HEADER + newNote.length);
     noteSegment = segment;
     note = newNote;
   }
@@ -203,10 +207,10 @@ final class GroupLog {
   /// Drops all state. The object must not be used afterwards.
   synchronized void delete() {
     dropFrom(Long.MIN_VALUE);
-    moveLive(truncatedSegment, 0, SegmentFormat.TRUNCATE_BYTES);
-    moveLive(hardStateSegment, 0, SegmentFormat.HARD_STATE_BYTES);
+    moveLiveBytes(truncatedSegment, 0, SegmentFormat.TRUNCATE_BYTES);
+    moveLiveBytes(hardStateSegment, 0, SegmentFormat.HARD_STATE_BYTES);
     if (note != null) {
-      moveLive(noteSegment, 0, SegmentFormat.NOTE_HEADER + note.length);
+      moveLiveBytes(noteSegment, 0, SegmentFormat.NOTE_HEADER + note.length);
     }
     truncatedSegment = 0;
     hardStateSegment = 0;
@@ -217,7 +221,7 @@ final class GroupLog {
     note = null;
   }
 
-  private void moveLive(int from, int to, long bytes) {
+  private void moveLiveBytes(int from, int to, long bytes) {
     if (from != 0) {
       segments.get(from).addLive(-bytes);
     }
@@ -229,32 +233,33 @@ final class GroupLog {
   // --- garbage collection
 
   /// This group's live records in the segment.
-  synchronized LiveParts liveIn(int segment) {
+  synchronized LiveRecords liveRecordsIn(int segment) {
     long state = truncatedSegment == segment ? SegmentFormat.TRUNCATE_BYTES : 0;
     state += hardStateSegment == segment ? SegmentFormat.HARD_STATE_BYTES : 0;
     state += noteSegment == segment && note != null ? SegmentFormat.NOTE_HEADER + note.length : 0;
-    var live = new LiveParts(this, state);
+    var live = new LiveRecords(this, state);
     for (int i = 0; i < entries.size(); i++) {
       long index = entries.first() + i;
-      long place = entries.place(index);
-      if (Place.segment(place) == segment) {
-        live.entry(index, place, entries.length(index));
+      long position = entries.position(index);
+      if (LogPosition.segment(position) == segment) {
+        live.addEntry(index, position, entries.length(index));
       }
     }
     return live;
   }
 
   /// Whether the entry still exists at this position.
-  synchronized boolean livesAt(long index, long place) {
-    return entries.contains(index) && entries.place(index) == place;
+  synchronized boolean isLiveAt(long index, long position) {
+    return entries.contains(index) && entries.position(index) == position;
   }
 
-  /// Records the new position of a rewritten entry, which must be unchanged since [#livesAt].
-  synchronized void moved(long index, long place) {
+  /// Records the new position of a rewritten entry, which must be unchanged since [#isLiveAt].
+  synchronized void relocate(long index, long position) {
     int length = entries.length(index);
     long bytes = SegmentFormat.ENTRY_HEADER + (long) length;
-    moveLive(Place.segment(entries.place(index)), Place.segment(place), bytes);
-    entries.move(index, place);
+    moveLiveBytes(
+        LogPosition.segment(entries.position(index)), LogPosition.segment(position), bytes);
+    entries.move(index, position);
     if (entries.cached(index) != null) {
       entries.dropCached(index);
       cache.removed(length);
@@ -276,13 +281,13 @@ final class GroupLog {
     return noteSegment;
   }
 
-  /// The lowest position of any entry, or [Place#NONE] if there is none.
-  synchronized long oldestEntryPlace() {
-    long oldest = Place.NONE;
+  /// The lowest position of any entry, or [LogPosition#NONE] if there is none.
+  synchronized long oldestEntryPosition() {
+    long oldest = LogPosition.NONE;
     for (int i = 0; i < entries.size(); i++) {
-      long place = entries.place(entries.first() + i);
-      if (oldest == Place.NONE || place < oldest) {
-        oldest = place;
+      long position = entries.position(entries.first() + i);
+      if (oldest == LogPosition.NONE || position < oldest) {
+        oldest = position;
       }
     }
     return oldest;
@@ -290,16 +295,16 @@ final class GroupLog {
 
   // --- cache and recovery
 
-  /// Evicts cached entries written before `place`. Cached positions ascend with the index, because
-  /// a rewritten entry leaves the cache.
-  synchronized void evictBefore(long place) {
+  /// Evicts cached entries written before `position`. Cached positions ascend with the index,
+  /// because a rewritten entry leaves the cache.
+  synchronized void evictBefore(long position) {
     if (entries.isEmpty()) {
       return;
     }
     long index = Math.max(cachedFrom, entries.first());
     for (; index <= entries.last(); index++) {
       if (entries.cached(index) != null) {
-        if (entries.place(index) >= place) {
+        if (entries.position(index) >= position) {
           break;
         }
         entries.dropCached(index);
@@ -313,7 +318,7 @@ final class GroupLog {
   synchronized long firstMissing() {
     for (int i = 0; i < entries.size(); i++) {
       long index = truncatedIndex + 1 + i;
-      if (!entries.contains(index) || entries.place(index) == Place.NONE) {
+      if (!entries.contains(index) || entries.position(index) == LogPosition.NONE) {
         return index;
       }
     }

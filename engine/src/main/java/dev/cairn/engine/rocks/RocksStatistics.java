@@ -7,39 +7,39 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /// Reads RocksDB properties for [dev.cairn.engine.Engine#statistics].
-final class Numbers {
-  private Numbers() {}
+final class RocksStatistics {
+  private RocksStatistics() {}
 
   static SortedMap<String, Long> of(
-      RocksDB db, Families families, BlockCache cache, Failures failures) {
-    var numbers = new TreeMap<String, Long>();
-    numbers.put("block_cache_bytes", cache.usedBytes());
+      RocksDB db, ColumnFamilyHandles families, BlockCache cache, RocksErrorMapper failures) {
+    var statistics = new TreeMap<String, Long>();
+    statistics.put("block_cache_bytes", cache.usedBytes());
     try {
-      numbers.put(
+      statistics.put(
           "memtable_bytes", db.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables"));
-      numbers.put("sst_bytes", db.getAggregatedLongProperty("rocksdb.live-sst-files-size"));
-      numbers.put(
+      statistics.put("sst_bytes", db.getAggregatedLongProperty("rocksdb.live-sst-files-size"));
+      statistics.put(
           "sst_bytes_with_obsolete", db.getAggregatedLongProperty("rocksdb.total-sst-files-size"));
-      numbers.put(
+      statistics.put(
           "table_reader_bytes", db.getAggregatedLongProperty("rocksdb.estimate-table-readers-mem"));
-      numbers.put(
+      statistics.put(
           "pending_compaction_bytes",
           db.getAggregatedLongProperty("rocksdb.estimate-pending-compaction-bytes"));
-      numbers.put("running_flushes", db.getLongProperty("rocksdb.num-running-flushes"));
-      numbers.put("running_compactions", db.getLongProperty("rocksdb.num-running-compactions"));
-      numbers.put("background_errors", db.getLongProperty("rocksdb.background-errors"));
-      numbers.put("snapshots", db.getLongProperty("rocksdb.num-snapshots"));
+      statistics.put("running_flushes", db.getLongProperty("rocksdb.num-running-flushes"));
+      statistics.put("running_compactions", db.getLongProperty("rocksdb.num-running-compactions"));
+      statistics.put("background_errors", db.getLongProperty("rocksdb.background-errors"));
+      statistics.put("snapshots", db.getLongProperty("rocksdb.num-snapshots"));
       for (ColumnFamily family : ColumnFamily.values()) {
-        numbers.put(
+        statistics.put(
             "estimated_keys." + family.familyName(),
             db.getLongProperty(families.of(family), "rocksdb.estimate-num-keys"));
-        numbers.put(
+        statistics.put(
             "level0_files." + family.familyName(),
             Long.parseLong(db.getProperty(families.of(family), "rocksdb.num-files-at-level0")));
       }
     } catch (RocksDBException e) {
       throw failures.of("read statistics", e);
     }
-    return numbers;
+    return statistics;
   }
 }

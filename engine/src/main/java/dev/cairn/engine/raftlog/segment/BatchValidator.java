@@ -11,40 +11,40 @@ import org.jspecify.annotations.Nullable;
 /// Dry-runs a batch before it is written. Rejects invalid appends and resolves the mode of each
 /// truncation, which replay cannot do because it may start in the middle of a group's history.
 /// Requires the write lock.
-final class BatchPlan {
-  private final Map<Long, GroupLog> groups;
-  private final Map<Long, Outlook> outlooks = new HashMap<>();
+final class BatchValidator {
+  private final Map<Long, GroupIndex> groups;
+  private final Map<Long, ProjectedLog> projectedLogs = new HashMap<>();
 
-  BatchPlan(Map<Long, GroupLog> groups) {
+  BatchValidator(Map<Long, GroupIndex> groups) {
     this.groups = groups;
   }
 
   /// Validates the changes and writes the truncation modes into the encoded batch.
-  void decide(SegmentBatch batch) {
-    for (Change change : batch.changes()) {
+  void validateAndResolve(SegmentBatch batch) {
+    for (LogChange change : batch.changes()) {
       switch (change) {
-        case Change.Append append -> outlook(append.group()).append(append.entries());
-        case Change.Truncate truncate ->
+        case LogChange.Append append -> projectedLog(append.group()).append(append.entries());
+        case LogChange.Truncate truncate ->
             batch
-                .body()
-                .decideTruncate(
-                    truncate.at(),
-                    outlook(truncate.group()).truncate(truncate.index(), truncate.term()));
-        case Change.Delete delete ->
-            outlooks.put(delete.group(), new Outlook(delete.group(), null));
-        case Change.SetHardState _, Change.SetNote _ -> {}
+                .encoder()
+                .setTruncateMode(
+                    truncate.offset(),
+                    projectedLog(truncate.group()).truncate(truncate.index(), truncate.term()));
+        case LogChange.Delete delete ->
+            projectedLogs.put(delete.group(), new ProjectedLog(delete.group(), null));
+        case LogChange.SetHardState _, LogChange.SetNote _ -> {}
       }
     }
   }
 
-  private Outlook outlook(long group) {
-    return outlooks.computeIfAbsent(group, id -> new Outlook(id, groups.get(id)));
+  private ProjectedLog projectedLog(long group) {
+    return projectedLogs.computeIfAbsent(group, id -> new ProjectedLog(id, groups.get(id)));
   }
 
   /// The state of one group after the changes seen so far.
-  private static final class Outlook {
+  private static final class ProjectedLog {
     private final long id;
-    private @Nullable GroupLog present;
+    private @Nullable GroupIndex existing;
     private long truncatedIndex;
     private long truncatedTerm;
     private long lastIndex;
@@ -53,13 +53,13 @@ final class BatchPlan {
     /// discards everything after its last entry.
     private final List<List<LogEntry>> runs = new ArrayList<>(1);
 
-    Outlook(long id, @Nullable GroupLog present) {
+    ProjectedLog(long id, @Nullable GroupIndex existing) {
       this.id = id;
-      this.present = present;
-      if (present != null) {
-        truncatedIndex = present.truncatedIndex();
-        truncatedTerm = present.truncatedTerm();
-        lastIndex = present.lastIndex();
+      this.existing = existing;
+      if (existing != null) {
+        truncatedIndex = existing.truncatedIndex();
+        truncatedTerm = existing.truncatedTerm();
+        lastIndex = existing.lastIndex();
       }
     }
 
@@ -78,15 +78,15 @@ final class BatchPlan {
       if (index < truncatedIndex || (index == truncatedIndex && term == truncatedTerm)) {
         return SegmentFormat.TRUNCATE_NOTHING;
       }
-      boolean keepsRest = index <= lastIndex && term(index) == term;
-      if (!keepsRest) {
-        present = null;
+      boolean keepsSuffix = index <= lastIndex && term(index) == term;
+      if (!keepsSuffix) {
+        existing = null;
         runs.clear();
         lastIndex = index;
       }
       truncatedIndex = index;
       truncatedTerm = term;
-      return keepsRest ? SegmentFormat.TRUNCATE_PREFIX : SegmentFormat.TRUNCATE_ALL;
+      return keepsSuffix ? SegmentFormat.TRUNCATE_PREFIX : SegmentFormat.TRUNCATE_ALL;
     }
 
     private long term(long index) {
@@ -99,8 +99,8 @@ final class BatchPlan {
           return run.get((int) (index - first)).term();
         }
       }
-      Invariant.check(present != null, () -> "group " + id + ": no entry " + index);
-      return java.util.Objects.requireNonNull(present).term(index);
+      Invariant.check(existing != null, () -> "group " + id + ": no entry " + index);
+      return java.util.Objects.requireNonNull(existing).term(index);
     }
   }
 }

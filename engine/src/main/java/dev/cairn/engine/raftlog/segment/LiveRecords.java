@@ -3,33 +3,33 @@ package dev.cairn.engine.raftlog.segment;
 import java.util.Arrays;
 
 /// A snapshot of one group's live records in one segment. Not thread-safe.
-final class LiveParts {
-  private final GroupLog group;
+final class LiveRecords {
+  private final GroupIndex group;
   private final long stateBytes;
   private long[] indexes = {};
-  private long[] places = {};
+  private long[] positions = {};
   private int[] lengths = {};
   private int count;
 
-  LiveParts(GroupLog group, long stateBytes) {
+  LiveRecords(GroupIndex group, long stateBytes) {
     this.group = group;
     this.stateBytes = stateBytes;
   }
 
-  void entry(long index, long place, int length) {
+  void addEntry(long index, long position, int length) {
     if (count == indexes.length) {
       int capacity = Math.max(8, count * 2);
       indexes = Arrays.copyOf(indexes, capacity);
-      places = Arrays.copyOf(places, capacity);
+      positions = Arrays.copyOf(positions, capacity);
       lengths = Arrays.copyOf(lengths, capacity);
     }
     indexes[count] = index;
-    places[count] = place;
+    positions[count] = position;
     lengths[count] = length;
     count++;
   }
 
-  GroupLog group() {
+  GroupIndex group() {
     return group;
   }
 
@@ -52,8 +52,8 @@ final class LiveParts {
     return indexes[i];
   }
 
-  long place(int i) {
-    return places[i];
+  long position(int i) {
+    return positions[i];
   }
 
   /// The entry's data length, excluding its header.

@@ -23,27 +23,27 @@ import java.util.concurrent.locks.ReentrantLock;
 /// oldest segment blocks its deletion. Either way it frees more than it rewrites.
 ///
 /// One thread at a time may call it. It takes the write lock once per rewritten chunk.
-final class GarbageCollector {
+final class SegmentCollector {
   /// If at most this fraction of the whole log is live, the oldest segment is always collected.
-  private static final double WHOLE_LIVE_FRACTION_MAX = SegmentRaftLogConfig.LIVE_FRACTION_MAX;
+  private static final double LOG_LIVE_FRACTION_MAX = SegmentRaftLogConfig.LIVE_FRACTION_MAX;
 
   /// That rule applies only with at least this many segments.
-  private static final int WHOLE_SEGMENTS_MIN = 4;
+  private static final int LOG_SEGMENTS_MIN = 4;
 
   private final Disk disk;
   private final Path directory;
   private final SegmentRaftLogConfig config;
   private final SegmentTable segments;
   private final LogIndex index;
-  private final LogTail tail;
+  private final LogAppender tail;
   private final ReentrantLock writeLock;
 
-  GarbageCollector(
+  SegmentCollector(
       Disk disk,
       Path directory,
       SegmentRaftLogConfig config,
       LogIndex index,
-      LogTail tail,
+      LogAppender tail,
       ReentrantLock writeLock) {
     this.disk = disk;
     this.directory = directory;
@@ -70,7 +70,7 @@ final class GarbageCollector {
       live += segment.liveBytes();
       total += segment.end();
     }
-    return all.size() >= WHOLE_SEGMENTS_MIN && live <= total * WHOLE_LIVE_FRACTION_MAX;
+    return all.size() >= LOG_SEGMENTS_MIN && live <= total * LOG_LIVE_FRACTION_MAX;
   }
 
   /// Rewrites the oldest segment's live records and deletes it.
@@ -78,23 +78,23 @@ final class GarbageCollector {
     tail.checkUsable();
     Segment oldest = segments.oldest();
     if (oldest.liveBytes() > 0) {
-      var rewriter = new Rewriter(oldest, config.rewriteChunkBytes(), tail, writeLock);
-      for (GroupLog group : index.ascending()) {
-        rewriter.rewrite(group.liveIn(oldest.number()));
+      var rewriter = new SegmentRewriter(oldest, config.rewriteChunkBytes(), tail, writeLock);
+      for (GroupIndex group : index.ascending()) {
+        rewriter.rewrite(group.liveRecordsIn(oldest.number()));
       }
       rewriter.finish();
     }
-    drop(oldest);
+    deleteSegment(oldest);
   }
 
-  private void drop(Segment oldest) {
+  private void deleteSegment(Segment oldest) {
     int next = oldest.number() + 1;
     writeLock.lock();
     try {
       Invariant.check(
           oldest.liveBytes() == 0,
           () -> oldest.liveBytes() + " live bytes remain in " + oldest.path() + " after rewriting");
-      var body = new Body();
+      var body = new LogBatchEncoder();
       body.firstSegment(next);
       tail.append(
           body,

@@ -8,12 +8,12 @@ import java.util.Objects;
 import org.rocksdb.ColumnFamilyHandle;
 
 /// The RocksDB handles of the column families. Close them before the database.
-final class Families implements AutoCloseable {
+final class ColumnFamilyHandles implements AutoCloseable {
   private final Map<ColumnFamily, ColumnFamilyHandle> handles = new EnumMap<>(ColumnFamily.class);
   private final List<ColumnFamilyHandle> all;
 
   /// Takes the handles in the order of [ColumnFamily].
-  Families(List<ColumnFamilyHandle> inOrder) {
+  ColumnFamilyHandles(List<ColumnFamilyHandle> inOrder) {
     all = List.copyOf(inOrder);
     ColumnFamily[] names = ColumnFamily.values();
     for (int i = 0; i < names.length; i++) {

@@ -4,8 +4,8 @@ import dev.cairn.engine.ColumnFamily;
 import java.util.List;
 
 /// The immutable contents of all column families at one moment.
-record State(Tree data, Tree lock, Tree write, Tree raft) {
-  static final State EMPTY = new State(Tree.EMPTY, Tree.EMPTY, Tree.EMPTY, Tree.EMPTY);
+record EngineState(Tree data, Tree lock, Tree write, Tree raft) {
+  static final EngineState EMPTY = new EngineState(Tree.EMPTY, Tree.EMPTY, Tree.EMPTY, Tree.EMPTY);
 
   Tree of(ColumnFamily family) {
     return switch (family) {
@@ -16,16 +16,16 @@ record State(Tree data, Tree lock, Tree write, Tree raft) {
     };
   }
 
-  State with(ColumnFamily family, Tree tree) {
+  EngineState with(ColumnFamily family, Tree tree) {
     return switch (family) {
-      case DEFAULT -> new State(tree, lock, write, raft);
-      case LOCK -> new State(data, tree, write, raft);
-      case WRITE -> new State(data, lock, tree, raft);
-      case RAFT -> new State(data, lock, write, tree);
+      case DEFAULT -> new EngineState(tree, lock, write, raft);
+      case LOCK -> new EngineState(data, tree, write, raft);
+      case WRITE -> new EngineState(data, lock, tree, raft);
+      case RAFT -> new EngineState(data, lock, write, tree);
     };
   }
 
-  State without(ColumnFamily family, List<byte[]> keys) {
+  EngineState without(ColumnFamily family, List<byte[]> keys) {
     Tree tree = of(family);
     for (byte[] key : keys) {
       tree = tree.delete(key);

@@ -19,20 +19,20 @@ import org.jspecify.annotations.Nullable;
 /// 8.3 k/s (123 us, 45 us of CPU); a reused file 8.2 k/s. The append that preallocates takes 1 ms
 /// for 256 KiB, 3 ms for 1 MiB, 12 ms for 4 MiB and 23 ms for 16 MiB. With 20 KB batches: appends
 /// 4.4 k/s, 256 KiB to 1 MiB 5.6 k/s, a reused file 7.3 k/s. Hence steps of 512 KiB.
-final class LogTail {
-  private static final int PIECE = 256 << 10;
+final class LogAppender {
+  private static final int WRITE_BUFFER_BYTES = 256 << 10;
 
   private final Disk disk;
   private final Path directory;
   private final SegmentRaftLogConfig config;
   private final SegmentTable segments;
-  private final ByteBuffer piece;
+  private final ByteBuffer writeBuffer;
   private long nextSequence;
   private int firstSegment;
   private boolean sealed;
   private volatile @Nullable CairnException failure;
 
-  LogTail(
+  LogAppender(
       Disk disk,
       Path directory,
       SegmentRaftLogConfig config,
@@ -42,7 +42,8 @@ final class LogTail {
     this.disk = disk;
     this.directory = directory;
     this.config = config;
-    this.piece = ByteBuffer.allocateDirect((int) Math.min(PIECE, config.segmentBytes()));
+    this.writeBuffer =
+        ByteBuffer.allocateDirect((int) Math.min(WRITE_BUFFER_BYTES, config.segmentBytes()));
     this.segments = segments;
     this.nextSequence = nextSequence;
     this.firstSegment = firstSegment;
@@ -79,13 +80,13 @@ final class LogTail {
   }
 
   /// Records the I/O failure if it is the first, and returns the first.
-  CairnException fail(Path file, String doing, IOException thrown) {
+  CairnException fail(Path file, String action, IOException thrown) {
     String message = String.valueOf(thrown.getMessage()).toLowerCase(Locale.ROOT);
     boolean full = message.contains("no space left") || message.contains("quota exceeded");
     return fail(
         new CairnException(
             full ? ErrorCode.DISK_FULL : ErrorCode.DISK_FAILED,
-            doing + " " + file + " failed: " + thrown.getMessage(),
+            action + " " + file + " failed: " + thrown.getMessage(),
             thrown));
   }
 
@@ -100,7 +101,7 @@ final class LogTail {
 
   /// Adds the header, makes the batch durable, then calls `apply` with its position to update the
   /// index. If this throws, all later writes fail.
-  void append(Body body, LongConsumer apply) {
+  void append(LogBatchEncoder body, LongConsumer apply) {
     boolean applied = false;
     try {
       apply.accept(append(body));
@@ -118,53 +119,53 @@ final class LogTail {
   /// cannot be a torn write, so recovery can detect corruption in it.
   void seal() {
     if (!sealed && segments.newest().end() > SegmentFormat.FILE_HEADER) {
-      append(new Body(), _ -> {});
+      append(new LogBatchEncoder(), _ -> {});
       sealed = true;
     }
   }
 
-  private long append(Body body) {
+  private long append(LogBatchEncoder body) {
     checkUsable();
     sealed = false;
     int length = body.end();
     Segment segment = segments.newest();
     if (segment.end() > SegmentFormat.FILE_HEADER
         && segment.end() + length > config.segmentBytes()) {
-      segment = begin(segment.number() + 1);
+      segment = startSegment(segment.number() + 1);
     }
-    long at = segment.end();
+    long offset = segment.end();
     int bodyLength = length - SegmentFormat.BATCH_HEADER;
     var header =
         new SegmentFormat.BatchHeader(
             nextSequence,
             bodyLength,
-            SegmentFormat.check(body.bytes(), SegmentFormat.BATCH_HEADER, bodyLength),
+            SegmentFormat.checksum(body.bytes(), SegmentFormat.BATCH_HEADER, bodyLength),
             body.records());
-    SegmentFormat.putBatchHeader(body.bytes(), header, segment.number(), at);
+    SegmentFormat.putBatchHeader(body.bytes(), header, segment.number(), offset);
     try {
-      write(segment.file(), body.bytes(), length, at);
-      fillAhead(segment, at + length);
+      write(segment.file(), body.bytes(), length, offset);
+      preallocate(segment, offset + length);
       segment.file().sync();
     } catch (IOException thrown) {
       throw fail(segment.path(), "writing", thrown);
     }
-    segment.end(at + length);
+    segment.end(offset + length);
     nextSequence++;
-    return Place.of(segment.number(), at);
+    return LogPosition.of(segment.number(), offset);
   }
 
-  private void write(Disk.File file, byte[] bytes, int length, long at) throws IOException {
-    for (int done = 0; done < length; done += piece.capacity()) {
-      piece.clear();
-      piece.put(bytes, done, Math.min(piece.capacity(), length - done));
-      piece.flip();
-      file.write(piece, at + done);
+  private void write(Disk.File file, byte[] bytes, int length, long offset) throws IOException {
+    for (int done = 0; done < length; done += writeBuffer.capacity()) {
+      writeBuffer.clear();
+      writeBuffer.put(bytes, done, Math.min(writeBuffer.capacity(), length - done));
+      writeBuffer.flip();
+      file.write(writeBuffer, offset + done);
     }
   }
 
   /// Preallocates the next step once the batches reach the end of the file. The batch's sync also
   /// makes the zeros durable.
-  private void fillAhead(Segment segment, long end) throws IOException {
+  private void preallocate(Segment segment, long end) throws IOException {
     if (end <= segment.fileBytes()) {
       return;
     }
@@ -177,39 +178,39 @@ final class LogTail {
     if (from >= until) {
       return;
     }
-    piece.clear();
-    while (piece.hasRemaining()) {
-      piece.put((byte) 0);
+    writeBuffer.clear();
+    while (writeBuffer.hasRemaining()) {
+      writeBuffer.put((byte) 0);
     }
-    for (long at = from; at < until; at += piece.capacity()) {
-      piece.position(0);
-      piece.limit((int) Math.min(piece.capacity(), until - at));
-      file.write(piece, at);
+    for (long offset = from; offset < until; offset += writeBuffer.capacity()) {
+      writeBuffer.position(0);
+      writeBuffer.limit((int) Math.min(writeBuffer.capacity(), until - offset));
+      file.write(writeBuffer, offset);
     }
   }
 
   /// Creates a segment. It gets its final name only once its header is durable.
-  Segment begin(int number) {
+  Segment startSegment(int number) {
     checkUsable();
     Path path = directory.resolve(SegmentFormat.fileName(number));
-    Path unfinished = directory.resolve(SegmentFormat.unfinishedName(number));
+    Path temporary = directory.resolve(SegmentFormat.temporaryName(number));
     if (number == 1) {
       firstSegment = 1;
     }
     try {
       if (segments.count() > 0) {
-        cutUnused(segments.newest());
+        trimPreallocation(segments.newest());
       }
-      disk.delete(unfinished);
-      var file = disk.openForWrite(unfinished);
+      disk.delete(temporary);
+      var file = disk.openForWrite(temporary);
       var header = new SegmentFormat.FileHeader(number, nextSequence, firstSegment);
       byte[] bytes = SegmentFormat.fileHeader(header);
       var segment = new Segment(header, path, file, 0);
       try {
         write(file, bytes, bytes.length, 0);
-        fillAhead(segment, bytes.length);
+        preallocate(segment, bytes.length);
         file.sync();
-        disk.rename(unfinished, path);
+        disk.rename(temporary, path);
         disk.syncDirectory(directory);
       } catch (IOException thrown) {
         file.close();
@@ -222,7 +223,7 @@ final class LogTail {
     }
   }
 
-  private static void cutUnused(Segment full) throws IOException {
+  private static void trimPreallocation(Segment full) throws IOException {
     if (full.fileBytes() > full.end()) {
       full.file().truncate(full.end());
       full.fileBytes(full.end());

@@ -12,32 +12,33 @@ import org.rocksdb.Status;
 
 /// Maps RocksDB errors to [CairnException]s, and remembers the first write failure, after which all
 /// writes are rejected. Thread-safe.
-final class Failures {
+final class RocksErrorMapper {
   private static final Pattern FILE =
       Pattern.compile("\\b(\\d{6,}\\.(?:sst|log)|MANIFEST-\\d+|CURRENT)\\b");
   private static final Pattern OFFSET = Pattern.compile("\\boffset:? (\\d+)");
 
   private final Path directory;
-  private final AtomicReference<@Nullable CairnException> tragedy = new AtomicReference<>();
+  private final AtomicReference<@Nullable CairnException> firstWriteFailure =
+      new AtomicReference<>();
 
-  Failures(Path directory) {
+  RocksErrorMapper(Path directory) {
     this.directory = directory;
   }
 
   /// Maps the failure of an operation that does not modify the engine.
-  CairnException of(String doing, RocksDBException cause) {
-    return of(doing, cause.getStatus(), String.valueOf(cause.getMessage()), cause);
+  CairnException of(String action, RocksDBException cause) {
+    return of(action, cause.getStatus(), String.valueOf(cause.getMessage()), cause);
   }
 
   /// Maps a write failure, and remembers it if it is the first.
-  CairnException ofWrite(String doing, RocksDBException cause) {
-    CairnException failure = of(doing, cause);
-    keep(failure);
+  CairnException ofWrite(String action, RocksDBException cause) {
+    CairnException failure = of(action, cause);
+    recordWriteFailure(failure);
     return failure;
   }
 
   /// Maps a failure to read an external SST file. The engine is unchanged.
-  CairnException ofForeignFile(Path file, RocksDBException cause) {
+  CairnException ofExternalFile(Path file, RocksDBException cause) {
     CairnException failure = of("ingest " + file, cause);
     if (failure.code() == ErrorCode.FILE_CORRUPT || failure.code() == ErrorCode.BUG) {
       return new CorruptionException(
@@ -52,8 +53,8 @@ final class Failures {
   }
 
   /// Throws if a write has failed before.
-  void refuseAfterTragedy() {
-    CairnException first = tragedy.get();
+  void checkNoWriteFailure() {
+    CairnException first = firstWriteFailure.get();
     if (first != null) {
       throw new CairnException(
           first.code(),
@@ -62,26 +63,26 @@ final class Failures {
     }
   }
 
-  private void keep(CairnException failure) {
-    tragedy.compareAndSet(null, failure);
+  private void recordWriteFailure(CairnException failure) {
+    firstWriteFailure.compareAndSet(null, failure);
   }
 
   private CairnException of(
-      String doing, @Nullable Status status, String message, @Nullable Throwable cause) {
+      String action, @Nullable Status status, String message, @Nullable Throwable cause) {
     if (status == null) {
-      return new CairnException(ErrorCode.BUG, text(doing, message), cause);
+      return new CairnException(ErrorCode.BUG, formatMessage(action, message), cause);
     }
     return switch (status.getCode()) {
-      case Corruption -> corruption(doing, message, cause);
+      case Corruption -> corruption(action, message, cause);
       case IOError -> {
         if (status.getSubCode() == Status.SubCode.NoSpace) {
-          yield new CairnException(ErrorCode.DISK_FULL, text(doing, message), cause);
+          yield new CairnException(ErrorCode.DISK_FULL, formatMessage(action, message), cause);
         }
         if (message.contains("/LOCK")) {
           yield new CairnException(
               ErrorCode.DATA_DIR_IN_USE, directory + " is in use by another process", cause);
         }
-        yield new CairnException(ErrorCode.DISK_FAILED, text(doing, message), cause);
+        yield new CairnException(ErrorCode.DISK_FAILED, formatMessage(action, message), cause);
       }
       case Ok,
           NotFound,
@@ -96,21 +97,21 @@ final class Failures {
           Expired,
           TryAgain,
           Undefined ->
-          new CairnException(ErrorCode.BUG, text(doing, message), cause);
+          new CairnException(ErrorCode.BUG, formatMessage(action, message), cause);
     };
   }
 
-  private CairnException corruption(String doing, String message, @Nullable Throwable cause) {
+  private CairnException corruption(String action, String message, @Nullable Throwable cause) {
     var file = FILE.matcher(message);
     var offset = OFFSET.matcher(message);
     if (file.find() && offset.find()) {
       return new CorruptionException(
           directory.resolve(file.group(1)), Long.parseLong(offset.group(1)), message, cause);
     }
-    return new CairnException(ErrorCode.FILE_CORRUPT, text(doing, message), cause);
+    return new CairnException(ErrorCode.FILE_CORRUPT, formatMessage(action, message), cause);
   }
 
-  private String text(String doing, String message) {
-    return "could not " + doing + " in " + directory + ": " + message;
+  private String formatMessage(String action, String message) {
+    return "could not " + action + " in " + directory + ": " + message;
   }
 }

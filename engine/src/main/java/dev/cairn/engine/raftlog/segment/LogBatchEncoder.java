@@ -7,7 +7,7 @@ import java.util.Arrays;
 
 /// Encodes the records of one batch ([SegmentFormat]), leaving space for the batch header. Offsets
 /// are relative to the start of the batch. Not thread-safe.
-final class Body {
+final class LogBatchEncoder {
   private static final int RETAINED_MAX = 4 << 20;
 
   private byte[] bytes = new byte[4096];
@@ -39,7 +39,7 @@ final class Body {
     records = 0;
   }
 
-  private int room(long length) {
+  private int reserve(long length) {
     long needed = end + length;
     Invariant.check(
         needed <= SegmentFormat.BATCH_BODY_MAX,
@@ -52,8 +52,8 @@ final class Body {
     return at;
   }
 
-  private int record(byte kind, long group, int length) {
-    int at = room(length);
+  private int startRecord(byte kind, long group, int length) {
+    int at = reserve(length);
     bytes[at] = kind;
     SegmentFormat.putLong(bytes, at + 1, group);
     records++;
@@ -62,7 +62,7 @@ final class Body {
 
   /// Starts an entries record of `kind` APPEND or REWRITTEN. The entries must follow.
   int entriesHeader(byte kind, long group, long first, int count) {
-    int at = record(kind, group, SegmentFormat.ENTRIES_HEADER);
+    int at = startRecord(kind, group, SegmentFormat.ENTRIES_HEADER);
     SegmentFormat.putLong(bytes, at + 9, first);
     SegmentFormat.putInt(bytes, at + 17, count);
     return at;
@@ -74,59 +74,59 @@ final class Body {
     Invariant.check(
         data.length <= SegmentFormat.ENTRY_DATA_MAX,
         () -> "entry of group " + group + " is too large: " + data.length + " bytes");
-    int at = room(SegmentFormat.ENTRY_HEADER + (long) data.length);
+    int at = reserve(SegmentFormat.ENTRY_HEADER + (long) data.length);
     SegmentFormat.putInt(bytes, at, data.length);
     SegmentFormat.putLong(bytes, at + 8, entry.term());
     bytes[at + 16] = entry.kind();
     System.arraycopy(data, 0, bytes, at + SegmentFormat.ENTRY_HEADER, data.length);
     SegmentFormat.putInt(
-        bytes, at + 4, SegmentFormat.entryCheck(group, entry.index(), bytes, at, data.length));
+        bytes, at + 4, SegmentFormat.entryChecksum(group, entry.index(), bytes, at, data.length));
     return at;
   }
 
   /// Copies an encoded entry, including its header, and returns its offset.
   int rawEntry(byte[] from, int at, int length) {
-    int to = room(length);
+    int to = reserve(length);
     System.arraycopy(from, at, bytes, to, length);
     return to;
   }
 
   int hardState(long group, HardStateRecord state) {
-    int at = record(SegmentFormat.HARD_STATE, group, SegmentFormat.HARD_STATE_BYTES);
+    int at = startRecord(SegmentFormat.HARD_STATE, group, SegmentFormat.HARD_STATE_BYTES);
     SegmentFormat.putLong(bytes, at + 9, state.term());
     SegmentFormat.putLong(bytes, at + 17, state.vote());
     SegmentFormat.putLong(bytes, at + 25, state.commit());
     return at;
   }
 
-  int truncate(long group, byte how, long index, long term) {
-    int at = record(SegmentFormat.TRUNCATE, group, SegmentFormat.TRUNCATE_BYTES);
-    bytes[at + 9] = how;
+  int truncate(long group, byte mode, long index, long term) {
+    int at = startRecord(SegmentFormat.TRUNCATE, group, SegmentFormat.TRUNCATE_BYTES);
+    bytes[at + 9] = mode;
     SegmentFormat.putLong(bytes, at + 10, index);
     SegmentFormat.putLong(bytes, at + 18, term);
     return at;
   }
 
   /// Sets the mode of the truncate record at offset `at`.
-  void decideTruncate(int at, byte how) {
-    bytes[at + 9] = how;
+  void setTruncateMode(int at, byte mode) {
+    bytes[at + 9] = mode;
   }
 
   int note(long group, byte[] note) {
     Invariant.check(
         note.length <= SegmentFormat.NOTE_MAX,
         () -> "note of group " + group + " is too large: " + note.length + " bytes");
-    int at = record(SegmentFormat.NOTE, group, SegmentFormat.NOTE_HEADER + note.length);
+    int at = startRecord(SegmentFormat.NOTE, group, SegmentFormat.NOTE_HEADER + note.length);
     SegmentFormat.putInt(bytes, at + 9, note.length);
     System.arraycopy(note, 0, bytes, at + SegmentFormat.NOTE_HEADER, note.length);
     return at;
   }
 
   int delete(long group) {
-    return record(SegmentFormat.DELETE, group, SegmentFormat.DELETE_BYTES);
+    return startRecord(SegmentFormat.DELETE, group, SegmentFormat.DELETE_BYTES);
   }
 
   int firstSegment(int segment) {
-    return record(SegmentFormat.FIRST_SEGMENT, segment, SegmentFormat.FIRST_SEGMENT_BYTES);
+    return startRecord(SegmentFormat.FIRST_SEGMENT, segment, SegmentFormat.FIRST_SEGMENT_BYTES);
   }
 }

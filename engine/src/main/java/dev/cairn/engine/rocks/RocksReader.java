@@ -16,19 +16,19 @@ import org.rocksdb.Snapshot;
 import org.rocksdb.Status;
 
 /// Reads the database with one set of read options, which it owns. Thread-safe.
-final class Reader implements Reads, AutoCloseable {
+final class RocksReader implements Reads, AutoCloseable {
   private final RocksDB db;
-  private final Families families;
-  private final Failures failures;
+  private final ColumnFamilyHandles families;
+  private final RocksErrorMapper failures;
   private final AtomicInteger openCursors;
   private final @Nullable Snapshot snapshot;
   private final ReadTier tier;
   private final ReadOptions options;
 
-  Reader(
+  RocksReader(
       RocksDB db,
-      Families families,
-      Failures failures,
+      ColumnFamilyHandles families,
+      RocksErrorMapper failures,
       AtomicInteger openCursors,
       @Nullable Snapshot snapshot,
       ReadTier tier) {
@@ -38,7 +38,7 @@ final class Reader implements Reads, AutoCloseable {
     this.openCursors = openCursors;
     this.snapshot = snapshot;
     this.tier = tier;
-    this.options = options();
+    this.options = newReadOptions();
   }
 
   @Override
@@ -61,23 +61,23 @@ final class Reader implements Reads, AutoCloseable {
 
   @Override
   public Cursor cursor(ColumnFamily family, KeyRange range) {
-    return RocksCursor.open(db, families.of(family), options(), range, this);
+    return RocksCursor.open(db, families.of(family), newReadOptions(), range, this);
   }
 
-  RuntimeException failure(String doing, RocksDBException cause) {
+  RuntimeException failure(String action, RocksDBException cause) {
     var status = cause.getStatus();
     return tier == ReadTier.BLOCK_CACHE_TIER
             && status != null
             && status.getCode() == Status.Code.Incomplete
         ? new CacheMissException()
-        : failures.of(doing, cause);
+        : failures.of(action, cause);
   }
 
   AtomicInteger openCursors() {
     return openCursors;
   }
 
-  private ReadOptions options() {
+  private ReadOptions newReadOptions() {
     var fresh = new ReadOptions().setReadTier(tier);
     if (snapshot != null) {
       fresh.setSnapshot(snapshot);

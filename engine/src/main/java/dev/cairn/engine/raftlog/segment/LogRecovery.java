@@ -25,23 +25,23 @@ import org.slf4j.LoggerFactory;
 /// The last batch may be valid and still not be on disk: after a failed fsync, Linux keeps the
 /// pages readable but marks them clean, so another fsync skips them. It may also be acknowledged,
 /// so it cannot be dropped. It is rewritten in place with the same bytes, then synced.
-final class Recovery {
-  private static final Logger log = LoggerFactory.getLogger(Recovery.class);
+final class LogRecovery {
+  private static final Logger log = LoggerFactory.getLogger(LogRecovery.class);
 
   private final Disk disk;
   private final Path directory;
   private final SegmentTable segments;
   private final LogIndex index;
-  private final Replay replay;
+  private final BatchReplayer replay;
   private byte[] window = {};
   private long nextSequence = 1;
 
-  Recovery(Disk disk, Path directory, SegmentTable segments, LogIndex index) {
+  LogRecovery(Disk disk, Path directory, SegmentTable segments, LogIndex index) {
     this.disk = disk;
     this.directory = directory;
     this.segments = segments;
     this.index = index;
-    this.replay = new Replay(index);
+    this.replay = new BatchReplayer(index);
   }
 
   /// The sequence number of the next batch to be written.
@@ -64,9 +64,9 @@ final class Recovery {
       List<Segment> all = segments.all();
       for (int i = 0; i < all.size(); i++) {
         if (i + 1 < all.size()) {
-          readEnded(all.get(i), all.get(i + 1).firstSequence());
+          readCompletedSegment(all.get(i), all.get(i + 1).firstSequence());
         } else {
-          readNewest(all.get(i));
+          readNewestSegment(all.get(i));
         }
       }
     } catch (IOException thrown) {
@@ -75,20 +75,20 @@ final class Recovery {
           "opening the Raft log in " + directory + " failed: " + thrown.getMessage(),
           thrown);
     }
-    checkWhole();
+    checkComplete();
   }
 
   private List<Integer> segmentNumbers() throws IOException {
     var numbers = new ArrayList<Integer>();
     for (String name : disk.list(directory)) {
-      if (SegmentFormat.isUnfinished(name)) {
+      if (SegmentFormat.isTemporary(name)) {
         disk.delete(directory.resolve(name));
         continue;
       }
       int number = SegmentFormat.segmentOf(name);
       if (number > 0) {
         if (!numbers.isEmpty() && number != numbers.getLast() + 1) {
-          throw missing(numbers.getLast() + 1, "but segment " + number + " exists");
+          throw missingSegment(numbers.getLast() + 1, "but segment " + number + " exists");
         }
         numbers.add(number);
       }
@@ -96,9 +96,9 @@ final class Recovery {
     return numbers;
   }
 
-  private CorruptionException missing(int number, String but) {
+  private CorruptionException missingSegment(int number, String detail) {
     Path path = directory.resolve(SegmentFormat.fileName(number));
-    return new CorruptionException(path, 0, "the file is missing, " + but);
+    return new CorruptionException(path, 0, "the file is missing, " + detail);
   }
 
   private void openAll(List<Integer> numbers) throws IOException {
@@ -124,31 +124,31 @@ final class Recovery {
     }
   }
 
-  private void readEnded(Segment segment, long nextFirst) {
+  private void readCompletedSegment(Segment segment, long nextFirst) {
     var scanner = new SegmentScanner(segment, segment.fileBytes(), window);
     readBatches(segment, scanner, nextFirst);
     if (nextSequence != nextFirst) {
-      throw damaged(
+      throw corruptBatch(
           segment,
           scanner.offset(),
           "and " + SegmentFormat.fileName(segment.number() + 1) + " follows");
     }
   }
 
-  private void readNewest(Segment segment) throws IOException {
+  private void readNewestSegment(Segment segment) throws IOException {
     var scanner = new SegmentScanner(segment, segment.fileBytes(), window);
     long lastBatch = readBatches(segment, scanner, Long.MAX_VALUE);
     long end = scanner.offset();
-    long later = scanner.laterHeader(end + 1, nextSequence);
+    long later = scanner.findLaterHeader(end + 1, nextSequence);
     if (later >= 0) {
-      throw damaged(segment, end, "and a later one follows at offset " + later);
+      throw corruptBatch(segment, end, "and a later one follows at offset " + later);
     }
-    long unfinished = scanner.endOfContent(end) - end;
-    if (unfinished > 0) {
+    long tornBytes = scanner.endOfContent(end) - end;
+    if (tornBytes > 0) {
       log.atWarn()
           .addKeyValue("file", segment.path())
           .addKeyValue("offset", end)
-          .addKeyValue("bytes", unfinished)
+          .addKeyValue("bytes", tornBytes)
           .log(
               "truncated a torn batch at the end of the Raft log; it was never acknowledged, unless the disk corrupted it");
     }
@@ -172,7 +172,7 @@ final class Recovery {
           "the last batch of %s, at offset %d, changed during recovery; check the disk and restart"
               .formatted(segment.path(), offset));
     }
-    int start = batch.bodyAt() - SegmentFormat.BATCH_HEADER;
+    int start = batch.bodyIndex() - SegmentFormat.BATCH_HEADER;
     int length = SegmentFormat.BATCH_HEADER + batch.header().bodyLength();
     segment.file().write(ByteBuffer.wrap(batch.bytes(), start, length), offset);
   }
@@ -186,7 +186,11 @@ final class Recovery {
         break;
       }
       replay.apply(
-          segment, batch.bytes(), batch.bodyAt(), batch.header().bodyLength(), batch.bodyOffset());
+          segment,
+          batch.bytes(),
+          batch.bodyIndex(),
+          batch.header().bodyLength(),
+          batch.bodyOffset());
       last = batch.bodyOffset() - SegmentFormat.BATCH_HEADER;
       nextSequence++;
     }
@@ -195,22 +199,22 @@ final class Recovery {
     return last;
   }
 
-  private CorruptionException damaged(Segment segment, long offset, String why) {
+  private CorruptionException corruptBatch(Segment segment, long offset, String detail) {
     return new CorruptionException(
         segment.path(),
         offset,
-        "batch " + nextSequence + " fails its checksum or is truncated, " + why);
+        "batch " + nextSequence + " fails its checksum or is truncated, " + detail);
   }
 
-  private void checkWhole() {
+  private void checkComplete() {
     if (segments.count() == 0) {
       return;
     }
     int oldest = segments.oldest().number();
     if (oldest > replay.firstSegment()) {
-      throw missing(replay.firstSegment(), "but the log still needs it");
+      throw missingSegment(replay.firstSegment(), "but the log still needs it");
     }
-    for (GroupLog group : index.ascending()) {
+    for (GroupIndex group : index.ascending()) {
       long hole = group.firstMissing();
       if (hole != 0) {
         throw new CorruptionException(

@@ -20,7 +20,7 @@ import org.rocksdb.WriteBufferManager;
 
 /// Builds the native RocksDB options from [RocksOptions] and owns them. Close it after the
 /// database.
-final class Settings implements AutoCloseable {
+final class NativeOptions implements AutoCloseable {
   private static final long MEBIBYTE = 1 << 20;
   static final int BLOCK_BYTES = 8 << 10;
   static final int BLOOM_BITS_PER_KEY = 10;
@@ -61,7 +61,7 @@ final class Settings implements AutoCloseable {
   private final DBOptions database;
   private final ColumnFamilyOptions family;
 
-  Settings(RocksOptions options, BlockCache cache, AbstractEventListener listener) {
+  NativeOptions(RocksOptions options, BlockCache cache, AbstractEventListener listener) {
     // Memtables are charged to the block cache so that both share one limit. The limit is not
     // strict, as a strict cache fails reads when it is full of pinned blocks, which are few.
     memtables = new WriteBufferManager(options.memtableBytes(), cache.cache());
