@@ -25,11 +25,11 @@ public final class Backoff {
 
   /// The next wait.
   public Duration next() {
-    long whole = nextNanos;
-    nextNanos = whole >= maxNanos / 2 ? maxNanos : whole * 2;
-    long half = whole / 2;
-    long spread = Long.remainderUnsigned(dice.nextLong(), half + 1);
-    return Duration.ofNanos(half + spread);
+    long delay = nextNanos;
+    nextNanos = delay >= maxNanos / 2 ? maxNanos : delay * 2;
+    long half = delay / 2;
+    long jitter = Long.remainderUnsigned(dice.nextLong(), half + 1);
+    return Duration.ofNanos(half + jitter);
   }
 
   /// Resets the delay after a success.

@@ -63,13 +63,13 @@ public final class ChannelPool implements AutoCloseable {
 
   private static final long CLOSE_SECONDS_MAX = 2;
 
-  private record Lane(String address, int number) {}
+  private record ChannelKey(String address, int lane) {}
 
   private final EventLoops eventLoops;
   private final Loops loops;
   private final Config config;
-  private final @Nullable SslContext security;
-  private final Map<Lane, ManagedChannel> channels = new LinkedHashMap<>(16, 0.75f, true);
+  private final @Nullable SslContext sslContext;
+  private final Map<ChannelKey, ManagedChannel> channels = new LinkedHashMap<>(16, 0.75f, true);
   private boolean closed;
 
   /// Creates a pool whose connections run on `eventLoops`. `loops` provides threads for DNS
@@ -78,7 +78,7 @@ public final class ChannelPool implements AutoCloseable {
     this.eventLoops = eventLoops;
     this.loops = loops;
     this.config = config;
-    this.security = config.tls.isOn() ? config.tls.forClient() : null;
+    this.sslContext = config.tls.isOn() ? config.tls.forClient() : null;
   }
 
   /// A new pool with the same settings on other event loops.
@@ -99,12 +99,12 @@ public final class ChannelPool implements AutoCloseable {
       if (closed) {
         throw new IllegalStateException("the channel pool is closed");
       }
-      var key = new Lane(address, lane);
+      var key = new ChannelKey(address, lane);
       channel = channels.get(key);
       if (channel == null) {
         channel = open(address);
         channels.put(key, channel);
-        evicted = overflow();
+        evicted = evictIfFull();
       }
     }
     if (evicted != null) {
@@ -113,7 +113,7 @@ public final class ChannelPool implements AutoCloseable {
     return channel;
   }
 
-  private @Nullable ManagedChannel overflow() {
+  private @Nullable ManagedChannel evictIfFull() {
     if (channels.size() <= config.channelsMax) {
       return null;
     }
@@ -124,10 +124,10 @@ public final class ChannelPool implements AutoCloseable {
   }
 
   private ManagedChannel open(String address) {
-    HostPort at = HostPort.parse(address, "a peer's address");
-    return NettyChannelBuilder.forAddress(at.host(), at.port())
-        .negotiationType(security == null ? NegotiationType.PLAINTEXT : NegotiationType.TLS)
-        .sslContext(security)
+    HostPort target = HostPort.parse(address, "a peer's address");
+    return NettyChannelBuilder.forAddress(target.host(), target.port())
+        .negotiationType(sslContext == null ? NegotiationType.PLAINTEXT : NegotiationType.TLS)
+        .sslContext(sslContext)
         .eventLoopGroup(eventLoops.group())
         .channelType(eventLoops.clientChannelType())
         .withOption(
@@ -146,22 +146,22 @@ public final class ChannelPool implements AutoCloseable {
   /// Makes the channels to `address` reconnect now; gRPC would wait up to two minutes after
   /// failures. For callers with their own backoff.
   public void retryNow(String address) {
-    for (ManagedChannel channel : of(address, false)) {
+    for (ManagedChannel channel : channelsTo(address, false)) {
       channel.resetConnectBackoff();
     }
   }
 
   /// Closes the channels to `address`. Calls in progress fail, and the next call reconnects.
   public void drop(String address) {
-    for (ManagedChannel channel : of(address, true)) {
+    for (ManagedChannel channel : channelsTo(address, true)) {
       channel.shutdownNow();
     }
   }
 
-  private List<ManagedChannel> of(String address, boolean remove) {
+  private List<ManagedChannel> channelsTo(String address, boolean remove) {
     var found = new ArrayList<ManagedChannel>();
     synchronized (channels) {
-      Iterator<Map.Entry<Lane, ManagedChannel>> entries = channels.entrySet().iterator();
+      Iterator<Map.Entry<ChannelKey, ManagedChannel>> entries = channels.entrySet().iterator();
       while (entries.hasNext()) {
         var entry = entries.next();
         if (entry.getKey().address.equals(address)) {

@@ -13,9 +13,9 @@ public final class Deadline {
     this.atNanos = atNanos;
   }
 
-  /// The deadline `time` from now.
-  public static Deadline in(Duration time, Clock clock) {
-    return new Deadline(clock, clock.monotonicNanos() + time.toNanos());
+  /// The deadline `timeout` from now.
+  public static Deadline in(Duration timeout, Clock clock) {
+    return new Deadline(clock, clock.monotonicNanos() + timeout.toNanos());
   }
 
   /// Time left, zero once it has passed.
@@ -28,9 +28,9 @@ public final class Deadline {
     return atNanos - clock.monotonicNanos() <= 0;
   }
 
-  /// The time left, capped at `most`.
-  public Duration remainingAtMost(Duration most) {
+  /// The time left, capped at `limit`.
+  public Duration remainingAtMost(Duration limit) {
     Duration left = remaining();
-    return left.compareTo(most) < 0 ? left : most;
+    return left.compareTo(limit) < 0 ? left : limit;
   }
 }

@@ -30,13 +30,13 @@ public record HostPort(String host, int port) {
             bracketed ? host.substring(1, host.length() - 1) : host,
             Integer.parseInt(address.substring(colon + 1)));
       }
-    } catch (IllegalArgumentException wrong) {
-      throw new CairnException(ErrorCode.CONFIG_INVALID, bad(text, setting), wrong);
+    } catch (IllegalArgumentException invalid) {
+      throw new CairnException(ErrorCode.CONFIG_INVALID, invalidMessage(text, setting), invalid);
     }
-    throw new CairnException(ErrorCode.CONFIG_INVALID, bad(text, setting));
+    throw new CairnException(ErrorCode.CONFIG_INVALID, invalidMessage(text, setting));
   }
 
-  private static String bad(String text, String setting) {
+  private static String invalidMessage(String text, String setting) {
     return setting + " is \"" + text + "\", which is not host:port";
   }
 

@@ -26,15 +26,15 @@ public final class DebugRoutes {
 
   /// All debug routes. Only one profile runs at a time.
   public static List<StatusRoute> all() {
-    var profiles = new Profiles();
+    var profiler = new Profiler();
     return List.of(
-        new StatusRoute("/debug/threads", _ -> threads()).guarded(),
-        new StatusRoute("/debug/heap", _ -> heap()).guarded(),
-        new StatusRoute("/debug/pprof/profile", profiles::profile).guarded(),
-        new StatusRoute("/debug/jfr", profiles::recording).guarded());
+        new StatusRoute("/debug/threads", _ -> threadDump()).guarded(),
+        new StatusRoute("/debug/heap", _ -> heapHistogram()).guarded(),
+        new StatusRoute("/debug/pprof/profile", profiler::profile).guarded(),
+        new StatusRoute("/debug/jfr", profiler::recording).guarded());
   }
 
-  private static StatusReply threads() {
+  private static StatusReply threadDump() {
     try {
       var directory = Files.createTempDirectory("cairn-threads-");
       var file = directory.resolve("threads.txt");
@@ -54,15 +54,15 @@ public final class DebugRoutes {
 
   /// The output of `jcmd PID GC.class_histogram -all`. `-all` avoids a full GC, which would pause
   /// the process.
-  private static StatusReply heap() {
+  private static StatusReply heapHistogram() {
     try {
       var commands = new ObjectName("com.sun.management:type=DiagnosticCommand");
       var arguments = new Object[] {new String[] {"-all"}};
       var types = new String[] {String[].class.getName()};
-      var found =
+      var histogram =
           ManagementFactory.getPlatformMBeanServer()
               .invoke(commands, "gcClassHistogram", arguments, types);
-      return StatusReply.text(200, found.toString());
+      return StatusReply.text(200, histogram.toString());
     } catch (JMException failed) {
       throw new IllegalStateException("cannot get a class histogram from the JVM", failed);
     }

@@ -10,14 +10,14 @@ import java.util.Set;
 /// event=cpu           or wall (includes waiting), alloc (allocations), lock
 /// format=flamegraph   or collapsed, for other tools
 /// ```
-record ProfileQuery(Duration time, String event, String format) {
+record ProfileQuery(Duration duration, String event, String format) {
   private static final Set<String> EVENTS = Set.of("cpu", "wall", "alloc", "lock");
   private static final Set<String> FORMATS = Set.of("flamegraph", "collapsed");
   private static final int SECONDS_MAX = 600;
 
   /// @throws IllegalArgumentException for an invalid query, with a message for the client
   static ProfileQuery parse(String query) {
-    var time = Duration.ofSeconds(10);
+    var duration = Duration.ofSeconds(10);
     var event = "cpu";
     var format = "flamegraph";
     for (var part : query.split("&", -1)) {
@@ -26,7 +26,7 @@ record ProfileQuery(Duration time, String event, String format) {
       var value = equals < 0 ? "" : part.substring(equals + 1);
       switch (key) {
         case "" -> {}
-        case "seconds" -> time = seconds(value);
+        case "seconds" -> duration = seconds(value);
         case "event" -> event = oneOf(key, EVENTS, value);
         case "format" -> format = oneOf(key, FORMATS, value);
         default ->
@@ -34,7 +34,7 @@ record ProfileQuery(Duration time, String event, String format) {
                 "unknown parameter '" + key + "'; expected seconds, event or format");
       }
     }
-    return new ProfileQuery(time, event, format);
+    return new ProfileQuery(duration, event, format);
   }
 
   private static Duration seconds(String value) {
@@ -48,10 +48,10 @@ record ProfileQuery(Duration time, String event, String format) {
         "seconds must be a number from 1 to " + SECONDS_MAX + ", not '" + value + "'");
   }
 
-  private static String oneOf(String key, Set<String> known, String value) {
-    if (!known.contains(value)) {
+  private static String oneOf(String key, Set<String> allowed, String value) {
+    if (!allowed.contains(value)) {
       throw new IllegalArgumentException(
-          key + " must be one of " + String.join(", ", known) + ", not '" + value + "'");
+          key + " must be one of " + String.join(", ", allowed) + ", not '" + value + "'");
     }
     return value;
   }

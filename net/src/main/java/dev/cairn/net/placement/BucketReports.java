@@ -15,30 +15,30 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class BucketReports {
   private final Loop loop;
-  private final LeaderFinder finder;
-  private final Map<Long, ReportBucketsRequest> waiting = new LinkedHashMap<>();
+  private final PdLeaderDiscovery finder;
+  private final Map<Long, ReportBucketsRequest> pending = new LinkedHashMap<>();
   private @Nullable PdStream<ReportBucketsRequest, ReportBucketsResponse> stream;
 
-  BucketReports(Loop loop, LeaderFinder finder) {
+  BucketReports(Loop loop, PdLeaderDiscovery finder) {
     this.loop = loop;
     this.finder = finder;
   }
 
-  void over(PdStream<ReportBucketsRequest, ReportBucketsResponse> opened) {
-    stream = opened;
-    opened.open();
+  void attach(PdStream<ReportBucketsRequest, ReportBucketsResponse> newStream) {
+    stream = newStream;
+    newStream.open();
   }
 
   /// Reports a Region's buckets; the header is filled in here. Never blocks.
   public void report(ReportBucketsRequest report) {
     loop.execute(() -> {
-      waiting.put(report.getBuckets().getRegionId(), report);
+      pending.put(report.getBuckets().getRegionId(), report);
       drain();
     });
   }
 
   private void drain() {
-    Iterator<ReportBucketsRequest> next = waiting.values().iterator();
+    Iterator<ReportBucketsRequest> next = pending.values().iterator();
     while (stream != null && stream.isReady() && next.hasNext()) {
       var header = RequestHeader.newBuilder().setClusterId(finder.clusterId());
       stream.send(next.next().toBuilder().setHeader(header).build());
@@ -46,24 +46,24 @@ public final class BucketReports {
     }
   }
 
-  final class Events implements PdStream.Listener<ReportBucketsResponse> {
+  final class StreamListener implements PdStream.Listener<ReportBucketsResponse> {
     @Override
-    public void opened() {
+    public void onOpen() {
       drain();
     }
 
     @Override
-    public void received(ReportBucketsResponse message) {
+    public void onMessage(ReportBucketsResponse message) {
       // PD responds only before it is bootstrapped; leaders will report again.
     }
 
     @Override
-    public void ready() {
+    public void onReady() {
       drain();
     }
 
     @Override
-    public void lost(String why) {
+    public void onDisconnect(String why) {
       // The Region heartbeat stream already logs disconnects.
     }
   }

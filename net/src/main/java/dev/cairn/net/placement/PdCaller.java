@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// It retries when no leader is reachable, an attempt times out, the member is not the leader, or
 /// PD is rate limiting; every PD call is safe to repeat. Any other failure ends the call.
 final class PdCaller {
-  private static final String TOO_MANY = "rate limit exceeded";
+  private static final String RATE_LIMITED = "rate limit exceeded";
   private static final List<String> NOT_LEADER =
       List.of("not leader", "no leader", "not served", "not primary", "server not started");
 
@@ -33,8 +33,8 @@ final class PdCaller {
   private final Dice dice;
   private final ChannelPool channels;
   private final PdClientConfig config;
-  private final LeaderFinder finder;
-  private final Set<Running<?, ?>> underWay = new LinkedHashSet<>();
+  private final PdLeaderDiscovery discovery;
+  private final Set<PendingCall<?, ?>> inFlight = new LinkedHashSet<>();
   private volatile boolean closed;
 
   PdCaller(
@@ -43,36 +43,36 @@ final class PdCaller {
       Dice dice,
       ChannelPool channels,
       PdClientConfig config,
-      LeaderFinder finder) {
+      PdLeaderDiscovery discovery) {
     this.loop = loop;
     this.clock = clock;
     this.dice = dice;
     this.channels = channels;
     this.config = config;
-    this.finder = finder;
+    this.discovery = discovery;
   }
 
   <Q, R> CompletableFuture<R> call(PdCall<Q, R> call) {
-    var running = new Running<>(call);
-    loop.execute(running::begin);
+    var pending = new PendingCall<>(call);
+    loop.execute(pending::start);
     if (closed) {
       // The loop may have dropped the task. Completing the future twice is harmless.
-      running.future.completeExceptionally(closed());
+      pending.future.completeExceptionally(closedError());
     }
-    return running.future;
+    return pending.future;
   }
 
   /// Fails the calls in progress and all later ones. Close the loop afterwards.
   void close() {
     closed = true;
     loop.execute(() -> {
-      for (Running<?, ?> running : List.copyOf(underWay)) {
-        running.fail(closed());
+      for (PendingCall<?, ?> pending : List.copyOf(inFlight)) {
+        pending.fail(closedError());
       }
     });
   }
 
-  static CairnException closed() {
+  static CairnException closedError() {
     return new CairnException(ErrorCode.REQUEST_FAILED, "the PD client is closed");
   }
 
@@ -90,39 +90,39 @@ final class PdCaller {
 
   /// Whether PD is rate limiting. gRPC uses the same code for an oversized message, which must not
   /// be retried.
-  private static boolean isTooMany(Status status) {
+  private static boolean isRateLimited(Status status) {
     return status.getCode() == Status.Code.RESOURCE_EXHAUSTED
-        && String.valueOf(status.getDescription()).contains(TOO_MANY);
+        && String.valueOf(status.getDescription()).contains(RATE_LIMITED);
   }
 
   /// Converts a non-retryable status to an exception.
   static CairnException failure(String name, Status status) {
-    String text = LeaderFinder.describe(status);
-    boolean cluster = text.contains("mismatch cluster id");
+    String text = PdLeaderDiscovery.describe(status);
+    boolean isClusterMismatch = text.contains("mismatch cluster id");
     return new CairnException(
-        cluster ? ErrorCode.CLUSTER_MISMATCH : ErrorCode.REQUEST_FAILED,
+        isClusterMismatch ? ErrorCode.CLUSTER_MISMATCH : ErrorCode.REQUEST_FAILED,
         "PD refused " + name + ": " + text,
         status.asRuntimeException());
   }
 
-  private final class Running<Q, R> {
+  private final class PendingCall<Q, R> {
     private final PdCall<Q, R> call;
     private final CompletableFuture<R> future = new CompletableFuture<>();
     private final Deadline deadline = Deadline.in(config.callTimeout(), clock);
     private final Backoff backoff = new Backoff(config.backoffFirst(), config.backoffMax(), dice);
     private String lastFailure = "no response yet";
 
-    Running(PdCall<Q, R> call) {
+    PendingCall(PdCall<Q, R> call) {
       this.call = call;
     }
 
-    void begin() {
-      underWay.add(this);
+    void start() {
+      inFlight.add(this);
       attempt();
     }
 
     void fail(CairnException error) {
-      underWay.remove(this);
+      inFlight.remove(this);
       future.completeExceptionally(error);
     }
 
@@ -144,52 +144,52 @@ final class PdCaller {
                     + lastFailure));
         return;
       }
-      finder.find(this::directed);
+      discovery.find(this::onLeaderResult);
     }
 
-    private void directed(LeaderFinder.Result result) {
+    private void onLeaderResult(PdLeaderDiscovery.Result result) {
       switch (result) {
-        case LeaderFinder.Result.Leader leader -> send(leader.address());
-        case LeaderFinder.Result.Nobody nobody -> later(nobody.why());
-        case LeaderFinder.Result.WrongCluster wrong -> fail(wrong.error());
+        case PdLeaderDiscovery.Result.Leader leader -> send(leader.address());
+        case PdLeaderDiscovery.Result.NoLeader noLeader -> scheduleRetry(noLeader.reason());
+        case PdLeaderDiscovery.Result.WrongCluster wrong -> fail(wrong.error());
       }
     }
 
     private void send(String address) {
-      var header = RequestHeader.newBuilder().setClusterId(finder.clusterId()).build();
-      Unary.start(
+      var header = RequestHeader.newBuilder().setClusterId(discovery.clusterId()).build();
+      UnaryAttempt.start(
           channels.channel(address),
           call.method(),
           call.request().apply(header),
           deadline.remainingAtMost(config.attemptTimeout()),
-          (status, answer) -> loop.execute(() -> answered(address, status, answer)));
+          (status, response) -> loop.execute(() -> onResponse(address, status, response)));
     }
 
-    private void answered(String address, Status status, @Nullable R answer) {
-      if (status.isOk() && answer != null) {
-        judge(answer);
-      } else if (isTooMany(status)) {
-        later(address + ": " + LeaderFinder.describe(status));
+    private void onResponse(String address, Status status, @Nullable R response) {
+      if (status.isOk() && response != null) {
+        complete(response);
+      } else if (isRateLimited(status)) {
+        scheduleRetry(address + ": " + PdLeaderDiscovery.describe(status));
       } else if (isTransient(status)) {
-        finder.doubt(address);
-        later(address + ": " + LeaderFinder.describe(status));
+        discovery.invalidateLeader(address);
+        scheduleRetry(address + ": " + PdLeaderDiscovery.describe(status));
       } else {
         fail(failure(call.name(), status));
       }
     }
 
-    private void judge(R answer) {
-      ResponseHeader header = call.header().apply(answer);
+    private void complete(R response) {
+      ResponseHeader header = call.header().apply(response);
       if (header.hasError() && header.getError().getType() != ErrorType.OK) {
         fail(new PdRefusedException(call.name(), header.getError()));
       } else {
-        underWay.remove(this);
-        future.complete(answer);
+        inFlight.remove(this);
+        future.complete(response);
       }
     }
 
-    private void later(String why) {
-      lastFailure = why;
+    private void scheduleRetry(String reason) {
+      lastFailure = reason;
       var wait = deadline.remainingAtMost(backoff.next());
       loop.schedule(wait, this::attempt);
     }

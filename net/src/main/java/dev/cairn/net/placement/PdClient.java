@@ -77,26 +77,30 @@ public final class PdClient implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PdClient.class);
 
   private final Env env;
-  private final EventLoops thread;
+  private final EventLoops ioThread;
   private final ChannelPool channels;
   private final PdClientConfig config;
   private final Loop loop;
-  private final LeaderFinder finder;
+  private final PdLeaderDiscovery discovery;
   private final PdCaller caller;
-  private final TimestampStream timestamps;
+  private final TsoStream timestamps;
   private final List<PdStream<?, ?>> streams = new ArrayList<>();
 
-  private PdClient(Env env, EventLoops thread, ChannelPool channels, PdClientConfig config) {
+  private PdClient(Env env, EventLoops ioThread, ChannelPool channels, PdClientConfig config) {
     this.env = env;
-    this.thread = thread;
-    this.channels = channels.on(thread);
+    this.ioThread = ioThread;
+    this.channels = channels.on(ioThread);
     this.config = config;
-    this.loop = thread.loop(PdClient::failed);
-    this.finder = new LeaderFinder(loop, env.clock(), this.channels, config);
-    this.caller = new PdCaller(loop, env.clock(), env.dice(), this.channels, config, finder);
+    this.loop = ioThread.loop(PdClient::onLoopFailure);
+    this.discovery = new PdLeaderDiscovery(loop, env.clock(), this.channels, config);
+    this.caller = new PdCaller(loop, env.clock(), env.dice(), this.channels, config, discovery);
     this.timestamps =
-        new TimestampStream(
-            loop, env.clock(), config, finder, one -> stream(PDGrpc.getTsoMethod(), one));
+        new TsoStream(
+            loop,
+            env.clock(),
+            config,
+            discovery,
+            listener -> stream(PDGrpc.getTsoMethod(), listener));
   }
 
   /// Creates a client that connects on first use with the settings of `channels`. It has its own
@@ -112,7 +116,7 @@ public final class PdClient implements AutoCloseable {
     return new PdClient(env, eventLoops.one(), channels, config);
   }
 
-  private static void failed(Throwable thrown) {
+  private static void onLoopFailure(Throwable thrown) {
     LOG.atError()
         .setCause(thrown)
         .log("PD client stopped because of a bug and can no longer reach PD; restart the process");
@@ -145,7 +149,7 @@ public final class PdClient implements AutoCloseable {
 
   /// The cluster's id.
   public CompletableFuture<Long> clusterId() {
-    return members().thenApply(answer -> answer.getHeader().getClusterId());
+    return members().thenApply(response -> response.getHeader().getClusterId());
   }
 
   /// Whether the cluster is bootstrapped.
@@ -184,8 +188,8 @@ public final class PdClient implements AutoCloseable {
   }
 
   private static void rethrow(@Nullable Throwable thrown) {
-    if (thrown instanceof CairnException known) {
-      throw known;
+    if (thrown instanceof CairnException failure) {
+      throw failure;
     }
     if (thrown != null) {
       throw new CompletionException(thrown);
@@ -231,7 +235,7 @@ public final class PdClient implements AutoCloseable {
                 PDGrpc.getGetStoreMethod(),
                 header -> GetStoreRequest.newBuilder().setHeader(header).setStoreId(id).build(),
                 GetStoreResponse::getHeader))
-        .handle((answer, thrown) -> StoreAnswers.judge(id, answer, thrown));
+        .handle((response, thrown) -> GetStoreResponseParser.parse(id, response, thrown));
   }
 
   /// All stores, including tombstones if `withTombstones`.
@@ -282,17 +286,17 @@ public final class PdClient implements AutoCloseable {
         .thenApply(PdClient::region);
   }
 
-  private static Optional<Region> region(GetRegionResponse answer) {
-    if (!answer.hasRegion() || answer.getRegion().getId() == 0) {
+  private static Optional<Region> region(GetRegionResponse response) {
+    if (!response.hasRegion() || response.getRegion().getId() == 0) {
       return Optional.empty();
     }
     var region =
         Region.newBuilder()
-            .setRegion(answer.getRegion())
-            .addAllDownPeers(answer.getDownPeersList())
-            .addAllPendingPeers(answer.getPendingPeersList());
-    if (answer.hasLeader()) {
-      region.setLeader(answer.getLeader());
+            .setRegion(response.getRegion())
+            .addAllDownPeers(response.getDownPeersList())
+            .addAllPendingPeers(response.getPendingPeersList());
+    if (response.hasLeader()) {
+      region.setLeader(response.getLeader());
     }
     return Optional.of(region.build());
   }
@@ -366,8 +370,9 @@ public final class PdClient implements AutoCloseable {
                         .setRetryLimit(retries)
                         .build(),
                 SplitAndScatterRegionsResponse::getHeader))
-        .thenApply(answer ->
-            Math.min(answer.getSplitFinishedPercentage(), answer.getScatterFinishedPercentage()));
+        .thenApply(response ->
+            Math.min(
+                response.getSplitFinishedPercentage(), response.getScatterFinishedPercentage()));
   }
 
   /// Reports the Regions that resulted from a split, in key order.
@@ -462,22 +467,24 @@ public final class PdClient implements AutoCloseable {
 
   /// Opens the stream of Region heartbeats; it lives as long as the client.
   public RegionHeartbeats regionHeartbeats(RegionHeartbeats.Listener listener) {
-    var heartbeats = new RegionHeartbeats(loop, finder, listener);
-    loop.execute(
-        () -> heartbeats.over(stream(PDGrpc.getRegionHeartbeatMethod(), heartbeats.new Events())));
+    var heartbeats = new RegionHeartbeats(loop, discovery, listener);
+    loop.execute(() ->
+        heartbeats.attach(
+            stream(PDGrpc.getRegionHeartbeatMethod(), heartbeats.new StreamListener())));
     return heartbeats;
   }
 
   /// Opens the stream of bucket reports; it lives as long as the client.
   public BucketReports bucketReports() {
-    var reports = new BucketReports(loop, finder);
-    loop.execute(() -> reports.over(stream(PDGrpc.getReportBucketsMethod(), reports.new Events())));
+    var reports = new BucketReports(loop, discovery);
+    loop.execute(() ->
+        reports.attach(stream(PDGrpc.getReportBucketsMethod(), reports.new StreamListener())));
     return reports;
   }
 
   private <Q, R> PdStream<Q, R> stream(
       MethodDescriptor<Q, R> method, PdStream.Listener<R> listener) {
-    var stream = new PdStream<>(loop, env.dice(), channels, config, finder, method, listener);
+    var stream = new PdStream<>(loop, env.dice(), channels, config, discovery, method, listener);
     streams.add(stream);
     return stream;
   }
@@ -490,6 +497,6 @@ public final class PdClient implements AutoCloseable {
     loop.execute(() -> streams.forEach(PdStream::close));
     loop.close();
     channels.close();
-    thread.close();
+    ioThread.close();
   }
 }

@@ -18,21 +18,21 @@ final class PdStream<Q, R> {
   /// Receives the stream's events.
   interface Listener<R> {
     /// A new stream is open. Messages in flight on the previous one are lost.
-    void opened();
+    void onOpen();
 
     /// A message arrived from PD.
-    void received(R message);
+    void onMessage(R message);
 
     /// The stream is writable again.
-    void ready();
+    void onReady();
 
     /// The stream ended or could not be opened; a reconnect follows.
-    void lost(String why);
+    void onDisconnect(String reason);
   }
 
   private final Loop loop;
   private final ChannelPool channels;
-  private final LeaderFinder finder;
+  private final PdLeaderDiscovery discovery;
   private final MethodDescriptor<Q, R> method;
   private final Listener<R> listener;
   private final Backoff backoff;
@@ -44,12 +44,12 @@ final class PdStream<Q, R> {
       Dice dice,
       ChannelPool channels,
       PdClientConfig config,
-      LeaderFinder finder,
+      PdLeaderDiscovery discovery,
       MethodDescriptor<Q, R> method,
       Listener<R> listener) {
     this.loop = loop;
     this.channels = channels;
-    this.finder = finder;
+    this.discovery = discovery;
     this.method = method;
     this.listener = listener;
     this.backoff = new Backoff(config.backoffFirst(), config.backoffMax(), dice);
@@ -57,18 +57,19 @@ final class PdStream<Q, R> {
 
   void open() {
     if (!closed) {
-      finder.find(this::directed);
+      discovery.find(this::onLeaderResult);
     }
   }
 
-  private void directed(LeaderFinder.Result result) {
+  private void onLeaderResult(PdLeaderDiscovery.Result result) {
     if (closed) {
       return;
     }
     switch (result) {
-      case LeaderFinder.Result.Leader leader -> start(leader.address());
-      case LeaderFinder.Result.Nobody nobody -> again(nobody.why());
-      case LeaderFinder.Result.WrongCluster wrong -> again(String.valueOf(wrong.error()));
+      case PdLeaderDiscovery.Result.Leader leader -> start(leader.address());
+      case PdLeaderDiscovery.Result.NoLeader noLeader -> scheduleReconnect(noLeader.reason());
+      case PdLeaderDiscovery.Result.WrongCluster wrong ->
+          scheduleReconnect(String.valueOf(wrong.error()));
     }
   }
 
@@ -78,11 +79,11 @@ final class PdStream<Q, R> {
     current = attempt;
     call.start(attempt, new Metadata());
     call.request(1);
-    listener.opened();
+    listener.onOpen();
   }
 
-  private void again(String why) {
-    listener.lost(why);
+  private void scheduleReconnect(String reason) {
+    listener.onDisconnect(reason);
     loop.schedule(backoff.next(), this::open);
   }
 
@@ -98,9 +99,9 @@ final class PdStream<Q, R> {
   }
 
   /// Cancels the current stream, which causes a reconnect.
-  void restart(String why) {
+  void restart(String reason) {
     if (current != null) {
-      current.call.cancel(why, null);
+      current.call.cancel(reason, null);
     }
   }
 
@@ -120,15 +121,15 @@ final class PdStream<Q, R> {
 
     @Override
     public void onMessage(R message) {
-      loop.execute(() -> received(message));
+      loop.execute(() -> handleMessage(message));
     }
 
-    private void received(R message) {
+    private void handleMessage(R message) {
       if (!equals(current)) {
         return;
       }
       backoff.reset();
-      listener.received(message);
+      listener.onMessage(message);
       call.request(1);
     }
 
@@ -136,24 +137,24 @@ final class PdStream<Q, R> {
     public void onReady() {
       loop.execute(() -> {
         if (equals(current)) {
-          listener.ready();
+          listener.onReady();
         }
       });
     }
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-      loop.execute(() -> ended(status));
+      loop.execute(() -> handleClose(status));
     }
 
-    private void ended(Status status) {
+    private void handleClose(Status status) {
       if (!equals(current)) {
         return;
       }
       current = null;
-      finder.doubt(address);
+      discovery.invalidateLeader(address);
       if (!closed) {
-        again(address + ": " + LeaderFinder.describe(status));
+        scheduleReconnect(address + ": " + PdLeaderDiscovery.describe(status));
       }
     }
   }

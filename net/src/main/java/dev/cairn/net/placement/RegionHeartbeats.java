@@ -21,7 +21,7 @@ public final class RegionHeartbeats {
   /// Called on the client's loop; must not block.
   public interface Listener {
     /// PD sent an operator step for a Region's leader.
-    void order(RegionHeartbeatResponse order);
+    void order(RegionHeartbeatResponse response);
 
     /// The stream was opened or reopened. PD may have a new leader that knows only what is reported
     /// from now on.
@@ -29,51 +29,51 @@ public final class RegionHeartbeats {
   }
 
   private final Loop loop;
-  private final LeaderFinder finder;
+  private final PdLeaderDiscovery discovery;
   private final Listener listener;
-  private final Map<Long, RegionHeartbeatRequest> waiting = new LinkedHashMap<>();
+  private final Map<Long, RegionHeartbeatRequest> pending = new LinkedHashMap<>();
   private @Nullable PdStream<RegionHeartbeatRequest, RegionHeartbeatResponse> stream;
-  private boolean away;
+  private boolean disconnected;
 
-  RegionHeartbeats(Loop loop, LeaderFinder finder, Listener listener) {
+  RegionHeartbeats(Loop loop, PdLeaderDiscovery discovery, Listener listener) {
     this.loop = loop;
-    this.finder = finder;
+    this.discovery = discovery;
     this.listener = listener;
   }
 
-  void over(PdStream<RegionHeartbeatRequest, RegionHeartbeatResponse> opened) {
-    stream = opened;
-    opened.open();
+  void attach(PdStream<RegionHeartbeatRequest, RegionHeartbeatResponse> newStream) {
+    stream = newStream;
+    newStream.open();
   }
 
   /// Reports a Region; the header is filled in here. Never blocks.
   public void report(RegionHeartbeatRequest report) {
     loop.execute(() -> {
-      waiting.put(report.getRegion().getId(), report);
+      pending.put(report.getRegion().getId(), report);
       drain();
     });
   }
 
   private void drain() {
-    Iterator<RegionHeartbeatRequest> next = waiting.values().iterator();
+    Iterator<RegionHeartbeatRequest> next = pending.values().iterator();
     while (stream != null && stream.isReady() && next.hasNext()) {
-      var header = RequestHeader.newBuilder().setClusterId(finder.clusterId());
+      var header = RequestHeader.newBuilder().setClusterId(discovery.clusterId());
       stream.send(next.next().toBuilder().setHeader(header).build());
       next.remove();
     }
   }
 
-  final class Events implements PdStream.Listener<RegionHeartbeatResponse> {
+  final class StreamListener implements PdStream.Listener<RegionHeartbeatResponse> {
     @Override
-    public void opened() {
+    public void onOpen() {
       listener.opened();
       drain();
     }
 
     @Override
-    public void received(RegionHeartbeatResponse message) {
-      if (away) {
-        away = false;
+    public void onMessage(RegionHeartbeatResponse message) {
+      if (disconnected) {
+        disconnected = false;
         LOG.atInfo().log("region heartbeat stream to PD restored");
       }
       if (message.getRegionId() != 0) {
@@ -82,16 +82,16 @@ public final class RegionHeartbeats {
     }
 
     @Override
-    public void ready() {
+    public void onReady() {
       drain();
     }
 
     @Override
-    public void lost(String why) {
-      if (!away) {
-        away = true;
+    public void onDisconnect(String reason) {
+      if (!disconnected) {
+        disconnected = true;
         LOG.atWarn()
-            .addKeyValue("why", why)
+            .addKeyValue("why", reason)
             .log("region heartbeat stream to PD lost; buffering heartbeats and reconnecting");
       }
     }

@@ -18,11 +18,14 @@ public final class MachineChecks {
   public static List<ReadyCheck> all() {
     return List.of(
         new NamedCheck(
-            "file-descriptors", Subsystem.RESOURCES, Grade.FULL, MachineChecks::fileDescriptors),
-        new NamedCheck("heap", Subsystem.RESOURCES, Grade.FULL, MachineChecks::heap));
+            "file-descriptors",
+            Subsystem.RESOURCES,
+            Grade.FULL,
+            MachineChecks::checkFileDescriptors),
+        new NamedCheck("heap", Subsystem.RESOURCES, Grade.FULL, MachineChecks::checkHeap));
   }
 
-  private static Finding fileDescriptors() {
+  private static Finding checkFileDescriptors() {
     if (!(ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix)) {
       return Finding.READY;
     }
@@ -38,14 +41,14 @@ public final class MachineChecks {
 
   /// Checks heap usage after GC. Surviving objects end up in the old generation, which may be much
   /// smaller than the heap.
-  private static Finding heap() {
+  private static Finding checkHeap() {
     long used = 0;
     long max = 0;
     for (var pool : ManagementFactory.getMemoryPoolMXBeans()) {
-      var afterwards = pool.getType() == MemoryType.HEAP ? pool.getCollectionUsage() : null;
-      if (afterwards != null && afterwards.getMax() > max) {
-        used = afterwards.getUsed();
-        max = afterwards.getMax();
+      var afterGc = pool.getType() == MemoryType.HEAP ? pool.getCollectionUsage() : null;
+      if (afterGc != null && afterGc.getMax() > max) {
+        used = afterGc.getUsed();
+        max = afterGc.getMax();
       }
     }
     return Finding.unless(

@@ -25,14 +25,14 @@ public final class Readiness implements AutoCloseable {
   private static final int PER_MILLE = 1_000;
 
   /// Intervals are shortened by a random jitter of up to this fraction, to spread the runs.
-  private static final int SPREAD_PER_MILLE = 200;
+  private static final int JITTER_PER_MILLE = 200;
 
   private final Env env;
   private final String name;
   private final Consumer<Throwable> onFatal;
   private final Loop loop;
-  private final List<Probe> probes;
-  private final Deque<Loop> free = new ArrayDeque<>();
+  private final List<CheckState> states;
+  private final Deque<Loop> idleWorkers = new ArrayDeque<>();
   private volatile boolean closed;
 
   /// The latest results, replaced atomically.
@@ -45,17 +45,17 @@ public final class Readiness implements AutoCloseable {
 
     private static boolean isReady(Grade grade, List<CheckReport> checks) {
       return checks.stream()
-          .allMatch(one -> one.check().grade().compareTo(grade) > 0 || one.isReady(false));
+          .allMatch(report -> report.check().grade().compareTo(grade) > 0 || report.isReady(false));
     }
   }
 
-  /// Starts running the `own` checks and those found on the class path.
+  /// Starts running the `builtIn` checks and those found on the class path.
   ///
   /// @param name the prefix of the thread names
   /// @param onFatal receives a bug in this class; an exception from a check is that check's result
   public static Readiness open(
-      Env env, String name, List<ReadyCheck> own, Consumer<Throwable> onFatal) {
-    var checks = new ArrayList<>(own);
+      Env env, String name, List<ReadyCheck> builtIn, Consumer<Throwable> onFatal) {
+    var checks = new ArrayList<>(builtIn);
     try {
       ServiceLoader.load(ReadyCheck.class).forEach(check -> checks.add(NamedCheck.of(check)));
     } catch (ServiceConfigurationError | RuntimeException broken) {
@@ -74,10 +74,10 @@ public final class Readiness implements AutoCloseable {
     this.env = env;
     this.name = name;
     this.onFatal = onFatal;
-    this.probes =
+    this.states =
         checks.stream()
             .sorted(Comparator.comparing(ReadyCheck::name))
-            .map(check -> new Probe(check, env.clock()))
+            .map(check -> new CheckState(check, env.clock()))
             .toList();
     Set<String> names = new HashSet<>();
     for (var check : checks) {
@@ -92,16 +92,17 @@ public final class Readiness implements AutoCloseable {
   }
 
   private List<CheckReport> reports() {
-    return probes.stream().map(Probe::report).toList();
+    return states.stream().map(CheckState::report).toList();
   }
 
   void start() {
-    loop.execute(() -> probes.forEach(this::look));
+    loop.execute(() -> states.forEach(this::runPeriodically));
   }
 
   /// Runs every check that is not already running, for example after a state change.
   public void lookNow() {
-    loop.execute(() -> probes.stream().filter(probe -> !probe.isLooking()).forEach(this::begin));
+    loop.execute(() ->
+        states.stream().filter(checkState -> !checkState.isRunning()).forEach(this::startRun));
   }
 
   /// Whether all checks up to that grade are ready.
@@ -115,37 +116,40 @@ public final class Readiness implements AutoCloseable {
     return state.checks;
   }
 
-  private void look(Probe probe) {
-    if (!probe.isLooking()) {
-      begin(probe);
+  private void runPeriodically(CheckState checkState) {
+    if (!checkState.isRunning()) {
+      startRun(checkState);
     }
-    loop.schedule(next(probe), () -> look(probe));
+    loop.schedule(jitteredDelay(checkState), () -> runPeriodically(checkState));
   }
 
-  private Duration next(Probe probe) {
-    long nanos = probe.pause().toNanos();
-    return Duration.ofNanos(nanos - nanos / PER_MILLE * env.dice().nextInt(SPREAD_PER_MILLE));
+  private Duration jitteredDelay(CheckState checkState) {
+    long nanos = checkState.nextDelay().toNanos();
+    return Duration.ofNanos(nanos - nanos / PER_MILLE * env.dice().nextInt(JITTER_PER_MILLE));
   }
 
-  private void begin(Probe probe) {
-    var looker = free.isEmpty() ? env.loops().open(name + "-check", onFatal) : free.removeLast();
-    long look = probe.begin();
-    looker.execute(() -> {
-      var end = end(probe);
+  private void startRun(CheckState checkState) {
+    var worker =
+        idleWorkers.isEmpty()
+            ? env.loops().open(name + "-check", onFatal)
+            : idleWorkers.removeLast();
+    long run = checkState.startRun();
+    worker.execute(() -> {
+      var recordResult = runCheck(checkState);
       loop.execute(() -> {
-        end.run();
+        recordResult.run();
         publish();
-        release(looker);
+        release(worker);
       });
       if (closed) {
-        looker.close();
+        worker.close();
       }
     });
     loop.schedule(
-        probe.check().timeout(),
+        checkState.check().timeout(),
         () -> {
-          if (probe.isOverdue(look)) {
-            probe.overdue();
+          if (checkState.isStillRunning(run)) {
+            checkState.onTimeout();
             publish();
           }
         });
@@ -153,14 +157,14 @@ public final class Readiness implements AutoCloseable {
 
   /// Runs the check and returns the action that records its result. Catches everything, because
   /// checks may be third-party code.
-  private static Runnable end(Probe probe) {
+  private static Runnable runCheck(CheckState checkState) {
     try {
-      var finding = Objects.requireNonNull(probe.check().look(), "the check returned null");
-      return () -> probe.found(finding);
-    } catch (CairnException known) {
-      return () -> probe.found(Finding.notReady(String.valueOf(known.getMessage())));
+      var finding = Objects.requireNonNull(checkState.check().look(), "the check returned null");
+      return () -> checkState.onResult(finding);
+    } catch (CairnException failure) {
+      return () -> checkState.onResult(Finding.notReady(String.valueOf(failure.getMessage())));
     } catch (Throwable thrown) {
-      return () -> probe.threw(thrown);
+      return () -> checkState.onException(thrown);
     }
   }
 
@@ -168,11 +172,11 @@ public final class Readiness implements AutoCloseable {
     state = State.of(reports());
   }
 
-  private void release(Loop looker) {
-    if (closed || !free.isEmpty()) {
-      looker.close();
+  private void release(Loop worker) {
+    if (closed || !idleWorkers.isEmpty()) {
+      worker.close();
     } else {
-      free.add(looker);
+      idleWorkers.add(worker);
     }
   }
 
@@ -180,7 +184,7 @@ public final class Readiness implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    loop.execute(() -> free.forEach(Loop::close));
+    loop.execute(() -> idleWorkers.forEach(Loop::close));
     loop.close();
   }
 }

@@ -35,8 +35,8 @@ record ReadyQuery(Grade grade, boolean verbose, boolean live, Set<String> exclud
       switch (key) {
         case "" -> {}
         case "level" -> grade = grade(value);
-        case "verbose" -> verbose = isOn(key, value);
-        case "live" -> live = isOn(key, value);
+        case "verbose" -> verbose = parseFlag(key, value);
+        case "live" -> live = parseFlag(key, value);
         case "exclude" -> excluded.add(value);
         default ->
             throw new IllegalArgumentException(
@@ -55,7 +55,7 @@ record ReadyQuery(Grade grade, boolean verbose, boolean live, Set<String> exclud
     };
   }
 
-  private static boolean isOn(String key, String value) {
+  private static boolean parseFlag(String key, String value) {
     return switch (value.toLowerCase(Locale.ROOT)) {
       case "", "true", "1" -> true;
       case "false", "0" -> false;
@@ -65,7 +65,8 @@ record ReadyQuery(Grade grade, boolean verbose, boolean live, Set<String> exclud
   }
 
   /// Whether the check affects the result of this query.
-  boolean counts(CheckReport one) {
-    return one.check().grade().compareTo(grade) <= 0 && !excluded.contains(one.check().name());
+  boolean counts(CheckReport report) {
+    return report.check().grade().compareTo(grade) <= 0
+        && !excluded.contains(report.check().name());
   }
 }

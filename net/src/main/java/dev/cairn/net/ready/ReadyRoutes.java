@@ -32,79 +32,83 @@ public final class ReadyRoutes {
   /// The routes of a process.
   public static List<StatusRoute> of(Readiness readiness) {
     var routes = new ArrayList<StatusRoute>();
-    routes.add(new StatusRoute("/ready", query -> answer(readiness, query)).known());
-    for (var one : readiness.checks()) {
-      var name = one.check().name();
+    routes.add(new StatusRoute("/ready", query -> respond(readiness, query)).known());
+    for (var report : readiness.checks()) {
+      var name = report.check().name();
       routes.add(
-          new StatusRoute("/ready/" + name, query -> answer(readiness, name, query)).known());
+          new StatusRoute("/ready/" + name, query -> respond(readiness, name, query)).known());
     }
     return routes;
   }
 
-  private static StatusReply answer(Readiness readiness, String query) {
+  private static StatusReply respond(Readiness readiness, String query) {
     if (query.isEmpty() && readiness.isReady(Grade.BASIC)) {
       return OK;
     }
-    return parsed(
+    return withParsedQuery(
         query,
-        asked -> {
+        request -> {
           var checks = readiness.checks();
-          for (var name : asked.excluded()) {
-            if (checks.stream().noneMatch(one -> one.check().name().equals(name))) {
+          for (var name : request.excluded()) {
+            if (checks.stream().noneMatch(report -> report.check().name().equals(name))) {
               return StatusReply.text(400, "cannot exclude unknown check '%s'%n".formatted(name));
             }
           }
-          return answer(checks, asked);
+          return respond(checks, request);
         });
   }
 
-  private static StatusReply answer(Readiness readiness, String name, String query) {
-    return parsed(
+  private static StatusReply respond(Readiness readiness, String name, String query) {
+    return withParsedQuery(
         query,
-        asked -> {
-          var only =
-              readiness.checks().stream().filter(one -> one.check().name().equals(name)).toList();
-          return answer(
-              only, new ReadyQuery(Grade.FULL, asked.verbose(), asked.live(), asked.excluded()));
+        request -> {
+          var selected =
+              readiness.checks().stream()
+                  .filter(report -> report.check().name().equals(name))
+                  .toList();
+          return respond(
+              selected,
+              new ReadyQuery(Grade.FULL, request.verbose(), request.live(), request.excluded()));
         });
   }
 
-  private static StatusReply parsed(String query, Function<ReadyQuery, StatusReply> answer) {
-    ReadyQuery asked;
+  private static StatusReply withParsedQuery(
+      String query, Function<ReadyQuery, StatusReply> responder) {
+    ReadyQuery request;
     try {
-      asked = ReadyQuery.parse(query);
-    } catch (IllegalArgumentException wrong) {
-      return StatusReply.text(400, wrong.getMessage() + "\n");
+      request = ReadyQuery.parse(query);
+    } catch (IllegalArgumentException invalid) {
+      return StatusReply.text(400, invalid.getMessage() + "\n");
     }
-    return answer.apply(asked);
+    return responder.apply(request);
   }
 
-  private static StatusReply answer(List<CheckReport> checks, ReadyQuery asked) {
+  private static StatusReply respond(List<CheckReport> checks, ReadyQuery request) {
     var reasons = new ArrayList<String>();
-    for (var one : checks) {
-      if (asked.counts(one) && !one.isReady(asked.live())) {
-        reasons.add(one.check().name() + ": " + one.message());
+    for (var report : checks) {
+      if (request.counts(report) && !report.isReady(request.live())) {
+        reasons.add(report.check().name() + ": " + report.message());
       }
     }
     int status = reasons.isEmpty() ? 200 : 503;
-    if (asked.verbose()) {
-      return new StatusReply(status, "application/json", json(checks, asked, reasons.isEmpty()));
+    if (request.verbose()) {
+      return new StatusReply(status, "application/json", json(checks, request, reasons.isEmpty()));
     }
     return reasons.isEmpty() ? OK : StatusReply.text(status, String.join("\n", reasons) + "\n");
   }
 
-  private static String json(List<CheckReport> checks, ReadyQuery asked, boolean ready) {
+  private static String json(List<CheckReport> checks, ReadyQuery request, boolean ready) {
     var tree = new LinkedHashMap<String, Object>();
     tree.put("ready", ready);
-    tree.put("level", lower(asked.grade()));
+    tree.put("level", lower(request.grade()));
     var subsystems = new TreeMap<String, Map<String, Object>>();
-    for (var one : checks) {
-      if (one.check().isAboutStarting()) {
-        tree.put(one.check().name().replace('-', '_'), one.isReady(asked.live()));
+    for (var report : checks) {
+      if (report.check().isAboutStarting()) {
+        tree.put(report.check().name().replace('-', '_'), report.isReady(request.live()));
       }
       subsystems
-          .computeIfAbsent(lower(one.check().subsystem()), _ -> new LinkedHashMap<>())
-          .put(one.check().name(), shape(one, asked));
+          .computeIfAbsent(lower(report.check().subsystem()), _ -> new LinkedHashMap<>())
+          .put(report.check().name(), toJsonFields(report, request));
     }
     tree.put("subsystems", subsystems);
     try {
@@ -114,19 +118,19 @@ public final class ReadyRoutes {
     }
   }
 
-  private static Map<String, Object> shape(CheckReport one, ReadyQuery asked) {
-    var shape = new LinkedHashMap<String, Object>();
-    shape.put("ready", one.isReady(asked.live()));
-    shape.put("counts", asked.counts(one));
-    shape.put("level", lower(one.check().grade()));
-    shape.put("since_unix_ms", one.sinceMillis());
-    shape.put("last_healthy_unix_ms", one.lastHealthyMillis());
-    shape.put("last_look_unix_ms", one.lastLookMillis());
-    shape.put("took_us", one.tookMicros());
-    shape.put("failed_looks", one.failures());
-    shape.put("message", one.message());
-    shape.put("details", new TreeMap<>(one.details()));
-    return shape;
+  private static Map<String, Object> toJsonFields(CheckReport report, ReadyQuery request) {
+    var fields = new LinkedHashMap<String, Object>();
+    fields.put("ready", report.isReady(request.live()));
+    fields.put("counts", request.counts(report));
+    fields.put("level", lower(report.check().grade()));
+    fields.put("since_unix_ms", report.sinceMillis());
+    fields.put("last_healthy_unix_ms", report.lastHealthyMillis());
+    fields.put("last_look_unix_ms", report.lastLookMillis());
+    fields.put("took_us", report.tookMicros());
+    fields.put("failed_looks", report.failures());
+    fields.put("message", report.message());
+    fields.put("details", new TreeMap<>(report.details()));
+    return fields;
   }
 
   private static String lower(Enum<?> constant) {

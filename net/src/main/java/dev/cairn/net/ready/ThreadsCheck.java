@@ -8,21 +8,21 @@ import java.util.stream.Collectors;
 
 /// The `threads` readiness check, which fails when an event loop is stalled.
 public final class ThreadsCheck {
-  private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
+  private static final Duration STALL_TIMEOUT = Duration.ofSeconds(10);
 
   private ThreadsCheck() {}
 
   /// Creates the check for the given loops.
   public static ReadyCheck of(WatchedLoops threads) {
-    return new NamedCheck("threads", Subsystem.WORKERS, Grade.FULL, () -> look(threads));
+    return new NamedCheck("threads", Subsystem.WORKERS, Grade.FULL, () -> check(threads));
   }
 
-  private static Finding look(WatchedLoops threads) {
-    var silent = new TreeMap<>(threads.silent());
-    silent.values().removeIf(time -> time.compareTo(SILENCE_MAX) < 0);
+  private static Finding check(WatchedLoops threads) {
+    var stalled = new TreeMap<>(threads.silent());
+    stalled.values().removeIf(time -> time.compareTo(STALL_TIMEOUT) < 0);
     var names =
-        silent.entrySet().stream()
-            .map(one -> one.getKey() + " for " + one.getValue().toSeconds() + " s")
+        stalled.entrySet().stream()
+            .map(entry -> entry.getKey() + " for " + entry.getValue().toSeconds() + " s")
             .collect(Collectors.joining(", "));
     return Finding.unless(
         names.isEmpty() ? "" : "threads are unresponsive: " + names,

@@ -19,8 +19,8 @@ public record StatusAddress(String host, int port, String flag) {
   }
 
   /// A copy with the port that was bound.
-  StatusAddress at(int takenPort) {
-    return new StatusAddress(host, takenPort, flag);
+  StatusAddress withPort(int boundPort) {
+    return new StatusAddress(host, boundPort, flag);
   }
 
   /// `host:port`, an IPv6 address in brackets.

@@ -1,7 +1,7 @@
 package dev.cairn.net.status;
 
 import dev.cairn.base.env.Loops;
-import dev.cairn.net.status.StatusPages.Question;
+import dev.cairn.net.status.StatusRouter.Request;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -38,43 +38,43 @@ final class StatusConnection extends SimpleChannelInboundHandler<FullHttpRequest
   private static final Logger LOG = LoggerFactory.getLogger(StatusConnection.class);
 
   /// How long the client may take to send a request or accept a response.
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /// The maximum number of pipelined requests awaiting a response.
-  private static final int ASKED_MAX = 16;
+  private static final int PIPELINED_MAX = 16;
 
   /// Response headers are generated here and need no validation.
-  private static final HttpHeadersFactory OWN_HEADERS =
+  private static final HttpHeadersFactory RESPONSE_HEADERS =
       DefaultHttpHeadersFactory.headersFactory().withValidation(false);
 
-  private final StatusPages pages;
+  private final StatusRouter router;
   private final Loops loops;
-  private final Deque<Question> asked = new ArrayDeque<>();
+  private final Deque<Request> pending = new ArrayDeque<>();
 
   /// When the wait for the client began, on the clock of [#now].
   private long waitingSince;
 
   /// Whether a handler is running, which suspends the client's timeout.
-  private boolean isWorking;
+  private boolean handlerRunning;
 
-  private @Nullable Future<?> patience;
+  private @Nullable Future<?> idleTimer;
 
-  StatusConnection(StatusPages pages, Loops loops) {
-    this.pages = pages;
+  StatusConnection(StatusRouter router, Loops loops) {
+    this.router = router;
     this.loops = loops;
   }
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
     waitingSince = now(context);
-    checkIn(context, PATIENCE_NANOS);
+    scheduleIdleCheck(context, IDLE_TIMEOUT_NANOS);
     context.fireChannelActive();
   }
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    if (patience != null) {
-      patience.cancel(false);
+    if (idleTimer != null) {
+      idleTimer.cancel(false);
     }
     context.fireChannelInactive();
   }
@@ -84,14 +84,15 @@ final class StatusConnection extends SimpleChannelInboundHandler<FullHttpRequest
   }
 
   /// Uses one timer per connection, which is cheaper than one per request.
-  private void checkIn(ChannelHandlerContext context, long nanos) {
-    patience = context.executor().schedule(() -> check(context), nanos, TimeUnit.NANOSECONDS);
+  private void scheduleIdleCheck(ChannelHandlerContext context, long nanos) {
+    idleTimer = context.executor().schedule(() -> checkIdle(context), nanos, TimeUnit.NANOSECONDS);
   }
 
-  private void check(ChannelHandlerContext context) {
-    long left = isWorking ? PATIENCE_NANOS : waitingSince + PATIENCE_NANOS - now(context);
+  private void checkIdle(ChannelHandlerContext context) {
+    long left =
+        handlerRunning ? IDLE_TIMEOUT_NANOS : waitingSince + IDLE_TIMEOUT_NANOS - now(context);
     if (left > 0) {
-      checkIn(context, left);
+      scheduleIdleCheck(context, left);
     } else {
       var _ = context.close();
     }
@@ -100,31 +101,31 @@ final class StatusConnection extends SimpleChannelInboundHandler<FullHttpRequest
   @Override
   protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
     if (request.decoderResult().isFailure()) {
-      refuse(context, request.decoderResult().cause());
+      rejectMalformed(context, request.decoderResult().cause());
       return;
     }
-    Question question;
+    Request parsed;
     try {
-      question = question(context, request);
-    } catch (URISyntaxException wrong) {
-      refuse(context, wrong);
+      parsed = parseRequest(context, request);
+    } catch (URISyntaxException cause) {
+      rejectMalformed(context, cause);
       return;
     }
-    if (asked.size() >= ASKED_MAX) {
+    if (pending.size() >= PIPELINED_MAX) {
       var _ = context.close();
       return;
     }
-    asked.add(question);
-    if (asked.size() == 1) {
-      answer(context, question);
+    pending.add(parsed);
+    if (pending.size() == 1) {
+      respond(context, parsed);
     }
   }
 
-  private static Question question(ChannelHandlerContext context, FullHttpRequest request)
+  private static Request parseRequest(ChannelHandlerContext context, FullHttpRequest request)
       throws URISyntaxException {
     var target = new URI(request.uri());
     var query = target.getRawQuery();
-    return new Question(
+    return new Request(
         request.method().name(),
         target.getPath(),
         query == null ? "" : query,
@@ -134,26 +135,26 @@ final class StatusConnection extends SimpleChannelInboundHandler<FullHttpRequest
   }
 
   private static Visitor visitor(ChannelHandlerContext context, HttpHeaders headers) {
-    var secured = context.pipeline().get(SslHandler.class);
+    var sslHandler = context.pipeline().get(SslHandler.class);
     return Visitor.of(
         context.channel().remoteAddress(),
         context.channel().localAddress(),
         headers::contains,
-        secured == null ? null : secured.engine().getSession());
+        sslHandler == null ? null : sslHandler.engine().getSession());
   }
 
-  private void answer(ChannelHandlerContext context, Question question) {
-    if (!pages.knows(question)) {
-      isWorking = true;
-      loops.spawn("status", () -> answerAside(context, question));
+  private void respond(ChannelHandlerContext context, Request parsed) {
+    if (!router.isNonBlocking(parsed)) {
+      handlerRunning = true;
+      loops.spawn("status", () -> respondAsync(context, parsed));
       return;
     }
-    var response = response(question, pages.answer(question));
+    var response = response(parsed, router.handle(parsed));
     if (context.channel().isWritable()) {
       context.write(response).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
-      next(context);
+      serveNext(context);
     } else {
-      context.writeAndFlush(response).addListener(sent -> taken(context, sent.isSuccess()));
+      context.writeAndFlush(response).addListener(sent -> onWritten(context, sent.isSuccess()));
     }
   }
 
@@ -164,48 +165,50 @@ final class StatusConnection extends SimpleChannelInboundHandler<FullHttpRequest
   }
 
   /// Runs on its own virtual thread.
-  private void answerAside(ChannelHandlerContext context, Question question) {
-    boolean isAnswered = false;
+  private void respondAsync(ChannelHandlerContext context, Request parsed) {
+    boolean responded = false;
     try {
-      var response = response(question, pages.answer(question));
+      var response = response(parsed, router.handle(parsed));
       context
           .executor()
           .execute(() -> {
-            isWorking = false;
+            handlerRunning = false;
             waitingSince = now(context);
-            context.writeAndFlush(response).addListener(sent -> taken(context, sent.isSuccess()));
+            context
+                .writeAndFlush(response)
+                .addListener(sent -> onWritten(context, sent.isSuccess()));
           });
-      isAnswered = true;
+      responded = true;
     } finally {
-      if (!isAnswered) {
+      if (!responded) {
         var _ = context.close();
       }
     }
   }
 
   /// Continues with the next request after a response was written, or closes on failure.
-  private void taken(ChannelHandlerContext context, boolean isTaken) {
-    if (isTaken) {
-      next(context);
+  private void onWritten(ChannelHandlerContext context, boolean success) {
+    if (success) {
+      serveNext(context);
       context.flush();
     } else {
       var _ = context.close();
     }
   }
 
-  private void next(ChannelHandlerContext context) {
+  private void serveNext(ChannelHandlerContext context) {
     waitingSince = now(context);
-    asked.remove();
-    var following = asked.peek();
-    if (following != null) {
-      answer(context, following);
+    pending.remove();
+    var nextRequest = pending.peek();
+    if (nextRequest != null) {
+      respond(context, nextRequest);
     }
   }
 
-  private DefaultFullHttpResponse response(Question question, StatusReply reply) {
+  private DefaultFullHttpResponse response(Request parsed, StatusReply reply) {
     var response = response(reply);
     if (reply.status() == HttpResponseStatus.METHOD_NOT_ALLOWED.code()) {
-      response.headers().set(HttpHeaderNames.ALLOW, pages.methods(question));
+      response.headers().set(HttpHeaderNames.ALLOW, router.methods(parsed));
     }
     return response;
   }
@@ -216,8 +219,8 @@ final class StatusConnection extends SimpleChannelInboundHandler<FullHttpRequest
             HttpVersion.HTTP_1_1,
             HttpResponseStatus.valueOf(reply.status()),
             Unpooled.wrappedBuffer(reply.body().asReadOnlyByteBuffer()),
-            OWN_HEADERS,
-            OWN_HEADERS);
+            RESPONSE_HEADERS,
+            RESPONSE_HEADERS);
     if (!reply.body().isEmpty()) {
       response.headers().set(HttpHeaderNames.CONTENT_TYPE, reply.contentType());
     }
@@ -226,24 +229,24 @@ final class StatusConnection extends SimpleChannelInboundHandler<FullHttpRequest
   }
 
   /// Responds with an error and closes, because input after a malformed request cannot be parsed.
-  private static void refuse(ChannelHandlerContext context, Throwable wrong) {
+  private static void rejectMalformed(ChannelHandlerContext context, Throwable cause) {
     int status =
-        switch (wrong) {
+        switch (cause) {
           case TooLongHttpLineException _ -> 414;
           case TooLongHttpHeaderException _ -> 431;
           default -> 400;
         };
-    var response = response(StatusReply.text(status, "bad request: " + wrong.getMessage() + "\n"));
+    var response = response(StatusReply.text(status, "bad request: " + cause.getMessage() + "\n"));
     response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
     var _ = context.writeAndFlush(response);
   }
 
   /// Logs only at debug level: broken client connections are routine.
   @Override
-  public void exceptionCaught(ChannelHandlerContext context, Throwable broken) {
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     LOG.atDebug()
         .addKeyValue("from", context.channel().remoteAddress())
-        .addKeyValue("reason", broken)
+        .addKeyValue("reason", cause)
         .log("status port connection failed");
     var _ = context.close();
   }

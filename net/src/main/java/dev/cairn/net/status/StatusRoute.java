@@ -51,6 +51,6 @@ public record StatusRoute(
   @FunctionalInterface
   public interface Handler {
     /// Handles a request, given its query or, for POST, its body.
-    StatusReply answer(String asked);
+    StatusReply answer(String input);
   }
 }

@@ -35,10 +35,10 @@ public final class StatusRoutes {
   /// or none if the process is live. It must not block or depend on another process, which a
   /// restart would not fix.
   public static StatusRoute live(Supplier<List<String>> reasons) {
-    return new StatusRoute("/livez", _ -> verdict(reasons.get())).known();
+    return new StatusRoute("/livez", _ -> livenessReply(reasons.get())).known();
   }
 
-  private static StatusReply verdict(List<String> reasons) {
+  private static StatusReply livenessReply(List<String> reasons) {
     return reasons.isEmpty()
         ? StatusReply.text(200, "ok\n")
         : StatusReply.text(503, String.join("\n", reasons) + "\n");

@@ -22,7 +22,7 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /// The HTTP/1.1 status server. It has its own address and thread, so it responds even when the
-/// process's other ports are stuck. [StatusPages] does routing and access control.
+/// process's other ports are stuck. [StatusRouter] does routing and access control.
 ///
 /// With TLS it requests a client certificate but allows reads without one, as probes have none.
 ///
@@ -31,15 +31,15 @@ public final class StatusServer implements AutoCloseable {
   private static final int CONNECTIONS_MAX = 1_000;
 
   /// Request bodies are small JSON documents.
-  private static final int SENT_BYTES_MAX = 64 << 10;
+  private static final int BODY_BYTES_MAX = 64 << 10;
 
   private final StatusAddress address;
-  private final Channel listening;
+  private final Channel serverChannel;
   private final EventLoops eventLoops;
 
-  private StatusServer(StatusAddress address, Channel listening, EventLoops eventLoops) {
+  private StatusServer(StatusAddress address, Channel serverChannel, EventLoops eventLoops) {
     this.address = address;
-    this.listening = listening;
+    this.serverChannel = serverChannel;
     this.eventLoops = eventLoops;
   }
 
@@ -51,7 +51,7 @@ public final class StatusServer implements AutoCloseable {
   ///   cannot be bound for another reason
   public static StatusServer start(
       StatusAddress address, Tls tls, List<StatusRoute> routes, Loops loops) {
-    var pages = new StatusPages(routes, tls);
+    var router = new StatusRouter(routes, tls);
     var socket = new InetSocketAddress(address.host(), address.port());
     if (socket.isUnresolved()) {
       throw new CairnException(
@@ -63,28 +63,30 @@ public final class StatusServer implements AutoCloseable {
         new ServerBootstrap()
             .group(eventLoops.group())
             .channel(eventLoops.serverChannelType())
-            .childHandler(new Connections(pages, loops, tls.isOn() ? tls.forHttp() : null))
+            .childHandler(
+                new ConnectionInitializer(router, loops, tls.isOn() ? tls.forHttp() : null))
             .bind(socket)
             .awaitUninterruptibly();
-    var refused = bound.cause();
-    if (refused != null) {
+    var bindFailure = bound.cause();
+    if (bindFailure != null) {
       eventLoops.close();
-      throw refusal(address, refused);
+      throw bindError(address, bindFailure);
     }
-    var listening = bound.channel();
-    int port = ((InetSocketAddress) listening.localAddress()).getPort();
-    return new StatusServer(address.at(port), listening, eventLoops);
+    var serverChannel = bound.channel();
+    int port = ((InetSocketAddress) serverChannel.localAddress()).getPort();
+    return new StatusServer(address.withPort(port), serverChannel, eventLoops);
   }
 
   /// Only the exception's text distinguishes a port in use from a non-local address or a privileged
   /// port.
-  private static CairnException refusal(StatusAddress address, Throwable refused) {
-    var why = String.valueOf(refused.getMessage());
-    boolean isTaken = why.toLowerCase(Locale.ROOT).contains("in use");
+  private static CairnException bindError(StatusAddress address, Throwable bindFailure) {
+    var reason = String.valueOf(bindFailure.getMessage());
+    boolean inUse = reason.toLowerCase(Locale.ROOT).contains("in use");
     return new CairnException(
-        isTaken ? ErrorCode.ADDRESS_IN_USE : ErrorCode.CONFIG_INVALID,
-        "status port: cannot listen on %s, set by %s: %s".formatted(address, address.flag(), why),
-        refused);
+        inUse ? ErrorCode.ADDRESS_IN_USE : ErrorCode.CONFIG_INVALID,
+        "status port: cannot listen on %s, set by %s: %s"
+            .formatted(address, address.flag(), reason),
+        bindFailure);
   }
 
   /// The listen address, with the port that was actually bound.
@@ -95,20 +97,20 @@ public final class StatusServer implements AutoCloseable {
   /// Stops listening and aborts requests in progress.
   @Override
   public void close() {
-    var _ = listening.close().awaitUninterruptibly();
+    var _ = serverChannel.close().awaitUninterruptibly();
     eventLoops.close();
   }
 
-  private static final class Connections extends ChannelInitializer<Channel> {
-    private final StatusPages pages;
+  private static final class ConnectionInitializer extends ChannelInitializer<Channel> {
+    private final StatusRouter router;
     private final Loops loops;
-    private final @Nullable SSLContext secured;
+    private final @Nullable SSLContext sslContext;
     private final ChannelGroup open = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
 
-    Connections(StatusPages pages, Loops loops, @Nullable SSLContext secured) {
-      this.pages = pages;
+    ConnectionInitializer(StatusRouter router, Loops loops, @Nullable SSLContext sslContext) {
+      this.router = router;
       this.loops = loops;
-      this.secured = secured;
+      this.sslContext = sslContext;
     }
 
     @Override
@@ -118,18 +120,18 @@ public final class StatusServer implements AutoCloseable {
         return;
       }
       open.add(connection);
-      var steps = connection.pipeline();
-      if (secured != null) {
-        var engine = secured.createSSLEngine();
+      var pipeline = connection.pipeline();
+      if (sslContext != null) {
+        var engine = sslContext.createSSLEngine();
         engine.setUseClientMode(false);
         engine.setWantClientAuth(true);
-        steps.addLast(new SslHandler(engine));
+        pipeline.addLast(new SslHandler(engine));
       }
-      steps.addLast(
+      pipeline.addLast(
           new HttpServerCodec(),
           new HttpServerKeepAliveHandler(),
-          new HttpObjectAggregator(SENT_BYTES_MAX),
-          new StatusConnection(pages, loops));
+          new HttpObjectAggregator(BODY_BYTES_MAX),
+          new StatusConnection(router, loops));
     }
   }
 }

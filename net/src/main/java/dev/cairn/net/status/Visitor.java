@@ -17,37 +17,37 @@ import org.jspecify.annotations.Nullable;
 /// @param session the TLS session, or null without TLS
 public record Visitor(boolean isHere, boolean speaksForOthers, @Nullable SSLSession session) {
   /// Headers that proxies add, and that browsers add to requests from web pages.
-  private static final List<String> FOR_OTHERS =
+  private static final List<String> FORWARDING_HEADERS =
       List.of("Forwarded", "X-Forwarded-For", "Via", "Origin");
 
   /// Describes the caller of a connection.
   ///
-  /// @param at the local address
+  /// @param local the local address
   /// @param headers tests whether the request has a header
   public static Visitor of(
-      @Nullable SocketAddress from,
-      @Nullable SocketAddress at,
+      @Nullable SocketAddress remote,
+      @Nullable SocketAddress local,
       Predicate<String> headers,
       @Nullable SSLSession session) {
     boolean isHere =
-        from instanceof InetSocketAddress other
-            && at instanceof InetSocketAddress own
-            && (other.getAddress().isLoopbackAddress()
-                || other.getAddress().equals(own.getAddress()));
-    return new Visitor(isHere, FOR_OTHERS.stream().anyMatch(headers), session);
+        remote instanceof InetSocketAddress remoteSocket
+            && local instanceof InetSocketAddress localSocket
+            && (remoteSocket.getAddress().isLoopbackAddress()
+                || remoteSocket.getAddress().equals(localSocket.getAddress()));
+    return new Visitor(isHere, FORWARDING_HEADERS.stream().anyMatch(headers), session);
   }
 
   /// Whether the caller may use POST and guarded routes. With mutual TLS this needs a certificate
   /// with an allowed name; otherwise the caller must be on this machine.
   public boolean isTrusted(Tls tls) {
-    return !speaksForOthers && (tls.isMutual() ? isKnown(tls) : isHere);
+    return !speaksForOthers && (tls.isMutual() ? hasAllowedCertificate(tls) : isHere);
   }
 
-  private boolean isKnown(Tls tls) {
+  private boolean hasAllowedCertificate(Tls tls) {
     try {
       return session != null
-          && session.getPeerCertificates()[0] instanceof X509Certificate shown
-          && tls.isAllowed(shown);
+          && session.getPeerCertificates()[0] instanceof X509Certificate certificate
+          && tls.isAllowed(certificate);
     } catch (SSLPeerUnverifiedException _) {
       // The client presented no certificate.
       return false;

@@ -40,23 +40,25 @@ public record Credentials(
     var authorities =
         config.caPath().isEmpty()
             ? List.<X509Certificate>of()
-            : certificates(config.caPath(), disk);
+            : readCertificates(config.caPath(), disk);
     if (config.certPath().isEmpty()) {
       return new Credentials(authorities, List.of(), null);
     }
-    var chain = certificates(config.certPath(), disk);
+    var chain = readCertificates(config.certPath(), disk);
     var key = key(config.keyPath(), disk);
     try {
       chain.getFirst().checkValidity();
-    } catch (CertificateException outside) {
-      var own = chain.getFirst();
+    } catch (CertificateException notValidNow) {
+      var leaf = chain.getFirst();
       throw invalid(
           "the certificate in %s is valid only from %s to %s: renew it"
               .formatted(
-                  config.certPath(), own.getNotBefore().toInstant(), own.getNotAfter().toInstant()),
-          outside);
+                  config.certPath(),
+                  leaf.getNotBefore().toInstant(),
+                  leaf.getNotAfter().toInstant()),
+          notValidNow);
     }
-    if (!belongTogether(key, chain.getFirst())) {
+    if (!keyMatches(key, chain.getFirst())) {
       throw invalid(
           "the private key in %s does not match the certificate in %s"
               .formatted(config.keyPath(), config.certPath()),
@@ -65,9 +67,10 @@ public record Credentials(
     return new Credentials(authorities, chain, key);
   }
 
-  private static List<X509Certificate> certificates(String file, Disk disk) {
+  private static List<X509Certificate> readCertificates(String file, Disk disk) {
     try {
-      var found = CertificateUtils.getX509Certificates(new ByteArrayInputStream(bytes(file, disk)));
+      var found =
+          CertificateUtils.getX509Certificates(new ByteArrayInputStream(readFile(file, disk)));
       if (found.length > 0) {
         return List.of(found);
       }
@@ -79,7 +82,7 @@ public record Credentials(
 
   private static PrivateKey key(String file, Disk disk) {
     try {
-      return CertificateUtils.getPrivateKey(new ByteArrayInputStream(bytes(file, disk)));
+      return CertificateUtils.getPrivateKey(new ByteArrayInputStream(readFile(file, disk)));
     } catch (IOException | GeneralSecurityException | RuntimeException broken) {
       throw invalid(
           ("%s contains no readable private key (RSA or EC, in PKCS #8: 'BEGIN PRIVATE KEY')."
@@ -89,7 +92,7 @@ public record Credentials(
     }
   }
 
-  private static byte[] bytes(String path, Disk disk) {
+  private static byte[] readFile(String path, Disk disk) {
     try (var file = disk.openForRead(Path.of(path))) {
       var bytes = ByteBuffer.allocate(Math.toIntExact(Math.min(BYTES_MAX, file.size())));
       file.read(bytes, 0);
@@ -102,17 +105,17 @@ public record Credentials(
   }
 
   /// Signs with the key and verifies the signature with the certificate.
-  private static boolean belongTogether(PrivateKey key, X509Certificate certificate) {
+  private static boolean keyMatches(PrivateKey key, X509Certificate certificate) {
     var algorithm = key.getAlgorithm().equals("EC") ? "SHA256withECDSA" : "SHA256withRSA";
     try {
-      var signing = Signature.getInstance(algorithm);
-      signing.initSign(key);
-      signing.update(certificate.getSignature());
-      byte[] signed = signing.sign();
-      var checking = Signature.getInstance(algorithm);
-      checking.initVerify(certificate.getPublicKey());
-      checking.update(certificate.getSignature());
-      return checking.verify(signed);
+      var signer = Signature.getInstance(algorithm);
+      signer.initSign(key);
+      signer.update(certificate.getSignature());
+      byte[] signature = signer.sign();
+      var verifier = Signature.getInstance(algorithm);
+      verifier.initVerify(certificate.getPublicKey());
+      verifier.update(certificate.getSignature());
+      return verifier.verify(signature);
     } catch (GeneralSecurityException _) {
       // For example, the keys use different algorithms.
       return false;

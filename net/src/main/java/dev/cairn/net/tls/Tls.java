@@ -36,34 +36,34 @@ import org.slf4j.event.Level;
 /// the previous certificates stay in use. Thread-safe.
 public final class Tls implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Tls.class);
-  private static final Duration LOOK_INTERVAL = Duration.ofSeconds(10);
-  private static final Duration WARNED_BEFORE = Duration.ofDays(14);
+  private static final Duration RELOAD_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration EXPIRY_WARNING_PERIOD = Duration.ofDays(14);
 
   /// TLS disabled.
   public static final Tls NONE = new Tls(TlsConfig.NONE, () -> Credentials.NONE, null);
 
   private final TlsConfig config;
-  private final Supplier<Credentials> files;
+  private final Supplier<Credentials> loader;
   private final @Nullable Loop loop;
-  private final AdvancedTlsX509KeyManager own = new AdvancedTlsX509KeyManager();
-  private final AdvancedTlsX509TrustManager anyone;
-  private final AdvancedTlsX509TrustManager allowed;
+  private final AdvancedTlsX509KeyManager keyManager = new AdvancedTlsX509KeyManager();
+  private final AdvancedTlsX509TrustManager caTrustManager;
+  private final AdvancedTlsX509TrustManager clientTrustManager;
   private volatile Credentials credentials;
-  private boolean isBroken;
-  private @Nullable Instant warned;
+  private boolean reloadFailing;
+  private @Nullable Instant lastWarning;
 
-  private Tls(TlsConfig config, Supplier<Credentials> files, @Nullable Loop loop) {
+  private Tls(TlsConfig config, Supplier<Credentials> loader, @Nullable Loop loop) {
     this.config = config;
-    this.files = files;
+    this.loader = loader;
     this.loop = loop;
     try {
-      this.anyone = AdvancedTlsX509TrustManager.newBuilder().build();
-      this.allowed =
+      this.caTrustManager = AdvancedTlsX509TrustManager.newBuilder().build();
+      this.clientTrustManager =
           AdvancedTlsX509TrustManager.newBuilder()
-              .setSslSocketAndEnginePeerVerifier(new AllowedNames(config.certAllowedCn()))
+              .setSslSocketAndEnginePeerVerifier(new CommonNameVerifier(config.certAllowedCn()))
               .build();
-      this.credentials = files.get();
-      use(credentials);
+      this.credentials = loader.get();
+      install(credentials);
     } catch (IOException | GeneralSecurityException e) {
       throw new CairnException(ErrorCode.CONFIG_INVALID, "cannot initialize TLS: " + e, e);
     }
@@ -72,10 +72,10 @@ public final class Tls implements AutoCloseable {
   /// Loads the certificates and reloads them periodically. Throws [CairnException] (CONFIG_INVALID)
   /// naming an invalid file.
   public static Tls open(TlsConfig config, Env env, Consumer<Throwable> onFatal) {
-    return open(config, env, onFatal, LOOK_INTERVAL);
+    return open(config, env, onFatal, RELOAD_INTERVAL);
   }
 
-  static Tls open(TlsConfig config, Env env, Consumer<Throwable> onFatal, Duration lookInterval) {
+  static Tls open(TlsConfig config, Env env, Consumer<Throwable> onFatal, Duration reloadInterval) {
     if (!config.isOn()) {
       return NONE;
     }
@@ -83,7 +83,8 @@ public final class Tls implements AutoCloseable {
     boolean opened = false;
     try {
       var tls = new Tls(config, () -> Credentials.read(config, env.disk()), loop);
-      loop.schedule(lookInterval, () -> tls.keepLooking(loop, lookInterval, env.clock()));
+      loop.schedule(
+          reloadInterval, () -> tls.reloadPeriodically(loop, reloadInterval, env.clock()));
       opened = true;
       return tls;
     } finally {
@@ -99,74 +100,74 @@ public final class Tls implements AutoCloseable {
     return config.isOn() ? new Tls(config, () -> Credentials.read(config, disk), null) : NONE;
   }
 
-  private void use(Credentials found) throws IOException, GeneralSecurityException {
+  private void install(Credentials loaded) throws IOException, GeneralSecurityException {
     if (!config.isOn()) {
       return;
     }
-    if (found.authorities().isEmpty()) {
-      anyone.useSystemDefaultTrustCerts();
-      allowed.useSystemDefaultTrustCerts();
+    if (loaded.authorities().isEmpty()) {
+      caTrustManager.useSystemDefaultTrustCerts();
+      clientTrustManager.useSystemDefaultTrustCerts();
     } else {
-      var authorities = found.authorities().toArray(X509Certificate[]::new);
-      anyone.updateTrustCredentials(authorities);
-      allowed.updateTrustCredentials(authorities);
+      var authorities = loaded.authorities().toArray(X509Certificate[]::new);
+      caTrustManager.updateTrustCredentials(authorities);
+      clientTrustManager.updateTrustCredentials(authorities);
     }
-    var key = found.key();
+    var key = loaded.key();
     if (key != null) {
-      own.updateIdentityCredentials(found.chain().toArray(X509Certificate[]::new), key);
+      keyManager.updateIdentityCredentials(loaded.chain().toArray(X509Certificate[]::new), key);
     }
-    credentials = found;
+    credentials = loaded;
   }
 
-  private void keepLooking(Loop looking, Duration interval, Clock clock) {
-    look();
-    warn(Instant.ofEpochMilli(clock.wallMillis()));
-    looking.schedule(interval, () -> keepLooking(looking, interval, clock));
+  private void reloadPeriodically(Loop reloadLoop, Duration interval, Clock clock) {
+    reload();
+    warnIfExpiring(Instant.ofEpochMilli(clock.wallMillis()));
+    reloadLoop.schedule(interval, () -> reloadPeriodically(reloadLoop, interval, clock));
   }
 
   /// Logs once a day while the certificate is about to expire, and once an hour after it has.
   /// Returns whether it logged. Runs on the loop.
-  boolean warn(Instant now) {
+  boolean warnIfExpiring(Instant now) {
     if (credentials.chain().isEmpty()) {
       return false;
     }
-    var until = credentials.chain().getFirst().getNotAfter().toInstant();
-    boolean isOver = now.isAfter(until);
-    var pause = isOver ? Duration.ofHours(1) : Duration.ofDays(1);
-    if (now.plus(WARNED_BEFORE).isBefore(until)
-        || (warned != null && now.isBefore(warned.plus(pause)))) {
+    var expiry = credentials.chain().getFirst().getNotAfter().toInstant();
+    boolean expired = now.isAfter(expiry);
+    var warningInterval = expired ? Duration.ofHours(1) : Duration.ofDays(1);
+    if (now.plus(EXPIRY_WARNING_PERIOD).isBefore(expiry)
+        || (lastWarning != null && now.isBefore(lastWarning.plus(warningInterval)))) {
       return false;
     }
-    warned = now;
-    LOG.atLevel(isOver ? Level.ERROR : Level.WARN)
-        .addKeyValue("until", until)
+    lastWarning = now;
+    LOG.atLevel(expired ? Level.ERROR : Level.WARN)
+        .addKeyValue("until", expiry)
         .addKeyValue("file", config.certPath())
         .log(
-            isOver
+            expired
                 ? "TLS certificate has expired and peers will reject new connections; replace the certificate file"
                 : "TLS certificate expires soon; replace the certificate file, no restart is needed");
     return true;
   }
 
   /// Reloads the certificates if the files have changed. Runs on the loop.
-  void look() {
+  void reload() {
     try {
-      var found = files.get();
-      if (!found.equals(credentials)) {
-        use(found);
+      var loaded = loader.get();
+      if (!loaded.equals(credentials)) {
+        install(loaded);
         LOG.atInfo()
-            .addKeyValue("until", found.chain().getFirst().getNotAfter().toInstant())
+            .addKeyValue("until", loaded.chain().getFirst().getNotAfter().toInstant())
             .log("reloaded TLS certificates; they apply to new connections");
       }
-      isBroken = false;
-    } catch (CairnException | IOException | GeneralSecurityException broken) {
-      if (!isBroken) {
+      reloadFailing = false;
+    } catch (CairnException | IOException | GeneralSecurityException failure) {
+      if (!reloadFailing) {
         LOG.atWarn()
-            .addKeyValue("reason", broken.getMessage())
+            .addKeyValue("reason", failure.getMessage())
             .log(
                 "cannot reload TLS certificates; the previous ones stay in use until the files are fixed");
       }
-      isBroken = true;
+      reloadFailing = true;
     }
   }
 
@@ -192,25 +193,25 @@ public final class Tls implements AutoCloseable {
 
   /// The trust manager that verifies client certificates and their common names.
   public X509ExtendedTrustManager clientCheck() {
-    return allowed;
+    return clientTrustManager;
   }
 
   /// The context for Netty gRPC servers. TLS must be enabled.
   public SslContext forServer() {
     var builder =
-        GrpcSslContexts.configure(SslContextBuilder.forServer(own))
-            .trustManager(allowed)
+        GrpcSslContexts.configure(SslContextBuilder.forServer(keyManager))
+            .trustManager(clientTrustManager)
             .clientAuth(isMutual() ? ClientAuth.REQUIRE : ClientAuth.NONE);
-    return built(builder);
+    return build(builder);
   }
 
   /// The context for Netty gRPC clients. TLS must be enabled.
   public SslContext forClient() {
-    var builder = GrpcSslContexts.forClient().trustManager(anyone);
-    return built(hasIdentity() ? builder.keyManager(own) : builder);
+    var builder = GrpcSslContexts.forClient().trustManager(caTrustManager);
+    return build(hasIdentity() ? builder.keyManager(keyManager) : builder);
   }
 
-  private static SslContext built(SslContextBuilder builder) {
+  private static SslContext build(SslContextBuilder builder) {
     try {
       return builder.build();
     } catch (SSLException e) {
@@ -227,8 +228,8 @@ public final class Tls implements AutoCloseable {
   public SSLContext forHttp() {
     try {
       var context = SSLContext.getInstance("TLS");
-      var identity = hasIdentity() ? new KeyManager[] {own} : new KeyManager[0];
-      context.init(identity, new TrustManager[] {anyone}, null);
+      var identity = hasIdentity() ? new KeyManager[] {keyManager} : new KeyManager[0];
+      context.init(identity, new TrustManager[] {caTrustManager}, null);
       return context;
     } catch (GeneralSecurityException e) {
       throw new CairnException(ErrorCode.CONFIG_INVALID, "cannot initialize TLS: " + e, e);
@@ -237,7 +238,7 @@ public final class Tls implements AutoCloseable {
 
   /// Whether a client with this verified certificate may use restricted routes.
   public boolean isAllowed(X509Certificate client) {
-    return isMutual() && AllowedNames.contains(config.certAllowedCn(), client);
+    return isMutual() && CommonNameVerifier.contains(config.certAllowedCn(), client);
   }
 
   @Override

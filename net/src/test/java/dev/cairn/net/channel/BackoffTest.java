@@ -13,7 +13,7 @@ final class BackoffTest {
   private static final Duration MAX = Duration.ofMillis(450);
 
   @Test
-  void waitsDoubleUpToTheLongestAndBeginAnewAfterSuccess() {
+  void delaysDoubleUpToTheMaximumAndResetAfterSuccess() {
     var backoff = new Backoff(FIRST, MAX, SystemEnv.create().dice());
     assertThat(backoff.next()).isBetween(Duration.ofMillis(50), Duration.ofMillis(100));
     assertThat(backoff.next()).isBetween(Duration.ofMillis(100), Duration.ofMillis(200));
@@ -26,7 +26,7 @@ final class BackoffTest {
   }
 
   @Test
-  void chanceSpreadsTheWaits() {
+  void delaysHaveJitter() {
     var low = new Backoff(FIRST, MAX, new FixedDice(0));
     var high = new Backoff(FIRST, MAX, new FixedDice(Duration.ofMillis(50).toNanos()));
     assertThat(low.next()).isEqualTo(Duration.ofMillis(50));
@@ -34,7 +34,7 @@ final class BackoffTest {
   }
 
   @Test
-  void boundsThatMakeNoSenseAreRefused() {
+  void invalidBoundsAreRejected() {
     var dice = new FixedDice(0);
     assertThatThrownBy(() -> new Backoff(Duration.ZERO, MAX, dice))
         .isInstanceOf(IllegalArgumentException.class);

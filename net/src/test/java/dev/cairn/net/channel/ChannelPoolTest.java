@@ -37,7 +37,7 @@ final class ChannelPoolTest {
   }
 
   @Test
-  void theChannelThatWasAskedForLongestAgoMakesRoom() {
+  void theLeastRecentlyUsedChannelIsEvicted() {
     var first = pool.channel("127.0.0.1:1");
     var second = pool.channel("127.0.0.1:2");
     assertThat(pool.channel("127.0.0.1:1")).isSameAs(first);

@@ -19,7 +19,7 @@ final class HostPortTest {
     "[::1]:20160, [::1]:20160",
     "store:0, store:0"
   })
-  void addressesAreReadAsPeopleAndMembersWriteThem(String text, String same) {
+  void plainAddressesAndUrlsAreParsed(String text, String same) {
     assertThat(HostPort.parse(text, "--addr").toString()).isEqualTo(same);
   }
 
@@ -30,7 +30,7 @@ final class HostPortTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "pd", ":2379", "pd:", "pd:x", "pd:65536", "pd:-1", "http://"})
-  void everythingElseIsRefusedByTheNameOfItsSetting(String text) {
+  void anInvalidAddressIsRejectedWithItsSettingName(String text) {
     assertThatThrownBy(() -> HostPort.parse(text, "--addr"))
         .isInstanceOfSatisfying(
             CairnException.class,

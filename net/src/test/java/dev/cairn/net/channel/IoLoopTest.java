@@ -20,7 +20,7 @@ final class IoLoopTest {
   }
 
   @Test
-  void closingWaitsForWhatWasHandedInAndDropsTheRest() {
+  void closingWaitsForQueuedTasksAndDropsLaterOnes() {
     var loop = threads.loop(fatal::complete);
     loop.schedule(Duration.ofHours(1), () -> done.add("timer"));
     loop.execute(() -> done.add(loop.inLoop() ? "first, in the loop" : "first, elsewhere"));

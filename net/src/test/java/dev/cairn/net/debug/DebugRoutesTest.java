@@ -6,7 +6,7 @@ import dev.cairn.net.status.StatusReply;
 import org.junit.jupiter.api.Test;
 
 final class DebugRoutesTest {
-  private static StatusReply ask(String path, String query) {
+  private static StatusReply get(String path, String query) {
     return DebugRoutes.all().stream()
         .filter(route -> route.path().equals(path))
         .findFirst()
@@ -16,40 +16,40 @@ final class DebugRoutesTest {
   }
 
   @Test
-  void allAreForThoseAloneWhoMayChangeThings() {
+  void allRoutesRequireATrustedCaller() {
     assertThat(DebugRoutes.all()).isNotEmpty().allMatch(route -> route.isGuarded());
   }
 
   @Test
-  void threadsAreShownWithWhatTheyDo() {
-    assertThat(ask("/debug/threads", "").text())
+  void theThreadDumpHasStackTraces() {
+    assertThat(get("/debug/threads", "").text())
         .contains(Thread.currentThread().getName(), "threadsAreShownWithWhatTheyDo");
   }
 
   @Test
   void theHeapIsShownByClass() {
-    assertThat(ask("/debug/heap", "").text()).contains("java.lang.String", "Total");
+    assertThat(get("/debug/heap", "").text()).contains("java.lang.String", "Total");
   }
 
   @Test
-  void aFlameGraphIsAPage() {
-    var graph = ask("/debug/pprof/profile", "seconds=1&event=wall");
+  void aFlameGraphIsHtml() {
+    var graph = get("/debug/pprof/profile", "seconds=1&event=wall");
     assertThat(graph.contentType()).startsWith("text/html");
     assertThat(graph.text()).contains("<html", "Thread");
   }
 
   @Test
-  void aRecordingIsOneOfJfr() {
-    var recording = ask("/debug/jfr", "seconds=1");
+  void aRecordingIsAJfrFile() {
+    var recording = get("/debug/jfr", "seconds=1");
     assertThat(recording.body().substring(0, 3).toStringUtf8()).isEqualTo("FLR");
   }
 
   @Test
-  void aMalformedQueryIsAnsweredWithWhatThereIs() {
-    assertThat(ask("/debug/pprof/profile", "secs=3").text())
+  void aMalformedQueryListsTheValidOptions() {
+    assertThat(get("/debug/pprof/profile", "secs=3").text())
         .isEqualTo("unknown parameter 'secs'; expected seconds, event or format\n");
-    assertThat(ask("/debug/pprof/profile", "seconds=0").status()).isEqualTo(400);
-    assertThat(ask("/debug/pprof/profile", "seconds=99999999999").status()).isEqualTo(400);
-    assertThat(ask("/debug/pprof/profile", "event=disk").text()).contains("alloc", "wall");
+    assertThat(get("/debug/pprof/profile", "seconds=0").status()).isEqualTo(400);
+    assertThat(get("/debug/pprof/profile", "seconds=99999999999").status()).isEqualTo(400);
+    assertThat(get("/debug/pprof/profile", "event=disk").text()).contains("alloc", "wall");
   }
 }

@@ -101,7 +101,7 @@ final class FakePd extends PDGrpc.PDImplBase implements AutoCloseable {
     return ResponseHeader.newBuilder().setClusterId(cluster).build();
   }
 
-  private <R> void answer(RequestHeader header, StreamObserver<R> observer, R response) {
+  private <R> void respond(RequestHeader header, StreamObserver<R> observer, R response) {
     Status next = refusals.poll();
     Status status = next != null ? next : refuse(header);
     if (status != null) {
@@ -147,7 +147,7 @@ final class FakePd extends PDGrpc.PDImplBase implements AutoCloseable {
 
   @Override
   public void allocID(AllocIDRequest request, StreamObserver<AllocIDResponse> observer) {
-    answer(
+    respond(
         request.getHeader(),
         observer,
         AllocIDResponse.newBuilder()
@@ -165,7 +165,8 @@ final class FakePd extends PDGrpc.PDImplBase implements AutoCloseable {
           Error.newBuilder().setType(ErrorType.ALREADY_BOOTSTRAPPED).setMessage("already"));
     }
     bootstrapped = true;
-    answer(request.getHeader(), observer, BootstrapResponse.newBuilder().setHeader(header).build());
+    respond(
+        request.getHeader(), observer, BootstrapResponse.newBuilder().setHeader(header).build());
   }
 
   @Override
@@ -173,7 +174,7 @@ final class FakePd extends PDGrpc.PDImplBase implements AutoCloseable {
     var header =
         header().toBuilder()
             .setError(Error.newBuilder().setType(ErrorType.NOT_BOOTSTRAPPED).setMessage("not yet"));
-    answer(
+    respond(
         request.getHeader(),
         observer,
         GetRegionResponse.newBuilder().setHeader(bootstrapped ? header() : header.build()).build());
@@ -195,7 +196,7 @@ final class FakePd extends PDGrpc.PDImplBase implements AutoCloseable {
             .setId(id)
             .setAddress("store" + id + ":20160")
             .setState(id == 3 ? StoreState.Tombstone : StoreState.Up);
-    answer(
+    respond(
         request.getHeader(),
         observer,
         GetStoreResponse.newBuilder().setHeader(header()).setStore(store).build());

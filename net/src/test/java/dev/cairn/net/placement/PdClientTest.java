@@ -51,8 +51,8 @@ final class PdClientTest {
     return pd;
   }
 
-  private PdClient client(Duration patience, String... endpoints) {
-    return client(PdClientConfig.of(List.of(endpoints)).withCallTimeout(patience));
+  private PdClient client(Duration timeout, String... endpoints) {
+    return client(PdClientConfig.of(List.of(endpoints)).withCallTimeout(timeout));
   }
 
   private PdClient client(PdClientConfig config) {
@@ -84,7 +84,7 @@ final class PdClientTest {
   }
 
   @Test
-  void aMemberThatDoesNotLeadNamesTheOneThatDoes() throws IOException {
+  void aFollowerRedirectsToTheLeader() throws IOException {
     var follower = pd();
     var leader = pd();
     follower.leaderAddress = leader.address();
@@ -95,7 +95,7 @@ final class PdClientTest {
   }
 
   @Test
-  void aNewLeaderIsFoundWhenTheOldOneSaysItIsNone() throws IOException {
+  void aNewLeaderIsFoundAfterANotLeaderError() throws IOException {
     var first = pd();
     var second = pd();
     var client = client(Duration.ofSeconds(10), first.address(), second.address());
@@ -109,7 +109,7 @@ final class PdClientTest {
   }
 
   @Test
-  void membersThatCameLaterAreKnownWhenAllOthersHaveLeft() throws IOException {
+  void newMembersAreUsedAfterAllInitialMembersLeave() throws IOException {
     var first = pd();
     var second = pd();
     var client = client(PdClientConfig.of(List.of(first.address())).withLearnEvery(Duration.ZERO));
@@ -122,7 +122,7 @@ final class PdClientTest {
   }
 
   @Test
-  void aPdThatComesBackIsFoundByACallThatWaits() throws IOException {
+  void aPendingCallSucceedsWhenPdRestarts() throws IOException {
     var pd = pd();
     var client = client(pd);
     pd.failWith = Status.UNAVAILABLE.withDescription("server not started");
@@ -137,7 +137,7 @@ final class PdClientTest {
   }
 
   @Test
-  void aPdThatIsAskedTooMuchIsAskedAgainLater() throws IOException {
+  void aRateLimitedCallIsRetried() throws IOException {
     var pd = pd();
     var client = client(pd);
     assertThat(PdClient.await(client.allocateId())).isEqualTo(1000);
@@ -150,7 +150,7 @@ final class PdClientTest {
   }
 
   @Test
-  void aDeadMemberBesideALivingOneDoesNoHarm() throws IOException {
+  void aDeadMemberDoesNotBlockDiscovery() throws IOException {
     var dead = pd();
     dead.close();
     var living = pd();
@@ -186,7 +186,7 @@ final class PdClientTest {
   }
 
   @Test
-  void errorsInTheHeaderAreRefusalsOfTheirType() throws IOException {
+  void headerErrorsKeepTheirType() throws IOException {
     var client = client(pd());
     assertThatThrownBy(() -> PdClient.await(client.region(ByteString.EMPTY)))
         .isInstanceOfSatisfying(
@@ -195,7 +195,7 @@ final class PdClientTest {
   }
 
   @Test
-  void aClusterIsFoundedOnce() throws IOException {
+  void aClusterIsBootstrappedOnce() throws IOException {
     var client = client(pd());
     var store = Store.newBuilder().setId(1).build();
     var region = Region.newBuilder().setId(2).build();
@@ -205,7 +205,7 @@ final class PdClientTest {
   }
 
   @Test
-  void storesAreFoundGoneOrNotKnown() throws IOException {
+  void aStoreLookupIsFoundTombstoneOrNotFound() throws IOException {
     var client = client(pd());
     assertThat(PdClient.await(client.store(1)))
         .isInstanceOfSatisfying(
@@ -224,7 +224,7 @@ final class PdClientTest {
   }
 
   @Test
-  void timestampsRiseAndManyShareAMessage() throws IOException {
+  void timestampsIncreaseAndAreBatched() throws IOException {
     var pd = pd();
     var client = client(pd);
     var calls = new ArrayList<CompletableFuture<Long>>();
@@ -242,7 +242,7 @@ final class PdClientTest {
   }
 
   @Test
-  void timestampsOutliveALostLeader() throws IOException {
+  void timestampRequestsSurviveALeaderChange() throws IOException {
     var pd = pd();
     var client = client(pd);
     long first = PdClient.await(client.timestamp());
@@ -256,7 +256,7 @@ final class PdClientTest {
     assertThat(PdClient.await(call)).isGreaterThan(first);
   }
 
-  private static final class Orders implements RegionHeartbeats.Listener {
+  private static final class RecordingListener implements RegionHeartbeats.Listener {
     private final BlockingQueue<RegionHeartbeatResponse> orders = new LinkedBlockingQueue<>();
     private final BlockingQueue<Boolean> openings = new LinkedBlockingQueue<>();
 
@@ -283,10 +283,9 @@ final class PdClientTest {
   }
 
   @Test
-  void heartbeatsGoOutOrdersComeInAndALostStreamIsOpenedAgain()
-      throws IOException, InterruptedException {
+  void theHeartbeatStreamDeliversResponsesAndReconnects() throws IOException, InterruptedException {
     var pd = pd();
-    var orders = new Orders();
+    var orders = new RecordingListener();
     var heartbeats = client(pd).regionHeartbeats(orders);
     heartbeats.report(report(2, 10));
     var stream = take(pd.heartbeatStreams);
@@ -310,7 +309,7 @@ final class PdClientTest {
   }
 
   @Test
-  void ofARegionsReportsOnlyTheNewestIsKeptWhilePdIsAway()
+  void onlyTheNewestHeartbeatPerRegionIsKeptWhilePdIsDown()
       throws IOException, InterruptedException {
     var dead = pd();
     dead.close();
@@ -318,7 +317,7 @@ final class PdClientTest {
     living.leads = false;
     living.leaderAddress = dead.address();
     var client = client(Duration.ofSeconds(10), living.address());
-    var heartbeats = client.regionHeartbeats(new Orders());
+    var heartbeats = client.regionHeartbeats(new RecordingListener());
     heartbeats.report(report(2, 10));
     heartbeats.report(report(2, 20));
     heartbeats.report(report(3, 30));
@@ -328,7 +327,7 @@ final class PdClientTest {
   }
 
   @Test
-  void aClosedClientAnswersWhoStillWaits() throws IOException {
+  void closingTheClientFailsPendingCalls() throws IOException {
     var dead = pd();
     dead.close();
     var client = client(dead);

@@ -47,7 +47,7 @@ final class ReadinessTest {
     assertThat(fatal.get()).isNull();
   }
 
-  private StatusReply ask(String path, String query) {
+  private StatusReply get(String path, String query) {
     return ReadyRoutes.of(readiness).stream()
         .filter(route -> route.path().equals(path))
         .map(StatusRoute::reading)
@@ -57,48 +57,48 @@ final class ReadinessTest {
   }
 
   private void awaitStatus(String path, String query, int status) {
-    await().untilAsserted(() -> assertThat(ask(path, query).status()).isEqualTo(status));
+    await().untilAsserted(() -> assertThat(get(path, query).status()).isEqualTo(status));
   }
 
   @Test
-  void nothingIsReadyBeforeSomebodyHasLooked() {
+  void nothingIsReadyBeforeTheFirstRun() {
     readiness.close();
     readiness = new Readiness(env, "ready", List.of(diskCheck), fatal::set);
     assertThat(readiness.isReady(Grade.BASIC)).isTrue();
     assertThat(readiness.isReady(Grade.FULL)).isFalse();
-    assertThat(ask("/ready", "level=full").text()).isEqualTo("disk: not checked yet\n");
+    assertThat(get("/ready", "level=full").text()).isEqualTo("disk: not checked yet\n");
   }
 
   @Test
-  void aGradeNeedsAllThatTheLowerOneDoes() {
+  void aGradeIncludesTheChecksOfLowerGrades() {
     open(diskCheck, peersCheck);
     awaitStatus("/ready/disk", "", 200);
-    assertThat(ask("/ready", "").text())
+    assertThat(get("/ready", "").text())
         .isEqualTo("peers-caught-up: 3 of 4 Regions have caught up\n");
-    assertThat(ask("/ready", "level=full").status()).isEqualTo(503);
+    assertThat(get("/ready", "level=full").status()).isEqualTo(503);
     peers.set(Finding.READY);
     awaitStatus("/ready", "level=full", 200);
     disk.set(Finding.notReady("the disk is full"));
     awaitStatus("/ready", "level=full", 503);
-    assertThat(ask("/ready", "").text()).isEqualTo("ok\n");
-    assertThat(ask("/ready", "level=full&exclude=disk").status()).isEqualTo(200);
+    assertThat(get("/ready", "").text()).isEqualTo("ok\n");
+    assertThat(get("/ready", "level=full&exclude=disk").status()).isEqualTo(200);
     disk.set(Finding.READY);
     awaitStatus("/ready", "level=full", 200);
   }
 
   @Test
-  void whatIsAboutStartingFallsBackOnlyInTheLiveView() {
+  void aStartupCheckFailsAgainOnlyInTheLiveView() {
     peers.set(Finding.READY);
     open(peersCheck);
     awaitStatus("/ready", "", 200);
     peers.set(Finding.notReady("0 of 4 Regions have caught up"));
     awaitStatus("/ready", "live", 503);
-    assertThat(ask("/ready", "").status()).isEqualTo(200);
-    assertThat(ask("/ready", "live=false").status()).isEqualTo(200);
+    assertThat(get("/ready", "").status()).isEqualTo(200);
+    assertThat(get("/ready", "live=false").status()).isEqualTo(200);
   }
 
   @Test
-  void aCheckThatHangsShowsThatAndHoldsUpNobodyElse() {
+  void aHangingCheckTimesOutWithoutBlockingOthers() {
     var end = new CountDownLatch(1);
     var looks = new AtomicInteger();
     var hanging =
@@ -133,7 +133,7 @@ final class ReadinessTest {
     open(hanging, diskCheck);
     await()
         .untilAsserted(() ->
-            assertThat(ask("/ready/mine", "").text())
+            assertThat(get("/ready/mine", "").text())
                 .isEqualTo("mine: the check timed out after 20 ms\n"));
     disk.set(Finding.notReady("the disk is full"));
     awaitStatus("/ready/disk", "", 503);
@@ -145,7 +145,7 @@ final class ReadinessTest {
   }
 
   @Test
-  void aCheckThatThrowsIsNotReadyAndLookedAtLessOften() {
+  void aThrowingCheckIsNotReadyAndBacksOff() {
     var broken =
         new NamedCheck(
                 "mine",
@@ -155,36 +155,36 @@ final class ReadinessTest {
                   throw new IllegalStateException("no idea");
                 })
             .every(Duration.ofSeconds(2));
-    var probe = new Probe(broken, env.clock());
-    assertThat(probe.pause()).isEqualTo(Duration.ofSeconds(1));
+    var probe = new CheckState(broken, env.clock());
+    assertThat(probe.nextDelay()).isEqualTo(Duration.ofSeconds(1));
     for (int seconds : new int[] {4, 8, 16, 30, 30}) {
-      probe.begin();
-      probe.threw(new IllegalStateException("no idea"));
-      assertThat(probe.pause()).isEqualTo(Duration.ofSeconds(seconds));
+      probe.startRun();
+      probe.onException(new IllegalStateException("no idea"));
+      assertThat(probe.nextDelay()).isEqualTo(Duration.ofSeconds(seconds));
     }
-    probe.begin();
-    probe.found(Finding.notReady("a clear answer, for which somebody may be waiting"));
-    assertThat(probe.pause()).isEqualTo(Duration.ofSeconds(1));
-    probe.begin();
-    probe.found(Finding.READY);
-    assertThat(probe.pause()).isEqualTo(Duration.ofSeconds(2));
+    probe.startRun();
+    probe.onResult(Finding.notReady("a clear answer, for which somebody may be waiting"));
+    assertThat(probe.nextDelay()).isEqualTo(Duration.ofSeconds(1));
+    probe.startRun();
+    probe.onResult(Finding.READY);
+    assertThat(probe.nextDelay()).isEqualTo(Duration.ofSeconds(2));
 
     open(broken);
     await()
         .untilAsserted(() ->
-            assertThat(ask("/ready/mine", "").text())
+            assertThat(get("/ready/mine", "").text())
                 .isEqualTo("mine: the check failed: java.lang.IllegalStateException: no idea\n"));
-    assertThat(ask("/ready", "").status()).isEqualTo(200);
+    assertThat(get("/ready", "").status()).isEqualTo(200);
   }
 
   @Test
-  void theVerboseAnswerTellsEverything() {
+  void theVerboseResponseHasAllDetails() {
     disk.set(new Finding(false, "the disk is full", Map.of("free_bytes", 12)));
     open(diskCheck, peersCheck);
     awaitStatus("/ready", "live&verbose", 503);
     await()
         .untilAsserted(() ->
-            assertThat(ask("/ready", "verbose").text())
+            assertThat(get("/ready", "verbose").text())
                 .contains(
                     "\"ready\" : false",
                     "\"level\" : \"basic\"",
@@ -192,22 +192,22 @@ final class ReadinessTest {
                     "\"message\" : \"the disk is full\"",
                     "\"free_bytes\" : 12",
                     "\"last_healthy_unix_ms\" : 0"));
-    assertThat(ask("/ready", "verbose").contentType()).isEqualTo("application/json");
-    assertThat(ask("/ready", "verbose=false").text()).startsWith("peers-caught-up: ");
+    assertThat(get("/ready", "verbose").contentType()).isEqualTo("application/json");
+    assertThat(get("/ready", "verbose=false").text()).startsWith("peers-caught-up: ");
   }
 
   @Test
-  void aWrongQuestionIsAnsweredWithWhatCanBeAsked() {
+  void anInvalidQueryListsTheValidOptions() {
     open(diskCheck);
-    assertThat(ask("/ready", "levle=full").status()).isEqualTo(400);
-    assertThat(ask("/ready", "levle=full").text())
+    assertThat(get("/ready", "levle=full").status()).isEqualTo(400);
+    assertThat(get("/ready", "levle=full").text())
         .isEqualTo("unknown parameter 'levle'; expected level, verbose, live or exclude\n");
-    assertThat(ask("/ready", "level=some").status()).isEqualTo(400);
-    assertThat(ask("/ready", "verbose=maybe").status()).isEqualTo(400);
-    assertThat(ask("/ready", "exclude=dsik").text())
+    assertThat(get("/ready", "level=some").status()).isEqualTo(400);
+    assertThat(get("/ready", "verbose=maybe").status()).isEqualTo(400);
+    assertThat(get("/ready", "exclude=dsik").text())
         .isEqualTo("cannot exclude unknown check 'dsik'\n");
-    assertThat(ask("/ready", "exclude=%zz").status()).isEqualTo(400);
-    assertThat(ask("/ready", "&&").status()).isEqualTo(200);
+    assertThat(get("/ready", "exclude=%zz").status()).isEqualTo(400);
+    assertThat(get("/ready", "&&").status()).isEqualTo(200);
   }
 
   @Test

@@ -31,13 +31,13 @@ final class StatusServerTest {
   private final HttpClient client = HttpClient.newHttpClient();
 
   @AfterEach
-  void closeWhatIsOpen() {
+  void closeServers() {
     open.forEach(StatusServer::close);
     client.close();
   }
 
   @Test
-  void statusIsAlwaysEmptyAndFine() throws IOException, InterruptedException {
+  void statusReturnsAnEmpty200() throws IOException, InterruptedException {
     StatusServer server = start(StatusRoutes.status());
 
     HttpResponse<String> response = get(server, "/status");
@@ -63,7 +63,7 @@ final class StatusServerTest {
   }
 
   @Test
-  void configIsTheJsonOfTheMoment() throws IOException, InterruptedException {
+  void configReturnsTheCurrentJson() throws IOException, InterruptedException {
     var document = new StringBuilder("{\"storage\":{\"api-version\":1}}");
     StatusServer server = start(StatusRoutes.config(document::toString));
 
@@ -76,7 +76,7 @@ final class StatusServerTest {
   }
 
   @Test
-  void aDeadProcessSaysWhy() throws IOException, InterruptedException {
+  void aFailedLivenessCheckListsItsReasons() throws IOException, InterruptedException {
     var reasons = new ArrayList<>(List.of("the disk has failed"));
     StatusServer server = start(StatusRoutes.live(() -> List.copyOf(reasons)));
 
@@ -123,7 +123,7 @@ final class StatusServerTest {
   }
 
   @Test
-  void whatCanBeChangedTakesJsonAlone() throws IOException, InterruptedException {
+  void postAcceptsOnlyJson() throws IOException, InterruptedException {
     StatusServer server =
         start(
             StatusRoutes.config(() -> "{}").with(form -> StatusReply.text(200, "<" + form + ">")));
@@ -138,7 +138,7 @@ final class StatusServerTest {
   }
 
   @Test
-  void tooMuchIsRefused() throws IOException, InterruptedException {
+  void anOversizedRequestIsRejected() throws IOException, InterruptedException {
     StatusServer server =
         start(StatusRoutes.config(() -> "{}").with(_ -> StatusReply.text(200, "taken")));
 
@@ -153,7 +153,7 @@ final class StatusServerTest {
   }
 
   @Test
-  void aHandlerThatFailsCostsOnlyItsOwnRequest() throws IOException, InterruptedException {
+  void aHandlerFailureAffectsOnlyItsRequest() throws IOException, InterruptedException {
     StatusServer server =
         start(
             StatusRoutes.status(),
@@ -171,14 +171,14 @@ final class StatusServerTest {
   }
 
   @Test
-  void requestsSentAtOnceAreAnsweredInTurn() throws IOException {
+  void pipelinedRequestsAreServedInOrder() throws IOException {
     StatusServer server =
         start(
             new StatusRoute("/waits", query -> StatusReply.text(200, "<" + query + ">")),
             StatusRoutes.live(() -> List.of()));
 
     String answers =
-        converse(
+        exchange(
             server,
             "GET /waits?1 HTTP/1.1",
             "",
@@ -192,19 +192,19 @@ final class StatusServerTest {
   }
 
   @Test
-  void whatIsNoRequestIsRefusedAndTheConnectionClosed() throws IOException {
+  void aMalformedRequestIsRejectedAndTheConnectionClosed() throws IOException {
     StatusServer server = start(StatusRoutes.status());
 
-    assertThat(converse(server, "GET /a b c HTTP/1.1", "")).startsWith("HTTP/1.1 400");
-    assertThat(converse(server, "GET /%zz HTTP/1.1", "")).startsWith("HTTP/1.1 400");
-    assertThat(converse(server, "GET /" + "x".repeat(10_000) + " HTTP/1.1", ""))
+    assertThat(exchange(server, "GET /a b c HTTP/1.1", "")).startsWith("HTTP/1.1 400");
+    assertThat(exchange(server, "GET /%zz HTTP/1.1", "")).startsWith("HTTP/1.1 400");
+    assertThat(exchange(server, "GET /" + "x".repeat(10_000) + " HTTP/1.1", ""))
         .startsWith("HTTP/1.1 414");
-    assertThat(converse(server, "GET / HTTP/1.1", "X: " + "x".repeat(10_000), ""))
+    assertThat(exchange(server, "GET / HTTP/1.1", "X: " + "x".repeat(10_000), ""))
         .startsWith("HTTP/1.1 431");
   }
 
   /// Sends these lines and returns everything received until the server closes the connection.
-  private static String converse(StatusServer server, String... lines) throws IOException {
+  private static String exchange(StatusServer server, String... lines) throws IOException {
     try (var socket = new Socket(InetAddress.getLoopbackAddress(), server.address().port())) {
       var sent = String.join("\r\n", lines) + "\r\n";
       socket.getOutputStream().write(sent.getBytes(StandardCharsets.US_ASCII));
@@ -225,7 +225,7 @@ final class StatusServerTest {
   }
 
   @Test
-  void anAddressOfAnotherMachineIsAWrongSetting() {
+  void aNonLocalAddressIsAConfigError() {
     assertThatThrownBy(() -> startAt(new StatusAddress("192.0.2.1", 0, "--status-addr")))
         .isInstanceOfSatisfying(
             CairnException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.CONFIG_INVALID))
@@ -244,7 +244,7 @@ final class StatusServerTest {
   }
 
   @Test
-  void twoRoutesForOnePathAreAMistake() {
+  void duplicateRoutesAreRejected() {
     assertThatThrownBy(() -> start(StatusRoutes.status(), StatusRoutes.status()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("/status");

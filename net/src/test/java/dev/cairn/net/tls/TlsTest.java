@@ -36,12 +36,12 @@ final class TlsTest {
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(20);
 
   @TempDir private Path dir;
-  private Certificates certificates;
+  private TestCertificateAuthority certificates;
 
   @BeforeEach
   void makeCertificates() throws Exception {
-    certificates = new Certificates(dir);
-    certificates.write(certificates.make("store"));
+    certificates = new TestCertificateAuthority(dir);
+    certificates.write(certificates.issue("store"));
   }
 
   private Tls open(TlsConfig config) {
@@ -62,7 +62,7 @@ final class TlsTest {
         SystemEnv.create().loops());
   }
 
-  private static HttpResponse<String> ask(StatusServer server, Tls by)
+  private static HttpResponse<String> get(StatusServer server, Tls by)
       throws IOException, InterruptedException {
     try (var client = HttpClient.newBuilder().sslContext(by.forHttp()).build()) {
       var uri = URI.create("https://" + server.address() + "/status");
@@ -72,7 +72,7 @@ final class TlsTest {
 
   private static X509Certificate shownTo(StatusServer server, Tls client)
       throws IOException, InterruptedException {
-    var session = ask(server, client).sslSession().orElseThrow();
+    var session = get(server, client).sslSession().orElseThrow();
     return (X509Certificate) session.getPeerCertificates()[0];
   }
 
@@ -81,13 +81,13 @@ final class TlsTest {
   }
 
   @Test
-  void newFilesHoldForNewConnectionsWithoutARestart() throws Exception {
+  void reloadedCertificatesApplyToNewConnections() throws Exception {
     try (var tls = open(certificates.config());
         var server = serve(tls)) {
       assertThat(shownTo(server, Tls.once(onlyTrusting())).getSubjectX500Principal().getName())
           .isEqualTo("CN=store");
 
-      certificates.write(certificates.make("renewed"));
+      certificates.write(certificates.issue("renewed"));
 
       await()
           .until(() ->
@@ -99,36 +99,36 @@ final class TlsTest {
   }
 
   @Test
-  void newFilesOfNoUseLeaveTheOldOnesInUse() throws Exception {
+  void invalidNewFilesLeaveTheOldCertificatesInUse() throws Exception {
     var tls = Tls.once(certificates.config());
     var before = tls.credentials();
     Files.writeString(dir.resolve("cert.pem"), "half a certif");
-    tls.look();
+    tls.reload();
     assertThat(tls.credentials()).isSameAs(before);
 
-    certificates.write(certificates.make("good"));
-    tls.look();
+    certificates.write(certificates.issue("good"));
+    tls.reload();
     assertThat(tls.credentials()).isNotEqualTo(before);
   }
 
   @Test
   void aServerOfAnotherAuthorityIsNotTrusted(@TempDir Path elsewhere) throws Exception {
-    var others = new Certificates(elsewhere);
-    others.write(others.make("impostor"));
+    var others = new TestCertificateAuthority(elsewhere);
+    others.write(others.issue("impostor"));
     try (var tls = open(others.config());
         var server = serve(tls)) {
-      assertThatThrownBy(() -> ask(server, Tls.once(onlyTrusting())))
+      assertThatThrownBy(() -> get(server, Tls.once(onlyTrusting())))
           .isInstanceOf(SSLHandshakeException.class);
     }
   }
 
   @Test
-  void onlyClientsOfAllowedNamesAreLetIn() throws Exception {
+  void onlyClientsWithAllowedNamesAreAccepted() throws Exception {
     try (var tls = open(certificates.config("client", "tidb"))) {
       var engine = tls.forHttp().createSSLEngine();
-      var client = certificates.make("client").getCertificatePath();
-      var stranger = certificates.make("stranger").getCertificatePath();
-      var names = new AllowedNames(List.of("client", "tidb"));
+      var client = certificates.issue("client").getCertificatePath();
+      var stranger = certificates.issue("stranger").getCertificatePath();
+      var names = new CommonNameVerifier(List.of("client", "tidb"));
       assertThatCode(() -> names.verifyPeerCertificate(client, "EC", engine))
           .doesNotThrowAnyException();
       assertThatThrownBy(() -> names.verifyPeerCertificate(stranger, "EC", engine))
@@ -141,7 +141,7 @@ final class TlsTest {
   }
 
   @Test
-  void changesAreForThisMachineOrForCertificates() {
+  void changesRequireALocalCallerOrACertificate() {
     assertThat(visitor("127.0.0.1", "127.0.0.1", "Accept").isTrusted(Tls.NONE)).isTrue();
     assertThat(visitor("192.0.2.1", "192.0.2.1", "Accept").isTrusted(Tls.NONE)).isTrue();
     assertThat(visitor("192.0.2.7", "192.0.2.1", "Accept").isTrusted(Tls.NONE)).isFalse();
@@ -161,45 +161,45 @@ final class TlsTest {
   }
 
   @Test
-  void whoeverForgetsToRenewACertificateIsTold() throws Exception {
+  void anExpiringCertificateIsLogged() throws Exception {
     var end = Instant.now().plus(Duration.ofHours(1)).truncatedTo(ChronoUnit.SECONDS);
-    certificates.write(certificates.make("store", end));
+    certificates.write(certificates.issue("store", end));
     var tls = Tls.once(certificates.config());
-    assertThat(tls.warn(end.minus(Duration.ofDays(15)))).isFalse();
-    assertThat(tls.warn(end.minus(Duration.ofDays(13)))).isTrue();
-    assertThat(tls.warn(end.minus(Duration.ofHours(300)))).isFalse();
-    assertThat(tls.warn(end.minus(Duration.ofDays(11)))).isTrue();
-    assertThat(tls.warn(end.plusSeconds(1))).isTrue();
-    assertThat(tls.warn(end.plus(Duration.ofHours(2)))).isTrue();
+    assertThat(tls.warnIfExpiring(end.minus(Duration.ofDays(15)))).isFalse();
+    assertThat(tls.warnIfExpiring(end.minus(Duration.ofDays(13)))).isTrue();
+    assertThat(tls.warnIfExpiring(end.minus(Duration.ofHours(300)))).isFalse();
+    assertThat(tls.warnIfExpiring(end.minus(Duration.ofDays(11)))).isTrue();
+    assertThat(tls.warnIfExpiring(end.plusSeconds(1))).isTrue();
+    assertThat(tls.warnIfExpiring(end.plus(Duration.ofHours(2)))).isTrue();
   }
 
   @Test
-  void aFileOfNoUseIsNamedWithWhatToDo() throws Exception {
+  void anInvalidFileIsReportedWithARemedy() throws Exception {
     var key = dir.resolve("key.pem");
     var cert = dir.resolve("cert.pem");
     Files.writeString(
         key, "-----BEGIN RSA PRIVATE KEY-----\nAAAA\n-----END RSA PRIVATE KEY-----\n");
     refused(key + " contains no readable private key", "openssl pkcs8");
 
-    certificates.write(certificates.make("old", Instant.now().minusSeconds(60)));
+    certificates.write(certificates.issue("old", Instant.now().minusSeconds(60)));
     refused("the certificate in " + cert, "renew it");
 
-    certificates.write(certificates.make("one"));
-    Files.writeString(key, certificates.make("two").getPrivateKeyPEM());
+    certificates.write(certificates.issue("one"));
+    Files.writeString(key, certificates.issue("two").getPrivateKeyPEM());
     refused("the private key in " + key, "does not match the certificate in " + cert);
 
     Files.delete(cert);
     refused(cert + " does not exist");
   }
 
-  private void refused(String... said) {
+  private void refused(String... expectedTexts) {
     assertThatThrownBy(() -> open(certificates.config()))
         .isInstanceOf(CairnException.class)
-        .hasMessageContainingAll(said);
+        .hasMessageContainingAll(expectedTexts);
   }
 
   @Test
-  void halfAConfigurationIsRefused() {
+  void anIncompleteConfigurationIsRejected() {
     assertThatThrownBy(() -> new TlsConfig("", "cert.pem", "", List.of()))
         .hasMessageContaining("key-path");
     assertThatThrownBy(() -> new TlsConfig("ca.pem", "", "", List.of()).forServer())

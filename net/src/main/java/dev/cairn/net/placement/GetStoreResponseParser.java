@@ -10,12 +10,13 @@ import org.jspecify.annotations.Nullable;
 /// Converts a GetStore response or failure to a [StoreLookup]. An unknown store is recognizable
 /// only by the error text, "invalid store ID 7, not found", followed by ": removed (tombstone)" if
 /// the store was purged.
-final class StoreAnswers {
-  private StoreAnswers() {}
+final class GetStoreResponseParser {
+  private GetStoreResponseParser() {}
 
-  static StoreLookup judge(long id, @Nullable GetStoreResponse answer, @Nullable Throwable thrown) {
-    if (answer != null) {
-      var store = answer.getStore();
+  static StoreLookup parse(
+      long id, @Nullable GetStoreResponse response, @Nullable Throwable thrown) {
+    if (response != null) {
+      var store = response.getStore();
       if (store.getState() == StoreState.Tombstone) {
         return new StoreLookup.Tombstone(id);
       }
@@ -28,8 +29,8 @@ final class StoreAnswers {
           ? new StoreLookup.Tombstone(id)
           : new StoreLookup.NotFound(id);
     }
-    if (thrown instanceof CairnException known) {
-      throw known;
+    if (thrown instanceof CairnException failure) {
+      throw failure;
     }
     throw new CompletionException(thrown);
   }

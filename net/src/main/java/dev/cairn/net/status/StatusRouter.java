@@ -13,14 +13,14 @@ import org.slf4j.LoggerFactory;
 /// unsupported method gets 405.
 ///
 /// A POST must declare a JSON content type, which a web page cannot do cross-origin. Thread-safe.
-final class StatusPages {
-  private static final Logger LOG = LoggerFactory.getLogger(StatusPages.class);
+final class StatusRouter {
+  private static final Logger LOG = LoggerFactory.getLogger(StatusRouter.class);
 
   private final SortedMap<String, StatusRoute> routes = new TreeMap<>();
   private final Tls tls;
 
   /// The paths of `routes` must be unique.
-  StatusPages(List<StatusRoute> routes, Tls tls) {
+  StatusRouter(List<StatusRoute> routes, Tls tls) {
     this.tls = tls;
     for (StatusRoute route : routes) {
       if (this.routes.put(route.path(), route) != null) {
@@ -36,60 +36,61 @@ final class StatusPages {
   /// @param query raw, without `?`; empty if there is none
   /// @param contentType null if absent
   /// @param visitor identifies the caller lazily, as few routes need it
-  record Question(
+  record Request(
       String method,
       @Nullable String path,
       String query,
       @Nullable String contentType,
-      String sent,
+      String body,
       Supplier<Visitor> visitor) {
-    boolean isReading() {
+    boolean isRead() {
       return method.equals("GET") || method.equals("HEAD");
     }
   }
 
-  private @Nullable StatusRoute route(Question asked) {
-    return asked.path == null ? null : routes.get(asked.path);
+  private @Nullable StatusRoute route(Request request) {
+    return request.path == null ? null : routes.get(request.path);
   }
 
-  /// Whether [#answer] will not block for this request.
-  boolean knows(Question asked) {
-    var route = route(asked);
-    return route == null || (route.isKnown() && asked.isReading());
+  /// Whether [#handle] will not block for this request.
+  boolean isNonBlocking(Request request) {
+    var route = route(request);
+    return route == null || (route.isKnown() && request.isRead());
   }
 
-  StatusReply answer(Question asked) {
-    var route = route(asked);
+  StatusReply handle(Request request) {
+    var route = route(request);
     if (route == null) {
       return StatusReply.text(404, "no such path; available paths: " + routes.keySet() + "\n");
     }
-    if (asked.isReading()) {
-      return route.isGuarded() && !asked.visitor.get().isTrusted(tls)
+    if (request.isRead()) {
+      return route.isGuarded() && !request.visitor.get().isTrusted(tls)
           ? Visitor.refusal(route.path())
-          : answer(route.path(), route.reading(), asked.query);
+          : handle(route.path(), route.reading(), request.query);
     }
-    var changing = route.changing();
-    if (changing == null || !asked.method.equals("POST")) {
-      return StatusReply.text(405, asked.method + " is not allowed; use " + route.methods() + "\n");
+    var postHandler = route.changing();
+    if (postHandler == null || !request.method.equals("POST")) {
+      return StatusReply.text(
+          405, request.method + " is not allowed; use " + route.methods() + "\n");
     }
-    if (!asked.visitor.get().isTrusted(tls)) {
+    if (!request.visitor.get().isTrusted(tls)) {
       return Visitor.refusal("POST " + route.path());
     }
-    if (asked.contentType == null || !asked.contentType.startsWith("application/json")) {
+    if (request.contentType == null || !request.contentType.startsWith("application/json")) {
       return StatusReply.text(415, "send JSON, with Content-Type: application/json\n");
     }
-    return answer(route.path(), changing, asked.sent);
+    return handle(route.path(), postHandler, request.body);
   }
 
   /// The methods that the requested path supports.
-  String methods(Question asked) {
-    var route = route(asked);
+  String methods(Request request) {
+    var route = route(request);
     return route == null ? "" : route.methods();
   }
 
-  private static StatusReply answer(String path, StatusRoute.Handler handler, String asked) {
+  private static StatusReply handle(String path, StatusRoute.Handler handler, String request) {
     try {
-      return handler.answer(asked);
+      return handler.answer(request);
     } catch (RuntimeException e) {
       LOG.atError()
           .addKeyValue("path", path)

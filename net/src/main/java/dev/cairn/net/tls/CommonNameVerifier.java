@@ -10,7 +10,7 @@ import javax.naming.ldap.LdapName;
 import javax.net.ssl.SSLEngine;
 
 /// Accepts only clients whose certificate has one of these common names. An empty list accepts all.
-record AllowedNames(List<String> names) implements SslSocketAndEnginePeerVerifier {
+record CommonNameVerifier(List<String> names) implements SslSocketAndEnginePeerVerifier {
   @Override
   public void verifyPeerCertificate(X509Certificate[] chain, String authType, Socket socket)
       throws CertificateException {

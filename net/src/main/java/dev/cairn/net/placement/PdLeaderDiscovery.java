@@ -23,21 +23,21 @@ import org.jspecify.annotations.Nullable;
 /// member list is periodically refreshed from the leader. Members are never forgotten.
 ///
 /// Confined to the client's loop.
-final class LeaderFinder {
+final class PdLeaderDiscovery {
   /// The result of a search.
   sealed interface Result {
     /// PD's leader, as `host:port`.
     record Leader(String address) implements Result {}
 
-    /// No member named a leader; `why` lists each member's failure.
-    record Nobody(String why) implements Result {}
+    /// No member named a leader; `reason` lists each member's failure.
+    record NoLeader(String reason) implements Result {}
 
     /// PD belongs to another cluster.
     record WrongCluster(CairnException error) implements Result {}
   }
 
   interface Listener {
-    void found(Result result);
+    void onResult(Result result);
   }
 
   private final Loop loop;
@@ -45,13 +45,13 @@ final class LeaderFinder {
   private final ChannelPool channels;
   private final PdClientConfig config;
   private final TreeSet<String> members = new TreeSet<>();
-  private final List<Listener> waiting = new ArrayList<>();
+  private final List<Listener> waiters = new ArrayList<>();
   private long clusterId;
-  private long learnedNanos;
+  private long membersRefreshedNanos;
   private @Nullable String leader;
   private @Nullable Search search;
 
-  LeaderFinder(Loop loop, Clock clock, ChannelPool channels, PdClientConfig config) {
+  PdLeaderDiscovery(Loop loop, Clock clock, ChannelPool channels, PdClientConfig config) {
     this.loop = loop;
     this.clock = clock;
     this.channels = channels;
@@ -62,30 +62,30 @@ final class LeaderFinder {
     }
   }
 
-  private void learn(GetMembersResponse answer) {
-    learnedNanos = clock.monotonicNanos();
-    for (Member known : answer.getMembersList()) {
-      for (String url : known.getClientUrlsList()) {
-        members.add(HostPort.parse(url, "PD member " + known.getName()).toString());
+  private void addMembers(GetMembersResponse response) {
+    membersRefreshedNanos = clock.monotonicNanos();
+    for (Member member : response.getMembersList()) {
+      for (String url : member.getClientUrlsList()) {
+        members.add(HostPort.parse(url, "PD member " + member.getName()).toString());
       }
     }
   }
 
-  private void learnFrom(String knownLeader) {
-    if (clock.monotonicNanos() - learnedNanos < config.learnEvery().toNanos()) {
+  private void refreshMembersIfDue(String knownLeader) {
+    if (clock.monotonicNanos() - membersRefreshedNanos < config.learnEvery().toNanos()) {
       return;
     }
-    learnedNanos = clock.monotonicNanos();
-    Unary.start(
+    membersRefreshedNanos = clock.monotonicNanos();
+    UnaryAttempt.start(
         channels.channel(knownLeader),
         PDGrpc.getGetMembersMethod(),
         GetMembersRequest.getDefaultInstance(),
         config.attemptTimeout(),
-        (_, answer) ->
+        (_, response) ->
             loop.execute(() -> {
               // If it is no longer the leader, the next call will detect that.
-              if (answer != null && answer.getHeader().getClusterId() == clusterId) {
-                learn(answer);
+              if (response != null && response.getHeader().getClusterId() == clusterId) {
+                addMembers(response);
               }
             }));
   }
@@ -98,11 +98,11 @@ final class LeaderFinder {
   /// Reports the leader to the listener: immediately if known, otherwise after a search.
   void find(Listener listener) {
     if (leader != null) {
-      learnFrom(leader);
-      listener.found(new Result.Leader(leader));
+      refreshMembersIfDue(leader);
+      listener.onResult(new Result.Leader(leader));
       return;
     }
-    waiting.add(listener);
+    waiters.add(listener);
     if (search == null) {
       search = new Search();
       search.start();
@@ -110,7 +110,7 @@ final class LeaderFinder {
   }
 
   /// Forgets the leader after a failed call to it, so that the next [#find] searches again.
-  void doubt(String address) {
+  void invalidateLeader(String address) {
     if (address.equals(leader)) {
       leader = null;
     }
@@ -121,71 +121,74 @@ final class LeaderFinder {
     if (result instanceof Result.Leader found) {
       leader = found.address();
     }
-    var listeners = List.copyOf(waiting);
-    waiting.clear();
+    var listeners = List.copyOf(waiters);
+    waiters.clear();
     for (Listener listener : listeners) {
-      listener.found(result);
+      listener.onResult(result);
     }
   }
 
   private final class Search {
     private final List<String> failures = new ArrayList<>();
     private int outstanding;
-    private boolean over;
+    private boolean finished;
 
     void start() {
-      var asked = List.copyOf(members);
-      outstanding = asked.size();
-      for (String member : asked) {
+      var targets = List.copyOf(members);
+      outstanding = targets.size();
+      for (String member : targets) {
         channels.retryNow(member);
-        Unary.start(
+        UnaryAttempt.start(
             channels.channel(member),
             PDGrpc.getGetMembersMethod(),
             GetMembersRequest.getDefaultInstance(),
             config.attemptTimeout(),
-            (status, answer) -> loop.execute(() -> answered(member, status, answer)));
+            (status, response) -> loop.execute(() -> onResponse(member, status, response)));
       }
     }
 
-    private void answered(String member, Status status, @Nullable GetMembersResponse answer) {
+    private void onResponse(String member, Status status, @Nullable GetMembersResponse response) {
       outstanding--;
-      if (over) {
+      if (finished) {
         return;
       }
-      Result result = judge(member, status, answer);
-      if (result instanceof Result.Nobody nobody) {
-        failures.add(nobody.why());
+      Result result = toResult(member, status, response);
+      if (result instanceof Result.NoLeader noLeader) {
+        failures.add(noLeader.reason());
         if (outstanding > 0) {
           return;
         }
-        result = new Result.Nobody(String.join("; ", failures));
+        result = new Result.NoLeader(String.join("; ", failures));
       }
-      over = true;
+      finished = true;
       finish(result);
     }
 
-    private Result judge(String member, Status status, @Nullable GetMembersResponse answer) {
-      if (answer == null) {
-        return new Result.Nobody(member + ": " + describe(status));
+    private Result toResult(String member, Status status, @Nullable GetMembersResponse response) {
+      if (response == null) {
+        return new Result.NoLeader(member + ": " + describe(status));
       }
-      if (answer.getHeader().hasError()) {
-        return new Result.Nobody(member + ": " + answer.getHeader().getError().getMessage());
+      if (response.getHeader().hasError()) {
+        return new Result.NoLeader(member + ": " + response.getHeader().getError().getMessage());
       }
-      long cluster = answer.getHeader().getClusterId();
+      long cluster = response.getHeader().getClusterId();
       if (clusterId != 0 && cluster != clusterId) {
         return new Result.WrongCluster(
             new CairnException(
                 ErrorCode.CLUSTER_MISMATCH,
                 "PD at " + member + " belongs to cluster " + cluster + ", expected " + clusterId));
       }
-      Member named = answer.getLeader();
-      if (cluster == 0 || named.getMemberId() == 0 || named.getClientUrlsCount() == 0) {
-        return new Result.Nobody(member + ": no known leader");
+      Member reportedLeader = response.getLeader();
+      if (cluster == 0
+          || reportedLeader.getMemberId() == 0
+          || reportedLeader.getClientUrlsCount() == 0) {
+        return new Result.NoLeader(member + ": no known leader");
       }
       clusterId = cluster;
-      learn(answer);
+      addMembers(response);
       return new Result.Leader(
-          HostPort.parse(named.getClientUrls(0), "PD member " + named.getName()).toString());
+          HostPort.parse(reportedLeader.getClientUrls(0), "PD member " + reportedLeader.getName())
+              .toString());
     }
   }
 

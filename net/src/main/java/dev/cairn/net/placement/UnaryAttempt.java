@@ -11,14 +11,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// One attempt of a unary call. Calls `done` exactly once, with the status and, if OK, the
+/// One attempt of a unary call. Calls `callback` exactly once, with the status and, if OK, the
 /// response.
-final class Unary<R> extends ClientCall.Listener<R> {
-  private final BiConsumer<Status, @Nullable R> done;
-  private @Nullable R answer;
+final class UnaryAttempt<R> extends ClientCall.Listener<R> {
+  private final BiConsumer<Status, @Nullable R> callback;
+  private @Nullable R response;
 
-  private Unary(BiConsumer<Status, @Nullable R> done) {
-    this.done = done;
+  private UnaryAttempt(BiConsumer<Status, @Nullable R> callback) {
+    this.callback = callback;
   }
 
   static <Q, R> void start(
@@ -26,11 +26,11 @@ final class Unary<R> extends ClientCall.Listener<R> {
       MethodDescriptor<Q, R> method,
       Q request,
       Duration timeout,
-      BiConsumer<Status, @Nullable R> done) {
+      BiConsumer<Status, @Nullable R> callback) {
     var options =
         CallOptions.DEFAULT.withDeadlineAfter(Math.max(1, timeout.toNanos()), TimeUnit.NANOSECONDS);
     ClientCall<Q, R> call = channel.newCall(method, options);
-    call.start(new Unary<>(done), new Metadata());
+    call.start(new UnaryAttempt<>(callback), new Metadata());
     call.request(2);
     call.sendMessage(request);
     call.halfClose();
@@ -38,12 +38,13 @@ final class Unary<R> extends ClientCall.Listener<R> {
 
   @Override
   public void onMessage(R message) {
-    answer = message;
+    response = message;
   }
 
   @Override
   public void onClose(Status status, Metadata trailers) {
-    boolean empty = status.isOk() && answer == null;
-    done.accept(empty ? Status.INTERNAL.withDescription("PD sent no response") : status, answer);
+    boolean empty = status.isOk() && response == null;
+    callback.accept(
+        empty ? Status.INTERNAL.withDescription("PD sent no response") : status, response);
   }
 }

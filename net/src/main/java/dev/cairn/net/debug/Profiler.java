@@ -15,45 +15,45 @@ import jdk.jfr.Recording;
 import one.profiler.AsyncProfiler;
 
 /// Profiles this process, one request at a time. A request blocks for the profile's duration.
-final class Profiles {
-  private final Semaphore free = new Semaphore(1);
+final class Profiler {
+  private final Semaphore permit = new Semaphore(1);
 
   /// Records a profile with async-profiler.
   StatusReply profile(String query) {
-    return alone(query, Profiles::sampled);
+    return runExclusively(query, Profiler::runAsyncProfiler);
   }
 
   /// Records a profile with JDK Flight Recorder.
   StatusReply recording(String query) {
-    return alone(query, Profiles::recorded);
+    return runExclusively(query, Profiler::runFlightRecorder);
   }
 
-  private StatusReply alone(String query, Function<ProfileQuery, StatusReply> look) {
-    ProfileQuery wanted;
+  private StatusReply runExclusively(String query, Function<ProfileQuery, StatusReply> profiler) {
+    ProfileQuery request;
     try {
-      wanted = ProfileQuery.parse(query);
-    } catch (IllegalArgumentException wrong) {
-      return StatusReply.text(400, wrong.getMessage() + "\n");
+      request = ProfileQuery.parse(query);
+    } catch (IllegalArgumentException invalid) {
+      return StatusReply.text(400, invalid.getMessage() + "\n");
     }
-    if (!free.tryAcquire()) {
+    if (!permit.tryAcquire()) {
       return StatusReply.text(409, "another profile is in progress; try again later\n");
     }
     try {
-      return look.apply(wanted);
+      return profiler.apply(request);
     } finally {
-      free.release();
+      permit.release();
     }
   }
 
-  private static StatusReply sampled(ProfileQuery wanted) {
-    boolean isPicture = wanted.format().equals("flamegraph");
+  private static StatusReply runAsyncProfiler(ProfileQuery request) {
+    boolean isFlameGraph = request.format().equals("flamegraph");
     try {
-      tell("start,event=" + wanted.event());
-      sleep(wanted);
+      executeCommand("start,event=" + request.event());
+      sleep(request);
       return new StatusReply(
           200,
-          isPicture ? "text/html; charset=utf-8" : "text/plain; charset=utf-8",
-          tell("stop," + wanted.format()));
+          isFlameGraph ? "text/html; charset=utf-8" : "text/plain; charset=utf-8",
+          executeCommand("stop," + request.format()));
     } catch (ExecutionException failed) {
       return StatusReply.text(
           501,
@@ -62,7 +62,7 @@ final class Profiles {
   }
 
   /// async-profiler attaches to the JVM from its first caller, which must be a platform thread.
-  private static String tell(String command) throws ExecutionException {
+  private static String executeCommand(String command) throws ExecutionException {
     var task = new FutureTask<>(() -> AsyncProfiler.getInstance().execute(command));
     Thread.ofPlatform().name("profile").daemon().start(task);
     try {
@@ -77,10 +77,10 @@ final class Profiles {
     return new IllegalStateException("interrupted while profiling", cause);
   }
 
-  private static StatusReply recorded(ProfileQuery wanted) {
+  private static StatusReply runFlightRecorder(ProfileQuery request) {
     try (var recording = new Recording(Configuration.getConfiguration("profile"))) {
       recording.start();
-      sleep(wanted);
+      sleep(request);
       recording.stop();
       var file = Files.createTempFile("cairn-", ".jfr");
       try {
@@ -97,9 +97,9 @@ final class Profiles {
     }
   }
 
-  private static void sleep(ProfileQuery wanted) {
+  private static void sleep(ProfileQuery request) {
     try {
-      Thread.sleep(wanted.time());
+      Thread.sleep(request.duration());
     } catch (InterruptedException interrupted) {
       throw interrupted(interrupted);
     }

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// PD responds in request order, with the last of `count` timestamps. Confined to the client's
 /// loop, except for [#next].
-final class TimestampStream implements PdStream.Listener<TsoResponse> {
-  private static final int UNDER_WAY_MAX = 1;
+final class TsoStream implements PdStream.Listener<TsoResponse> {
+  private static final int IN_FLIGHT_MAX = 1;
   private static final int BATCH_MAX = 10_000;
   private static final int LOGICAL_BITS = 18;
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
@@ -34,27 +34,27 @@ final class TimestampStream implements PdStream.Listener<TsoResponse> {
   private final Loop loop;
   private final Clock clock;
   private final PdClientConfig config;
-  private final LeaderFinder finder;
-  private final Function<TimestampStream, PdStream<TsoRequest, TsoResponse>> streams;
+  private final PdLeaderDiscovery discovery;
+  private final Function<TsoStream, PdStream<TsoRequest, TsoResponse>> streamFactory;
   private final Deque<Waiter> waiting = new ArrayDeque<>();
-  private final Deque<Batch> underWay = new ArrayDeque<>();
+  private final Deque<Batch> inFlight = new ArrayDeque<>();
   private @Nullable PdStream<TsoRequest, TsoResponse> stream;
   private volatile boolean closed;
-  private boolean checking;
+  private boolean checkScheduled;
   private String lastFailure = "no response yet";
 
-  /// Creates the stream with `streams` on first use.
-  TimestampStream(
+  /// Creates the stream with `streamFactory` on first use.
+  TsoStream(
       Loop loop,
       Clock clock,
       PdClientConfig config,
-      LeaderFinder finder,
-      Function<TimestampStream, PdStream<TsoRequest, TsoResponse>> streams) {
+      PdLeaderDiscovery discovery,
+      Function<TsoStream, PdStream<TsoRequest, TsoResponse>> streamFactory) {
     this.loop = loop;
     this.clock = clock;
     this.config = config;
-    this.finder = finder;
-    this.streams = streams;
+    this.discovery = discovery;
+    this.streamFactory = streamFactory;
   }
 
   CompletableFuture<Long> next() {
@@ -62,14 +62,14 @@ final class TimestampStream implements PdStream.Listener<TsoResponse> {
     loop.execute(() -> {
       waiting.add(waiter);
       if (stream == null) {
-        stream = streams.apply(this);
+        stream = streamFactory.apply(this);
         stream.open();
       }
       drain();
-      check();
+      scheduleTimeoutCheck();
     });
     if (closed) {
-      waiter.future.completeExceptionally(PdCaller.closed());
+      waiter.future.completeExceptionally(PdCaller.closedError());
     }
     return waiter.future;
   }
@@ -78,9 +78,9 @@ final class TimestampStream implements PdStream.Listener<TsoResponse> {
   void close() {
     closed = true;
     loop.execute(() -> {
-      underWay.forEach(batch -> waiting.addAll(batch.waiters));
-      underWay.clear();
-      waiting.forEach(waiter -> waiter.future.completeExceptionally(PdCaller.closed()));
+      inFlight.forEach(batch -> waiting.addAll(batch.waiters));
+      inFlight.clear();
+      waiting.forEach(waiter -> waiter.future.completeExceptionally(PdCaller.closedError()));
       waiting.clear();
     });
   }
@@ -89,38 +89,38 @@ final class TimestampStream implements PdStream.Listener<TsoResponse> {
     while (stream != null
         && stream.isReady()
         && !waiting.isEmpty()
-        && underWay.size() < UNDER_WAY_MAX) {
+        && inFlight.size() < IN_FLIGHT_MAX) {
       var batch = new ArrayList<Waiter>();
       while (batch.size() < BATCH_MAX && !waiting.isEmpty()) {
         batch.add(waiting.remove());
       }
-      underWay.add(new Batch(batch, Deadline.in(config.attemptTimeout(), clock)));
+      inFlight.add(new Batch(batch, Deadline.in(config.attemptTimeout(), clock)));
       stream.send(
           TsoRequest.newBuilder()
-              .setHeader(RequestHeader.newBuilder().setClusterId(finder.clusterId()))
+              .setHeader(RequestHeader.newBuilder().setClusterId(discovery.clusterId()))
               .setCount(batch.size())
               .build());
     }
   }
 
   @Override
-  public void opened() {
+  public void onOpen() {
     drain();
   }
 
   @Override
-  public void ready() {
+  public void onReady() {
     drain();
   }
 
   @Override
-  public void received(TsoResponse message) {
-    Batch batch = underWay.poll();
+  public void onMessage(TsoResponse message) {
+    Batch batch = inFlight.poll();
     if (stream == null || batch == null) {
       return;
     }
     if (message.getCount() != batch.waiters.size()) {
-      underWay.addFirst(batch);
+      inFlight.addFirst(batch);
       stream.restart("PD returned the wrong number of timestamps");
       return;
     }
@@ -133,10 +133,10 @@ final class TimestampStream implements PdStream.Listener<TsoResponse> {
   }
 
   @Override
-  public void lost(String why) {
-    lastFailure = why;
-    while (!underWay.isEmpty()) {
-      var waiters = underWay.removeLast().waiters;
+  public void onDisconnect(String reason) {
+    lastFailure = reason;
+    while (!inFlight.isEmpty()) {
+      var waiters = inFlight.removeLast().waiters;
       for (int i = waiters.size() - 1; i >= 0; i--) {
         waiting.addFirst(waiters.get(i));
       }
@@ -145,29 +145,29 @@ final class TimestampStream implements PdStream.Listener<TsoResponse> {
 
   /// Runs once a second while callers are waiting: restarts an unresponsive stream and fails the
   /// callers whose deadline has passed.
-  private void check() {
-    if (checking) {
+  private void scheduleTimeoutCheck() {
+    if (checkScheduled) {
       return;
     }
-    checking = true;
+    checkScheduled = true;
     loop.schedule(
         CHECK_INTERVAL,
         () -> {
-          checking = false;
-          Batch oldest = underWay.peek();
+          checkScheduled = false;
+          Batch oldest = inFlight.peek();
           if (stream != null && oldest != null && oldest.deadline.expired()) {
             stream.restart("TSO request timed out");
           }
           while (!waiting.isEmpty() && waiting.peek().deadline.expired()) {
-            waiting.remove().future.completeExceptionally(overdue());
+            waiting.remove().future.completeExceptionally(timeoutError());
           }
-          if (!waiting.isEmpty() || !underWay.isEmpty()) {
-            check();
+          if (!waiting.isEmpty() || !inFlight.isEmpty()) {
+            scheduleTimeoutCheck();
           }
         });
   }
 
-  private CairnException overdue() {
+  private CairnException timeoutError() {
     return new CairnException(
         ErrorCode.PD_UNREACHABLE,
         "PD at "

@@ -9,11 +9,11 @@ import java.time.Instant;
 import java.util.List;
 
 /// A test CA that issues certificates as files in a directory.
-final class Certificates {
+final class TestCertificateAuthority {
   private final Path dir;
   private final X509Bundle authority;
 
-  Certificates(Path dir) throws Exception {
+  TestCertificateAuthority(Path dir) throws Exception {
     this.dir = dir;
     this.authority =
         new CertificateBuilder()
@@ -24,7 +24,7 @@ final class Certificates {
     Files.writeString(dir.resolve("ca.pem"), authority.getCertificatePEM());
   }
 
-  X509Bundle make(String name, Instant until) throws Exception {
+  X509Bundle issue(String name, Instant until) throws Exception {
     return new CertificateBuilder()
         .ecp256()
         .subject("CN=" + name)
@@ -36,8 +36,8 @@ final class Certificates {
   }
 
   /// Issues a certificate that is valid for an hour.
-  X509Bundle make(String name) throws Exception {
-    return make(name, Instant.now().plusSeconds(3600));
+  X509Bundle issue(String name) throws Exception {
+    return issue(name, Instant.now().plusSeconds(3600));
   }
 
   /// Overwrites the files that [#config] refers to.
