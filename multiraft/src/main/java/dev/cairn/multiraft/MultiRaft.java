@@ -9,10 +9,10 @@ import dev.cairn.multiraft.group.Backlog;
 import dev.cairn.multiraft.group.Group;
 import dev.cairn.multiraft.group.GroupActor;
 import dev.cairn.multiraft.group.GroupEvent;
-import dev.cairn.multiraft.group.GroupLogic;
-import dev.cairn.multiraft.group.GroupMail;
+import dev.cairn.multiraft.group.GroupInput;
 import dev.cairn.multiraft.group.GroupServices;
-import dev.cairn.multiraft.measure.StepTimes;
+import dev.cairn.multiraft.group.RaftStateMachine;
+import dev.cairn.multiraft.measure.RaftstoreMetrics;
 import dev.cairn.multiraft.persist.LogWriter;
 import dev.cairn.multiraft.persist.PersistRequest;
 import dev.cairn.multiraft.poll.Poller;
@@ -39,16 +39,16 @@ public final class MultiRaft<C, R> implements AutoCloseable {
   private final MultiRaftConfig config;
   private final RaftLog log;
   private final Transport transport;
-  private final StepTimes times;
+  private final RaftstoreMetrics metrics;
   private final Loop diskReader;
   private final LogWriter writer;
-  private final List<Turning<C, R>> turning = new ArrayList<>();
+  private final List<PollerThread<C, R>> pollers = new ArrayList<>();
   private final List<ApplyWorker> workers = new ArrayList<>();
   private final Backlog backlog = new Backlog();
   private final ConcurrentHashMap<Long, GroupActor<C, R>> actors = new ConcurrentHashMap<>();
 
-  private record Turning<C, R>(
-      Loop loop, Poller<GroupMail<C, R>> poller, Consumer<PersistRequest> persist) {}
+  private record PollerThread<C, R>(
+      Loop loop, Poller<GroupInput<C, R>> poller, Consumer<PersistRequest> persist) {}
 
   /// `name` is the prefix of the thread names. `onFatal` receives the first failure of any of the
   /// threads; all work that depends on that thread then stops.
@@ -64,20 +64,21 @@ public final class MultiRaft<C, R> implements AutoCloseable {
     this.config = config;
     this.log = log;
     this.transport = transport;
-    this.times = new StepTimes(env.clock());
-    this.writer = new LogWriter(env.loops().open(name + "-log", onFatal), log, transport, times);
+    this.metrics = new RaftstoreMetrics(env.clock());
+    this.writer = new LogWriter(env.loops().open(name + "-log", onFatal), log, transport, metrics);
     this.diskReader = env.loops().open(name + "-raft-read", onFatal);
     for (int i = 0; i < config.pollers(); i++) {
-      turning.add(openPoller(env.loops().open(name + "-poll-" + i, onFatal)));
+      pollers.add(openPoller(env.loops().open(name + "-poll-" + i, onFatal)));
     }
     for (int i = 0; i < config.applyWorkers(); i++) {
-      workers.add(new ApplyWorker(env.loops().open(name + "-apply-" + i, onFatal), engine, times));
+      workers.add(
+          new ApplyWorker(env.loops().open(name + "-apply-" + i, onFatal), engine, metrics));
     }
   }
 
-  private Turning<C, R> openPoller(Loop loop) {
+  private PollerThread<C, R> openPoller(Loop loop) {
     var round = new PersistRound(writer, transport, workers);
-    return new Turning<>(loop, new Poller<>(loop, round::end), round::add);
+    return new PollerThread<>(loop, new Poller<>(loop, round::end), round::add);
   }
 
   /// Submits the log writes of a poller's round as one batch, then wakes the apply workers. The log
@@ -110,26 +111,26 @@ public final class MultiRaft<C, R> implements AutoCloseable {
 
   /// Starts ticking the groups.
   public void start() {
-    turning.forEach(one -> one.poller().startTicking(config.tick()));
+    pollers.forEach(thread -> thread.poller().startTicking(config.tick()));
   }
 
   /// Opens a group that is not open yet. Its log must reach the applied index in `start`.
-  public void open(Group.Start start, GroupLogic.Factory<C, R> factory) {
-    var poller = turning(start.group()).poller();
+  public void open(Group.Start start, RaftStateMachine.Factory<C, R> factory) {
+    var poller = pollerOf(start.group()).poller();
     var actor =
         new GroupActor<>(
-            start, config.raft(), this::pick, services(start.group()), poller, factory);
+            start, config.raft(), this::randomBetween, services(start.group()), poller, factory);
     actors.put(start.group(), actor);
     poller.add(actor.mailbox());
   }
 
-  private int pick(int from, int to) {
+  private int randomBetween(int from, int to) {
     return from + env.dice().nextInt(to - from);
   }
 
   private GroupServices services(long group) {
     var worker = workers.get(slot(group, workers.size()));
-    var persist = turning(group).persist();
+    var persist = pollerOf(group).persist();
     return new GroupServices(
         env.clock(),
         log,
@@ -138,11 +139,11 @@ public final class MultiRaft<C, R> implements AutoCloseable {
         backlog,
         persist,
         diskReader::execute,
-        config.restTicks());
+        config.hibernateTicks());
   }
 
-  private Turning<C, R> turning(long group) {
-    return turning.get(slot(group, turning.size()));
+  private PollerThread<C, R> pollerOf(long group) {
+    return pollers.get(slot(group, pollers.size()));
   }
 
   private static int slot(long group, int slots) {
@@ -152,14 +153,14 @@ public final class MultiRaft<C, R> implements AutoCloseable {
   /// Sends a command to a group. Returns false if the group is not open or its mailbox is full.
   public boolean trySend(long group, C command) {
     var actor = actors.get(group);
-    return actor != null && tryPost(actor, new GroupMail.Command<>(command));
+    return actor != null && tryPost(actor, new GroupInput.Command<>(command));
   }
 
   /// Sends a command that must not be dropped. Returns false if the group is not open.
   public boolean send(long group, C command) {
     var actor = actors.get(group);
     if (actor != null) {
-      actor.mailbox().post(new GroupMail.Command<>(command));
+      actor.mailbox().post(new GroupInput.Command<>(command));
     }
     return actor != null;
   }
@@ -171,20 +172,20 @@ public final class MultiRaft<C, R> implements AutoCloseable {
     if (actor == null) {
       return false;
     }
-    boolean queued = tryPost(actor, new GroupMail.Event<>(new GroupEvent.FromPeer(message)));
-    if (!queued && message.received() != null) {
-      actor.discard(message.received());
+    boolean queued = tryPost(actor, new GroupInput.Event<>(new GroupEvent.FromPeer(message)));
+    if (!queued && message.snapshot() != null) {
+      actor.discard(message.snapshot());
     }
     return true;
   }
 
   /// The same for a hibernation message.
-  public boolean deliver(GroupMessage.Rest message) {
+  public boolean deliver(GroupMessage.Hibernate message) {
     var actor = recipient(message);
     if (actor == null) {
       return false;
     }
-    tryPost(actor, new GroupMail.Event<>(new GroupEvent.Hibernate(message)));
+    tryPost(actor, new GroupInput.Event<>(new GroupEvent.Hibernate(message)));
     return true;
   }
 
@@ -193,15 +194,15 @@ public final class MultiRaft<C, R> implements AutoCloseable {
     return actor != null && actor.group().self().id() == message.to().id() ? actor : null;
   }
 
-  private boolean tryPost(GroupActor<C, R> actor, GroupMail<C, R> mail) {
-    return actor.mailbox().tryPost(mail, config.mailMax());
+  private boolean tryPost(GroupActor<C, R> actor, GroupInput<C, R> input) {
+    return actor.mailbox().tryPost(input, config.mailboxCapacity());
   }
 
   /// Sends an event that must not be dropped, if the group is open.
   public void post(long group, GroupEvent event) {
     var actor = actors.get(group);
     if (actor != null) {
-      actor.mailbox().post(new GroupMail.Event<>(event));
+      actor.mailbox().post(new GroupInput.Event<>(event));
     }
   }
 
@@ -212,11 +213,11 @@ public final class MultiRaft<C, R> implements AutoCloseable {
   }
 
   /// Waits until all earlier log writes are durable. Returns false on timeout.
-  public boolean awaitLog(Duration atMost) {
+  public boolean awaitLog(Duration timeout) {
     var written = new CountDownLatch(1);
     writer.submit(List.of(new PersistRequest(_ -> {}, List.of(), written::countDown)));
     try {
-      return written.await(atMost.toNanos(), TimeUnit.NANOSECONDS);
+      return written.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return false;
@@ -224,8 +225,8 @@ public final class MultiRaft<C, R> implements AutoCloseable {
   }
 
   /// The latency metrics of the write path.
-  public StepTimes times() {
-    return times;
+  public RaftstoreMetrics metrics() {
+    return metrics;
   }
 
   /// Bytes of entries that wait to be written to the log or to be applied.
@@ -234,7 +235,7 @@ public final class MultiRaft<C, R> implements AutoCloseable {
   }
 
   /// The number of entries that the local peer knows to be committed but has not applied.
-  public long lag(long group) {
+  public long applyLag(long group) {
     var actor = actors.get(group);
     return actor == null ? 0 : Math.max(0, actor.group().committed() - actor.group().applied());
   }
@@ -247,13 +248,13 @@ public final class MultiRaft<C, R> implements AutoCloseable {
   }
 
   /// Whether the local peer of the group is hibernated.
-  public boolean isResting(long group) {
+  public boolean isHibernated(long group) {
     var actor = actors.get(group);
     return actor != null && actor.group().isHibernated();
   }
 
   /// The number of hibernated peers.
-  public int restingCount() {
+  public int hibernatedCount() {
     return (int) actors.values().stream().filter(actor -> actor.group().isHibernated()).count();
   }
 
@@ -268,7 +269,7 @@ public final class MultiRaft<C, R> implements AutoCloseable {
   }
 
   /// Stops polling the group and closes its mailbox.
-  public void retire(long group) {
+  public void closeGroup(long group) {
     var actor = actors.remove(group);
     if (actor != null) {
       actor.mailbox().close();
@@ -278,7 +279,7 @@ public final class MultiRaft<C, R> implements AutoCloseable {
   /// Stops the pollers, finishes pending log writes and apply tasks, and ends the threads.
   @Override
   public void close() {
-    turning.forEach(one -> one.loop().close());
+    pollers.forEach(thread -> thread.loop().close());
     diskReader.close();
     writer.close();
     workers.forEach(ApplyWorker::close);

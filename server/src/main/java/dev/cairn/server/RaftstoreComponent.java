@@ -42,7 +42,7 @@ final class RaftstoreComponent implements AutoCloseable {
           new GrpcTransport(
               new PdAddressBook(pd, env.clock()),
               dependencies.cluster().channels(),
-              snapshots.pacer(),
+              snapshots.rateLimiter(),
               env,
               Derived.links(settings::get));
       opened.push("Raft transport", transport::close);

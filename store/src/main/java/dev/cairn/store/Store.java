@@ -17,9 +17,9 @@ import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteListener;
 import dev.cairn.multiraft.MultiRaft;
-import dev.cairn.multiraft.measure.StepTimes;
-import dev.cairn.multiraft.transport.Inbound;
+import dev.cairn.multiraft.measure.RaftstoreMetrics;
 import dev.cairn.multiraft.transport.Transport;
+import dev.cairn.multiraft.transport.TransportListener;
 import dev.cairn.store.disk.DiskRoom;
 import dev.cairn.store.flow.FlowControl;
 import dev.cairn.store.fsm.RaftMessageRouter;
@@ -147,7 +147,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     this.operations =
         new StoreOperations(services, snapshots, maintenance, liveness, checksums, flusher);
     this.evictor = new LeaderEvictor(health, regions, multiRaft);
-    var groups = new ReplicaReads.Groups(multiRaft::isResting, multiRaft::committed);
+    var groups = new ReplicaReads.Groups(multiRaft::isHibernated, multiRaft::committed);
     this.replicaReads =
         new ReplicaReads(id, regions, parts.transport(), services.disk(), env.clock(), groups);
     long backlogMax = config.backlogBytesMax();
@@ -220,7 +220,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   }
 
   /// The receiver of messages from other stores.
-  public Inbound inbound() {
+  public TransportListener inbound() {
     return router;
   }
 
@@ -376,7 +376,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
       long region = serving.region().id();
       if (serving.standing().leader() == null) {
         leaderless.add(region);
-      } else if (multiRaft.lag(region) >= BEHIND_ENTRIES) {
+      } else if (multiRaft.applyLag(region) >= BEHIND_ENTRIES) {
         behind.add(region);
       }
     }
@@ -393,13 +393,13 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   }
 
   /// The latency metrics of the write path.
-  public StepTimes times() {
-    return multiRaft.times();
+  public RaftstoreMetrics times() {
+    return multiRaft.metrics();
   }
 
   /// The number of hibernated peers.
   public int restingCount() {
-    return multiRaft.restingCount();
+    return multiRaft.hibernatedCount();
   }
 
   /// The number of Regions that this store leads.

@@ -9,7 +9,7 @@ import java.util.List;
 ///
 /// Thread: the apply worker.
 public final class ApplyContext {
-  private static final long ROUND_BYTES_MAX = 4L << 20;
+  private static final long BATCH_BYTES_MAX = 4L << 20;
 
   private final Engine engine;
   private final WriteBatch batch;
@@ -25,7 +25,7 @@ public final class ApplyContext {
     return batch;
   }
 
-  /// The engine. It does not reflect staged changes until [#writeNow].
+  /// The engine. It does not reflect staged changes until [#writeBatch].
   public Engine engine() {
     return engine;
   }
@@ -36,7 +36,7 @@ public final class ApplyContext {
   }
 
   /// Writes the batch and runs its callbacks. Call before a command that reads earlier results.
-  public void writeNow() {
+  public void writeBatch() {
     if (batch.count() > 0) {
       engine.write(batch);
       batch.clear();
@@ -48,8 +48,8 @@ public final class ApplyContext {
   }
 
   void writeIfLarge() {
-    if (batch.sizeBytes() >= ROUND_BYTES_MAX) {
-      writeNow();
+    if (batch.sizeBytes() >= BATCH_BYTES_MAX) {
+      writeBatch();
     }
   }
 

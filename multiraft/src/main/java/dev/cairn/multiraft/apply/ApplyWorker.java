@@ -2,7 +2,7 @@ package dev.cairn.multiraft.apply;
 
 import dev.cairn.base.env.Loop;
 import dev.cairn.engine.Engine;
-import dev.cairn.multiraft.measure.StepTimes;
+import dev.cairn.multiraft.measure.RaftstoreMetrics;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jctools.queues.MpscUnboundedArrayQueue;
 import org.jspecify.annotations.Nullable;
@@ -14,26 +14,26 @@ public final class ApplyWorker {
 
   private final Loop loop;
   private final Engine engine;
-  private final StepTimes times;
+  private final RaftstoreMetrics metrics;
   private final MpscUnboundedArrayQueue<ApplyTask> tasks = new MpscUnboundedArrayQueue<>(CHUNK);
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private @Nullable ApplyContext context;
 
   /// Creates a worker that applies to `engine` on `loop`.
-  public ApplyWorker(Loop loop, Engine engine, StepTimes times) {
+  public ApplyWorker(Loop loop, Engine engine, RaftstoreMetrics metrics) {
     this.loop = loop;
     this.engine = engine;
-    this.times = times;
+    this.metrics = metrics;
   }
 
   /// Queues the task and wakes the worker. Thread-safe.
   public void submit(ApplyTask task) {
-    add(task);
+    enqueue(task);
     schedule();
   }
 
   /// Queues the task, which may not run until [#wake].
-  public void add(ApplyTask task) {
+  public void enqueue(ApplyTask task) {
     tasks.offer(task);
   }
 
@@ -46,28 +46,28 @@ public final class ApplyWorker {
 
   private void schedule() {
     if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
-      loop.execute(this::round);
+      loop.execute(this::runRound);
     }
   }
 
-  private void round() {
+  private void runRound() {
     scheduled.set(false);
-    var round = context;
-    if (round == null) {
-      round = new ApplyContext(engine);
-      context = round;
+    var roundContext = context;
+    if (roundContext == null) {
+      roundContext = new ApplyContext(engine);
+      context = roundContext;
     }
-    long begun = times.begin();
+    long start = metrics.startTimer();
     for (int i = 0; i < TASKS_PER_ROUND; i++) {
       var task = tasks.poll();
       if (task == null) {
         break;
       }
-      task.run(round);
-      round.writeIfLarge();
+      task.run(roundContext);
+      roundContext.writeIfLarge();
     }
-    round.writeNow();
-    times.applied(begun);
+    roundContext.writeBatch();
+    metrics.onApplied(start);
     if (!tasks.isEmpty()) {
       schedule();
     }

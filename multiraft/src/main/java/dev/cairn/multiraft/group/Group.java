@@ -25,8 +25,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// One peer of one Raft group, as its [GroupLogic] uses it: proposals, reads, log maintenance and
-/// apply progress. [GroupActor] feeds it messages, and [ReadyHandler] acts on the node's output.
+/// One peer of one Raft group, as its [RaftStateMachine] uses it: proposals, reads, log maintenance
+/// and apply progress. [GroupActor] feeds it messages, and [ReadyHandler] acts on the node's
+/// output.
 ///
 /// Thread: its poller, except where a method says otherwise.
 
@@ -40,7 +41,7 @@ public final class Group {
   private final LogPersister persister;
   private final ApplyProgress progress;
   private final Hibernation hibernation;
-  private @Nullable GroupLogic<?, ?> logic;
+  private @Nullable RaftStateMachine<?, ?> stateMachine;
   private @Nullable Mailbox<?> mailbox;
   private @Nullable ReadyHandler ready;
   private boolean halted;
@@ -72,13 +73,13 @@ public final class Group {
     this.node =
         RaftNode.create(
             config, self.id(), hardState, start.configuration(), start.applied(), view, jitter);
-    this.hibernation = new Hibernation(this, node, services.restTicks());
+    this.hibernation = new Hibernation(this, node, services.hibernateTicks());
   }
 
   /// Completes construction, before the first message; the state machine is created from this
   /// group.
-  ReadyHandler attach(GroupLogic<?, ?> owner, Mailbox<?> box) {
-    this.logic = owner;
+  ReadyHandler attach(RaftStateMachine<?, ?> owner, Mailbox<?> box) {
+    this.stateMachine = owner;
     this.mailbox = box;
     this.ready = new ReadyHandler(this, owner, persister, services);
     return ready;
@@ -99,7 +100,7 @@ public final class Group {
     return node.status();
   }
 
-  public boolean leads() {
+  public boolean isLeader() {
     return node.role() == RoleKind.LEADER;
   }
 
@@ -138,23 +139,23 @@ public final class Group {
   }
 
   /// Proposes a conf change.
-  public ProposeResult proposeChange(byte[] data, MembershipChange change) {
+  public ProposeResult proposeConfChange(byte[] data, MembershipChange change) {
     progress.notifyOnNextApply();
     return node.proposeChange(data, change);
   }
 
   /// Tells Raft that a conf change was applied; returns the new configuration.
-  public Configuration applyChange(MembershipChange change) {
+  public Configuration applyConfChange(MembershipChange change) {
     return node.applyChange(change);
   }
 
   /// Tells Raft that a conf change entry was applied without effect.
-  public void refuseChange() {
+  public void rejectConfChange() {
     node.refuseChange();
   }
 
   /// Whether a quorum knows that the last conf change is committed, so that it may be acted on.
-  public boolean isChangeKnown() {
+  public boolean isConfChangeConfirmed() {
     return node.isChangeKnown();
   }
 
@@ -169,7 +170,7 @@ public final class Group {
   }
 
   /// See [RaftNode#hasPendingChange].
-  public boolean hasPendingChange() {
+  public boolean hasPendingConfChange() {
     return node.hasPendingChange();
   }
 
@@ -200,7 +201,7 @@ public final class Group {
     return node.entries(from, maxBytes);
   }
 
-  /// Requests a read index, which is passed to [GroupLogic#readReady].
+  /// Requests a read index, which is passed to [RaftStateMachine#onReadIndexReady].
   public void readIndex(long readId) {
     node.readIndex(readId);
   }
@@ -243,7 +244,7 @@ public final class Group {
   }
 
   /// Stores a small value durably with the group's log.
-  public void noteInLog(byte[] note) {
+  public void writeLogNote(byte[] note) {
     persister.writeNote(note);
   }
 
@@ -264,7 +265,8 @@ public final class Group {
     services.worker().submit(task);
   }
 
-  /// Requests a call of [GroupLogic#appliedAdvanced] as soon as the applied index advances.
+  /// Requests a call of [RaftStateMachine#onAppliedIndexAdvanced] as soon as the applied index
+  /// advances.
   public void watchApplied() {
     progress.watch();
   }
@@ -274,7 +276,7 @@ public final class Group {
     progress.advanceAndNotify(index);
   }
 
-  /// Reports that the snapshot given to [GroupLogic#install] is durable. Any thread.
+  /// Reports that the snapshot given to [RaftStateMachine#installSnapshot] is durable. Any thread.
   public void reportInstalled(SnapshotMeta meta) {
     progress.advance(meta.index());
     events.accept(new GroupEvent.Installed(meta));
@@ -301,7 +303,7 @@ public final class Group {
     return Invariant.present(ready, "ready handler of group").isRunning()
         && persister.isIdle()
         && node.isSettled()
-        && logic().isIdle();
+        && stateMachine().isIdle();
   }
 
   boolean isHalted() {
@@ -324,8 +326,8 @@ public final class Group {
     return hibernation;
   }
 
-  GroupLogic<?, ?> logic() {
-    return Invariant.present(logic, "state machine of group");
+  RaftStateMachine<?, ?> stateMachine() {
+    return Invariant.present(stateMachine, "state machine of group");
   }
 
   Mailbox<?> mailbox() {

@@ -9,20 +9,20 @@ import dev.cairn.raft.RaftConfig;
 import dev.cairn.raft.RaftNode;
 import java.util.List;
 
-/// Dispatches a group's mailbox. In one turn, messages go to the Raft node or to the [GroupLogic],
-/// then the state machine proposes, and then the node's output is handled.
+/// Dispatches a group's mailbox. In one turn, messages go to the Raft node or to the
+/// [RaftStateMachine], then the state machine proposes, and then the node's output is handled.
 ///
 /// Thread: its poller, except where a method says otherwise.
 ///
 /// @param <C> the state machine's commands
 /// @param <R> its apply results
 
-public final class GroupActor<C, R> implements Actor<GroupMail<C, R>> {
-  private final Mailbox<GroupMail<C, R>> mailbox;
+public final class GroupActor<C, R> implements Actor<GroupInput<C, R>> {
+  private final Mailbox<GroupInput<C, R>> mailbox;
   private final Group group;
   private final RaftNode node;
   private final Hibernation hibernation;
-  private final GroupLogic<C, R> logic;
+  private final RaftStateMachine<C, R> stateMachine;
   private final ReadyHandler ready;
 
   /// Creates the group and its state machine. Ticks start once the mailbox is added to `poller`.
@@ -31,16 +31,17 @@ public final class GroupActor<C, R> implements Actor<GroupMail<C, R>> {
       RaftConfig config,
       ElectionJitter jitter,
       GroupServices services,
-      Poller<GroupMail<C, R>> poller,
-      GroupLogic.Factory<C, R> factory) {
-    var box = poller.mailbox(this);
+      Poller<GroupInput<C, R>> poller,
+      RaftStateMachine.Factory<C, R> factory) {
+    var box = poller.createMailbox(this);
     this.mailbox = box;
     this.group =
-        new Group(start, config, jitter, services, event -> box.post(new GroupMail.Event<>(event)));
+        new Group(
+            start, config, jitter, services, event -> box.post(new GroupInput.Event<>(event)));
     this.node = group.node();
     this.hibernation = group.hibernation();
-    this.logic = factory.create(group, new GroupInbox<>(box, group.progress()));
-    this.ready = group.attach(logic, box);
+    this.stateMachine = factory.create(group, new GroupInbox<>(box, group.progress()));
+    this.ready = group.attach(stateMachine, box);
   }
 
   /// Any thread.
@@ -49,28 +50,28 @@ public final class GroupActor<C, R> implements Actor<GroupMail<C, R>> {
   }
 
   /// Any thread.
-  public Mailbox<GroupMail<C, R>> mailbox() {
+  public Mailbox<GroupInput<C, R>> mailbox() {
     return mailbox;
   }
 
   /// Deletes a snapshot that did not fit into the mailbox. Any thread.
   public void discard(ReceivedSnapshot snapshot) {
-    logic.discard(snapshot);
+    stateMachine.discardSnapshot(snapshot);
   }
 
   @Override
-  public void receive(GroupMail<C, R> mail) {
-    switch (mail) {
-      case GroupMail.Event<C, R>(var event) -> onEvent(event);
-      case GroupMail.Command<C, R>(var command) -> {
-        if (logic.disturbs(command)) {
+  public void receive(GroupInput<C, R> input) {
+    switch (input) {
+      case GroupInput.Event<C, R>(var event) -> onEvent(event);
+      case GroupInput.Command<C, R>(var command) -> {
+        if (stateMachine.preventsHibernation(command)) {
           hibernation.onRequest();
         }
-        logic.command(command);
+        stateMachine.onCommand(command);
       }
-      case GroupMail.Result<C, R>(var result) -> {
+      case GroupInput.Result<C, R>(var result) -> {
         ready.observeApplied();
-        logic.applied(result);
+        stateMachine.onApplyResult(result);
       }
     }
   }
@@ -96,7 +97,7 @@ public final class GroupActor<C, R> implements Actor<GroupMail<C, R>> {
       case GroupEvent.Applied _ -> ready.observeApplied();
       case GroupEvent.Prefetched(var term, var entries) -> {
         node.onPrefetched();
-        boolean isCurrent = group.leads() && term == group.term();
+        boolean isCurrent = group.isLeader() && term == group.term();
         group.log().finishPrefetch(isCurrent ? entries : List.of(), ready::handleReady);
       }
       case GroupEvent.Installed(var meta) -> ready.onSnapshotInstalled(meta);
@@ -109,7 +110,7 @@ public final class GroupActor<C, R> implements Actor<GroupMail<C, R>> {
   /// Whether this peer follows a leader on `store`.
   private boolean isLeaderOn(long store) {
     long leader = node.leader();
-    var peer = leader == 0 || leader == group.self().id() ? null : logic.peer(leader);
+    var peer = leader == 0 || leader == group.self().id() ? null : stateMachine.peer(leader);
     return peer != null && peer.store() == store;
   }
 
@@ -117,7 +118,7 @@ public final class GroupActor<C, R> implements Actor<GroupMail<C, R>> {
   public void tick() {
     if (ready.isRunning()) {
       node.tick();
-      logic.tick();
+      stateMachine.onTick();
       hibernation.tick();
     }
   }
@@ -125,7 +126,7 @@ public final class GroupActor<C, R> implements Actor<GroupMail<C, R>> {
   @Override
   public void endTurn() {
     ready.observeApplied();
-    logic.endTurn();
+    stateMachine.onTurnEnd();
     ready.handleReady();
     group.progress().setCommit(node.heardCommit());
     if (node.awaitsApplied()) {

@@ -14,7 +14,7 @@ public sealed interface GroupEvent {
   record FromPeer(GroupMessage.OfRaft message) implements GroupEvent {}
 
   /// A message of the hibernation protocol.
-  record Hibernate(GroupMessage.Rest message) implements GroupEvent {}
+  record Hibernate(GroupMessage.Hibernate message) implements GroupEvent {}
 
   /// A store with a peer of the group is unresponsive or removed, so the group must wake up.
   ///

@@ -2,29 +2,29 @@ package dev.cairn.multiraft.group;
 
 import dev.cairn.multiraft.poll.Mailbox;
 
-/// Sends typed messages to one group's [GroupLogic]. They are never dropped, and never reach a
-/// later peer of the same group. Thread-safe.
+/// Sends typed messages to one group's [RaftStateMachine]. They are never dropped, and never reach
+/// a later peer of the same group. Thread-safe.
 ///
 /// @param <C> the state machine's commands
 /// @param <R> its apply results
 
 public final class GroupInbox<C, R> {
-  private final Mailbox<GroupMail<C, R>> mailbox;
+  private final Mailbox<GroupInput<C, R>> mailbox;
   private final ApplyProgress progress;
 
-  GroupInbox(Mailbox<GroupMail<C, R>> mailbox, ApplyProgress progress) {
+  GroupInbox(Mailbox<GroupInput<C, R>> mailbox, ApplyProgress progress) {
     this.mailbox = mailbox;
     this.progress = progress;
   }
 
-  /// Passes `command` to [GroupLogic#command].
+  /// Passes `command` to [RaftStateMachine#onCommand].
   public void send(C command) {
-    mailbox.post(new GroupMail.Command<>(command));
+    mailbox.post(new GroupInput.Command<>(command));
   }
 
-  /// Advances the applied index and passes `result` to [GroupLogic#applied].
+  /// Advances the applied index and passes `result` to [RaftStateMachine#onApplyResult].
   public void reportApplied(long index, R result) {
     progress.advance(index);
-    mailbox.post(new GroupMail.Result<>(result));
+    mailbox.post(new GroupInput.Result<>(result));
   }
 }

@@ -26,37 +26,37 @@ final class GroupLog implements LogView {
   private final Consumer<Supplier<List<Entry>>> prefetcher;
   private boolean prefetching;
   private List<Entry> prefetched = List.of();
-  private long droppedIndex;
-  private long droppedTerm;
+  private long truncatedIndex;
+  private long truncatedTerm;
 
   /// @param prefetcher runs a read on another thread, then calls [#finishPrefetch] on the poller
   GroupLog(RaftLog log, long group, Consumer<Supplier<List<Entry>>> prefetcher) {
     this.prefetcher = prefetcher;
     this.log = log;
     this.group = group;
-    this.droppedIndex = log.truncatedIndex(group);
-    this.droppedTerm = log.truncatedTerm(group);
+    this.truncatedIndex = log.truncatedIndex(group);
+    this.truncatedTerm = log.truncatedTerm(group);
   }
 
   /// Hides the entries up to and including `index`.
-  void drop(long index, long term) {
-    droppedIndex = index;
-    droppedTerm = term;
+  void truncate(long index, long term) {
+    truncatedIndex = index;
+    truncatedTerm = term;
   }
 
   @Override
   public long firstIndex() {
-    return droppedIndex + 1;
+    return truncatedIndex + 1;
   }
 
   @Override
   public long lastIndex() {
-    return Math.max(droppedIndex, log.lastIndex(group));
+    return Math.max(truncatedIndex, log.lastIndex(group));
   }
 
   @Override
   public long term(long index) {
-    return index == droppedIndex ? droppedTerm : log.term(group, index);
+    return index == truncatedIndex ? truncatedTerm : log.term(group, index);
   }
 
   @Override

@@ -13,7 +13,8 @@ import java.util.function.Consumer;
 /// @param worker applies this group's entries
 /// @param persist collects the log writes that are submitted at the end of the poller's round
 /// @param diskReader runs reads that must not block the poller
-/// @param restTicks the ticks without a request after which the group may hibernate; 0 for never
+/// @param hibernateTicks the ticks without a request after which the group may hibernate; 0 for
+///   never
 public record GroupServices(
     Clock clock,
     RaftLog log,
@@ -22,4 +23,4 @@ public record GroupServices(
     Backlog backlog,
     Consumer<PersistRequest> persist,
     Consumer<Runnable> diskReader,
-    int restTicks) {}
+    int hibernateTicks) {}

@@ -1,62 +1,64 @@
 package dev.cairn.multiraft.group;
 
 import dev.cairn.base.error.Invariant;
-import dev.cairn.multiraft.transport.GroupMessage.Rest;
+import dev.cairn.multiraft.transport.GroupMessage.Hibernate;
 import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.raft.RaftNode;
 import java.util.stream.Collectors;
 
-/// The messages by which the peers of a group hibernate and wake up; [Slumber] holds the state.
+/// The messages by which the peers of a group hibernate and wake up; [HibernateState] holds the
+/// state.
 ///
 /// Thread: the group's poller; [#isHibernated] from any.
 final class Hibernation {
   private final Group group;
   private final RaftNode node;
-  private final Slumber state;
+  private final HibernateState state;
   private long lastIndexSeen;
 
   Hibernation(Group group, RaftNode node, int idleTicks) {
     this.group = group;
     this.node = node;
-    this.state = new Slumber(idleTicks);
+    this.state = new HibernateState(idleTicks);
   }
 
   boolean isHibernated() {
-    return state.isAsleep();
+    return state.isHibernated();
   }
 
   /// A local request wakes the group and restarts its idle time.
   void onRequest() {
     wakeUp(group.self().id());
-    state.disturb();
+    state.reset();
   }
 
   /// Wakes this peer, and its leader unless that is the peer `cause`.
   void wakeUp(long cause) {
-    if (!state.isAsleep()) {
+    if (!state.isHibernated()) {
       return;
     }
-    state.disturb();
+    state.reset();
     group.mailbox().resumeTicks();
     if (group.isHalted()) {
       return;
     }
     long leader = node.leader();
     if (leader != 0 && leader != group.self().id() && leader != cause) {
-      send(Invariant.present(group.logic().peer(leader), "leader"), Rest.Kind.WAKE);
+      send(Invariant.present(group.stateMachine().peer(leader), "leader"), Hibernate.Kind.WAKE_UP);
     }
     node.wake();
-    group.logic().woke();
+    group.stateMachine().onWakeUp();
   }
 
   void wakeOthers() {
-    group.logic().others().forEach(other -> send(other, Rest.Kind.WAKE));
+    group.stateMachine().otherPeers().forEach(other -> send(other, Hibernate.Kind.WAKE_UP));
   }
 
   void checkWithLeader() {
-    var leader = state.isAsleep() && !group.leads() ? group.logic().peer(node.leader()) : null;
+    var leader =
+        state.isHibernated() && !group.isLeader() ? group.stateMachine().peer(node.leader()) : null;
     if (leader != null) {
-      send(leader, Rest.Kind.CHECK);
+      send(leader, Hibernate.Kind.CHECK_STALE_PEER);
     }
   }
 
@@ -64,62 +66,64 @@ final class Hibernation {
     long last = node.lastIndex();
     if (last != lastIndexSeen) {
       lastIndexSeen = last;
-      state.disturb();
+      state.reset();
     }
-    if (state.tick() && group.leads() && group.isIdle()) {
-      var others = group.logic().others();
-      state.ask(node.term(), last);
-      others.forEach(other -> send(other, Rest.Kind.ASK));
+    if (state.tick() && group.isLeader() && group.isIdle()) {
+      var others = group.stateMachine().otherPeers();
+      state.startRequest(node.term(), last);
+      others.forEach(other -> send(other, Hibernate.Kind.REQUEST));
       if (others.isEmpty()) {
         hibernate();
       }
     }
   }
 
-  void onMessage(Rest message) {
+  void onMessage(Hibernate message) {
     switch (message.kind()) {
-      case ASK -> onAsk(message);
-      case AGREE -> onAgree(message);
-      case WAKE -> wakeUp(message.from().id());
-      case CHECK -> onCheck(message);
+      case REQUEST -> onHibernateRequest(message);
+      case RESPONSE -> onHibernateVote(message);
+      case WAKE_UP -> wakeUp(message.from().id());
+      case CHECK_STALE_PEER -> onStalePeerCheck(message);
     }
   }
 
-  private void onAsk(Rest message) {
+  private void onHibernateRequest(Hibernate message) {
     if (message.term() == node.term()
         && message.from().id() == node.leader()
         && message.index() == node.lastIndex()
         && group.isIdle()) {
       hibernate();
-      send(message.from(), Rest.Kind.AGREE);
+      send(message.from(), Hibernate.Kind.RESPONSE);
     }
   }
 
-  private void onAgree(Rest message) {
-    var others = group.logic().others().stream().map(PeerRef::id).collect(Collectors.toSet());
-    if (group.leads()
-        && state.agree(message.from().id(), message.term(), message.index(), others)
+  private void onHibernateVote(Hibernate message) {
+    var others =
+        group.stateMachine().otherPeers().stream().map(PeerRef::id).collect(Collectors.toSet());
+    if (group.isLeader()
+        && state.recordVote(message.from().id(), message.term(), message.index(), others)
         && message.term() == node.term()
         && group.isIdle()) {
       hibernate();
     }
   }
 
-  private void onCheck(Rest message) {
-    boolean isKnown = group.logic().admits(message);
+  private void onStalePeerCheck(Hibernate message) {
+    boolean isKnown = group.stateMachine().admits(message);
     // Only a leader tells a stale peer that it was removed. Others wake it, so that it finds one.
-    if (!group.leads() || (isKnown && message.term() != node.term())) {
-      send(message.from(), Rest.Kind.WAKE);
+    if (!group.isLeader() || (isKnown && message.term() != node.term())) {
+      send(message.from(), Hibernate.Kind.WAKE_UP);
     }
   }
 
   private void hibernate() {
-    state.fallAsleep();
+    state.hibernate();
     group.mailbox().pauseTicks();
   }
 
-  private void send(PeerRef to, Rest.Kind kind) {
-    var stamp = group.logic().stamp();
-    group.send(new Rest(group.id(), group.self(), to, stamp, kind, node.term(), node.lastIndex()));
+  private void send(PeerRef to, Hibernate.Kind kind) {
+    var stamp = group.stateMachine().stamp();
+    group.send(
+        new Hibernate(group.id(), group.self(), to, stamp, kind, node.term(), node.lastIndex()));
   }
 }

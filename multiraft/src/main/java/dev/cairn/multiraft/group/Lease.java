@@ -7,10 +7,10 @@ package dev.cairn.multiraft.group;
 /// is shorter than that by a margin for clock drift. It starts at the send time, because followers
 /// count from the later receive time.
 ///
-/// Thread: the peer's poller; [#holds] from any.
+/// Thread: the peer's poller; [#isValid] from any.
 public final class Lease {
   private static final long NONE = Long.MIN_VALUE;
-  private static final long FOR_GOOD = Long.MAX_VALUE;
+  private static final long INDEFINITE = Long.MAX_VALUE;
 
   private final long lengthNanos;
   private volatile long untilNanos = NONE;
@@ -21,36 +21,36 @@ public final class Lease {
   }
 
   /// Renews the lease after a quorum has acknowledged messages sent at `sentAtNanos`.
-  public void extend(long sentAtNanos) {
+  public void renew(long sentAtNanos) {
     long until = sentAtNanos + lengthNanos;
     if (untilNanos == NONE || until - untilNanos > 0) {
       untilNanos = until;
     }
   }
 
-  /// For a sole voter: makes the lease valid until [#giveUp] or [#limit].
-  public void extendForGood() {
-    untilNanos = FOR_GOOD;
+  /// For a sole voter: makes the lease valid until [#expire] or [#limit].
+  public void renewIndefinitely() {
+    untilNanos = INDEFINITE;
   }
 
   /// Gives an indefinite lease the usual length from `nowNanos`, because another voter may join.
   public void limit(long nowNanos) {
-    if (untilNanos == FOR_GOOD) {
+    if (untilNanos == INDEFINITE) {
       untilNanos = nowNanos + lengthNanos;
     }
   }
 
-  public void giveUp() {
+  public void expire() {
     untilNanos = NONE;
   }
 
-  /// Whether the lease has been valid at any time since the last [#giveUp].
-  public boolean hasHeld() {
+  /// Whether the lease has been valid at any time since the last [#expire].
+  public boolean hasBeenValid() {
     return untilNanos != NONE;
   }
 
-  public boolean holds(long nowNanos) {
+  public boolean isValid(long nowNanos) {
     long until = untilNanos;
-    return until == FOR_GOOD || (until != NONE && nowNanos - until < 0);
+    return until == INDEFINITE || (until != NONE && nowNanos - until < 0);
   }
 }

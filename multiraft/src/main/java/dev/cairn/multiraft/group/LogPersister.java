@@ -77,7 +77,7 @@ final class LogPersister {
   }
 
   void truncate(long index, long term) {
-    view.drop(index, term);
+    view.truncate(index, term);
     submit(batch -> batch.truncate(group, index, term), List.of(), NO_OUTPUT, 0);
   }
 
@@ -88,7 +88,7 @@ final class LogPersister {
   void onPersisted(long output) {
     inFlight--;
     if (output != NO_OUTPUT && reset != null && output >= reset.output()) {
-      view.drop(reset.snapshot().index(), reset.snapshot().term());
+      view.truncate(reset.snapshot().index(), reset.snapshot().term());
       reset = null;
     }
   }

@@ -16,19 +16,19 @@ final class MessageAddresser {
   private static final int CACHED_PEERS_MAX = 16;
 
   private final Group group;
-  private final GroupLogic<?, ?> logic;
+  private final RaftStateMachine<?, ?> stateMachine;
 
   /// Senders that the state machine does not know, such as the leader of an uninitialized peer.
   private final LinkedHashMap<Long, PeerRef> peerCache = new LinkedHashMap<>();
 
-  MessageAddresser(Group group, GroupLogic<?, ?> logic) {
+  MessageAddresser(Group group, RaftStateMachine<?, ?> stateMachine) {
     this.group = group;
-    this.logic = logic;
+    this.stateMachine = stateMachine;
   }
 
   /// Remembers where to send replies to `sender`.
   void remember(PeerRef sender) {
-    if (logic.peer(sender.id()) != null) {
+    if (stateMachine.peer(sender.id()) != null) {
       return;
     }
     if (peerCache.size() >= CACHED_PEERS_MAX && !peerCache.containsKey(sender.id())) {
@@ -39,26 +39,28 @@ final class MessageAddresser {
 
   /// Returns null if the recipient's store is unknown; to Raft that is a lost message.
   GroupMessage.@Nullable OfRaft address(Message message) {
-    var to = logic.peer(message.to());
+    var to = stateMachine.peer(message.to());
     if (to == null) {
       to = peerCache.get(message.to());
     }
     if (to == null) {
       return null;
     }
-    var keys = message instanceof Message.VoteRequest ? logic.keys() : null;
+    var keys = message instanceof Message.VoteRequest ? stateMachine.keyRange() : null;
     var intent =
-        message instanceof Message.ReadIndexRequest request ? logic.intent(request.id()) : null;
+        message instanceof Message.ReadIndexRequest request
+            ? stateMachine.readIntent(request.id())
+            : null;
     return new GroupMessage.OfRaft(
-        group.id(), group.self(), to, logic.stamp(), message, keys, intent, null);
+        group.id(), group.self(), to, stateMachine.stamp(), message, keys, intent, null);
   }
 
   List<GroupMessage> addressAll(List<Message> messages) {
     var addressed = new ArrayList<GroupMessage>(messages.size());
     for (var message : messages) {
-      var one = address(message);
-      if (one != null) {
-        addressed.add(one);
+      var groupMessage = address(message);
+      if (groupMessage != null) {
+        addressed.add(groupMessage);
       }
     }
     return addressed;

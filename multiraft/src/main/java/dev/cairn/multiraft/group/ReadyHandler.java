@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 final class ReadyHandler {
   private final Group group;
   private final RaftNode node;
-  private final GroupLogic<?, ?> logic;
+  private final RaftStateMachine<?, ?> stateMachine;
   private final LogPersister persister;
   private final GroupServices services;
   private final MessageAddresser addresser;
-  private final Rounds rounds = new Rounds();
+  private final HeartbeatRoundTracker rounds = new HeartbeatRoundTracker();
 
   /// The files of the snapshot that the node is deciding on.
   private @Nullable ReceivedSnapshot offered;
@@ -34,13 +34,16 @@ final class ReadyHandler {
   private @Nullable Output installing;
 
   ReadyHandler(
-      Group group, GroupLogic<?, ?> logic, LogPersister persister, GroupServices services) {
+      Group group,
+      RaftStateMachine<?, ?> stateMachine,
+      LogPersister persister,
+      GroupServices services) {
     this.group = group;
     this.node = group.node();
-    this.logic = logic;
+    this.stateMachine = stateMachine;
     this.persister = persister;
     this.services = services;
-    this.addresser = new MessageAddresser(group, logic);
+    this.addresser = new MessageAddresser(group, stateMachine);
   }
 
   /// Whether the node receives messages and ticks.
@@ -49,15 +52,15 @@ final class ReadyHandler {
   }
 
   void step(GroupMessage.OfRaft message) {
-    var snapshot = message.received();
-    if (!isRunning() || !logic.admits(message)) {
+    var snapshot = message.snapshot();
+    if (!isRunning() || !stateMachine.admits(message)) {
       discard(snapshot);
       return;
     }
     if (snapshot != null) {
       // The snapshot gets an output of its own, so that nothing else is held while it is installed.
       handleReady();
-      if (!logic.acceptsSnapshot(snapshot)) {
+      if (!stateMachine.acceptsSnapshot(snapshot)) {
         discard(snapshot);
         return;
       }
@@ -74,7 +77,7 @@ final class ReadyHandler {
 
   private void discard(@Nullable ReceivedSnapshot snapshot) {
     if (snapshot != null) {
-      logic.discard(snapshot);
+      stateMachine.discardSnapshot(snapshot);
     }
   }
 
@@ -88,10 +91,10 @@ final class ReadyHandler {
   }
 
   private void handle(Output output, long now) {
-    output.transitions().forEach(logic::transition);
-    rounds.started(output.roundStarted(), now);
+    output.transitions().forEach(stateMachine::onRoleChanged);
+    rounds.onStarted(output.roundStarted(), now);
     sendAll(output.messages());
-    output.droppedReads().forEach(logic::readDropped);
+    output.droppedReads().forEach(stateMachine::onReadIndexDropped);
     if (output.snapshot() != null) {
       installSnapshot(output.snapshot(), output);
       return;
@@ -100,13 +103,15 @@ final class ReadyHandler {
     group.progress().setCommit(node.heardCommit());
     var committed = output.committed();
     if (!committed.isEmpty()) {
-      services.worker().add(services.backlog().counted(committed, logic.committed(committed)));
+      services
+          .worker()
+          .enqueue(services.backlog().counted(committed, stateMachine.onCommitted(committed)));
     }
-    if (rounds.confirmed(output.roundConfirmed())) {
-      logic.quorumHeard(rounds.confirmedNanos());
+    if (rounds.onConfirmed(output.roundConfirmed())) {
+      stateMachine.onQuorumResponse(rounds.confirmedNanos());
     }
-    output.reads().forEach(read -> logic.readReady(read.id(), read.index()));
-    output.snapshotsWanted().forEach(logic::snapshotWanted);
+    output.reads().forEach(read -> stateMachine.onReadIndexReady(read.id(), read.index()));
+    output.snapshotsWanted().forEach(stateMachine::onSnapshotRequested);
   }
 
   private void sendAll(List<Message> messages) {
@@ -135,14 +140,14 @@ final class ReadyHandler {
 
   private void onApplied(long index) {
     node.onApplied(index);
-    logic.appliedAdvanced(index);
+    stateMachine.onAppliedIndexAdvanced(index);
   }
 
   private void installSnapshot(SnapshotMeta meta, Output output) {
     var files = Invariant.present(offered, "files of the snapshot to install");
     offered = null;
     installing = output;
-    services.worker().submit(logic.install(meta, files));
+    services.worker().submit(stateMachine.installSnapshot(meta, files));
   }
 
   /// The snapshot's data is durable, so the log may be reset and the leader answered.
@@ -151,7 +156,7 @@ final class ReadyHandler {
     installing = null;
     group.progress().observeSnapshot(meta.index());
     persister.persistSnapshot(meta, output, addresser.addressAll(output.afterPersisted()));
-    logic.installed(meta);
+    stateMachine.onSnapshotInstalled(meta);
     onApplied(meta.index());
   }
 }

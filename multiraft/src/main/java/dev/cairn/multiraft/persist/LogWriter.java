@@ -2,7 +2,7 @@ package dev.cairn.multiraft.persist;
 
 import dev.cairn.base.env.Loop;
 import dev.cairn.engine.raftlog.RaftLog;
-import dev.cairn.multiraft.measure.StepTimes;
+import dev.cairn.multiraft.measure.RaftstoreMetrics;
 import dev.cairn.multiraft.transport.Transport;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,24 +14,24 @@ import org.jctools.queues.MpscUnboundedArrayQueue;
 /// Requests queue up during one fdatasync and the next write takes them together. The busier the
 /// store, the more entries share an fdatasync; a write is never delayed to fill a batch.
 public final class LogWriter {
-  private static final int CHUNK = 256;
+  private static final int QUEUE_CHUNK_SIZE = 256;
   private static final long BATCH_BYTES_MAX = 16L << 20;
 
   private final Loop loop;
   private final RaftLog log;
   private final Transport transport;
-  private final StepTimes times;
+  private final RaftstoreMetrics metrics;
   private final MpscUnboundedArrayQueue<List<PersistRequest>> submitted =
-      new MpscUnboundedArrayQueue<>(CHUNK);
+      new MpscUnboundedArrayQueue<>(QUEUE_CHUNK_SIZE);
   private final AtomicBoolean scheduled = new AtomicBoolean();
-  private final List<PersistRequest> round = new ArrayList<>();
+  private final List<PersistRequest> batchRequests = new ArrayList<>();
 
   /// Writes `log` on `loop`. Messages that depend on a write are sent through `transport` after it.
-  public LogWriter(Loop loop, RaftLog log, Transport transport, StepTimes times) {
+  public LogWriter(Loop loop, RaftLog log, Transport transport, RaftstoreMetrics metrics) {
     this.loop = loop;
     this.log = log;
     this.transport = transport;
-    this.times = times;
+    this.metrics = metrics;
   }
 
   /// Queues the requests of one poller round, preserving their order. Thread-safe.
@@ -56,25 +56,25 @@ public final class LogWriter {
       }
       for (var request : requests) {
         request.changes().accept(batch);
-        round.add(request);
+        batchRequests.add(request);
       }
     }
     if (!batch.isEmpty()) {
-      long begun = times.begin();
+      long startNanos = metrics.startTimer();
       log.write(batch);
-      times.appended(begun);
+      metrics.onAppended(startNanos);
     }
-    for (var request : round) {
-      for (var message : request.afterwards()) {
+    for (var request : batchRequests) {
+      for (var message : request.persistedMessages()) {
         transport.send(message);
       }
     }
     // Flush before the callbacks: other stores are waiting, and waking local threads takes time.
     transport.flush();
-    for (var request : round) {
+    for (var request : batchRequests) {
       request.onDurable().run();
     }
-    round.clear();
+    batchRequests.clear();
     if (!submitted.isEmpty()) {
       schedule();
     }

@@ -5,7 +5,7 @@ package dev.cairn.multiraft.poll;
 /// @param <M> the message type
 public interface Actor<M> {
   /// Handles one message. Follow-up work may be deferred to [#endTurn].
-  void receive(M mail);
+  void receive(M message);
 
   /// Called after a batch of messages or a tick, to do the deferred work.
   void endTurn();

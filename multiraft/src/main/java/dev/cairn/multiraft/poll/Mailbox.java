@@ -9,8 +9,8 @@ import org.jctools.queues.MpscUnboundedArrayQueue;
 public final class Mailbox<M> {
   private static final int CHUNK = 64;
 
-  private final MpscUnboundedArrayQueue<M> mail = new MpscUnboundedArrayQueue<>(CHUNK);
-  private final AtomicBoolean waiting = new AtomicBoolean();
+  private final MpscUnboundedArrayQueue<M> queue = new MpscUnboundedArrayQueue<>(CHUNK);
+  private final AtomicBoolean scheduled = new AtomicBoolean();
   private final Actor<M> actor;
   private final Poller<M> poller;
   private volatile boolean closed;
@@ -22,19 +22,19 @@ public final class Mailbox<M> {
   }
 
   /// Posts a message that must not be dropped, such as a response that the actor awaits.
-  public void post(M item) {
-    mail.offer(item);
-    if (!waiting.get() && waiting.compareAndSet(false, true)) {
+  public void post(M message) {
+    queue.offer(message);
+    if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
       poller.enqueue(this);
     }
   }
 
   /// Posts a message, or returns false if `limit` are already queued or the mailbox is closed.
-  public boolean tryPost(M item, int limit) {
-    if (closed || mail.size() >= limit) {
+  public boolean tryPost(M message, int limit) {
+    if (closed || queue.size() >= limit) {
       return false;
     }
-    post(item);
+    post(message);
     return true;
   }
 
@@ -59,17 +59,17 @@ public final class Mailbox<M> {
   }
 
   /// Delivers up to `limit` queued messages to the actor. Returns whether more may be queued.
-  boolean turn(int limit) {
-    waiting.set(false);
+  boolean runTurn(int limit) {
+    scheduled.set(false);
     for (int i = 0; i < limit; i++) {
-      var item = mail.relaxedPoll();
-      if (item == null) {
+      var message = queue.relaxedPoll();
+      if (message == null) {
         break;
       }
-      actor.receive(item);
+      actor.receive(message);
     }
     actor.endTurn();
-    return !mail.isEmpty();
+    return !queue.isEmpty();
   }
 
   void tick() {

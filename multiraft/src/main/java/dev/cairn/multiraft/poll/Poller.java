@@ -18,12 +18,12 @@ import org.jctools.queues.MpscUnboundedArrayQueue;
 ///
 /// @param <M> the message type
 public final class Poller<M> {
-  private static final int MAIL_PER_TURN = 4096;
+  private static final int MESSAGES_PER_TURN = 4096;
   private static final int CHUNK = 256;
 
   /// How many late actors may join a round. Related messages, such as a commit's writes to two
   /// Regions, do not always arrive together.
-  private static final int LATE_MAX = 16;
+  private static final int LATE_ACTORS_MAX = 16;
 
   private final Loop loop;
   private final Runnable endOfRound;
@@ -52,7 +52,7 @@ public final class Poller<M> {
   }
 
   /// Creates a mailbox for `actor`. Messages are delivered at once; ticks start with [#add].
-  public Mailbox<M> mailbox(Actor<M> actor) {
+  public Mailbox<M> createMailbox(Actor<M> actor) {
     return new Mailbox<>(actor, this);
   }
 
@@ -82,13 +82,13 @@ public final class Poller<M> {
 
   private void schedule() {
     if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
-      loop.execute(this::round);
+      loop.execute(this::runRound);
     }
   }
 
-  private void round() {
+  private void runRound() {
     scheduled.set(false);
-    int limit = ready.size() + LATE_MAX;
+    int limit = ready.size() + LATE_ACTORS_MAX;
     for (int i = 0; i < limit; i++) {
       var mailbox = ready.poll();
       if (mailbox == null) {
@@ -98,7 +98,7 @@ public final class Poller<M> {
         }
         break;
       }
-      if (mailbox.turn(MAIL_PER_TURN)) {
+      if (mailbox.runTurn(MESSAGES_PER_TURN)) {
         ready.offer(mailbox);
       }
     }

@@ -18,7 +18,7 @@ public sealed interface GroupMessage {
   PeerRef to();
 
   /// The sender's epoch and disk usage.
-  GroupStamp stamp();
+  MessageEpoch epoch();
 
   /// A Raft protocol message.
   ///
@@ -26,41 +26,43 @@ public sealed interface GroupMessage {
   ///   that does not have the group yet
   /// @param intent for a ReadIndexRequest: the timestamp and ranges to be read, if the leader's
   ///   store must check them
-  /// @param received for an InstallSnapshot that has arrived at this store: its files
+  /// @param snapshot for an InstallSnapshot that has arrived at this store: its files
   record OfRaft(
       long group,
       PeerRef from,
       PeerRef to,
-      GroupStamp stamp,
+      MessageEpoch epoch,
       Message message,
       @Nullable KeyRange keys,
       @Nullable ReadIntent intent,
-      @Nullable ReceivedSnapshot received)
+      @Nullable ReceivedSnapshot snapshot)
       implements GroupMessage {
     /// Creates a message without a read intent.
     public OfRaft(
         long group,
         PeerRef from,
         PeerRef to,
-        GroupStamp stamp,
+        MessageEpoch epoch,
         Message message,
         @Nullable KeyRange keys,
-        @Nullable ReceivedSnapshot received) {
-      this(group, from, to, stamp, message, keys, null, received);
+        @Nullable ReceivedSnapshot snapshot) {
+      this(group, from, to, epoch, message, keys, null, snapshot);
     }
   }
 
   /// The response to a ReadIndexRequest whose read intent the leader's store rejected.
   ///
-  /// @param read the request id
-  /// @param why for the reader; opaque to the transport
+  /// @param requestId the request id
+  /// @param reason for the reader; opaque to the transport
   @SuppressWarnings("ArrayRecordComponent") // read once, never compared
-  record ReadHeld(long group, PeerRef from, PeerRef to, GroupStamp stamp, long read, byte[] why)
+  record ReadIndexRejected(
+      long group, PeerRef from, PeerRef to, MessageEpoch epoch, long requestId, byte[] reason)
       implements GroupMessage {}
 
   /// Store-to-store message with the resolved ts of groups that the sender leads. Its group is 0.
-  record Resolved(PeerRef from, PeerRef to, List<ResolvedGroup> groups) implements GroupMessage {
-    public Resolved {
+  record ResolvedTs(PeerRef from, PeerRef to, List<GroupResolvedTs> groups)
+      implements GroupMessage {
+    public ResolvedTs {
       groups = List.copyOf(groups);
     }
 
@@ -70,54 +72,55 @@ public sealed interface GroupMessage {
     }
 
     @Override
-    public GroupStamp stamp() {
-      return GroupStamp.ZERO;
+    public MessageEpoch epoch() {
+      return MessageEpoch.ZERO;
     }
   }
 
   /// A message of the hibernation protocol, which stops an idle group's ticks.
   ///
-  /// The leader sends [Rest.Kind#ASK] to all other peers. An idle peer hibernates at once and
-  /// agrees; the leader hibernates when all have agreed. A peer that needs the leader wakes it up.
-  /// A hibernated peer periodically sends [Rest.Kind#CHECK], because it may have missed its own
-  /// removal.
+  /// The leader sends [Hibernate.Kind#REQUEST] to all other peers. An idle peer hibernates at once
+  /// and agrees; the leader hibernates when all have agreed. A peer that needs the leader wakes it
+  /// up. A hibernated peer periodically sends [Hibernate.Kind#CHECK_STALE_PEER], because it may
+  /// have missed its own removal.
   ///
   /// @param term the sender's term
   /// @param index the sender's last log index
-  record Rest(
-      long group, PeerRef from, PeerRef to, GroupStamp stamp, Kind kind, long term, long index)
+  record Hibernate(
+      long group, PeerRef from, PeerRef to, MessageEpoch epoch, Kind kind, long term, long index)
       implements GroupMessage {
     /// The message type.
     public enum Kind {
       /// The leader is idle and asks the peer to hibernate.
-      ASK,
+      REQUEST,
       /// The peer is idle too and has hibernated.
-      AGREE,
+      RESPONSE,
       /// Wakes up the recipient.
-      WAKE,
+      WAKE_UP,
       /// Stale peer check: a hibernated peer asks its last known leader whether it is still a
       /// member.
-      CHECK
+      CHECK_STALE_PEER
     }
   }
 
   /// Store-to-store liveness heartbeat that covers all groups the two share. Its group is 0.
-  record Alive(PeerRef from, PeerRef to, StoreStatus status) implements GroupMessage {
+  record StoreAlive(PeerRef from, PeerRef to, StoreStatus status) implements GroupMessage {
     @Override
     public long group() {
       return 0;
     }
 
     @Override
-    public GroupStamp stamp() {
-      return GroupStamp.ZERO;
+    public MessageEpoch epoch() {
+      return MessageEpoch.ZERO;
     }
   }
 
   /// The group no longer exists: it was merged into `target`.
-  record Merged(long group, PeerRef from, PeerRef to, GroupStamp stamp, long target)
+  record Merged(long group, PeerRef from, PeerRef to, MessageEpoch epoch, long target)
       implements GroupMessage {}
 
   /// The recipient is not a member as of the message's epoch and must destroy itself.
-  record Removed(long group, PeerRef from, PeerRef to, GroupStamp stamp) implements GroupMessage {}
+  record Removed(long group, PeerRef from, PeerRef to, MessageEpoch epoch)
+      implements GroupMessage {}
 }

@@ -9,12 +9,12 @@ import java.nio.file.Path;
 @SuppressWarnings("ArrayRecordComponent") // passed on once, never compared
 public record ReceivedSnapshot(Path directory, byte[] header) {
   /// The path of the file at this index in the sender's list.
-  public Path file(int place) {
-    return fileIn(directory, place);
+  public Path file(int index) {
+    return fileIn(directory, index);
   }
 
   /// The path of the file with this index in `directory`. Sender and receiver use the same names.
-  public static Path fileIn(Path directory, int place) {
-    return directory.resolve("data-" + place + ".sst");
+  public static Path fileIn(Path directory, int index) {
+    return directory.resolve("data-" + index + ".sst");
   }
 }

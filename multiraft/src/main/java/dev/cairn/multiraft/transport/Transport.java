@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 /// Sends messages to other stores. Thread-safe; never blocks.
 ///
 /// Messages may be lost, delayed, duplicated or reordered, which Raft tolerates. A message that
-/// cannot be sent is dropped and reported to [Inbound#unreachable].
+/// cannot be sent is dropped and reported to [TransportListener#onUnreachable].
 public interface Transport {
   /// Queues a message; it may not be sent until the next [#flush].
   void send(GroupMessage message);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class GroupLogTest {
   @Test
-  void uncachedEntriesAreReadElsewhereAndNotKeptAfterTheyAreSent(@TempDir Path directory) {
+  void uncachedEntriesAreReadAsynchronouslyAndDroppedAfterSending(@TempDir Path directory) {
     var config = SegmentRaftLogConfig.defaults().withCacheBytes(4 << 10);
     try (var log = SegmentRaftLog.open(SystemEnv.create().disk(), directory, config)) {
       var batch = log.batch();

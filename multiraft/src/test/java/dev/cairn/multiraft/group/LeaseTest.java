@@ -12,41 +12,41 @@ final class LeaseTest {
   private final Lease lease = new Lease(LENGTH);
 
   @Test
-  void aNewLeaseDoesNotHold() {
-    assertThat(lease.holds(0)).isFalse();
-    assertThat(lease.holds(Long.MIN_VALUE)).isFalse();
-    assertThat(lease.holds(Long.MAX_VALUE)).isFalse();
+  void aNewLeaseIsInvalid() {
+    assertThat(lease.isValid(0)).isFalse();
+    assertThat(lease.isValid(Long.MIN_VALUE)).isFalse();
+    assertThat(lease.isValid(Long.MAX_VALUE)).isFalse();
   }
 
   /// A monotonic clock may start at any value and overflow.
   @ParameterizedTest
   @ValueSource(longs = {0, -1, -LENGTH, 5_000, Long.MAX_VALUE - 10, Long.MIN_VALUE + 10})
-  void itHoldsForItsLengthFromSending(long sent) {
-    lease.extend(sent);
-    assertThat(lease.holds(sent)).isTrue();
-    assertThat(lease.holds(sent + LENGTH - 1)).isTrue();
-    assertThat(lease.holds(sent + LENGTH)).isFalse();
-    assertThat(lease.holds(sent + LENGTH + 1)).isFalse();
+  void aLeaseIsValidForItsDurationFromTheSendTime(long sent) {
+    lease.renew(sent);
+    assertThat(lease.isValid(sent)).isTrue();
+    assertThat(lease.isValid(sent + LENGTH - 1)).isTrue();
+    assertThat(lease.isValid(sent + LENGTH)).isFalse();
+    assertThat(lease.isValid(sent + LENGTH + 1)).isFalse();
   }
 
   @ParameterizedTest
   @ValueSource(longs = {0, Long.MAX_VALUE - 120})
-  void anOlderRoundDoesNotShortenIt(long sent) {
-    lease.extend(sent + 50);
-    lease.extend(sent);
-    assertThat(lease.holds(sent + 50 + LENGTH - 1)).isTrue();
-    lease.extend(sent + 60);
-    assertThat(lease.holds(sent + 60 + LENGTH - 1)).isTrue();
-    assertThat(lease.holds(sent + 60 + LENGTH)).isFalse();
+  void anOlderRoundDoesNotShortenTheLease(long sent) {
+    lease.renew(sent + 50);
+    lease.renew(sent);
+    assertThat(lease.isValid(sent + 50 + LENGTH - 1)).isTrue();
+    lease.renew(sent + 60);
+    assertThat(lease.isValid(sent + 60 + LENGTH - 1)).isTrue();
+    assertThat(lease.isValid(sent + 60 + LENGTH)).isFalse();
   }
 
   @Test
-  void givenUpItHoldsAtNoTimeUntilANewRound() {
-    lease.extend(1_000);
-    lease.giveUp();
-    assertThat(lease.holds(1_000)).isFalse();
-    assertThat(lease.holds(0)).isFalse();
-    lease.extend(2_000);
-    assertThat(lease.holds(2_050)).isTrue();
+  void aRevokedLeaseIsInvalidUntilANewRound() {
+    lease.renew(1_000);
+    lease.expire();
+    assertThat(lease.isValid(1_000)).isFalse();
+    assertThat(lease.isValid(0)).isFalse();
+    lease.renew(2_000);
+    assertThat(lease.isValid(2_050)).isTrue();
   }
 }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.engine.raftlog.HardStateRecord;
-import dev.cairn.multiraft.HandLoop;
-import dev.cairn.multiraft.measure.StepTimes;
+import dev.cairn.multiraft.ManualStepLoop;
+import dev.cairn.multiraft.measure.RaftstoreMetrics;
 import dev.cairn.multiraft.transport.GroupMessage;
-import dev.cairn.multiraft.transport.GroupStamp;
+import dev.cairn.multiraft.transport.MessageEpoch;
 import dev.cairn.multiraft.transport.OutgoingSnapshot;
 import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.multiraft.transport.Transport;
@@ -21,12 +21,13 @@ final class LogWriterTest {
   private static final PeerRef PEER = new PeerRef(1, 1, false);
 
   private final List<String> events = new ArrayList<>();
-  private final HandLoop loop = new HandLoop();
-  private final NotingLog log = new NotingLog(events);
+  private final ManualStepLoop loop = new ManualStepLoop();
+  private final RecordingRaftLog log = new RecordingRaftLog(events);
   private final LogWriter writer =
-      new LogWriter(loop, log, new NotingTransport(), new StepTimes(SystemEnv.create().clock()));
+      new LogWriter(
+          loop, log, new RecordingTransport(), new RaftstoreMetrics(SystemEnv.create().clock()));
 
-  private final class NotingTransport implements Transport {
+  private final class RecordingTransport implements Transport {
     @Override
     public void send(GroupMessage message) {
       events.add("send " + message.group());
@@ -46,7 +47,7 @@ final class LogWriterTest {
 
   /// A request that writes the hard state of `group`, then sends `messages` messages.
   private PersistRequest request(long group, int messages) {
-    var message = new GroupMessage.Removed(group, PEER, PEER, GroupStamp.ZERO);
+    var message = new GroupMessage.Removed(group, PEER, PEER, MessageEpoch.ZERO);
     return new PersistRequest(
         batch -> batch.hardState(group, HardStateRecord.NONE),
         java.util.Collections.nCopies(messages, message),
@@ -58,7 +59,7 @@ final class LogWriterTest {
   }
 
   @Test
-  void messagesLeaveOnlyWhenWhatTheyDependOnIsWritten() {
+  void messagesAreSentOnlyAfterTheirChangesAreDurable() {
     submit(request(1, 2), request(2, 1));
     assertThat(events).isEmpty();
     loop.run();
@@ -75,14 +76,14 @@ final class LogWriterTest {
   }
 
   @Test
-  void whatGathersDuringAWriteSharesTheNext() {
+  void requestsQueuedDuringAWriteShareTheNextOne() {
     log.duringWrite =
         () -> {
           log.duringWrite = () -> {};
           for (long group = 2; group < 10; group++) {
             submit(request(group, 0), request(group + 100, 0));
           }
-          assertThat(loop.waiting()).isEqualTo(1);
+          assertThat(loop.queuedTasks()).isEqualTo(1);
         };
     submit(request(1, 0));
     loop.run();
@@ -93,7 +94,7 @@ final class LogWriterTest {
   }
 
   @Test
-  void aRequestWithoutChangesKeepsItsPlaceAndNeedsNoWrite() {
+  void aRequestWithoutChangesKeepsItsOrderAndNeedsNoWrite() {
     var nothing = new PersistRequest(_ -> {}, List.of(), () -> events.add("durable nothing"));
     submit(nothing);
     loop.run();
@@ -144,7 +145,7 @@ final class LogWriterTest {
   }
 
   @Test
-  void closingWritesWhatWasSubmitted() {
+  void closeWritesSubmittedRequests() {
     submit(request(1, 1));
     submit(request(2, 1));
     writer.close();

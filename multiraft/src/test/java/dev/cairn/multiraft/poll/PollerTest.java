@@ -3,7 +3,7 @@ package dev.cairn.multiraft.poll;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.env.SystemEnv;
-import dev.cairn.multiraft.HandLoop;
+import dev.cairn.multiraft.ManualStepLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,24 +16,24 @@ import org.junit.jupiter.api.Timeout;
 final class PollerTest {
   private static final Duration TICK = Duration.ofMillis(250);
 
-  private final HandLoop loop = new HandLoop();
+  private final ManualStepLoop loop = new ManualStepLoop();
   private final List<String> events = new ArrayList<>();
   private final Poller<String> poller = new Poller<>(loop, () -> events.add("end of round"));
 
   /// An actor that records its calls.
-  private final class Noting implements Actor<String> {
+  private final class RecordingActor implements Actor<String> {
     private final String name;
     private Consumer<String> onMail = _ -> {};
     private Runnable onTick = () -> {};
 
-    Noting(String name) {
+    RecordingActor(String name) {
       this.name = name;
     }
 
     @Override
-    public void receive(String mail) {
-      events.add(name + " gets " + mail);
-      onMail.accept(mail);
+    public void receive(String message) {
+      events.add(name + " gets " + message);
+      onMail.accept(message);
     }
 
     @Override
@@ -49,15 +49,15 @@ final class PollerTest {
   }
 
   private static <M> Mailbox<M> join(Poller<M> poller, Actor<M> actor) {
-    var mailbox = poller.mailbox(actor);
+    var mailbox = poller.createMailbox(actor);
     poller.add(mailbox);
     return mailbox;
   }
 
   @Test
-  void aTurnIsAllMailInOrderThenItsEndAndARoundIsAllTurnsThenItsEnd() {
-    var first = join(poller, new Noting("first"));
-    var second = join(poller, new Noting("second"));
+  void aRoundDeliversMessagesInOrderThenEndsEachTurnAndTheRound() {
+    var first = join(poller, new RecordingActor("first"));
+    var second = join(poller, new RecordingActor("second"));
     first.post("a");
     second.post("b");
     first.post("c");
@@ -73,9 +73,9 @@ final class PollerTest {
   }
 
   @Test
-  void whoGetsMailDuringARoundBelongsToIt() {
-    var late = join(poller, new Noting("late"));
-    var first = new Noting("first");
+  void anActorThatBecomesReadyDuringARoundJoinsIt() {
+    var late = join(poller, new RecordingActor("late"));
+    var first = new RecordingActor("first");
     first.onMail = _ -> late.post("b");
     join(poller, first).post("a");
     loop.run();
@@ -90,31 +90,32 @@ final class PollerTest {
 
   @Test
   void manyPostsMakeOneRound() {
-    var boxes = List.of(join(poller, new Noting("one")), join(poller, new Noting("other")));
+    var boxes =
+        List.of(join(poller, new RecordingActor("one")), join(poller, new RecordingActor("other")));
     loop.run();
     for (int i = 0; i < 100; i++) {
       boxes.get(i % 2).post("mail");
     }
-    assertThat(loop.waiting()).isEqualTo(1);
+    assertThat(loop.queuedTasks()).isEqualTo(1);
     loop.run();
     assertThat(events.stream().filter("end of round"::equals)).hasSize(1);
   }
 
   @Test
-  void withoutMailThereIsNoRound() {
-    join(poller, new Noting("idle"));
+  void noRoundRunsWithoutMessages() {
+    join(poller, new RecordingActor("idle"));
     loop.run();
     assertThat(events).isEmpty();
   }
 
   @Test
-  void whatAnActorPostsToItselfArrives() {
-    var actor = new Noting("actor");
+  void aMessageToSelfIsDelivered() {
+    var actor = new RecordingActor("actor");
     var box = join(poller, actor);
     actor.onMail =
-        mail -> {
-          if (mail.length() < 4) {
-            box.post(mail + "x");
+        message -> {
+          if (message.length() < 4) {
+            box.post(message + "x");
           }
         };
     box.post("x");
@@ -125,12 +126,12 @@ final class PollerTest {
   }
 
   @Test
-  void whatOneActorPostsToAnotherArrivesWhetherThatHadItsTurnOrNot() {
-    var before = new Noting("before");
-    var between = new Noting("between");
+  void aMessageToAnotherActorIsDeliveredBeforeOrAfterItsTurn() {
+    var before = new RecordingActor("before");
+    var between = new RecordingActor("between");
     var beforeBox = join(poller, before);
     var betweenBox = join(poller, between);
-    var after = join(poller, new Noting("after"));
+    var after = join(poller, new RecordingActor("after"));
     between.onMail =
         _ -> {
           beforeBox.post("to before");
@@ -144,9 +145,9 @@ final class PollerTest {
   }
 
   @Test
-  void aFloodFromOneActorDoesNotKeepTheOthersWaiting() {
-    var flooded = join(poller, new Noting("flooded"));
-    var other = join(poller, new Noting("other"));
+  void aBusyActorDoesNotStarveOthers() {
+    var flooded = join(poller, new RecordingActor("flooded"));
+    var other = join(poller, new RecordingActor("other"));
     for (int i = 0; i < 10_000; i++) {
       flooded.post("mail");
     }
@@ -158,8 +159,8 @@ final class PollerTest {
   }
 
   @Test
-  void aMailboxThatIsFullOrClosedRefusesButNeverLosesWhatMustArrive() {
-    var box = join(poller, new Noting("actor"));
+  void aFullOrClosedMailboxRejectsTryPostButAcceptsPost() {
+    var box = join(poller, new RecordingActor("actor"));
     assertThat(box.tryPost("1", 2)).isTrue();
     assertThat(box.tryPost("2", 2)).isTrue();
     assertThat(box.tryPost("3", 2)).isFalse();
@@ -176,9 +177,9 @@ final class PollerTest {
   }
 
   @Test
-  void everyTickEndsATurnAndAllOfThemARound() {
-    join(poller, new Noting("one"));
-    join(poller, new Noting("other"));
+  void eachTickEndsATurnAndTheLastEndsTheRound() {
+    join(poller, new RecordingActor("one"));
+    join(poller, new RecordingActor("other"));
     poller.startTicking(TICK);
     loop.advance(TICK);
     assertThat(events)
@@ -187,8 +188,8 @@ final class PollerTest {
   }
 
   @Test
-  void aClosedMailboxTicksNoMore() {
-    var box = join(poller, new Noting("actor"));
+  void aClosedMailboxStopsTicking() {
+    var box = join(poller, new RecordingActor("actor"));
     poller.startTicking(TICK);
     loop.advance(TICK);
     box.close();
@@ -198,9 +199,9 @@ final class PollerTest {
 
   @Test
   void anActorMayCloseAnotherDuringATick() {
-    var closer = new Noting("closer");
+    var closer = new RecordingActor("closer");
     join(poller, closer);
-    var other = join(poller, new Noting("other"));
+    var other = join(poller, new RecordingActor("other"));
     closer.onTick = other::close;
     poller.startTicking(TICK);
     loop.advance(TICK);
@@ -208,12 +209,12 @@ final class PollerTest {
   }
 
   @Test
-  void ticksAreNeverCloserThanTheIntervalAlsoWhenAnActorBeforeHeldThemUp() {
-    var slow = new Noting("slow");
-    var watching = new Noting("watching");
+  void ticksStayAnIntervalApartAfterASlowActor() {
+    var slow = new RecordingActor("slow");
+    var watching = new RecordingActor("watching");
     var times = new ArrayList<Duration>();
     var delays = new ArrayList<>(List.of(0, 240, 0, 1_000, 600, 0, 0, 10, 0, 0));
-    slow.onTick = () -> loop.pass(Duration.ofMillis(delays.removeFirst()));
+    slow.onTick = () -> loop.advanceClock(Duration.ofMillis(delays.removeFirst()));
     watching.onTick = () -> times.add(loop.now());
     join(poller, slow);
     join(poller, watching);
@@ -229,7 +230,7 @@ final class PollerTest {
 
   @Test
   @Timeout(60)
-  void mailFromManyThreadsArrivesOnceAndInEachThreadsOrder() throws InterruptedException {
+  void concurrentMessagesArriveOnceAndInPerThreadOrder() throws InterruptedException {
     int threads = 4;
     int actors = 8;
     int each = 20_000;
@@ -240,7 +241,7 @@ final class PollerTest {
       var busy = new Poller<int[]>(real, () -> {});
       var boxes = new ArrayList<Mailbox<int[]>>();
       for (int i = 0; i < actors; i++) {
-        boxes.add(join(busy, new InOrder(threads, all, disorder)));
+        boxes.add(join(busy, new OrderCheckingActor(threads, all, disorder)));
       }
       for (int thread = 0; thread < threads; thread++) {
         int number = thread;
@@ -258,12 +259,12 @@ final class PollerTest {
   }
 
   /// Checks that each thread's messages arrive in ascending order.
-  private static final class InOrder implements Actor<int[]> {
+  private static final class OrderCheckingActor implements Actor<int[]> {
     private final int[] last;
     private final CountDownLatch all;
     private final LinkedBlockingQueue<String> disorder;
 
-    InOrder(int threads, CountDownLatch all, LinkedBlockingQueue<String> disorder) {
+    OrderCheckingActor(int threads, CountDownLatch all, LinkedBlockingQueue<String> disorder) {
       last = new int[threads];
       java.util.Arrays.fill(last, -1);
       this.all = all;
@@ -271,11 +272,11 @@ final class PollerTest {
     }
 
     @Override
-    public void receive(int[] mail) {
-      if (mail[1] <= last[mail[0]]) {
-        disorder.add(mail[1] + " after " + last[mail[0]]);
+    public void receive(int[] message) {
+      if (message[1] <= last[message[0]]) {
+        disorder.add(message[1] + " after " + last[message[0]]);
       }
-      last[mail[0]] = mail[1];
+      last[message[0]] = message[1];
       all.countDown();
     }
 

@@ -2,11 +2,11 @@ package dev.cairn.pd.grpc;
 
 import dev.cairn.base.env.Env;
 import dev.cairn.base.format.MemberFormat;
+import dev.cairn.multiraft.transport.ByteRateLimiter;
 import dev.cairn.multiraft.transport.GroupMessage;
-import dev.cairn.multiraft.transport.Inbound;
 import dev.cairn.multiraft.transport.OutgoingSnapshot;
-import dev.cairn.multiraft.transport.Pacer;
 import dev.cairn.multiraft.transport.Transport;
+import dev.cairn.multiraft.transport.TransportListener;
 import dev.cairn.multiraft.transport.grpc.GrpcTransport;
 import dev.cairn.multiraft.transport.grpc.RaftReceiver;
 import dev.cairn.multiraft.transport.grpc.SnapshotLimits;
@@ -64,7 +64,8 @@ public final class PeerLinks implements AutoCloseable {
       this.channels = new ChannelPool(eventLoops, env.loops(), config);
       ends.push(channels::close);
       this.transport =
-          new GrpcTransport(new Whereabouts(this, membership), channels, new Pacer(0), env);
+          new GrpcTransport(
+              new Whereabouts(this, membership), channels, new ByteRateLimiter(0), env);
       ends.push(transport::close);
     }
   }
@@ -147,13 +148,16 @@ public final class PeerLinks implements AutoCloseable {
   /// @param self this member, with its client URLs
   /// @param format called when another member asks for its format levels; must not block
   public void serve(
-      Inbound inbound, Member self, Supplier<MemberFormat> format, Consumer<Throwable> onFatal)
+      TransportListener inbound,
+      Member self,
+      Supplier<MemberFormat> format,
+      Consumer<Throwable> onFatal)
       throws IOException {
     if (listen == null || transport == null) {
       return;
     }
     transport.attach(inbound);
-    var limits = new SnapshotLimits(new Pacer(0), SNAPSHOTS_MAX);
+    var limits = new SnapshotLimits(new ByteRateLimiter(0), SNAPSHOTS_MAX);
     var receiver = new RaftReceiver(inbound, limits, env, incoming, onFatal);
     ends.push(receiver::close);
     var place =

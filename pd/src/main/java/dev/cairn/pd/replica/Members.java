@@ -2,8 +2,8 @@ package dev.cairn.pd.replica;
 
 import dev.cairn.multiraft.group.Group;
 import dev.cairn.multiraft.transport.GroupMessage;
-import dev.cairn.multiraft.transport.GroupMessage.Rest.Kind;
-import dev.cairn.multiraft.transport.GroupStamp;
+import dev.cairn.multiraft.transport.GroupMessage.Hibernate.Kind;
+import dev.cairn.multiraft.transport.MessageEpoch;
 import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.pd.meta.MetaKeys;
 import dev.cairn.pd.meta.MetaView;
@@ -41,10 +41,10 @@ final class Members {
 
   /// Called after a conf change entry is applied.
   void changed(MemberChange change) {
-    configuration = group.applyChange(change.toRaft());
+    configuration = group.applyConfChange(change.toRaft());
     if (change.kind() == MembershipChange.Kind.REMOVE
         && change.member() != group.self().id()
-        && group.leads()) {
+        && group.isLeader()) {
       dismissed.add(change.member());
     }
   }
@@ -56,7 +56,7 @@ final class Members {
 
   /// Notifies the removed members once a quorum knows of their removal.
   void settle() {
-    if (!dismissed.isEmpty() && group.isChangeKnown()) {
+    if (!dismissed.isEmpty() && group.isConfChangeConfirmed()) {
       dismissed.forEach(this::dismiss);
       dismissed.clear();
     }
@@ -84,12 +84,12 @@ final class Members {
     if (!wasRemoved(member)) {
       return;
     }
-    if (!group.leads() && group.leader() != 0) {
+    if (!group.isLeader() && group.leader() != 0) {
       var leader = ref(group.leader());
       group.send(
-          new GroupMessage.Rest(
-              group.id(), ref(member), leader, GroupStamp.ZERO, Kind.WAKE, group.term(), 0));
-    } else if (group.leads() && group.isChangeKnown()) {
+          new GroupMessage.Hibernate(
+              group.id(), ref(member), leader, MessageEpoch.ZERO, Kind.WAKE_UP, group.term(), 0));
+    } else if (group.isLeader() && group.isConfChangeConfirmed()) {
       dismiss(member);
     }
   }
@@ -99,7 +99,7 @@ final class Members {
   }
 
   private void dismiss(long member) {
-    group.send(new GroupMessage.Removed(group.id(), group.self(), ref(member), GroupStamp.ZERO));
+    group.send(new GroupMessage.Removed(group.id(), group.self(), ref(member), MessageEpoch.ZERO));
   }
 
   List<PeerRef> others() {

@@ -27,7 +27,7 @@ final class Proposals {
   private final ArrayDeque<Entry> proposed = new ArrayDeque<>();
 
   void add(Tenure.Proposal proposal, Group group) {
-    if (group.leads() && group.term() == proposal.term()) {
+    if (group.isLeader() && group.term() == proposal.term()) {
       gathered.addLast(proposal);
     } else {
       fail(List.of(proposal.done()));
@@ -43,7 +43,7 @@ final class Proposals {
       var result =
           members == null
               ? group.propose(join(some))
-              : group.proposeChange(some.getFirst().data(), members);
+              : group.proposeConfChange(some.getFirst().data(), members);
       if (result instanceof ProposeResult.Dropped(var reason, var detail)
           && reason == ProposeResult.Reason.CHANGE_REFUSED) {
         throw new IllegalStateException("Raft rejected a PD membership change: " + detail);

@@ -12,9 +12,9 @@ import dev.cairn.multiraft.group.Group;
 import dev.cairn.multiraft.group.GroupEvent;
 import dev.cairn.multiraft.group.Lease;
 import dev.cairn.multiraft.transport.GroupMessage;
-import dev.cairn.multiraft.transport.Inbound;
 import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.multiraft.transport.Transport;
+import dev.cairn.multiraft.transport.TransportListener;
 import dev.cairn.pd.meta.EngineView;
 import dev.cairn.pd.meta.MetaView;
 import java.io.IOException;
@@ -131,7 +131,7 @@ public final class Replica implements AutoCloseable {
 
   /// How many entries this member knows it has yet to apply.
   public long lag() {
-    return multiRaft.lag(identity.group());
+    return multiRaft.applyLag(identity.group());
   }
 
   /// Stops the leader services, waiting for them, and starts a leader transfer if another member
@@ -147,16 +147,16 @@ public final class Replica implements AutoCloseable {
   }
 
   /// The receiver for messages from other members.
-  public Inbound inbound() {
+  public TransportListener inbound() {
     return new Messages();
   }
 
-  private final class Messages implements Inbound {
+  private final class Messages implements TransportListener {
     @Override
     public void deliver(GroupMessage message) {
       boolean taken = message.group() == identity.group() && take(message);
-      if (!taken && message instanceof GroupMessage.OfRaft raft && raft.received() != null) {
-        snapshots.discard(raft.received().directory());
+      if (!taken && message instanceof GroupMessage.OfRaft raft && raft.snapshot() != null) {
+        snapshots.discard(raft.snapshot().directory());
       }
     }
 
@@ -171,20 +171,20 @@ public final class Replica implements AutoCloseable {
           }
           yield taken;
         }
-        case GroupMessage.Rest _ -> multiRaft.trySend(identity.group(), heard);
+        case GroupMessage.Hibernate _ -> multiRaft.trySend(identity.group(), heard);
         case GroupMessage.Removed told when told.to().id() == identity.self() ->
             multiRaft.trySend(identity.group(), new ReplicaLogic.Command.Dismissed());
         case GroupMessage.Removed _,
-            GroupMessage.Alive _,
+            GroupMessage.StoreAlive _,
             GroupMessage.Merged _,
-            GroupMessage.ReadHeld _,
-            GroupMessage.Resolved _ ->
+            GroupMessage.ReadIndexRejected _,
+            GroupMessage.ResolvedTs _ ->
             false;
       };
     }
 
     @Override
-    public void unreachable(long group, long peer) {
+    public void onUnreachable(long group, long peer) {
       multiRaft.post(group, new GroupEvent.Unreachable(peer));
     }
   }
@@ -234,7 +234,7 @@ public final class Replica implements AutoCloseable {
 
     @Override
     public boolean holds() {
-      return lease.holds(env.clock().monotonicNanos());
+      return lease.isValid(env.clock().monotonicNanos());
     }
 
     @Override

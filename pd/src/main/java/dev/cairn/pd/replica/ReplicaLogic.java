@@ -9,10 +9,10 @@ import dev.cairn.multiraft.apply.ApplyContext;
 import dev.cairn.multiraft.apply.ApplyTask;
 import dev.cairn.multiraft.group.Group;
 import dev.cairn.multiraft.group.GroupInbox;
-import dev.cairn.multiraft.group.GroupLogic;
 import dev.cairn.multiraft.group.Lease;
+import dev.cairn.multiraft.group.RaftStateMachine;
 import dev.cairn.multiraft.transport.GroupMessage;
-import dev.cairn.multiraft.transport.GroupStamp;
+import dev.cairn.multiraft.transport.MessageEpoch;
 import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.multiraft.transport.ReceivedSnapshot;
 import dev.cairn.raft.Message;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /// hangs.
 ///
 /// Thread: the group's poller.
-final class ReplicaLogic implements GroupLogic<ReplicaLogic.Command, MemberChange> {
+final class ReplicaLogic implements RaftStateMachine<ReplicaLogic.Command, MemberChange> {
   private static final Logger log = LoggerFactory.getLogger(ReplicaLogic.class);
   private static final int TICKS_BETWEEN_QUESTIONS = 10;
 
@@ -106,7 +106,7 @@ final class ReplicaLogic implements GroupLogic<ReplicaLogic.Command, MemberChang
   }
 
   @Override
-  public void command(Command command) {
+  public void onCommand(Command command) {
     switch (command) {
       case Command.Propose(var proposal) -> proposals.add(proposal, group);
       case Command.StepAside(var wanted) -> stepAside(wanted);
@@ -121,16 +121,16 @@ final class ReplicaLogic implements GroupLogic<ReplicaLogic.Command, MemberChang
   }
 
   @Override
-  public void endTurn() {
+  public void onTurnEnd() {
     if (proposals.propose(group)) {
       // With two members, the other becomes the sole voter and can elect itself at once.
-      lease.giveUp();
+      lease.expire();
     }
     members.settle();
   }
 
   @Override
-  public void tick() {
+  public void onTick() {
     if (removed) {
       // Deferred to the tick so that a leader that removed itself can notify the others first.
       throw services.host().removed();
@@ -138,7 +138,7 @@ final class ReplicaLogic implements GroupLogic<ReplicaLogic.Command, MemberChang
     watchDisk();
     keeper.tick(group);
     succession.tick();
-    if (group.leads()) {
+    if (group.isLeader()) {
       var status = group.status();
       attendance.tick(status.peers(), status.lastIndex());
       if (tenure == null) {
@@ -179,14 +179,14 @@ final class ReplicaLogic implements GroupLogic<ReplicaLogic.Command, MemberChang
 
   private void stepAside(long wanted) {
     if (succession.begin(wanted)) {
-      lease.giveUp();
+      lease.expire();
     }
   }
 
   // Leadership
 
   @Override
-  public void transition(Transition transition) {
+  public void onRoleChanged(Transition transition) {
     log.atInfo()
         .addKeyValue("member", Long.toUnsignedString(group.self().id(), 16))
         .addKeyValue("term", transition.term())
@@ -194,10 +194,10 @@ final class ReplicaLogic implements GroupLogic<ReplicaLogic.Command, MemberChang
         .addKeyValue("leader", Long.toUnsignedString(transition.leader(), 16))
         .addKeyValue("cause", transition.cause())
         .log("PD member raft state changed");
-    if (!group.leads() || (tenure != null && tenure.term() != group.term())) {
+    if (!group.isLeader() || (tenure != null && tenure.term() != group.term())) {
       leave();
     }
-    if (group.leads() && leadingSince == 0) {
+    if (group.isLeader() && leadingSince == 0) {
       leadingSince = group.status().lastIndex();
       group.watchApplied();
     }
@@ -209,7 +209,7 @@ final class ReplicaLogic implements GroupLogic<ReplicaLogic.Command, MemberChang
 
   /// Each term has its own lease, so that work left over from this term cannot use the next one's.
   private void leave() {
-    lease.giveUp();
+    lease.expire();
     lease = newLease();
     leadingSince = 0;
     succession.end();
@@ -223,8 +223,8 @@ final class ReplicaLogic implements GroupLogic<ReplicaLogic.Command, MemberChang
   }
 
   @Override
-  public void appliedAdvanced(long index) {
-    if (group.leads() && tenure == null) {
+  public void onAppliedIndexAdvanced(long index) {
+    if (group.isLeader() && tenure == null) {
       if (leadingSince > 0 && index >= leadingSince) {
         if (members.isAlone()) {
           renewLease(0);
@@ -237,7 +237,7 @@ final class ReplicaLogic implements GroupLogic<ReplicaLogic.Command, MemberChang
   }
 
   @Override
-  public void quorumHeard(long sentAtNanos) {
+  public void onQuorumResponse(long sentAtNanos) {
     if (!hung && leadingSince > 0 && group.applied() >= leadingSince) {
       renewLease(sentAtNanos);
     }
@@ -247,9 +247,9 @@ final class ReplicaLogic implements GroupLogic<ReplicaLogic.Command, MemberChang
   private void renewLease(long sinceNanos) {
     if (group.leaseAllowed()) {
       if (members.isAlone()) {
-        lease.extendForGood();
+        lease.renewIndefinitely();
       } else {
-        lease.extend(sinceNanos);
+        lease.renew(sinceNanos);
       }
     }
   }
@@ -259,7 +259,7 @@ final class ReplicaLogic implements GroupLogic<ReplicaLogic.Command, MemberChang
   private record Work(Entry entry, List<CompletableFuture<Void>> waiting) {}
 
   @Override
-  public ApplyTask committed(List<Entry> entries) {
+  public ApplyTask onCommitted(List<Entry> entries) {
     var last = entries.getLast();
     handedToApply = last.index();
     var works = new ArrayList<Work>(entries.size());
@@ -288,7 +288,7 @@ final class ReplicaLogic implements GroupLogic<ReplicaLogic.Command, MemberChang
   }
 
   @Override
-  public void applied(MemberChange change) {
+  public void onApplyResult(MemberChange change) {
     members.changed(change);
     if (!members.isAlone()) {
       lease.limit(services.clock().monotonicNanos());
@@ -298,7 +298,7 @@ final class ReplicaLogic implements GroupLogic<ReplicaLogic.Command, MemberChang
   // Snapshots
 
   @Override
-  public void snapshotWanted(long peer) {
+  public void onSnapshotRequested(long peer) {
     services.snapshots().send(group, Members.ref(peer));
   }
 
@@ -308,22 +308,22 @@ final class ReplicaLogic implements GroupLogic<ReplicaLogic.Command, MemberChang
   }
 
   @Override
-  public ApplyTask install(SnapshotMeta meta, ReceivedSnapshot snapshot) {
+  public ApplyTask installSnapshot(SnapshotMeta meta, ReceivedSnapshot snapshot) {
     return context -> {
-      context.writeNow();
+      context.writeBatch();
       services.snapshots().putIn(meta, snapshot);
       group.reportInstalled(meta);
     };
   }
 
   @Override
-  public void installed(SnapshotMeta meta) {
+  public void onSnapshotInstalled(SnapshotMeta meta) {
     members.installed(meta.configuration());
     log.atInfo().addKeyValue("index", meta.index()).log("applied metadata snapshot");
   }
 
   @Override
-  public void discard(ReceivedSnapshot snapshot) {
+  public void discardSnapshot(ReceivedSnapshot snapshot) {
     services.snapshots().discard(snapshot.directory());
   }
 
@@ -351,7 +351,7 @@ final class ReplicaLogic implements GroupLogic<ReplicaLogic.Command, MemberChang
   }
 
   @Override
-  public List<PeerRef> others() {
+  public List<PeerRef> otherPeers() {
     return members.others();
   }
 
@@ -361,12 +361,12 @@ final class ReplicaLogic implements GroupLogic<ReplicaLogic.Command, MemberChang
   }
 
   @Override
-  public GroupStamp stamp() {
-    return GroupStamp.ZERO;
+  public MessageEpoch stamp() {
+    return MessageEpoch.ZERO;
   }
 
   @Override
-  public KeyRange keys() {
+  public KeyRange keyRange() {
     return KeyRange.ALL;
   }
 
@@ -378,20 +378,20 @@ final class ReplicaLogic implements GroupLogic<ReplicaLogic.Command, MemberChang
   }
 
   @Override
-  public boolean disturbs(Command command) {
+  public boolean preventsHibernation(Command command) {
     return true;
   }
 
   @Override
-  public void woke() {}
+  public void onWakeUp() {}
 
   @Override
-  public void readReady(long id, long index) {
+  public void onReadIndexReady(long id, long index) {
     throw new IllegalStateException("unexpected read index response: PD never requests one");
   }
 
   @Override
-  public void readDropped(long id) {
+  public void onReadIndexDropped(long id) {
     throw new IllegalStateException("unexpected dropped read index: PD never requests one");
   }
 }

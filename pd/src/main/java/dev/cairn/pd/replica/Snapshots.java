@@ -6,7 +6,7 @@ import dev.cairn.engine.Engine;
 import dev.cairn.multiraft.group.Group;
 import dev.cairn.multiraft.group.GroupEvent;
 import dev.cairn.multiraft.transport.GroupMessage;
-import dev.cairn.multiraft.transport.GroupStamp;
+import dev.cairn.multiraft.transport.MessageEpoch;
 import dev.cairn.multiraft.transport.OutgoingSnapshot;
 import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.multiraft.transport.ReceivedSnapshot;
@@ -74,7 +74,7 @@ final class Snapshots {
       var install = new Message.InstallSnapshot(group.self().id(), to.id(), term, meta);
       transport.sendSnapshot(
           new GroupMessage.OfRaft(
-              group.id(), group.self(), to, GroupStamp.ZERO, install, null, null),
+              group.id(), group.self(), to, MessageEpoch.ZERO, install, null, null),
           new OutgoingSnapshot(directory, 1, new byte[0]),
           result -> {
             discard(directory);

@@ -26,7 +26,7 @@ final class Succession {
   /// Starts a transfer to `wanted` if it is a live voter. Otherwise picks the live voter with the
   /// most complete log, avoiding the previous transferee. Returns false if there is none.
   boolean begin(long wanted) {
-    if (!group.leads()) {
+    if (!group.isLeader()) {
       return false;
     }
     long last = heir;

@@ -7,7 +7,7 @@ import dev.cairn.engine.raftlog.segment.SegmentRaftLogConfig;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.rocks.RocksOptions;
 import dev.cairn.multiraft.MultiRaftConfig;
-import dev.cairn.multiraft.transport.Pacer;
+import dev.cairn.multiraft.transport.ByteRateLimiter;
 import dev.cairn.multiraft.transport.grpc.LinkConfig;
 import dev.cairn.multiraft.transport.grpc.SnapshotLimits;
 import dev.cairn.mvcc.flow.PessimisticLocks;
@@ -116,7 +116,7 @@ public final class Derived {
 
   public static SnapshotLimits snapshots(Supplier<StoreServerConfig> settings) {
     return new SnapshotLimits(
-        new Pacer(() -> settings.get().server().snapIoMaxBytesPerSec().bytes()),
+        new ByteRateLimiter(() -> settings.get().server().snapIoMaxBytesPerSec().bytes()),
         settings.get().server().concurrentRecvSnapLimit());
   }
 

@@ -352,7 +352,7 @@ public final class PdNode implements Addressee {
 
   @Override
   public void unreachable(long group, long peer) {
-    onNet(replica -> replica.inbound().unreachable(group, peer));
+    onNet(replica -> replica.inbound().onUnreachable(group, peer));
   }
 
   private boolean onNet(Consumer<Replica> work) {

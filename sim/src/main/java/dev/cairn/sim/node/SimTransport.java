@@ -110,10 +110,10 @@ final class SimTransport implements Transport {
       case GroupMessage.OfRaft raft -> raft.message().getClass().getSimpleName();
       case GroupMessage.Removed _ -> "Removed";
       case GroupMessage.Merged _ -> "Merged";
-      case GroupMessage.Rest rest -> "Rest " + rest.kind();
-      case GroupMessage.Alive _ -> "Alive";
-      case GroupMessage.ReadHeld _ -> "ReadHeld";
-      case GroupMessage.Resolved _ -> "Resolved";
+      case GroupMessage.Hibernate rest -> "Rest " + rest.kind();
+      case GroupMessage.StoreAlive _ -> "Alive";
+      case GroupMessage.ReadIndexRejected _ -> "ReadHeld";
+      case GroupMessage.ResolvedTs _ -> "Resolved";
     };
   }
 

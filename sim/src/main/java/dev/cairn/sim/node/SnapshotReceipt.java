@@ -37,7 +37,7 @@ final class SnapshotReceipt {
         message.group(),
         message.from(),
         message.to(),
-        message.stamp(),
+        message.epoch(),
         message.message(),
         message.keys(),
         new ReceivedSnapshot(directory, header));

@@ -279,12 +279,12 @@ public final class StoreNode implements Addressee {
   @Override
   public boolean deliver(GroupMessage message) {
     if (cluster.mutation() == Mutation.NEVER_WAKES
-        && message instanceof GroupMessage.Alive(_, var to, var status)) {
+        && message instanceof GroupMessage.StoreAlive(_, var to, var status)) {
       cluster
           .storeIds()
           .forEach(id -> {
             var from = new PeerRef(0, id, false);
-            onNet(store -> store.inbound().deliver(new GroupMessage.Alive(from, to, status)));
+            onNet(store -> store.inbound().deliver(new GroupMessage.StoreAlive(from, to, status)));
           });
     }
     return onNet(store -> store.inbound().deliver(message));
@@ -292,13 +292,13 @@ public final class StoreNode implements Addressee {
 
   @Override
   public void unreachable(long group, long peer) {
-    onNet(store -> store.inbound().unreachable(group, peer));
+    onNet(store -> store.inbound().onUnreachable(group, peer));
   }
 
   /// Notifies this store that another one was permanently removed.
   void removed(long other) {
     cluster.trace().event(machine.name(), Kind.ORDER, 0, other, "hears that a store was removed");
-    onNet(store -> store.inbound().removed(other));
+    onNet(store -> store.inbound().onStoreRemoved(other));
   }
 
   @Override
@@ -327,7 +327,7 @@ public final class StoreNode implements Addressee {
       return;
     }
     var store = now.store;
-    if (!store.inbound().takesSnapshots()) {
+    if (!store.inbound().acceptsSnapshots()) {
       done.accept(Transport.SnapshotResult.RECEIVER_BUSY);
       return;
     }

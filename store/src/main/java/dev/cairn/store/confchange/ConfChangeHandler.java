@@ -41,12 +41,12 @@ public final class ConfChangeHandler {
       return;
     }
     var change = MembershipCheck.command(command, region);
-    group.proposeChange(change.encode(), change.toRaft());
+    group.proposeConfChange(change.encode(), change.toRaft());
   }
 
   public void onApplied(ApplyResult.ConfChanged result) {
     var change = result.change();
-    group.applyChange(change == null ? MembershipChange.LEAVE_JOINT : change.toRaft());
+    group.applyConfChange(change == null ? MembershipChange.LEAVE_JOINT : change.toRaft());
     var before = peer.region();
     peer.setRegion(result.region());
     log.atInfo()
@@ -55,13 +55,13 @@ public final class ConfChangeHandler {
         .addKeyValue("peers", peer.region().peers())
         .log("conf change applied");
     peer.publish();
-    if (group.leads()) {
+    if (group.isLeader()) {
       unconfirmed.applied(before, peer.region(), group.self().id());
     }
   }
 
   public void onRejected() {
-    group.refuseChange();
+    group.rejectConfChange();
   }
 
   /// Whether there may be a conf change that no quorum knows of, and that must not be acted on.
@@ -76,7 +76,7 @@ public final class ConfChangeHandler {
   /// Returns true if a quorum has just learned of the last conf change, and tells the removed
   /// peers.
   public boolean tryConfirm() {
-    if (!unconfirmed.isOpen() || !group.isChangeKnown()) {
+    if (!unconfirmed.isOpen() || !group.isConfChangeConfirmed()) {
       return false;
     }
     for (var removed : unconfirmed.settle()) {

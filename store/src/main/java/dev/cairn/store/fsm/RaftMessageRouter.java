@@ -5,7 +5,7 @@ import dev.cairn.engine.replicated.DiskUsage;
 import dev.cairn.multiraft.MultiRaft;
 import dev.cairn.multiraft.group.GroupEvent;
 import dev.cairn.multiraft.transport.GroupMessage;
-import dev.cairn.multiraft.transport.Inbound;
+import dev.cairn.multiraft.transport.TransportListener;
 import dev.cairn.raft.Message;
 import dev.cairn.store.liveness.StoreLiveness;
 import dev.cairn.store.message.ApplyResult;
@@ -20,7 +20,7 @@ import dev.cairn.store.transfer.LeaderEvictor;
 /// Routes the messages of other stores to the peers here. Thread-safe; never blocks, since it is
 /// called on event loops. A message for an absent peer needs the engine, so it goes to a pool.
 
-public final class RaftMessageRouter implements Inbound {
+public final class RaftMessageRouter implements TransportListener {
   private final PeerServices services;
   private final MultiRaft<PeerMessage, ApplyResult> multiRaft;
   private final StoreOperations operations;
@@ -59,20 +59,20 @@ public final class RaftMessageRouter implements Inbound {
     }
     liveness.onMessage(sender);
     if (message.group() != 0) {
-      services.disk().heard(sender, message.stamp().disk());
+      services.disk().heard(sender, message.epoch().disk());
     }
     switch (message) {
       case GroupMessage.OfRaft raft -> onRaftMessage(raft);
-      case GroupMessage.Rest hibernation -> onHibernationMessage(hibernation);
-      case GroupMessage.Alive alive -> liveness.onStatus(sender, alive.status());
-      case GroupMessage.Resolved resolved -> replicaReads.hear(resolved);
-      case GroupMessage.ReadHeld held ->
-          multiRaft.trySend(held.group(), new ReadMessage.Blocked(held.read(), held.why()));
+      case GroupMessage.Hibernate hibernation -> onHibernationMessage(hibernation);
+      case GroupMessage.StoreAlive alive -> liveness.onStatus(sender, alive.status());
+      case GroupMessage.ResolvedTs resolved -> replicaReads.hear(resolved);
+      case GroupMessage.ReadIndexRejected held ->
+          multiRaft.trySend(held.group(), new ReadMessage.Blocked(held.requestId(), held.reason()));
       case GroupMessage.Removed removed ->
-          sendToRecipient(removed, new LifecycleMessage.Removed(removed.stamp()));
+          sendToRecipient(removed, new LifecycleMessage.Removed(removed.epoch()));
       case GroupMessage.Merged merged ->
           sendToRecipient(
-              merged, new MergeMessage.MergedElsewhere(merged.target(), merged.stamp()));
+              merged, new MergeMessage.MergedElsewhere(merged.target(), merged.epoch()));
     }
   }
 
@@ -96,10 +96,10 @@ public final class RaftMessageRouter implements Inbound {
     }
   }
 
-  private void onHibernationMessage(GroupMessage.Rest message) {
+  private void onHibernationMessage(GroupMessage.Hibernate message) {
     boolean seeksLeader =
-        message.kind() == GroupMessage.Rest.Kind.WAKE
-            || message.kind() == GroupMessage.Rest.Kind.CHECK;
+        message.kind() == GroupMessage.Hibernate.Kind.WAKE_UP
+            || message.kind() == GroupMessage.Hibernate.Kind.CHECK_STALE_PEER;
     if (!multiRaft.deliver(message) && seeksLeader) {
       // If the queue is full, the sender asks again.
       var _ = absentPeerPool.tryExecute(() -> operations.absentPeers.onHibernationMessage(message));
@@ -121,23 +121,23 @@ public final class RaftMessageRouter implements Inbound {
   }
 
   private void discard(GroupMessage message) {
-    if (message instanceof GroupMessage.OfRaft raft && raft.received() != null) {
-      operations.snapshots.discard(raft.received().directory());
+    if (message instanceof GroupMessage.OfRaft raft && raft.snapshot() != null) {
+      operations.snapshots.discard(raft.snapshot().directory());
     }
   }
 
   @Override
-  public boolean takesSnapshots() {
+  public boolean acceptsSnapshots() {
     return services.disk().own() == DiskUsage.NORMAL;
   }
 
   @Override
-  public void unreachable(long group, long peer) {
+  public void onUnreachable(long group, long peer) {
     multiRaft.post(group, new GroupEvent.Unreachable(peer));
   }
 
   @Override
-  public void removed(long store) {
+  public void onStoreRemoved(long store) {
     liveness.onStoreRemoved(store);
   }
 }

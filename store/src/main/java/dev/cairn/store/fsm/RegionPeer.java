@@ -8,7 +8,7 @@ import dev.cairn.multiraft.apply.ApplyTask;
 import dev.cairn.multiraft.group.Group;
 import dev.cairn.multiraft.group.GroupInbox;
 import dev.cairn.multiraft.transport.GroupMessage;
-import dev.cairn.multiraft.transport.GroupStamp;
+import dev.cairn.multiraft.transport.MessageEpoch;
 import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.multiraft.transport.ReceivedSnapshot;
 import dev.cairn.raft.Transition;
@@ -88,7 +88,7 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
     this.group = group;
     this.peer = new LocalPeer(group, inbox, store.services, applier, initialized, this::onStop);
     this.zones = new ZoneCommitRule(group.id(), store.services.semiSync());
-    this.writeQueue = new WriteQueue(group, store.services.multiRaft().times());
+    this.writeQueue = new WriteQueue(group, store.services.multiRaft().metrics());
     this.writes = new WriteHandler(peer, writeQueue);
     this.reads = new ReadQueue(peer);
     this.lease = new LeaseKeeper(peer);
@@ -125,7 +125,7 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
   // Messages
 
   @Override
-  public void command(PeerMessage message) {
+  public void onCommand(PeerMessage message) {
     switch (message) {
       case WriteMessage m -> writes.handle(m);
       case ReadMessage m -> reads.handle(m);
@@ -142,7 +142,7 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
   }
 
   private void onPdCommand(RegionOrder command) {
-    if (peer.isStopped() || !group.leads() || peer.region().flashback() != 0) {
+    if (peer.isStopped() || !group.isLeader() || peer.region().flashback() != 0) {
       return;
     }
     writeQueue.propose();
@@ -155,7 +155,7 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
   }
 
   @Override
-  public void endTurn() {
+  public void onTurnEnd() {
     if (!peer.isStopped()) {
       writeQueue.endTurn();
       reads.endTurn();
@@ -170,19 +170,19 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
   }
 
   @Override
-  public void tick() {
+  public void onTick() {
     if (peer.isStopped()) {
       return;
     }
     snapshot.tick();
     reads.expire();
     merge.tick();
-    if (group.leads()) {
+    if (group.isLeader()) {
       zones.tick(peer.region(), peer.services().config().tick());
     }
     logCompactor.tick();
     heartbeat.tick();
-    if (group.leads() && !peer.isMergeSource()) {
+    if (group.isLeader() && !peer.isMergeSource()) {
       forceLeader.demoteFailedVoters();
       splitChecker.tick();
     }
@@ -203,9 +203,9 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
   }
 
   @Override
-  public void transition(Transition transition) {
+  public void onRoleChanged(Transition transition) {
     zones.reset();
-    if (!group.leads()) {
+    if (!group.isLeader()) {
       onNotLeader(transition.cause());
     } else if (lease.onLeader()) {
       heartbeat.resetPeerTimers();
@@ -240,7 +240,7 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
   }
 
   @Override
-  public void quorumHeard(long sentAtNanos) {
+  public void onQuorumResponse(long sentAtNanos) {
     lease.onQuorumResponse(sentAtNanos);
   }
 
@@ -251,7 +251,7 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
   }
 
   @Override
-  public List<PeerRef> others() {
+  public List<PeerRef> otherPeers() {
     return peer.region().peers().stream()
         .filter(member -> member.id() != group.self().id())
         .map(RegionPeer::toRef)
@@ -263,19 +263,19 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
   }
 
   @Override
-  public GroupStamp stamp() {
+  public MessageEpoch stamp() {
     return peer.stamp();
   }
 
   @Override
-  public KeyRange keys() {
+  public KeyRange keyRange() {
     return peer.region().range();
   }
 
   // Apply
 
   @Override
-  public ApplyTask committed(List<Entry> entries) {
+  public ApplyTask onCommitted(List<Entry> entries) {
     splitChecker.onCommitted(entries);
     var works = new ArrayList<RegionApplier.Work>(entries.size());
     for (var entry : entries) {
@@ -285,7 +285,7 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
   }
 
   @Override
-  public void applied(ApplyResult result) {
+  public void onApplyResult(ApplyResult result) {
     switch (result) {
       case ApplyResult.ConfChanged changed -> {
         confChange.onApplied(changed);
@@ -305,7 +305,7 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
   }
 
   @Override
-  public void appliedAdvanced(long index) {
+  public void onAppliedIndexAdvanced(long index) {
     reads.serve(index);
     snapshot.onApplyProgress();
     merge.onApplyProgress();
@@ -318,24 +318,24 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
   // Read index
 
   @Override
-  public @Nullable ReadIntent intent(long id) {
+  public @Nullable ReadIntent readIntent(long id) {
     return reads.intent(id);
   }
 
   @Override
-  public void readReady(long id, long index) {
+  public void onReadIndexReady(long id, long index) {
     reads.ready(id, index);
   }
 
   @Override
-  public void readDropped(long id) {
+  public void onReadIndexDropped(long id) {
     reads.dropped(id, new RegionError.NotLeader(group.id(), peer.region().peer(group.leader())));
   }
 
   // Snapshots
 
   @Override
-  public void snapshotWanted(long peerId) {
+  public void onSnapshotRequested(long peerId) {
     var to = peer(peerId);
     if (to != null) {
       snapshot.send(to);
@@ -348,17 +348,17 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
   }
 
   @Override
-  public ApplyTask install(SnapshotMeta meta, ReceivedSnapshot files) {
+  public ApplyTask installSnapshot(SnapshotMeta meta, ReceivedSnapshot files) {
     return snapshot.install(meta, files);
   }
 
   @Override
-  public void installed(SnapshotMeta meta) {
+  public void onSnapshotInstalled(SnapshotMeta meta) {
     snapshot.onInstalled(meta);
   }
 
   @Override
-  public void discard(ReceivedSnapshot files) {
+  public void discardSnapshot(ReceivedSnapshot files) {
     snapshot.discard(files);
   }
 
@@ -372,14 +372,14 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
         && !peer.isApplying()
         && !peer.isRemoved()
         && !merge.isInProgress()
-        && (!group.leads()
+        && (!group.isLeader()
             || (!confChange.isUnconfirmed()
                 && splitChecker.isSizeKnown()
                 && heartbeat.isUpToDate()));
   }
 
   @Override
-  public boolean disturbs(PeerMessage message) {
+  public boolean preventsHibernation(PeerMessage message) {
     return switch (message) {
       case PeerMessage.SendHeartbeat _,
           LifecycleMessage.CheckStale _,
@@ -392,7 +392,7 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
   }
 
   @Override
-  public void woke() {
+  public void onWakeUp() {
     heartbeat.resetPeerTimers();
   }
 

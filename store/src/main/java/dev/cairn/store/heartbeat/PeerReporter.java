@@ -100,7 +100,7 @@ public final class PeerReporter {
   }
 
   public void tick() {
-    if (!group.leads() || confChange.isUnconfirmed()) {
+    if (!group.isLeader() || confChange.isUnconfirmed()) {
       return;
     }
     var region = local.region();
@@ -115,7 +115,7 @@ public final class PeerReporter {
 
   /// Sends a heartbeat now, if this peer is the leader and no conf change is unconfirmed.
   public void send() {
-    if (local.isStopped() || !group.leads() || confChange.isUnconfirmed() || local.isRemoved()) {
+    if (local.isStopped() || !group.isLeader() || confChange.isUnconfirmed() || local.isRemoved()) {
       return;
     }
     if (group.isHibernated()) {

@@ -83,7 +83,7 @@ public final class StoreHeartbeats {
         applyingSnapshots.getAsInt(),
         startedMillis,
         last.low(),
-        multiRaft.times().takeMeanCommit(),
+        multiRaft.metrics().takeMeanCommitDuration(),
         slowScore);
   }
 }

@@ -4,7 +4,7 @@ import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.multiraft.MultiRaft;
 import dev.cairn.multiraft.transport.GroupMessage;
-import dev.cairn.multiraft.transport.GroupStamp;
+import dev.cairn.multiraft.transport.MessageEpoch;
 import dev.cairn.raft.Message;
 import dev.cairn.store.message.ApplyResult;
 import dev.cairn.store.message.LifecycleMessage;
@@ -41,7 +41,7 @@ public final class AbsentPeerHandler {
     long openPeer = multiRaft.peerOf(region);
     if (openPeer != 0) {
       if (openPeer < message.to().id()) {
-        multiRaft.trySend(region, new LifecycleMessage.Removed(message.stamp()));
+        multiRaft.trySend(region, new LifecycleMessage.Removed(message.epoch()));
       }
       return false;
     }
@@ -61,7 +61,7 @@ public final class AbsentPeerHandler {
   }
 
   /// Answers a hibernated peer that is looking for its leader.
-  public void onHibernationMessage(GroupMessage.Rest message) {
+  public void onHibernationMessage(GroupMessage.Hibernate message) {
     tombstoneOf(message).ifPresent(tombstone -> replyFromTombstone(message, tombstone));
   }
 
@@ -77,7 +77,7 @@ public final class AbsentPeerHandler {
 
   private boolean isInOlderRegion(GroupMessage.OfRaft message) {
     return message.keys() != null
-        && services.regions().isHeldByOlder(message.keys(), message.stamp().version());
+        && services.regions().isHeldByOlder(message.keys(), message.epoch().version());
   }
 
   private Optional<PeerState> tombstoneOf(GroupMessage message) {
@@ -89,7 +89,7 @@ public final class AbsentPeerHandler {
   /// Tells a stale sender that it was removed, or that its Region was merged into another.
   private void replyFromTombstone(GroupMessage message, PeerState tombstone) {
     var last = tombstone.region();
-    var senderEpoch = new Epoch(message.stamp().confVer(), message.stamp().version());
+    var senderEpoch = new Epoch(message.epoch().confVer(), message.epoch().version());
     var transport = services.transport();
     var merge = tombstone.merge();
     if (merge != null) {
@@ -104,8 +104,8 @@ public final class AbsentPeerHandler {
     transport.flush();
   }
 
-  private static GroupStamp epochOf(Region region) {
-    return new GroupStamp(region.epoch().confVer(), region.epoch().version());
+  private static MessageEpoch epochOf(Region region) {
+    return new MessageEpoch(region.epoch().confVer(), region.epoch().version());
   }
 
   /// Follows the later merges of a merge target.

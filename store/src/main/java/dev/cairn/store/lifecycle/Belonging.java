@@ -4,7 +4,7 @@ import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.multiraft.group.Group;
 import dev.cairn.multiraft.transport.GroupMessage;
-import dev.cairn.multiraft.transport.GroupStamp;
+import dev.cairn.multiraft.transport.MessageEpoch;
 import dev.cairn.raft.Message;
 import dev.cairn.store.message.LifecycleMessage;
 import dev.cairn.store.peer.LocalPeer;
@@ -36,7 +36,7 @@ public final class Belonging {
   /// Returns false for a message from a stale peer. If that is a request, the leader notifies the
   /// sender of its removal, once a quorum knows of the last conf change.
   public boolean admits(GroupMessage message, boolean isChanging) {
-    var theirs = new Epoch(message.stamp().confVer(), message.stamp().version());
+    var theirs = new Epoch(message.epoch().confVer(), message.epoch().version());
     if (!peer.isInitialized()) {
       introduced = introduced.isOlderThan(theirs) ? theirs : introduced;
       return true;
@@ -46,10 +46,10 @@ public final class Belonging {
       return true;
     }
     boolean asks =
-        message instanceof GroupMessage.Rest
+        message instanceof GroupMessage.Hibernate
             || (message instanceof GroupMessage.OfRaft raft
                 && raft.message() instanceof Message.VoteRequest);
-    if (asks && group.leads() && !isChanging) {
+    if (asks && group.isLeader() && !isChanging) {
       group.send(new GroupMessage.Removed(region.id(), group.self(), message.from(), peer.stamp()));
     }
     return false;
@@ -77,7 +77,7 @@ public final class Belonging {
 
   /// Evaluates a removal notice sent at epoch `stamp`. Returns the Region for this peer's tombstone
   /// if it is stale, otherwise null.
-  @Nullable Region lastAccordingTo(GroupStamp stamp) {
+  @Nullable Region lastAccordingTo(MessageEpoch stamp) {
     var region = peer.region();
     var newer = new Epoch(stamp.confVer(), stamp.version());
     boolean knewAlready = peer.isRemoved() && !newer.isOlderThan(region.epoch());

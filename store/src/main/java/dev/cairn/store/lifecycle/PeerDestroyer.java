@@ -59,7 +59,7 @@ public final class PeerDestroyer {
     // Ordered after everything that the peer has yet to apply.
     peer.group()
         .submitApply(context -> {
-          context.writeNow();
+          context.writeBatch();
           tasks.add(new Task(ending, callback));
         });
   }

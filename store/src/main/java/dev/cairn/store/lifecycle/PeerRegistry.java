@@ -7,7 +7,7 @@ import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.multiraft.group.Group;
 import dev.cairn.multiraft.group.GroupInbox;
-import dev.cairn.multiraft.group.GroupLogic;
+import dev.cairn.multiraft.group.RaftStateMachine;
 import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.store.inspect.Checksums;
 import dev.cairn.store.message.ApplyResult;
@@ -30,7 +30,7 @@ public final class PeerRegistry {
   private final ConcurrentHashMap<Long, OpenPeer> peers = new ConcurrentHashMap<>();
 
   /// The state machine of a peer.
-  public interface OpenPeer extends GroupLogic<PeerMessage, ApplyResult> {
+  public interface OpenPeer extends RaftStateMachine<PeerMessage, ApplyResult> {
     /// Fails all pending requests, after the pollers have stopped.
     void onShutdown();
   }
@@ -117,7 +117,7 @@ public final class PeerRegistry {
 
   /// Closes a stopped peer.
   public void close(long region) {
-    services.multiRaft().retire(region);
+    services.multiRaft().closeGroup(region);
     peers.remove(region);
     checksums.forget(region);
   }

@@ -166,7 +166,7 @@ final class Vigil implements AutoCloseable {
     var status = sleepers.ownStatus();
     var from = new PeerRef(0, store, false);
     for (long other : watched) {
-      transport.send(new GroupMessage.Alive(from, new PeerRef(0, other, false), status));
+      transport.send(new GroupMessage.StoreAlive(from, new PeerRef(0, other, false), status));
     }
     transport.flush();
   }

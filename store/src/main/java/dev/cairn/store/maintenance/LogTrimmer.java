@@ -92,7 +92,7 @@ public final class LogTrimmer {
         local.send(new LogMessage.DurablyApplied(durable, large || pressed));
       });
     }
-    if (group.leads()) {
+    if (group.isLeader()) {
       propose(group.status(), large, pressed);
     }
   }

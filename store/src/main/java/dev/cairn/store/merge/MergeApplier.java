@@ -56,7 +56,7 @@ public final class MergeApplier {
       MergeMessage.AwaitSource awaited,
       PeerState source,
       ApplyContext context) {
-    context.writeNow();
+    context.writeBatch();
     var merged = awaited.commit().apply(applier.state(), source);
     PeerRemoval.putMerged(context.batch(), source, merged.region());
     applier.stageState(merged, context);

@@ -4,7 +4,7 @@ import dev.cairn.base.error.Invariant;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.multiraft.group.Group;
-import dev.cairn.multiraft.transport.GroupStamp;
+import dev.cairn.multiraft.transport.MessageEpoch;
 import dev.cairn.store.heartbeat.PeerReporter;
 import dev.cairn.store.lifecycle.LifecycleHandler;
 import dev.cairn.store.message.MergeMessage;
@@ -118,7 +118,7 @@ public final class MergeHandler {
   private void publishAndResume(long index) {
     peer.publish();
     peer.resumeApply(index);
-    if (group.leads() && !peer.isStopped()) {
+    if (group.isLeader() && !peer.isStopped()) {
       group.broadcastCommit();
       deps.heartbeat().send();
     }
@@ -188,7 +188,7 @@ public final class MergeHandler {
     log.atInfo()
         .addKeyValue("region", group.id())
         .addKeyValue("source", committed.source().id())
-        .addKeyValue("leads", group.leads())
+        .addKeyValue("leads", group.isLeader())
         .addKeyValue("range", peer.region().range())
         .log("region merge committed");
     services.regions().claim(peer.region());
@@ -228,7 +228,7 @@ public final class MergeHandler {
 
   /// A snapshot has taken this target past the merges of `sources`, so their local peers are stale.
   public void onSnapshotCovered(List<Long> sources) {
-    var merged = new MergeMessage.MergedElsewhere(group.id(), GroupStamp.ZERO);
+    var merged = new MergeMessage.MergedElsewhere(group.id(), MessageEpoch.ZERO);
     sources.forEach(region -> services.multiRaft().send(region, merged));
   }
 }

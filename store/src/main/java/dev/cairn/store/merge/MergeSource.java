@@ -4,7 +4,7 @@ import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.multiraft.group.Group;
-import dev.cairn.multiraft.transport.GroupStamp;
+import dev.cairn.multiraft.transport.MessageEpoch;
 import dev.cairn.raft.PeerStatus;
 import dev.cairn.raft.ProposeResult;
 import dev.cairn.raft.log.Entry;
@@ -175,7 +175,7 @@ final class MergeSource {
           .addKeyValue("region", region.id())
           .log("merge waits for the lagging local target peer");
     } else if (here.get().absorbed().contains(region.id())) {
-      local.send(new MergeMessage.MergedElsewhere(target, GroupStamp.ZERO));
+      local.send(new MergeMessage.MergedElsewhere(target, MessageEpoch.ZERO));
     } else {
       rollBack(now);
     }
@@ -188,7 +188,7 @@ final class MergeSource {
     var absorbed = heir.map(PeerState::absorbed).orElse(List.of());
     if (absorbed.contains(region.id())) {
       long id = heir.orElseThrow().region().id();
-      local.send(new MergeMessage.MergedElsewhere(id, GroupStamp.ZERO));
+      local.send(new MergeMessage.MergedElsewhere(id, MessageEpoch.ZERO));
     } else if (absorbed.contains(target) && absorbed.size() < PeerState.ABSORBED_MAX) {
       rollBack(now);
     } else {
@@ -230,7 +230,7 @@ final class MergeSource {
   }
 
   private void rollBack(MergeState now) {
-    if (group.leads() && rollbackAt <= group.applied()) {
+    if (group.isLeader() && rollbackAt <= group.applied()) {
       var result = group.propose(LogEntryCodec.rollbackMerge(new RollbackMerge(now.commit())));
       if (result instanceof ProposeResult.Accepted(var index, _)) {
         rollbackAt = index;
@@ -256,7 +256,7 @@ final class MergeSource {
   /// a source peer that may share a store with one and should become the leader, or null.
   @Nullable Peer targetInPlacement(Region region, Optional<Region> target) {
     var now = merge;
-    if (now == null || !group.leads()) {
+    if (now == null || !group.isLeader()) {
       return null;
     }
     var then = now.target().epoch();

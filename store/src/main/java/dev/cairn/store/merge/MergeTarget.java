@@ -33,7 +33,7 @@ public final class MergeTarget implements ApplyBarrier {
 
   /// The source repeats this request on every tick.
   void proposeCommit(CommitMerge commit) {
-    if (peer.isStopped() || !group.leads() || peer.isMergeSource()) {
+    if (peer.isStopped() || !group.isLeader() || peer.isMergeSource()) {
       return;
     }
     boolean inFlight = proposedTerm == group.term() && proposedIndex > group.applied();

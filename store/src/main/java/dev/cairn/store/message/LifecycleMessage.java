@@ -1,7 +1,7 @@
 package dev.cairn.store.message;
 
 import dev.cairn.engine.replicated.Region;
-import dev.cairn.multiraft.transport.GroupStamp;
+import dev.cairn.multiraft.transport.MessageEpoch;
 import java.util.Optional;
 
 /// The messages that start a peer, detect that it is stale, and destroy it.
@@ -17,7 +17,7 @@ public sealed interface LifecycleMessage extends PeerMessage {
   record RemovedSelf() implements LifecycleMessage {}
 
   /// A peer at epoch `stamp` reports that this one was removed.
-  record Removed(GroupStamp stamp) implements LifecycleMessage {}
+  record Removed(MessageEpoch stamp) implements LifecycleMessage {}
 
   /// PD's view of the Region, requested because the leader is missing.
   record RegionFromPd(Optional<Region> region) implements LifecycleMessage {}

@@ -1,7 +1,7 @@
 package dev.cairn.store.message;
 
 import dev.cairn.engine.replicated.Region;
-import dev.cairn.multiraft.transport.GroupStamp;
+import dev.cairn.multiraft.transport.MessageEpoch;
 import dev.cairn.store.command.CommitMerge;
 import dev.cairn.store.region.ApplyState;
 import dev.cairn.store.region.PeerState;
@@ -30,10 +30,10 @@ public sealed interface MergeMessage extends PeerMessage {
 
   /// For the source: the merge into `target`, then at epoch `stamp`, was committed without this
   /// peer.
-  record MergedElsewhere(long target, GroupStamp stamp) implements MergeMessage {}
+  record MergedElsewhere(long target, MessageEpoch stamp) implements MergeMessage {}
 
   /// PD's view of the target, requested after [MergedElsewhere].
-  record MergedTargetFromPd(GroupStamp stamp, Optional<Region> target) implements MergeMessage {}
+  record MergedTargetFromPd(MessageEpoch stamp, Optional<Region> target) implements MergeMessage {}
 
   /// PD's view of the target of a pending merge, requested because it has no peer on this store.
   record PendingTargetFromPd(Optional<Region> target) implements MergeMessage {}

@@ -8,7 +8,7 @@ import dev.cairn.multiraft.apply.ApplyTask;
 import dev.cairn.multiraft.group.Group;
 import dev.cairn.multiraft.group.GroupInbox;
 import dev.cairn.multiraft.group.Lease;
-import dev.cairn.multiraft.transport.GroupStamp;
+import dev.cairn.multiraft.transport.MessageEpoch;
 import dev.cairn.store.message.ApplyResult;
 import dev.cairn.store.message.PeerMessage;
 import java.util.List;
@@ -94,9 +94,9 @@ public final class LocalPeer {
   }
 
   /// The Region's epoch and the store's disk usage, for outgoing messages.
-  public GroupStamp stamp() {
+  public MessageEpoch stamp() {
     var epoch = region.epoch();
-    return new GroupStamp(epoch.confVer(), epoch.version(), services.disk().own());
+    return new MessageEpoch(epoch.confVer(), epoch.version(), services.disk().own());
   }
 
   /// Whether the peer has data; otherwise it waits for a snapshot or a split.
@@ -185,7 +185,7 @@ public final class LocalPeer {
     if (isStopped()) {
       return new RegionError.RegionNotFound(region.id());
     }
-    if (!group.leads()) {
+    if (!group.isLeader()) {
       return new RegionError.NotLeader(region.id(), delegate.standing().leader());
     }
     return version == region.epoch().version()
@@ -215,7 +215,7 @@ public final class LocalPeer {
   /// Fails the reads in progress and all later ones, until [#initialize].
   public void disableReads() {
     data.takeAway();
-    lease.giveUp();
+    lease.expire();
   }
 
   private Serving.Standing standing(long term, @Nullable Peer leader) {

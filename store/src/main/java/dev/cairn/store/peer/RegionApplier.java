@@ -97,13 +97,13 @@ public final class RegionApplier {
     if (previous != null) {
       stageApplied(position(previous), context);
     }
-    context.writeNow();
+    context.writeBatch();
   }
 
   /// Writes the batch to the engine now, atomically with `position` as the applied index.
   public void writeThrough(ApplyState position, ApplyContext context) {
     stageApplied(position, context);
-    context.writeNow();
+    context.writeBatch();
   }
 
   private void stageApplied(ApplyState position, ApplyContext context) {

@@ -140,13 +140,13 @@ public final class Serving implements RegionView {
 
   /// Whether the leader lease is valid, so that a local read is allowed.
   public boolean leaseHolds(long nowNanos) {
-    return data.lease.holds(nowNanos);
+    return data.lease.isValid(nowNanos);
   }
 
   /// Whether this peer has held the lease since its election, and so has applied all entries of
   /// earlier leaders.
   public boolean hasHeldLease() {
-    return data.lease.hasHeld();
+    return data.lease.hasBeenValid();
   }
 
   /// Records the leader's resolved ts, which holds for that epoch version once `index` is applied.

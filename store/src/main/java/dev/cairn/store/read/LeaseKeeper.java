@@ -22,7 +22,7 @@ public final class LeaseKeeper {
   }
 
   public void onNotLeader() {
-    lease.giveUp();
+    lease.expire();
     termStartIndex = 0;
   }
 
@@ -33,14 +33,14 @@ public final class LeaseKeeper {
     }
     term = group.term();
     termStartIndex = group.status().lastIndex();
-    lease.giveUp();
+    lease.expire();
     return true;
   }
 
   public void onQuorumResponse(long sentAtNanos) {
     // Until an entry of its own term is applied, a new leader may lack acknowledged writes.
     if (group.leaseAllowed() && termStartIndex > 0 && group.applied() >= termStartIndex) {
-      lease.extend(sentAtNanos);
+      lease.renew(sentAtNanos);
     }
   }
 }

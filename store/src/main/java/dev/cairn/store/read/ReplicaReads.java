@@ -4,9 +4,9 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.engine.replicated.ReadGuard;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.multiraft.transport.GroupMessage;
-import dev.cairn.multiraft.transport.GroupStamp;
+import dev.cairn.multiraft.transport.GroupResolvedTs;
+import dev.cairn.multiraft.transport.MessageEpoch;
 import dev.cairn.multiraft.transport.PeerRef;
-import dev.cairn.multiraft.transport.ResolvedGroup;
 import dev.cairn.multiraft.transport.Transport;
 import dev.cairn.raft.Message;
 import dev.cairn.store.disk.DiskRoom;
@@ -89,9 +89,9 @@ public final class ReplicaReads {
     byte[] why = serving == null ? null : guard.obstacle(serving.region(), intent);
     if (serving != null && why != null) {
       var epoch = serving.region().epoch();
-      var stamp = new GroupStamp(epoch.confVer(), epoch.version(), disk.own());
+      var stamp = new MessageEpoch(epoch.confVer(), epoch.version(), disk.own());
       transport.send(
-          new GroupMessage.ReadHeld(
+          new GroupMessage.ReadIndexRejected(
               message.group(), message.to(), message.from(), stamp, request.id(), why));
       transport.flush();
     }
@@ -103,7 +103,7 @@ public final class ReplicaReads {
   public void tell(Map<RegionView, Long> resolved) {
     var before = settled;
     var now = new HashMap<Long, Long>();
-    var news = new TreeMap<Long, List<ResolvedGroup>>();
+    var news = new TreeMap<Long, List<GroupResolvedTs>>();
     resolved.forEach((view, timestamp) -> {
       var serving = stillLed(view);
       if (serving != null) {
@@ -136,7 +136,7 @@ public final class ReplicaReads {
     return same ? now : null;
   }
 
-  private void tell(Serving serving, long timestamp, Map<Long, List<ResolvedGroup>> news) {
+  private void tell(Serving serving, long timestamp, Map<Long, List<GroupResolvedTs>> news) {
     var region = serving.region();
     long version = region.epoch().version();
     // Not the applied index, which may lag the engine: the scan may have seen a lock released by a
@@ -156,21 +156,21 @@ public final class ReplicaReads {
           certain || region.hasQuorumWithout(third -> third != store && third != other);
       if (other != store && isEnough) {
         news.computeIfAbsent(other, _ -> new ArrayList<>())
-            .add(new ResolvedGroup(region.id(), version, index, timestamp, term));
+            .add(new GroupResolvedTs(region.id(), version, index, timestamp, term));
       }
     }
   }
 
-  private void send(long to, List<ResolvedGroup> groups) {
+  private void send(long to, List<GroupResolvedTs> groups) {
     var from = new PeerRef(0, store, false);
     for (int begin = 0; begin < groups.size(); begin += GROUPS_MAX) {
       var part = groups.subList(begin, Math.min(groups.size(), begin + GROUPS_MAX));
-      transport.send(new GroupMessage.Resolved(from, new PeerRef(0, to, false), part));
+      transport.send(new GroupMessage.ResolvedTs(from, new PeerRef(0, to, false), part));
     }
   }
 
   /// Handles the resolved ts of the Regions that another store leads.
-  public void hear(GroupMessage.Resolved message) {
+  public void hear(GroupMessage.ResolvedTs message) {
     for (var group : message.groups()) {
       var serving = regions.get(group.group());
       if (serving != null && (group.term() == 0 || follows(serving, group, message.from()))) {
@@ -179,7 +179,7 @@ public final class ReplicaReads {
     }
   }
 
-  private static boolean follows(Serving serving, ResolvedGroup group, PeerRef sender) {
+  private static boolean follows(Serving serving, GroupResolvedTs group, PeerRef sender) {
     var leader = serving.standing().leader();
     return serving.term() == group.term() && leader != null && leader.store() == sender.store();
   }

@@ -61,7 +61,7 @@ public final class ForceLeader {
     var change = new ChangePeers(region.epoch().confVer(), changes);
     // A joint configuration rejects the change; Raft leaves it first, by itself.
     if (change.refuse(region) == null) {
-      group.proposeChange(change.encode(), change.toRaft());
+      group.proposeConfChange(change.encode(), change.toRaft());
     }
   }
 }

@@ -128,7 +128,7 @@ public final class SnapshotHandler {
                   meta, header, group.self().id(), replaced, files, () -> onDurable(meta, sources));
         };
     return context -> {
-      context.writeNow();
+      context.writeBatch();
       services.safePoints().persist(header.gcSafePoints());
       deps.overlaps().make(header.region(), header.absorbed(), replaceData);
     };

@@ -5,7 +5,7 @@ import dev.cairn.base.env.Loops;
 import dev.cairn.base.error.Invariant;
 import dev.cairn.multiraft.group.Group;
 import dev.cairn.multiraft.transport.GroupMessage;
-import dev.cairn.multiraft.transport.GroupStamp;
+import dev.cairn.multiraft.transport.MessageEpoch;
 import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.multiraft.transport.ReceivedSnapshot;
 import dev.cairn.multiraft.transport.Transport;
@@ -104,7 +104,7 @@ public final class SnapshotTraffic implements AutoCloseable {
   /// delivered.
   ///
   /// @param term the leader's term
-  public void send(Group group, long term, PeerRef to, GroupStamp stamp, Consumer<Boolean> done) {
+  public void send(Group group, long term, PeerRef to, MessageEpoch stamp, Consumer<Boolean> done) {
     if (sending.incrementAndGet() > sendingMax
         || !pool.tryExecute(() -> build(group, term, to, stamp, done))) {
       sending.decrementAndGet();
@@ -112,7 +112,8 @@ public final class SnapshotTraffic implements AutoCloseable {
     }
   }
 
-  private void build(Group group, long term, PeerRef to, GroupStamp stamp, Consumer<Boolean> done) {
+  private void build(
+      Group group, long term, PeerRef to, MessageEpoch stamp, Consumer<Boolean> done) {
     var directory = sendRoot.resolve(group.id() + "-" + to.id() + "-" + sent.incrementAndGet());
     try {
       var built = builder.build(group.id(), directory);

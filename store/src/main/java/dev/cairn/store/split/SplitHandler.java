@@ -198,7 +198,7 @@ public final class SplitHandler {
         .addKeyValue("region", group.id())
         .addKeyValue("parts", applied.regions())
         .log("region split applied");
-    boolean isLeader = group.leads() && !peer.isStopped();
+    boolean isLeader = group.isLeader() && !peer.isStopped();
     applied.created().forEach(services.regions()::claim);
     if (peer.isStopped()) {
       services.regions().claim(peer.region());

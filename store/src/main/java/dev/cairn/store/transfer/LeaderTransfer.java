@@ -68,14 +68,14 @@ public final class LeaderTransfer {
     if (target.id() != group.self().id()
         && local.region().peer(target.id()) != null
         && !health.isSlower(target.store())) {
-      lease.giveUp();
+      lease.expire();
       group.transferLeader(target.id());
     }
   }
 
   /// Transfers to the best other voter, even a slow one, because this store stops.
   private void stepAside(Region region) {
-    if (!group.leads()) {
+    if (!group.isLeader()) {
       return;
     }
     region.peers().stream()
@@ -84,7 +84,7 @@ public final class LeaderTransfer {
             Comparator.comparing((Peer peer) -> health.isSlower(peer.store()))
                 .thenComparing(longestLogFirst()))
         .ifPresent(best -> {
-          lease.giveUp();
+          lease.expire();
           group.transferLeader(best.id());
         });
   }
@@ -98,7 +98,7 @@ public final class LeaderTransfer {
     }
     boolean hung = health.state().hung();
     long now = clock.monotonicNanos();
-    if (!group.leads()
+    if (!group.isLeader()
         || (attempts > 0 && now - lastAttemptNanos < (hung ? HUNG_RETRY : SLOW_RETRY).toNanos())) {
       return false;
     }
@@ -107,9 +107,9 @@ public final class LeaderTransfer {
       return false;
     }
     if (attempts == 0) {
-      health.countEviction(group.hasPendingChange());
+      health.countEviction(group.hasPendingConfChange());
     }
-    lease.giveUp();
+    lease.expire();
     if (hung && attempts > 0) {
       group.forceTransferLeader(candidates.get((attempts - 1) % candidates.size()).id());
     } else {

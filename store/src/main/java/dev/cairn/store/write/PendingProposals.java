@@ -4,7 +4,7 @@ import dev.cairn.engine.replicated.EntryTimes;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.WriteListener;
 import dev.cairn.engine.replicated.WriteOutcome;
-import dev.cairn.multiraft.measure.StepTimes;
+import dev.cairn.multiraft.measure.RaftstoreMetrics;
 import java.util.ArrayDeque;
 import java.util.List;
 
@@ -17,17 +17,17 @@ import java.util.List;
 final class PendingProposals {
   private record Proposal(long index, long term, EntryTimes times, List<WriteListener> waiting) {}
 
-  private final StepTimes times;
+  private final RaftstoreMetrics times;
 
   /// Ordered by term, then index. An index repeats if the log was truncated between two terms.
   private final ArrayDeque<Proposal> proposals = new ArrayDeque<>();
 
-  PendingProposals(StepTimes times) {
+  PendingProposals(RaftstoreMetrics times) {
     this.times = times;
   }
 
   void add(long index, long term, EntryTimes entryTimes, List<WriteListener> waiting) {
-    entryTimes.proposed(times.proposed());
+    entryTimes.proposed(times.onProposed());
     proposals.addLast(new Proposal(index, term, entryTimes, waiting));
   }
 
@@ -41,7 +41,7 @@ final class PendingProposals {
       }
       proposals.removeFirst();
       if (first.index() == index && first.term() == term) {
-        first.times().committed(times.committed(first.times().proposed()));
+        first.times().committed(times.onCommitted(first.times().proposed()));
         return first.waiting();
       }
       fail(first, new RegionError.StaleCommand());
@@ -57,7 +57,7 @@ final class PendingProposals {
   }
 
   private void fail(Proposal proposal, RegionError error) {
-    times.abandoned(proposal.times().proposed());
+    times.onAbandoned(proposal.times().proposed());
     var refused = new WriteOutcome.Refused(error);
     proposal.waiting().forEach(listener -> listener.accept(refused));
   }

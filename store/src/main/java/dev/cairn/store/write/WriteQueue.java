@@ -5,7 +5,7 @@ import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.WriteListener;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.multiraft.group.Group;
-import dev.cairn.multiraft.measure.StepTimes;
+import dev.cairn.multiraft.measure.RaftstoreMetrics;
 import dev.cairn.raft.ProposeResult;
 import dev.cairn.raft.Transition;
 import dev.cairn.store.command.LogEntryCodec;
@@ -37,7 +37,7 @@ public final class WriteQueue {
   private long allWrites;
   private long allBytes;
 
-  public WriteQueue(Group group, StepTimes times) {
+  public WriteQueue(Group group, RaftstoreMetrics times) {
     this.group = group;
     this.proposed = new PendingProposals(times);
   }
@@ -86,7 +86,7 @@ public final class WriteQueue {
     writes = new ArrayList<>();
     waiting = new ArrayList<>();
     bytes = 0;
-    if (group.leads() && group.term() != term) {
+    if (group.isLeader() && group.term() != term) {
       refuse(askers, new RegionError.StaleCommand());
       return;
     }

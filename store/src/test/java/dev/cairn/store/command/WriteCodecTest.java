@@ -17,7 +17,7 @@ import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.multiraft.apply.ApplyWorker;
-import dev.cairn.multiraft.measure.StepTimes;
+import dev.cairn.multiraft.measure.RaftstoreMetrics;
 import dev.cairn.store.region.DataReads;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ final class WriteCodecTest {
   private final MemoryEngine engine =
       new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.UNWALLED);
   private final ApplyWorker worker =
-      new ApplyWorker(new DirectLoop(), engine, new StepTimes(SystemEnv.create().clock()));
+      new ApplyWorker(new DirectLoop(), engine, new RaftstoreMetrics(SystemEnv.create().clock()));
 
   @AfterEach
   void close() {

@@ -156,9 +156,9 @@ final class ServingTest {
   void theLeaseIsAskedAnew() {
     var serving = serving(true, true);
     assertThat(serving.leaseHolds(50)).isFalse();
-    lease.extend(10);
+    lease.renew(10);
     assertThat(serving.leaseHolds(50)).isTrue();
-    lease.giveUp();
+    lease.expire();
     assertThat(serving.leaseHolds(50)).isFalse();
   }
 

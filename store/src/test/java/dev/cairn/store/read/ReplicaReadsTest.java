@@ -13,8 +13,8 @@ import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.multiraft.group.Lease;
 import dev.cairn.multiraft.transport.GroupMessage;
+import dev.cairn.multiraft.transport.GroupResolvedTs;
 import dev.cairn.multiraft.transport.OutgoingSnapshot;
-import dev.cairn.multiraft.transport.ResolvedGroup;
 import dev.cairn.multiraft.transport.Transport;
 import dev.cairn.store.disk.DiskRoom;
 import dev.cairn.store.peer.RegionMap;
@@ -57,7 +57,7 @@ final class ReplicaReadsTest {
     var follower = new Peer(3, 13, Peer.Role.VOTER);
     var region = new Region(1, KeyRange.ALL, new Epoch(4, 5), List.of(leader, follower));
     var lease = new Lease(1);
-    lease.extendForGood();
+    lease.renewIndefinitely();
     try (var engine = new MemoryEngine(env.disk(), MemoryOptions.UNWALLED)) {
       var regions = new RegionMap();
       var data = new Serving.Data(engine, lease, () -> APPLIED, () -> GcSafePoints.NONE);
@@ -78,9 +78,9 @@ final class ReplicaReadsTest {
     assertThat(sent)
         .singleElement()
         .isInstanceOfSatisfying(
-            GroupMessage.Resolved.class,
+            GroupMessage.ResolvedTs.class,
             message ->
                 assertThat(message.groups())
-                    .containsExactly(new ResolvedGroup(1, 5, COMMITTED, 200, 0)));
+                    .containsExactly(new GroupResolvedTs(1, 5, COMMITTED, 200, 0)));
   }
 }

@@ -7,14 +7,14 @@ import dev.cairn.engine.replicated.EntryTimes;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.WriteListener;
 import dev.cairn.engine.replicated.WriteOutcome;
-import dev.cairn.multiraft.measure.StepTimes;
+import dev.cairn.multiraft.measure.RaftstoreMetrics;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class PendingProposalsTest {
   private final PendingProposals proposals =
-      new PendingProposals(new StepTimes(SystemEnv.create().clock()));
+      new PendingProposals(new RaftstoreMetrics(SystemEnv.create().clock()));
   private final List<WriteOutcome> outcomes = new ArrayList<>();
 
   private List<WriteListener> propose(long index, long term) {

@@ -4,10 +4,10 @@ import dev.cairn.base.env.Disk;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
 import dev.cairn.multiraft.transport.GroupMessage;
-import dev.cairn.multiraft.transport.Inbound;
 import dev.cairn.multiraft.transport.OutgoingSnapshot;
 import dev.cairn.multiraft.transport.ReceivedSnapshot;
 import dev.cairn.multiraft.transport.Transport;
+import dev.cairn.multiraft.transport.TransportListener;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ final class DirectNetwork implements AutoCloseable {
   private final Disk disk;
   private final Loop loop;
   private final Path root;
-  private final Map<Long, Inbound> stores = new ConcurrentHashMap<>();
+  private final Map<Long, TransportListener> stores = new ConcurrentHashMap<>();
   private final Set<Long> cutOff = ConcurrentHashMap.newKeySet();
   private final AtomicLong snapshots = new AtomicLong();
   private volatile Predicate<GroupMessage> lost = _ -> false;
@@ -35,7 +35,7 @@ final class DirectNetwork implements AutoCloseable {
     this.root = root;
   }
 
-  void join(long store, Inbound inbound) {
+  void join(long store, TransportListener inbound) {
     stores.put(store, inbound);
   }
 
@@ -89,7 +89,7 @@ final class DirectNetwork implements AutoCloseable {
     }
     var sender = stores.get(from);
     if (sender != null) {
-      sender.unreachable(message.group(), message.to().id());
+      sender.onUnreachable(message.group(), message.to().id());
     }
   }
 
@@ -121,7 +121,7 @@ final class DirectNetwork implements AutoCloseable {
             message.group(),
             message.from(),
             message.to(),
-            message.stamp(),
+            message.epoch(),
             message.message(),
             message.keys(),
             new ReceivedSnapshot(target, snapshot.header())));

@@ -431,7 +431,7 @@ final class StoreClusterTest {
     until(() -> cluster.store(leader()).restingCount() == 1);
     // The stores see each other as alive, so nothing wakes the Region there.
     cluster.lose(message ->
-        message.to().store() == peer.store() && !(message instanceof GroupMessage.Alive));
+        message.to().store() == peer.store() && !(message instanceof GroupMessage.StoreAlive));
     until(() -> {
       cluster.order(List.of(new PeerChange(Kind.REMOVE, peer.id(), peer.store())));
       return cluster.region().orElseThrow().peer(peer.id()) == null;

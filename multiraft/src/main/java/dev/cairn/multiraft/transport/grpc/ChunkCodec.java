@@ -15,37 +15,37 @@ import org.jspecify.annotations.Nullable;
 /// A file's chunks are consecutive. `file` is its index, from 0, in the header's file list.
 final class ChunkCodec {
   /// Maximum payload of one chunk.
-  static final int PIECE_BYTES = 1 << 20;
+  static final int CHUNK_BYTES = 1 << 20;
 
-  private static final int HEADER = 8;
+  private static final int HEADER_BYTES = 8;
 
   private ChunkCodec() {}
 
   /// A decoded chunk.
-  record Piece(int file, ByteBuffer bytes) {}
+  record FileChunk(int file, ByteBuffer bytes) {}
 
   /// Allocates a chunk buffer, positioned after the header.
   static ByteBuffer allocate() {
-    return ByteBuffer.allocate(HEADER + PIECE_BYTES).position(HEADER);
+    return ByteBuffer.allocate(HEADER_BYTES + CHUNK_BYTES).position(HEADER_BYTES);
   }
 
   /// Writes the header into a filled buffer from [#allocate].
-  static ByteString encode(int file, ByteBuffer piece) {
-    piece.flip();
-    piece.putInt(0, file);
-    piece.putInt(4, checksum(file, piece.duplicate().position(HEADER)));
-    return UnsafeByteOperations.unsafeWrap(piece);
+  static ByteString encode(int file, ByteBuffer chunk) {
+    chunk.flip();
+    chunk.putInt(0, file);
+    chunk.putInt(4, checksum(file, chunk.duplicate().position(HEADER_BYTES)));
+    return UnsafeByteOperations.unsafeWrap(chunk);
   }
 
   /// Returns null if the chunk is truncated or fails its checksum.
-  static @Nullable Piece decode(ByteString data) {
-    if (data.size() < HEADER) {
+  static @Nullable FileChunk decode(ByteString data) {
+    if (data.size() < HEADER_BYTES) {
       return null;
     }
     var buffer = data.asReadOnlyByteBuffer();
     int file = buffer.getInt();
     int expected = buffer.getInt();
-    return checksum(file, buffer.duplicate()) == expected ? new Piece(file, buffer) : null;
+    return checksum(file, buffer.duplicate()) == expected ? new FileChunk(file, buffer) : null;
   }
 
   private static int checksum(int file, ByteBuffer bytes) {

@@ -3,11 +3,11 @@ package dev.cairn.multiraft.transport.grpc;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
 import dev.cairn.multiraft.transport.AddressBook;
+import dev.cairn.multiraft.transport.ByteRateLimiter;
 import dev.cairn.multiraft.transport.GroupMessage;
-import dev.cairn.multiraft.transport.Inbound;
 import dev.cairn.multiraft.transport.OutgoingSnapshot;
-import dev.cairn.multiraft.transport.Pacer;
 import dev.cairn.multiraft.transport.Transport;
+import dev.cairn.multiraft.transport.TransportListener;
 import dev.cairn.net.channel.ChannelPool;
 import java.time.Duration;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,24 +21,29 @@ import org.slf4j.LoggerFactory;
 /// Thread-safe.
 public final class GrpcTransport implements Transport, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(GrpcTransport.class);
-  private static final Duration LOOK = Duration.ofSeconds(1);
+  private static final Duration IDLE_CHECK_INTERVAL = Duration.ofSeconds(1);
 
   private final ChannelPool channels;
-  private final StoreLink.Parts parts;
+  private final StoreLink.Dependencies dependencies;
   private final Loop loop;
   private final Loop fileReader;
   private final SnapshotSender snapshots;
   private final ConcurrentHashMap<Long, StoreLink> links = new ConcurrentHashMap<>();
-  private volatile @Nullable Inbound inbound;
+  private volatile @Nullable TransportListener inbound;
 
-  /// Creates a transport with the default link settings. `pacer` limits snapshot traffic.
-  public GrpcTransport(AddressBook addresses, ChannelPool channels, Pacer pacer, Env env) {
-    this(addresses, channels, pacer, env, LinkConfig.DEFAULT);
+  /// Creates a transport with the default link settings. `snapshotLimiter` limits snapshot traffic.
+  public GrpcTransport(
+      AddressBook addresses, ChannelPool channels, ByteRateLimiter snapshotLimiter, Env env) {
+    this(addresses, channels, snapshotLimiter, env, LinkConfig.DEFAULT);
   }
 
   /// Creates a transport with the given link settings.
   public GrpcTransport(
-      AddressBook addresses, ChannelPool channels, Pacer pacer, Env env, LinkConfig config) {
+      AddressBook addresses,
+      ChannelPool channels,
+      ByteRateLimiter snapshotLimiter,
+      Env env,
+      LinkConfig config) {
     this.channels = channels;
     Consumer<Throwable> onBug =
         bug ->
@@ -47,24 +52,25 @@ public final class GrpcTransport implements Transport, AutoCloseable {
                 .log("snapshot sending has stopped; restart the store and report this bug");
     this.loop = env.loops().open("store-links", onBug);
     this.fileReader = env.loops().open("snap-read", onBug);
-    this.parts = new StoreLink.Parts(addresses, channels, this::release, env, config, loop);
-    this.snapshots = new SnapshotSender(parts, pacer, fileReader, this::link);
-    loop.schedule(LOOK, this::look);
+    this.dependencies =
+        new StoreLink.Dependencies(addresses, channels, this::releaseAddress, env, config, loop);
+    this.snapshots = new SnapshotSender(dependencies, snapshotLimiter, fileReader, this::link);
+    loop.schedule(IDLE_CHECK_INTERVAL, this::checkIdleLinks);
   }
 
   /// Sets the listener for unreachable and removed stores. Call it before the first message.
-  public void attach(Inbound listener) {
+  public void attach(TransportListener listener) {
     inbound = listener;
   }
 
-  private void look() {
-    links.values().forEach(StoreLink::look);
-    loop.schedule(LOOK, this::look);
+  private void checkIdleLinks() {
+    links.values().forEach(StoreLink::checkIdle);
+    loop.schedule(IDLE_CHECK_INTERVAL, this::checkIdleLinks);
   }
 
   /// Closes the connections to an address unless another link uses it: a replacement store may have
   /// the address of the old one.
-  private void release(String address) {
+  private void releaseAddress(String address) {
     if (links.values().stream().noneMatch(link -> link.address().equals(address))) {
       channels.drop(address);
     }
@@ -83,7 +89,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     var listener = inbound;
     return listener == null
         ? null
-        : links.computeIfAbsent(store, id -> new StoreLink(id, parts, listener));
+        : links.computeIfAbsent(store, id -> new StoreLink(id, dependencies, listener));
   }
 
   @Override
@@ -99,12 +105,12 @@ public final class GrpcTransport implements Transport, AutoCloseable {
 
   @Override
   public void locate(long store, Consumer<String> found) {
-    parts
+    dependencies
         .addresses()
         .find(
             store,
-            place -> {
-              if (place instanceof AddressBook.StoreAddress.At(var address)) {
+            lookup -> {
+              if (lookup instanceof AddressBook.StoreAddress.At(var address)) {
                 found.accept(address);
               }
             });

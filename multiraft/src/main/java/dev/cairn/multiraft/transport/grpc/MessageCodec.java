@@ -5,7 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.replicated.DiskUsage;
 import dev.cairn.multiraft.transport.GroupMessage;
-import dev.cairn.multiraft.transport.GroupStamp;
+import dev.cairn.multiraft.transport.MessageEpoch;
 import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.multiraft.transport.ReceivedSnapshot;
 import dev.cairn.raft.Message;
@@ -47,9 +47,9 @@ final class MessageCodec {
             .setToPeer(peer(message.to()))
             .setRegionEpoch(
                 RegionEpoch.newBuilder()
-                    .setConfVer(message.stamp().confVer())
-                    .setVersion(message.stamp().version()))
-            .setDiskUsage(toProto(message.stamp().disk()));
+                    .setConfVer(message.epoch().confVer())
+                    .setVersion(message.epoch().version()))
+            .setDiskUsage(toProto(message.epoch().disk()));
     return switch (message) {
       case GroupMessage.OfRaft raft -> {
         if (raft.keys() != null) {
@@ -63,24 +63,26 @@ final class MessageCodec {
         yield proto.setMessage(encode(raft.message())).build();
       }
       case GroupMessage.Removed _ -> proto.setIsTombstone(true).build();
-      case GroupMessage.Alive alive ->
+      case GroupMessage.StoreAlive alive ->
           proto.setUnknownFields(StoreStatusCodec.encode(alive.status())).build();
-      case GroupMessage.Resolved(_, _, var groups) ->
+      case GroupMessage.ResolvedTs(_, _, var groups) ->
           proto.setExtraCtx(ReadCodec.encode(groups).toByteString()).build();
-      case GroupMessage.ReadHeld held ->
+      case GroupMessage.ReadIndexRejected rejected ->
           proto
               .setMessage(
                   kvproto.eraftpb.Message.newBuilder()
                       .setMsgType(MessageType.MsgReadIndexResp)
                       .setReject(true)
-                      .setContext(number(held.read())))
-              .setExtraCtx(UnsafeByteOperations.unsafeWrap(held.why()))
+                      .setContext(contextNumber(rejected.requestId())))
+              .setExtraCtx(UnsafeByteOperations.unsafeWrap(rejected.reason()))
               .build();
-      case GroupMessage.Rest rest ->
+      case GroupMessage.Hibernate hibernate ->
           proto
-              .setMessage(kvproto.eraftpb.Message.newBuilder().setTerm(rest.term()))
+              .setMessage(kvproto.eraftpb.Message.newBuilder().setTerm(hibernate.term()))
               .setExtraMsg(
-                  ExtraMessage.newBuilder().setType(type(rest.kind())).setIndex(rest.index()))
+                  ExtraMessage.newBuilder()
+                      .setType(type(hibernate.kind()))
+                      .setIndex(hibernate.index()))
               .build();
       case GroupMessage.Merged merged ->
           proto.setMergeTarget(Region.newBuilder().setId(merged.target())).build();
@@ -93,76 +95,77 @@ final class MessageCodec {
     long group = proto.getRegionId();
     var from = peer(proto.getFromPeer());
     var to = peer(proto.getToPeer());
-    var epoch = proto.getRegionEpoch();
+    var regionEpoch = proto.getRegionEpoch();
     var disk = fromProto(proto.getDiskUsage());
-    var stamp = new GroupStamp(epoch.getConfVer(), epoch.getVersion(), disk);
+    var messageEpoch = new MessageEpoch(regionEpoch.getConfVer(), regionEpoch.getVersion(), disk);
     if (proto.getIsTombstone()) {
-      return new GroupMessage.Removed(group, from, to, stamp);
+      return new GroupMessage.Removed(group, from, to, messageEpoch);
     }
     if (group == 0 && !proto.hasMessage()) {
       return proto.getExtraCtx().isEmpty()
-          ? new GroupMessage.Alive(from, to, StoreStatusCodec.decode(proto.getUnknownFields()))
-          : ReadCodec.resolved(from, to, proto.getExtraCtx());
+          ? new GroupMessage.StoreAlive(from, to, StoreStatusCodec.decode(proto.getUnknownFields()))
+          : ReadCodec.decodeResolvedTs(from, to, proto.getExtraCtx());
     }
     if (proto.hasExtraMsg()) {
       var kind = kind(proto.getExtraMsg().getType());
       return kind == null
           ? null
-          : new GroupMessage.Rest(
+          : new GroupMessage.Hibernate(
               group,
               from,
               to,
-              stamp,
+              messageEpoch,
               kind,
               proto.getMessage().getTerm(),
               proto.getExtraMsg().getIndex());
     }
     if (proto.hasMergeTarget()) {
-      return new GroupMessage.Merged(group, from, to, stamp, proto.getMergeTarget().getId());
+      return new GroupMessage.Merged(group, from, to, messageEpoch, proto.getMergeTarget().getId());
     }
     var raft = proto.getMessage();
     if (raft.getMsgType() == MessageType.MsgReadIndexResp && raft.getReject()) {
-      byte[] why = proto.getExtraCtx().toByteArray();
-      return new GroupMessage.ReadHeld(group, from, to, stamp, number(raft), why);
+      byte[] reason = proto.getExtraCtx().toByteArray();
+      return new GroupMessage.ReadIndexRejected(
+          group, from, to, messageEpoch, contextNumber(raft), reason);
     }
     var message = decode(raft);
     if (message == null) {
       return null;
     }
     if (message instanceof Message.ReadIndexRequest && !proto.getExtraCtx().isEmpty()) {
-      var intent = ReadCodec.intent(proto.getExtraCtx());
+      var intent = ReadCodec.decodeIntent(proto.getExtraCtx());
       return intent == null
           ? null
-          : new GroupMessage.OfRaft(group, from, to, stamp, message, null, intent, received);
+          : new GroupMessage.OfRaft(group, from, to, messageEpoch, message, null, intent, received);
     }
     if (!(message instanceof Message.VoteRequest)) {
-      return new GroupMessage.OfRaft(group, from, to, stamp, message, null, received);
+      return new GroupMessage.OfRaft(group, from, to, messageEpoch, message, null, received);
     }
     var keys = keys(proto);
     return keys == null
         ? null
-        : new GroupMessage.OfRaft(group, from, to, stamp, message, keys, received);
+        : new GroupMessage.OfRaft(group, from, to, messageEpoch, message, keys, received);
   }
 
   private static @Nullable KeyRange keys(RaftMessage proto) {
-    return ReadCodec.range(proto.getStartKey(), proto.getEndKey());
+    return ReadCodec.decodeRange(proto.getStartKey(), proto.getEndKey());
   }
 
-  private static ExtraMessageType type(GroupMessage.Rest.Kind kind) {
+  private static ExtraMessageType type(GroupMessage.Hibernate.Kind kind) {
     return switch (kind) {
-      case ASK -> ExtraMessageType.MsgHibernateRequest;
-      case AGREE -> ExtraMessageType.MsgHibernateResponse;
-      case WAKE -> ExtraMessageType.MsgRegionWakeUp;
-      case CHECK -> ExtraMessageType.MsgCheckStalePeer;
+      case REQUEST -> ExtraMessageType.MsgHibernateRequest;
+      case RESPONSE -> ExtraMessageType.MsgHibernateResponse;
+      case WAKE_UP -> ExtraMessageType.MsgRegionWakeUp;
+      case CHECK_STALE_PEER -> ExtraMessageType.MsgCheckStalePeer;
     };
   }
 
-  private static GroupMessage.Rest.@Nullable Kind kind(ExtraMessageType type) {
+  private static GroupMessage.Hibernate.@Nullable Kind kind(ExtraMessageType type) {
     return switch (type) {
-      case MsgHibernateRequest -> GroupMessage.Rest.Kind.ASK;
-      case MsgHibernateResponse -> GroupMessage.Rest.Kind.AGREE;
-      case MsgRegionWakeUp -> GroupMessage.Rest.Kind.WAKE;
-      case MsgCheckStalePeer -> GroupMessage.Rest.Kind.CHECK;
+      case MsgHibernateRequest -> GroupMessage.Hibernate.Kind.REQUEST;
+      case MsgHibernateResponse -> GroupMessage.Hibernate.Kind.RESPONSE;
+      case MsgRegionWakeUp -> GroupMessage.Hibernate.Kind.WAKE_UP;
+      case MsgCheckStalePeer -> GroupMessage.Hibernate.Kind.CHECK_STALE_PEER;
       default -> null;
     };
   }
@@ -223,11 +226,11 @@ final class MessageCodec {
               .setMsgType(MessageType.MsgHeartbeat)
               .setCommit(heartbeat.commit())
               .setIndex(heartbeat.committed())
-              .setContext(number(heartbeat.round()));
+              .setContext(contextNumber(heartbeat.round()));
       case Message.HeartbeatReply reply ->
           proto
               .setMsgType(MessageType.MsgHeartbeatResponse)
-              .setContext(number(reply.round()))
+              .setContext(contextNumber(reply.round()))
               .setCommit(reply.commit());
       case Message.VoteRequest request -> {
         proto
@@ -253,12 +256,12 @@ final class MessageCodec {
           proto.setMsgType(MessageType.MsgSnapshot).setSnapshot(encode(install.meta()));
       case Message.TimeoutNow _ -> proto.setMsgType(MessageType.MsgTimeoutNow);
       case Message.ReadIndexRequest request ->
-          proto.setMsgType(MessageType.MsgReadIndex).setContext(number(request.id()));
+          proto.setMsgType(MessageType.MsgReadIndex).setContext(contextNumber(request.id()));
       case Message.ReadIndexReply reply ->
           proto
               .setMsgType(MessageType.MsgReadIndexResp)
               .setIndex(reply.index())
-              .setContext(number(reply.id()));
+              .setContext(contextNumber(reply.id()));
     }
     return proto.build();
   }
@@ -282,9 +285,9 @@ final class MessageCodec {
               m.getLogTerm(),
               m.getCommit());
       case MsgHeartbeat ->
-          new Message.Heartbeat(from, to, term, m.getCommit(), m.getIndex(), number(m));
+          new Message.Heartbeat(from, to, term, m.getCommit(), m.getIndex(), contextNumber(m));
       case MsgHeartbeatResponse ->
-          new Message.HeartbeatReply(from, to, term, number(m), m.getCommit());
+          new Message.HeartbeatReply(from, to, term, contextNumber(m), m.getCommit());
       case MsgRequestVote -> vote(m, false);
       case MsgRequestPreVote -> vote(m, true);
       case MsgRequestVoteResponse -> voteReply(m, false);
@@ -294,8 +297,9 @@ final class MessageCodec {
         yield meta == null ? null : new Message.InstallSnapshot(from, to, term, meta);
       }
       case MsgTimeoutNow -> new Message.TimeoutNow(from, to, term);
-      case MsgReadIndex -> new Message.ReadIndexRequest(from, to, term, number(m));
-      case MsgReadIndexResp -> new Message.ReadIndexReply(from, to, term, number(m), m.getIndex());
+      case MsgReadIndex -> new Message.ReadIndexRequest(from, to, term, contextNumber(m));
+      case MsgReadIndexResp ->
+          new Message.ReadIndexReply(from, to, term, contextNumber(m), m.getIndex());
       default -> null;
     };
   }
@@ -318,11 +322,11 @@ final class MessageCodec {
         m.getFrom(), m.getTo(), m.getTerm(), pre, m.getReject(), m.getCommit(), m.getLogTerm());
   }
 
-  private static ByteString number(long number) {
+  private static ByteString contextNumber(long number) {
     return UnsafeByteOperations.unsafeWrap(ByteBuffer.allocate(8).putLong(0, number));
   }
 
-  private static long number(kvproto.eraftpb.Message m) {
+  private static long contextNumber(kvproto.eraftpb.Message m) {
     return m.getContext().size() == 8 ? m.getContext().asReadOnlyByteBuffer().getLong() : 0;
   }
 
@@ -376,17 +380,17 @@ final class MessageCodec {
   private static @Nullable Configuration decode(ConfState conf) {
     try {
       return new Configuration(
-          set(conf.getVotersList()),
-          set(conf.getVotersOutgoingList()),
-          set(conf.getLearnersList()),
-          set(conf.getLearnersNextList()),
+          peerSet(conf.getVotersList()),
+          peerSet(conf.getVotersOutgoingList()),
+          peerSet(conf.getLearnersList()),
+          peerSet(conf.getLearnersNextList()),
           conf.getAutoLeave());
     } catch (IllegalArgumentException _) {
       return null;
     }
   }
 
-  private static PeerSet set(List<Long> ids) {
+  private static PeerSet peerSet(List<Long> ids) {
     return PeerSet.of(ids.stream().mapToLong(Long::longValue).toArray());
   }
 }

@@ -34,6 +34,6 @@ enum Priority {
       var entries = append.entries();
       return !entries.isEmpty() && entries.getLast().index() <= append.commit() ? CATCH_UP : APPEND;
     }
-    return message instanceof GroupMessage.Resolved ? RESOLVED_TS : CONTROL;
+    return message instanceof GroupMessage.ResolvedTs ? RESOLVED_TS : CONTROL;
   }
 }

@@ -4,7 +4,7 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Disk;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
-import dev.cairn.multiraft.transport.Inbound;
+import dev.cairn.multiraft.transport.TransportListener;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -25,19 +25,23 @@ import kvproto.tikvpb.BatchRaftMessage;
 /// Thread-safe. Messages are delivered on the gRPC thread. Snapshot chunks are written on a single
 /// loop, with one chunk in flight per snapshot.
 public final class RaftReceiver implements AutoCloseable {
-  private final Inbound inbound;
+  private final TransportListener inbound;
   private final SnapshotLimits limits;
   private final Clock clock;
   private final Disk disk;
   private final Path root;
   private final Loop loop;
-  private final AtomicLong received = new AtomicLong();
+  private final AtomicLong snapshotSequence = new AtomicLong();
   private final AtomicInteger receiving = new AtomicInteger();
 
   /// Delivers messages to `inbound` and stores snapshot files under `root`, which it first clears
   /// of crash leftovers.
   public RaftReceiver(
-      Inbound inbound, SnapshotLimits limits, Env env, Path root, Consumer<Throwable> onFatal)
+      TransportListener inbound,
+      SnapshotLimits limits,
+      Env env,
+      Path root,
+      Consumer<Throwable> onFatal)
       throws IOException {
     this.inbound = inbound;
     this.limits = limits;
@@ -55,8 +59,8 @@ public final class RaftReceiver implements AutoCloseable {
   }
 
   /// `Tikv/BatchRaft`.
-  public StreamObserver<BatchRaftMessage> batchRaft(StreamObserver<Done> answers) {
-    return new Messages<>(answers) {
+  public StreamObserver<BatchRaftMessage> batchRaft(StreamObserver<Done> responses) {
+    return new MessageObserver<>(responses) {
       @Override
       public void onNext(BatchRaftMessage batch) {
         batch.getMsgsList().forEach(RaftReceiver.this::deliver);
@@ -65,8 +69,8 @@ public final class RaftReceiver implements AutoCloseable {
   }
 
   /// `Tikv/Raft`.
-  public StreamObserver<RaftMessage> raft(StreamObserver<Done> answers) {
-    return new Messages<>(answers) {
+  public StreamObserver<RaftMessage> raft(StreamObserver<Done> responses) {
+    return new MessageObserver<>(responses) {
       @Override
       public void onNext(RaftMessage message) {
         deliver(message);
@@ -81,11 +85,11 @@ public final class RaftReceiver implements AutoCloseable {
     }
   }
 
-  private abstract static class Messages<T> implements StreamObserver<T> {
-    private final StreamObserver<Done> answers;
+  private abstract static class MessageObserver<T> implements StreamObserver<T> {
+    private final StreamObserver<Done> responses;
 
-    Messages(StreamObserver<Done> answers) {
-      this.answers = answers;
+    MessageObserver(StreamObserver<Done> responses) {
+      this.responses = responses;
     }
 
     @Override
@@ -95,20 +99,20 @@ public final class RaftReceiver implements AutoCloseable {
 
     @Override
     public void onCompleted() {
-      answers.onNext(Done.getDefaultInstance());
-      answers.onCompleted();
+      responses.onNext(Done.getDefaultInstance());
+      responses.onCompleted();
     }
   }
 
   /// `Tikv/Snapshot`.
-  public StreamObserver<SnapshotChunk> snapshot(StreamObserver<Done> answers) {
-    var call = (ServerCallStreamObserver<Done>) answers;
-    if (!inbound.takesSnapshots()) {
+  public StreamObserver<SnapshotChunk> snapshot(StreamObserver<Done> responses) {
+    var call = (ServerCallStreamObserver<Done>) responses;
+    if (!inbound.acceptsSnapshots()) {
       call.onError(
           Status.RESOURCE_EXHAUSTED
               .withDescription("the disk is almost full; try again later")
               .asRuntimeException());
-      return new Refused();
+      return new DiscardingObserver();
     }
     if (receiving.incrementAndGet() > limits.receivingMax()) {
       receiving.decrementAndGet();
@@ -117,40 +121,40 @@ public final class RaftReceiver implements AutoCloseable {
               .withDescription(
                   limits.receivingMax() + " snapshots are already being received; try again later")
               .asRuntimeException());
-      return new Refused();
+      return new DiscardingObserver();
     }
     call.disableAutoRequest();
     call.request(1);
-    var directory = root.resolve(Long.toString(received.incrementAndGet()));
-    var arrival = new SnapshotArrival(disk, directory, inbound, receiving::decrementAndGet);
-    return new Chunks(call, arrival);
+    var directory = root.resolve(Long.toString(snapshotSequence.incrementAndGet()));
+    var receiver = new SnapshotReceiver(disk, directory, inbound, receiving::decrementAndGet);
+    return new ChunkObserver(call, receiver);
   }
 
   /// Passes one snapshot stream's events to the loop, and requests the next chunk after each write.
-  private final class Chunks implements StreamObserver<SnapshotChunk> {
+  private final class ChunkObserver implements StreamObserver<SnapshotChunk> {
     private final ServerCallStreamObserver<Done> call;
-    private final SnapshotArrival arrival;
+    private final SnapshotReceiver receiver;
 
-    Chunks(ServerCallStreamObserver<Done> call, SnapshotArrival arrival) {
+    ChunkObserver(ServerCallStreamObserver<Done> call, SnapshotReceiver receiver) {
       this.call = call;
-      this.arrival = arrival;
+      this.receiver = receiver;
     }
 
     @Override
     public void onNext(SnapshotChunk chunk) {
       loop.execute(() -> {
-        var refusal = arrival.add(chunk);
-        if (refusal == null) {
-          askForNext(chunk.getData().size());
+        var error = receiver.add(chunk);
+        if (error == null) {
+          requestNextChunk(chunk.getData().size());
         } else {
-          call.onError(Status.DATA_LOSS.withDescription(refusal).asRuntimeException());
+          call.onError(Status.DATA_LOSS.withDescription(error).asRuntimeException());
         }
       });
     }
 
     /// HTTP/2 flow control blocks the sender until then.
-    private void askForNext(int bytes) {
-      long wait = limits.pacer().nanosUntil(bytes, clock.monotonicNanos());
+    private void requestNextChunk(int bytes) {
+      long wait = limits.rateLimiter().reserve(bytes, clock.monotonicNanos());
       if (wait > 0) {
         loop.schedule(Duration.ofNanos(wait), () -> call.request(1));
       } else {
@@ -160,24 +164,24 @@ public final class RaftReceiver implements AutoCloseable {
 
     @Override
     public void onError(Throwable failure) {
-      loop.execute(arrival::abort);
+      loop.execute(receiver::abort);
     }
 
     @Override
     public void onCompleted() {
       loop.execute(() -> {
-        var refusal = arrival.complete();
-        if (refusal == null) {
+        var error = receiver.complete();
+        if (error == null) {
           call.onNext(Done.getDefaultInstance());
           call.onCompleted();
         } else {
-          call.onError(Status.DATA_LOSS.withDescription(refusal).asRuntimeException());
+          call.onError(Status.DATA_LOSS.withDescription(error).asRuntimeException());
         }
       });
     }
   }
 
-  private static final class Refused implements StreamObserver<SnapshotChunk> {
+  private static final class DiscardingObserver implements StreamObserver<SnapshotChunk> {
     @Override
     public void onNext(SnapshotChunk chunk) {}
 

@@ -7,8 +7,8 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.replicated.ReadIntent;
 import dev.cairn.multiraft.transport.GroupMessage;
+import dev.cairn.multiraft.transport.GroupResolvedTs;
 import dev.cairn.multiraft.transport.PeerRef;
-import dev.cairn.multiraft.transport.ResolvedGroup;
 import java.util.ArrayList;
 import java.util.List;
 import kvproto.kvrpcpb.CheckLeaderRequest;
@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// | message | encoding | content |
 /// |---|---|---|
 /// | MsgReadIndex | `raft_cmdpb.ReadIndexRequest` | [ReadIntent] |
-/// | rejecting MsgReadIndexResp | opaque bytes | [GroupMessage.ReadHeld] |
-/// | none, group 0 | `kvrpcpb.CheckLeaderRequest` | [GroupMessage.Resolved] |
+/// | rejecting MsgReadIndexResp | opaque bytes | [GroupMessage.ReadIndexRejected] |
+/// | none, group 0 | `kvrpcpb.CheckLeaderRequest` | [GroupMessage.ResolvedTs] |
 final class ReadCodec {
   private ReadCodec() {}
 
@@ -40,12 +40,12 @@ final class ReadCodec {
   }
 
   /// Returns null if the bytes are malformed.
-  static @Nullable ReadIntent intent(ByteString bytes) {
+  static @Nullable ReadIntent decodeIntent(ByteString bytes) {
     try {
       var proto = ReadIndexRequest.parseFrom(bytes);
       var ranges = new ArrayList<KeyRange>(proto.getKeyRangesCount());
-      for (var one : proto.getKeyRangesList()) {
-        var range = range(one.getStartKey(), one.getEndKey());
+      for (var protoRange : proto.getKeyRangesList()) {
+        var range = decodeRange(protoRange.getStartKey(), protoRange.getEndKey());
         if (range == null) {
           return null;
         }
@@ -57,13 +57,13 @@ final class ReadCodec {
     }
   }
 
-  static @Nullable KeyRange range(ByteString start, ByteString end) {
+  static @Nullable KeyRange decodeRange(ByteString start, ByteString end) {
     var from = Key.of(start.toByteArray());
     var to = Key.of(end.toByteArray());
     return to.isEmpty() || from.compareTo(to) <= 0 ? new KeyRange(from, to) : null;
   }
 
-  static CheckLeaderRequest encode(List<ResolvedGroup> groups) {
+  static CheckLeaderRequest encode(List<GroupResolvedTs> groups) {
     var proto = CheckLeaderRequest.newBuilder();
     for (var group : groups) {
       proto.addRegions(
@@ -79,19 +79,19 @@ final class ReadCodec {
     return proto.build();
   }
 
-  static @Nullable GroupMessage resolved(PeerRef from, PeerRef to, ByteString bytes) {
+  static @Nullable GroupMessage decodeResolvedTs(PeerRef from, PeerRef to, ByteString bytes) {
     try {
       var groups =
           CheckLeaderRequest.parseFrom(bytes).getRegionsList().stream()
               .map(info ->
-                  new ResolvedGroup(
+                  new GroupResolvedTs(
                       info.getRegionId(),
                       info.getRegionEpoch().getVersion(),
                       info.getReadState().getAppliedIndex(),
                       info.getReadState().getSafeTs(),
                       info.getTerm()))
               .toList();
-      return new GroupMessage.Resolved(from, to, groups);
+      return new GroupMessage.ResolvedTs(from, to, groups);
     } catch (InvalidProtocolBufferException _) {
       return null;
     }

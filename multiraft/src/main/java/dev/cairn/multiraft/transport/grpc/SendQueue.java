@@ -219,7 +219,7 @@ final class SendQueue {
       for (var entry : append.entries()) {
         bytes += entry.weight();
       }
-    } else if (message instanceof GroupMessage.Resolved resolved) {
+    } else if (message instanceof GroupMessage.ResolvedTs resolved) {
       bytes += resolved.groups().size() * RESOLVED_GROUP_BYTES;
     }
     return bytes;

@@ -1,9 +1,9 @@
 package dev.cairn.multiraft.transport.grpc;
 
-import dev.cairn.multiraft.transport.Pacer;
+import dev.cairn.multiraft.transport.ByteRateLimiter;
 
 /// A store's limits on snapshot transfers.
 ///
-/// @param pacer limits the bytes sent and received
+/// @param rateLimiter limits the bytes sent and received
 /// @param receivingMax maximum number of snapshots received concurrently
-public record SnapshotLimits(Pacer pacer, int receivingMax) {}
+public record SnapshotLimits(ByteRateLimiter rateLimiter, int receivingMax) {}

@@ -5,9 +5,9 @@ import dev.cairn.base.env.Disk;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
 import dev.cairn.multiraft.transport.AddressBook;
+import dev.cairn.multiraft.transport.ByteRateLimiter;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.OutgoingSnapshot;
-import dev.cairn.multiraft.transport.Pacer;
 import dev.cairn.multiraft.transport.ReceivedSnapshot;
 import dev.cairn.multiraft.transport.Transport.SnapshotResult;
 import dev.cairn.net.channel.ChannelPool;
@@ -46,42 +46,42 @@ final class SnapshotSender {
 
   private final AddressBook addresses;
   private final ChannelPool channels;
-  private final Pacer pacer;
+  private final ByteRateLimiter rateLimiter;
   private final Env env;
 
   /// Wakes up senders that wait for the rate limiter.
-  private final Loop waking;
+  private final Loop timers;
 
   private final Loop fileReader;
   private final LongFunction<@Nullable StoreLink> links;
 
   /// @param fileReader performs the file reads: a hung read would pin a virtual thread's carrier
   SnapshotSender(
-      StoreLink.Parts parts,
-      Pacer pacer,
+      StoreLink.Dependencies dependencies,
+      ByteRateLimiter rateLimiter,
       Loop fileReader,
       LongFunction<@Nullable StoreLink> links) {
-    this.addresses = parts.addresses();
-    this.channels = parts.channels();
-    this.pacer = pacer;
-    this.env = parts.env();
-    this.waking = parts.timers();
+    this.addresses = dependencies.addresses();
+    this.channels = dependencies.channels();
+    this.rateLimiter = rateLimiter;
+    this.env = dependencies.env();
+    this.timers = dependencies.timers();
     this.fileReader = fileReader;
     this.links = links;
   }
 
   /// Waits for the store-wide snapshot rate limit, then for bandwidth on the link to `store`.
-  private void pace(long store, long bytes) throws InterruptedException, TimeoutException {
-    var turn = new Semaphore(0);
-    long wait = pacer.nanosUntil(bytes, env.clock().monotonicNanos());
+  private void throttle(long store, long bytes) throws InterruptedException, TimeoutException {
+    var permit = new Semaphore(0);
+    long wait = rateLimiter.reserve(bytes, env.clock().monotonicNanos());
     if (wait > 0) {
-      waking.schedule(Duration.ofNanos(wait), turn::release);
-      await(turn);
+      timers.schedule(Duration.ofNanos(wait), permit::release);
+      await(permit);
     }
     var link = links.apply(store);
     if (link != null) {
-      link.requestSnapshotChunk(bytes, turn::release);
-      await(turn);
+      link.requestSnapshotChunk(bytes, permit::release);
+      await(permit);
     }
   }
 
@@ -117,13 +117,13 @@ final class SnapshotSender {
       GroupMessage.OfRaft message,
       OutgoingSnapshot snapshot,
       Consumer<SnapshotResult> done) {
-    var call = new Call(done);
+    var call = new SnapshotCall(done);
     var stub = TikvGrpc.newStub(channels.channel(address));
     var _ = stub.snapshot(call);
     try {
-      call.send(first(message, snapshot));
-      for (int place = 0; place < snapshot.fileCount() && !call.ended(); place++) {
-        sendFile(message.to().store(), place, snapshot, call);
+      call.send(headerChunk(message, snapshot));
+      for (int fileIndex = 0; fileIndex < snapshot.fileCount() && !call.ended(); fileIndex++) {
+        sendFile(message.to().store(), fileIndex, snapshot, call);
       }
       call.complete();
     } catch (IOException | ExecutionException | TimeoutException e) {
@@ -138,7 +138,7 @@ final class SnapshotSender {
     }
   }
 
-  private static SnapshotChunk first(GroupMessage.OfRaft message, OutgoingSnapshot snapshot) {
+  private static SnapshotChunk headerChunk(GroupMessage.OfRaft message, OutgoingSnapshot snapshot) {
     var proto = MessageCodec.encode(message).toBuilder();
     proto
         .getMessageBuilder()
@@ -147,35 +147,35 @@ final class SnapshotSender {
     return SnapshotChunk.newBuilder().setMessage(proto).build();
   }
 
-  private void sendFile(long store, int place, OutgoingSnapshot snapshot, Call call)
+  private void sendFile(long store, int fileIndex, OutgoingSnapshot snapshot, SnapshotCall call)
       throws IOException, InterruptedException, ExecutionException, TimeoutException {
-    var path = ReceivedSnapshot.fileIn(snapshot.directory(), place);
+    var path = ReceivedSnapshot.fileIn(snapshot.directory(), fileIndex);
     try (var file = env.disk().openForRead(path)) {
       long position = 0;
       while (!call.ended()) {
-        var piece = ChunkCodec.allocate();
-        int read = read(file, piece, position);
+        var chunk = ChunkCodec.allocate();
+        int read = read(file, chunk, position);
         if (read == 0) {
           return;
         }
         position += read;
-        pace(store, read);
-        call.send(SnapshotChunk.newBuilder().setData(ChunkCodec.encode(place, piece)).build());
+        throttle(store, read);
+        call.send(SnapshotChunk.newBuilder().setData(ChunkCodec.encode(fileIndex, chunk)).build());
       }
     }
   }
 
   /// One Snapshot RPC. Blocks the sender until the stream is ready for more.
-  private static final class Call implements ClientResponseObserver<SnapshotChunk, Done> {
+  private static final class SnapshotCall implements ClientResponseObserver<SnapshotChunk, Done> {
     private final Consumer<SnapshotResult> done;
     private final CountDownLatch started = new CountDownLatch(1);
     private final Semaphore wakeUp = new Semaphore(0);
     private final AtomicBoolean ended = new AtomicBoolean();
     private volatile ClientCallStreamObserver<SnapshotChunk> stream;
-    private volatile boolean answered;
+    private volatile boolean acknowledged;
 
     @SuppressWarnings("NullAway.Init") // gRPC calls beforeStart before anything else
-    Call(Consumer<SnapshotResult> done) {
+    SnapshotCall(Consumer<SnapshotResult> done) {
       this.done = done;
     }
 
@@ -215,12 +215,12 @@ final class SnapshotSender {
 
     @Override
     public void onNext(Done value) {
-      answered = true;
+      acknowledged = true;
     }
 
     @Override
     public void onCompleted() {
-      end(answered ? SnapshotResult.DELIVERED : SnapshotResult.FAILED);
+      end(acknowledged ? SnapshotResult.DELIVERED : SnapshotResult.FAILED);
     }
 
     @Override

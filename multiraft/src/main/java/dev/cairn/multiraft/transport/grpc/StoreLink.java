@@ -5,7 +5,7 @@ import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
 import dev.cairn.multiraft.transport.AddressBook;
 import dev.cairn.multiraft.transport.GroupMessage;
-import dev.cairn.multiraft.transport.Inbound;
+import dev.cairn.multiraft.transport.TransportListener;
 import dev.cairn.net.channel.ChannelPool;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Messages wait in a [SendQueue]. The thread that flushes sends them in batches; if another thread
 /// is already sending, that one sends them instead. When the stream breaks, queued messages are
-/// dropped and reported as unreachable, and the next message after the [Retries] delay reconnects.
+/// dropped and reported as unreachable, and the next message after the [ReconnectPolicy] delay
+/// reconnects.
 ///
 /// Broken connections are released, because gRPC would otherwise keep dialing a departed store for
 /// half an hour. A link that is idle for ten seconds also releases its connections, then checks
@@ -36,15 +37,15 @@ import org.slf4j.LoggerFactory;
 final class StoreLink {
   private static final Logger log = LoggerFactory.getLogger(StoreLink.class);
   private static final Duration THROTTLE_INTERVAL = Duration.ofMillis(10);
-  private static final int QUIET_LOOKS = 10;
+  private static final int IDLE_CHECKS_MAX = 10;
 
   private final long store;
   private final AddressBook addresses;
   private final ChannelPool channels;
   private final Consumer<String> release;
-  private final Inbound inbound;
+  private final TransportListener inbound;
   private final Clock clock;
-  private final Retries retries;
+  private final ReconnectPolicy reconnectPolicy;
   private final LinkConfig config;
   private final Loop timers;
   private final SendQueue queue = new SendQueue();
@@ -64,8 +65,8 @@ final class StoreLink {
 
   private State state = State.IDLE;
   private long retryAtNanos;
-  private @Nullable Answers current;
-  private int quiet;
+  private @Nullable StreamListener current;
+  private int idleChecks;
   private volatile boolean used = true;
   private volatile String address = "";
   private volatile @Nullable ClientCallStreamObserver<BatchRaftMessage> stream;
@@ -74,7 +75,7 @@ final class StoreLink {
   /// Shared by all links.
   ///
   /// @param release releases the connections to an address
-  record Parts(
+  record Dependencies(
       AddressBook addresses,
       ChannelPool channels,
       Consumer<String> release,
@@ -82,16 +83,16 @@ final class StoreLink {
       LinkConfig config,
       Loop timers) {}
 
-  StoreLink(long store, Parts parts, Inbound inbound) {
+  StoreLink(long store, Dependencies dependencies, TransportListener inbound) {
     this.store = store;
-    this.addresses = parts.addresses();
-    this.channels = parts.channels();
-    this.release = parts.release();
+    this.addresses = dependencies.addresses();
+    this.channels = dependencies.channels();
+    this.release = dependencies.release();
     this.inbound = inbound;
-    this.clock = parts.env().clock();
-    this.config = parts.config();
-    this.timers = parts.timers();
-    this.retries = new Retries(config, parts.env().dice());
+    this.clock = dependencies.env().clock();
+    this.config = dependencies.config();
+    this.timers = dependencies.timers();
+    this.reconnectPolicy = new ReconnectPolicy(config, dependencies.env().dice());
   }
 
   /// The address that the link is connected or connecting to; empty if none.
@@ -114,8 +115,8 @@ final class StoreLink {
     flush();
   }
 
-  private void unreachable(GroupMessage message) {
-    inbound.unreachable(message.group(), message.to().id());
+  private void reportUnreachable(GroupMessage message) {
+    inbound.onUnreachable(message.group(), message.to().id());
   }
 
   void flush() {
@@ -155,11 +156,11 @@ final class StoreLink {
     messages.forEach(message -> batch.addMsgs(MessageCodec.encode(message)));
     try {
       open.onNext(batch.build());
-    } catch (OutOfMemoryError full) {
-      if (!String.valueOf(full.getMessage()).contains("direct")) {
-        throw full;
+    } catch (OutOfMemoryError error) {
+      if (!String.valueOf(error.getMessage()).contains("direct")) {
+        throw error;
       }
-      failed("out of direct memory for message buffers: " + full.getMessage());
+      onFailure("out of direct memory for message buffers: " + error.getMessage());
     }
   }
 
@@ -182,43 +183,43 @@ final class StoreLink {
       state = State.CONNECTING;
       addresses.find(store, this::connect);
     } else if (state == State.BROKEN || state == State.REMOVED || state == State.CLOSED) {
-      drop();
+      dropQueued();
     }
   }
 
   private void connect(AddressBook.StoreAddress found) {
     switch (found) {
-      case AddressBook.StoreAddress.At(var at) -> open(at);
-      case AddressBook.StoreAddress.Unregistered _ -> unregistered();
-      case AddressBook.StoreAddress.Unknown(var reason) -> failed(reason);
-      case AddressBook.StoreAddress.Removed _ -> storeRemoved();
+      case AddressBook.StoreAddress.At(var target) -> open(target);
+      case AddressBook.StoreAddress.Unregistered _ -> onUnregistered();
+      case AddressBook.StoreAddress.Unknown(var reason) -> onFailure(reason);
+      case AddressBook.StoreAddress.Removed _ -> onStoreRemoved();
     }
   }
 
-  private void open(String at) {
-    var answers = new Answers(at);
+  private void open(String target) {
+    var listener = new StreamListener(target);
     synchronized (this) {
       if (state != State.CONNECTING) {
         return;
       }
-      current = answers;
-      address = at;
+      current = listener;
+      address = target;
     }
-    channels.retryNow(at);
-    var stub = TikvGrpc.newStub(channels.channel(at));
-    var _ = stub.batchRaft(answers);
+    channels.retryNow(target);
+    var stub = TikvGrpc.newStub(channels.channel(target));
+    var _ = stub.batchRaft(listener);
   }
 
-  private final class Answers implements ClientResponseObserver<BatchRaftMessage, Done> {
-    private final String at;
+  private final class StreamListener implements ClientResponseObserver<BatchRaftMessage, Done> {
+    private final String target;
 
-    Answers(String at) {
-      this.at = at;
+    StreamListener(String target) {
+      this.target = target;
     }
 
     @Override
     public void beforeStart(ClientCallStreamObserver<BatchRaftMessage> call) {
-      call.setOnReadyHandler(() -> ready(this, call));
+      call.setOnReadyHandler(() -> onStreamReady(this, call));
     }
 
     @Override
@@ -226,24 +227,25 @@ final class StoreLink {
 
     @Override
     public void onError(Throwable failure) {
-      ended(this, at + ": " + failure.getMessage());
+      onStreamEnded(this, target + ": " + failure.getMessage());
     }
 
     @Override
     public void onCompleted() {
-      ended(this, at + " ended the stream");
+      onStreamEnded(this, target + " ended the stream");
     }
   }
 
-  private void ready(Answers answers, ClientCallStreamObserver<BatchRaftMessage> call) {
+  private void onStreamReady(
+      StreamListener listener, ClientCallStreamObserver<BatchRaftMessage> call) {
     synchronized (this) {
-      if (current != answers) {
+      if (current != listener) {
         return;
       }
       if (state == State.CONNECTING) {
         state = State.OPEN;
         stream = call;
-        if (retries.reached(clock.monotonicNanos())) {
+        if (reconnectPolicy.onConnected(clock.monotonicNanos())) {
           log.atInfo().addKeyValue("store", store).log("store is reachable again");
         }
       }
@@ -251,19 +253,19 @@ final class StoreLink {
     drain(call);
   }
 
-  private void ended(Answers answers, String reason) {
+  private void onStreamEnded(StreamListener listener, String reason) {
     synchronized (this) {
-      if (current != answers) {
+      if (current != listener) {
         return;
       }
-      failed(reason);
+      onFailure(reason);
     }
-    release.accept(answers.at);
+    release.accept(listener.target);
   }
 
-  private synchronized void failed(String reason) {
+  private synchronized void onFailure(String reason) {
     long now = clock.monotonicNanos();
-    if (broken(now, retries.afterFailure(now))) {
+    if (markBroken(now, reconnectPolicy.afterFailure(now))) {
       log.atWarn()
           .addKeyValue("store", store)
           .addKeyValue("reason", reason)
@@ -271,9 +273,9 @@ final class StoreLink {
     }
   }
 
-  private synchronized void unregistered() {
+  private synchronized void onUnregistered() {
     long now = clock.monotonicNanos();
-    if (broken(now, retries.afterUnregistered(now))) {
+    if (markBroken(now, reconnectPolicy.afterUnregistered(now))) {
       log.atWarn()
           .addKeyValue("store", store)
           .log("store is not registered with PD yet; retrying with backoff, up to once a minute");
@@ -281,7 +283,7 @@ final class StoreLink {
   }
 
   /// Marks the link as broken. Returns whether to log the failure.
-  private boolean broken(long now, Duration wait) {
+  private boolean markBroken(long now, Duration wait) {
     if (state == State.CLOSED || state == State.REMOVED) {
       return false;
     }
@@ -290,73 +292,73 @@ final class StoreLink {
     current = null;
     address = "";
     retryAtNanos = now + wait.toNanos();
-    drop();
-    return retries.tellOfTrouble(now);
+    dropQueued();
+    return reconnectPolicy.shouldLogFailure(now);
   }
 
-  private void storeRemoved() {
-    String left;
+  private void onStoreRemoved() {
+    String oldAddress;
     synchronized (this) {
       if (state == State.CLOSED || state == State.REMOVED) {
         return;
       }
-      left = leave(State.REMOVED);
+      oldAddress = detach(State.REMOVED);
       removed = true;
     }
     log.atInfo().addKeyValue("store", store).log("store was removed; dropping all messages to it");
-    inbound.removed(store);
-    letGo(left);
+    inbound.onStoreRemoved(store);
+    releaseConnection(oldAddress);
   }
 
   /// Called once a second on the transport's loop.
-  void look() {
+  void checkIdle() {
     if (used) {
       used = false;
-      quiet = 0;
-    } else if (++quiet == QUIET_LOOKS) {
-      rest();
+      idleChecks = 0;
+    } else if (++idleChecks == IDLE_CHECKS_MAX) {
+      disconnectIdle();
     }
   }
 
-  private void rest() {
-    String left;
+  private void disconnectIdle() {
+    String oldAddress;
     synchronized (this) {
       if (state != State.OPEN && state != State.BROKEN) {
         return;
       }
-      left = leave(State.IDLE);
+      oldAddress = detach(State.IDLE);
     }
-    letGo(left);
+    releaseConnection(oldAddress);
     addresses.find(
         store,
         found -> {
           if (found instanceof AddressBook.StoreAddress.Removed) {
-            storeRemoved();
+            onStoreRemoved();
           }
         });
   }
 
   /// Returns the previous address.
-  private String leave(State next) {
-    var left = address;
+  private String detach(State next) {
+    var oldAddress = address;
     state = next;
     stream = null;
     current = null;
     address = "";
-    return left;
+    return oldAddress;
   }
 
-  private void letGo(String left) {
-    drop();
-    if (!left.isEmpty()) {
-      release.accept(left);
+  private void releaseConnection(String oldAddress) {
+    dropQueued();
+    if (!oldAddress.isEmpty()) {
+      release.accept(oldAddress);
     }
   }
 
   /// Drops all queued messages and reports them as unreachable, ignoring the bandwidth limit.
-  private void drop() {
+  private void dropQueued() {
     while (!queue.isEmpty()) {
-      queue.poll(0, clock.monotonicNanos()).forEach(this::unreachable);
+      queue.poll(0, clock.monotonicNanos()).forEach(this::reportUnreachable);
     }
   }
 
@@ -368,6 +370,6 @@ final class StoreLink {
     if (open != null) {
       open.onCompleted();
     }
-    drop();
+    dropQueued();
   }
 }

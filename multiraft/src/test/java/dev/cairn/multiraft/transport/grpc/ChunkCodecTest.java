@@ -9,16 +9,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class ChunkCodecTest {
-  private static byte[] noise(int length) {
+  private static byte[] randomBytes(int length) {
     var bytes = new byte[length];
     new Random(length).nextBytes(bytes);
     return bytes;
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 1, 7, 8, 9, 1000, ChunkCodec.PIECE_BYTES})
-  void aPieceComesBackAsItWas(int length) {
-    byte[] content = noise(length);
+  @ValueSource(ints = {0, 1, 7, 8, 9, 1000, ChunkCodec.CHUNK_BYTES})
+  void aChunkRoundTrips(int length) {
+    byte[] content = randomBytes(length);
     var decoded = ChunkCodec.decode(ChunkCodec.encode(3, ChunkCodec.allocate().put(content)));
     assertThat(decoded).isNotNull();
     assertThat(decoded.file()).isEqualTo(3);
@@ -28,13 +28,13 @@ final class ChunkCodecTest {
   }
 
   @Test
-  void roomIsForExactlyOnePiece() {
-    assertThat(ChunkCodec.allocate().remaining()).isEqualTo(ChunkCodec.PIECE_BYTES);
+  void theBufferHoldsExactlyOneChunk() {
+    assertThat(ChunkCodec.allocate().remaining()).isEqualTo(ChunkCodec.CHUNK_BYTES);
   }
 
   @Test
   void aFlippedBitAnywhereIsRefused() {
-    byte[] sound = ChunkCodec.encode(1, ChunkCodec.allocate().put(noise(100))).toByteArray();
+    byte[] sound = ChunkCodec.encode(1, ChunkCodec.allocate().put(randomBytes(100))).toByteArray();
     for (int bit = 0; bit < sound.length * 8; bit++) {
       byte[] broken = sound.clone();
       broken[bit / 8] ^= (byte) (1 << (bit % 8));
@@ -43,8 +43,8 @@ final class ChunkCodecTest {
   }
 
   @Test
-  void aPieceThatWasCutIsRefused() {
-    var sound = ChunkCodec.encode(1, ChunkCodec.allocate().put(noise(100)));
+  void aTruncatedChunkIsRefused() {
+    var sound = ChunkCodec.encode(1, ChunkCodec.allocate().put(randomBytes(100)));
     for (int length = 0; length < sound.size(); length++) {
       assertThat(ChunkCodec.decode(sound.substring(0, length))).as(length + " bytes").isNull();
     }

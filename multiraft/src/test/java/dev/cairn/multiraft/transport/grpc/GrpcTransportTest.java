@@ -6,11 +6,11 @@ import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.multiraft.transport.AddressBook;
 import dev.cairn.multiraft.transport.AddressBook.StoreAddress;
+import dev.cairn.multiraft.transport.ByteRateLimiter;
 import dev.cairn.multiraft.transport.GroupMessage;
-import dev.cairn.multiraft.transport.Inbound;
-import dev.cairn.multiraft.transport.Pacer;
 import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.multiraft.transport.StoreStatus;
+import dev.cairn.multiraft.transport.TransportListener;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.EventLoops;
 import io.grpc.netty.NettyServerBuilder;
@@ -36,13 +36,13 @@ final class GrpcTransportTest {
   private final EventLoops eventLoops = EventLoops.open("test", 1);
   private final ChannelPool channels =
       new ChannelPool(eventLoops, env.loops(), ChannelPool.Config.DEFAULT);
-  private final Book book = new Book();
-  private final Notes notes = new Notes();
+  private final FakeAddressBook addresses = new FakeAddressBook();
+  private final CountingListener events = new CountingListener();
   private final GrpcTransport transport =
-      new GrpcTransport(book, channels, new Pacer(1 << 20), env);
+      new GrpcTransport(addresses, channels, new ByteRateLimiter(1 << 20), env);
 
   GrpcTransportTest() {
-    transport.attach(notes);
+    transport.attach(events);
   }
 
   @AfterEach
@@ -53,18 +53,18 @@ final class GrpcTransportTest {
   }
 
   /// Returns a preset result and counts the lookups.
-  private static final class Book implements AddressBook {
-    private final AtomicInteger asked = new AtomicInteger();
-    private volatile StoreAddress answer = new StoreAddress.Unregistered(OTHER);
+  private static final class FakeAddressBook implements AddressBook {
+    private final AtomicInteger lookups = new AtomicInteger();
+    private volatile StoreAddress result = new StoreAddress.Unregistered(OTHER);
 
     @Override
     public void find(long store, Consumer<StoreAddress> found) {
-      asked.incrementAndGet();
-      found.accept(answer);
+      lookups.incrementAndGet();
+      found.accept(result);
     }
   }
 
-  private static final class Notes implements Inbound {
+  private static final class CountingListener implements TransportListener {
     private final AtomicInteger unreachable = new AtomicInteger();
     private final AtomicInteger removed = new AtomicInteger();
 
@@ -72,38 +72,38 @@ final class GrpcTransportTest {
     public void deliver(GroupMessage message) {}
 
     @Override
-    public void unreachable(long group, long peer) {
+    public void onUnreachable(long group, long peer) {
       unreachable.incrementAndGet();
     }
 
     @Override
-    public void removed(long store) {
+    public void onStoreRemoved(long store) {
       removed.incrementAndGet();
     }
   }
 
-  private void say() {
+  private void sendStoreAlive() {
     transport.send(
-        new GroupMessage.Alive(
+        new GroupMessage.StoreAlive(
             new PeerRef(0, 1, false), new PeerRef(0, OTHER, false), StoreStatus.UNKNOWN));
     transport.flush();
   }
 
   @Test
-  void aStoreThatWasRemovedIsAskedForOnceAndNothingIsSentToItAgain() {
-    book.answer = new StoreAddress.Removed();
+  void aRemovedStoreIsLookedUpOnceAndGetsNoMoreMessages() {
+    addresses.result = new StoreAddress.Removed();
     for (int i = 0; i < 1_000; i++) {
-      say();
+      sendStoreAlive();
     }
-    assertThat(book.asked).hasValue(1);
-    assertThat(notes.removed).hasValue(1);
-    assertThat(notes.unreachable.get()).isLessThanOrEqualTo(1);
+    assertThat(addresses.lookups).hasValue(1);
+    assertThat(events.removed).hasValue(1);
+    assertThat(events.unreachable.get()).isLessThanOrEqualTo(1);
   }
 
   @Test
-  void aStoreThatPdDoesNotKnowYetGetsMessagesOnceItDoes() throws IOException, InterruptedException {
-    say();
-    assertThat(notes.unreachable).hasValue(1);
+  void anUnregisteredStoreGetsMessagesOnceItRegisters() throws IOException, InterruptedException {
+    sendStoreAlive();
+    assertThat(events.unreachable).hasValue(1);
     var arrived = new LinkedBlockingQueue<BatchRaftMessage>();
     var server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
@@ -111,14 +111,14 @@ final class GrpcTransportTest {
             .build()
             .start();
     try {
-      book.answer = new StoreAddress.At("127.0.0.1:" + server.getPort());
+      addresses.result = new StoreAddress.At("127.0.0.1:" + server.getPort());
       BatchRaftMessage first = null;
       while (first == null) {
-        say();
+        sendStoreAlive();
         first = arrived.poll(10, TimeUnit.MILLISECONDS);
       }
       assertThat(first.getMsgsCount()).isPositive();
-      assertThat(notes.removed).hasValue(0);
+      assertThat(events.removed).hasValue(0);
     } finally {
       server.shutdownNow();
     }
@@ -132,7 +132,7 @@ final class GrpcTransportTest {
     }
 
     @Override
-    public StreamObserver<BatchRaftMessage> batchRaft(StreamObserver<Done> answers) {
+    public StreamObserver<BatchRaftMessage> batchRaft(StreamObserver<Done> responses) {
       return new StreamObserver<>() {
         @Override
         public void onNext(BatchRaftMessage batch) {

@@ -9,10 +9,10 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.replicated.DiskUsage;
 import dev.cairn.engine.replicated.ReadIntent;
 import dev.cairn.multiraft.transport.GroupMessage;
-import dev.cairn.multiraft.transport.GroupStamp;
+import dev.cairn.multiraft.transport.GroupResolvedTs;
+import dev.cairn.multiraft.transport.MessageEpoch;
 import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.multiraft.transport.ReceivedSnapshot;
-import dev.cairn.multiraft.transport.ResolvedGroup;
 import dev.cairn.multiraft.transport.StoreStatus;
 import dev.cairn.raft.Message;
 import dev.cairn.raft.log.Entry;
@@ -128,7 +128,7 @@ final class MessageCodecTest {
 
   private GroupMessage.OfRaft addressed(Message message) {
     var keys = message instanceof Message.VoteRequest ? keys() : null;
-    return new GroupMessage.OfRaft(number(), peer(), peer(), stamp(), message, keys, null);
+    return new GroupMessage.OfRaft(number(), peer(), peer(), randomEpoch(), message, keys, null);
   }
 
   private KeyRange keys() {
@@ -140,12 +140,12 @@ final class MessageCodecTest {
     return new PeerRef(number(), number(), random.nextBoolean());
   }
 
-  private GroupStamp stamp() {
+  private MessageEpoch randomEpoch() {
     var usages = DiskUsage.values();
-    return new GroupStamp(number(), number(), usages[random.nextInt(usages.length)]);
+    return new MessageEpoch(number(), number(), usages[random.nextInt(usages.length)]);
   }
 
-  private static GroupMessage overTheWire(GroupMessage message)
+  private static GroupMessage roundTrip(GroupMessage message)
       throws InvalidProtocolBufferException {
     var decoded =
         MessageCodec.decode(
@@ -155,65 +155,68 @@ final class MessageCodecTest {
   }
 
   @Test
-  void everyKindOfMessageComesBackAsItWas() throws InvalidProtocolBufferException {
+  void everyRaftMessageRoundTrips() throws InvalidProtocolBufferException {
     var seen = new HashSet<Class<?>>();
     for (int i = 0; i < 500 * KINDS; i++) {
       var message = addressed(message(i % KINDS));
       seen.add(message.message().getClass());
-      assertThat(overTheWire(message)).isEqualTo(message);
+      assertThat(roundTrip(message)).isEqualTo(message);
     }
     assertThat(seen).containsExactlyInAnyOrder(Message.class.getPermittedSubclasses());
   }
 
   @Test
-  void theNewsOfARemovalComesBackAsItWas() throws InvalidProtocolBufferException {
-    var message = new GroupMessage.Removed(number(), peer(), peer(), stamp());
-    assertThat(overTheWire(message)).isEqualTo(message);
+  void aTombstoneMessageRoundTrips() throws InvalidProtocolBufferException {
+    var message = new GroupMessage.Removed(number(), peer(), peer(), randomEpoch());
+    assertThat(roundTrip(message)).isEqualTo(message);
   }
 
   @Test
-  void theNewsOfAMergeComesBackAsItWas() throws InvalidProtocolBufferException {
-    var message = new GroupMessage.Merged(number(), peer(), peer(), stamp(), number());
-    assertThat(overTheWire(message)).isEqualTo(message);
+  void aMergedMessageRoundTrips() throws InvalidProtocolBufferException {
+    var message = new GroupMessage.Merged(number(), peer(), peer(), randomEpoch(), number());
+    assertThat(roundTrip(message)).isEqualTo(message);
   }
 
   @Test
-  void whatIsSaidOfRestComesBackAsItWas() throws InvalidProtocolBufferException {
-    for (var kind : GroupMessage.Rest.Kind.values()) {
+  void hibernateMessagesRoundTrip() throws InvalidProtocolBufferException {
+    for (var kind : GroupMessage.Hibernate.Kind.values()) {
       var message =
-          new GroupMessage.Rest(number(), peer(), peer(), stamp(), kind, number(), number());
-      assertThat(overTheWire(message)).isEqualTo(message);
+          new GroupMessage.Hibernate(
+              number(), peer(), peer(), randomEpoch(), kind, number(), number());
+      assertThat(roundTrip(message)).isEqualTo(message);
     }
-    var alive = new GroupMessage.Alive(peer(), peer(), new StoreStatus(1_200, true, "zürich"));
-    assertThat(overTheWire(alive)).isEqualTo(alive);
+    var alive = new GroupMessage.StoreAlive(peer(), peer(), new StoreStatus(1_200, true, "zürich"));
+    assertThat(roundTrip(alive)).isEqualTo(alive);
   }
 
   @Test
-  void whatIsGoingToBeReadComesBackAsItWas() throws InvalidProtocolBufferException {
+  void aReadIntentRoundTrips() throws InvalidProtocolBufferException {
     for (var ranges : List.of(List.<KeyRange>of(), List.of(keys(), KeyRange.ALL))) {
       var intent = new ReadIntent(1 + random.nextInt(100), ranges);
       var request = new Message.ReadIndexRequest(number(), number(), number(), number());
       var message =
-          new GroupMessage.OfRaft(number(), peer(), peer(), stamp(), request, null, intent, null);
-      assertThat(overTheWire(message)).isEqualTo(message);
+          new GroupMessage.OfRaft(
+              number(), peer(), peer(), randomEpoch(), request, null, intent, null);
+      assertThat(roundTrip(message)).isEqualTo(message);
     }
   }
 
   @Test
-  void whyAReadMustWaitComesBackAsItWas() throws InvalidProtocolBufferException {
+  void aReadIndexRejectionRoundTrips() throws InvalidProtocolBufferException {
     var message =
-        new GroupMessage.ReadHeld(number(), peer(), peer(), stamp(), number(), new byte[] {1, 2});
-    assertThat(overTheWire(message)).usingRecursiveComparison().isEqualTo(message);
+        new GroupMessage.ReadIndexRejected(
+            number(), peer(), peer(), randomEpoch(), number(), new byte[] {1, 2});
+    assertThat(roundTrip(message)).usingRecursiveComparison().isEqualTo(message);
   }
 
   @Test
-  void upToWhenGroupsAreCompleteComesBackAsItWas() throws InvalidProtocolBufferException {
+  void resolvedTsRoundTrips() throws InvalidProtocolBufferException {
     var groups =
         List.of(
-            new ResolvedGroup(number(), number(), number(), number(), number()),
-            new ResolvedGroup(7, 1, 2, 3, 0));
-    var message = new GroupMessage.Resolved(peer(), peer(), groups);
-    assertThat(overTheWire(message)).isEqualTo(message);
+            new GroupResolvedTs(number(), number(), number(), number(), number()),
+            new GroupResolvedTs(7, 1, 2, 3, 0));
+    var message = new GroupMessage.ResolvedTs(peer(), peer(), groups);
+    assertThat(roundTrip(message)).isEqualTo(message);
   }
 
   @Test
@@ -226,7 +229,7 @@ final class MessageCodecTest {
                 message.group(),
                 message.from(),
                 message.to(),
-                message.stamp(),
+                message.epoch(),
                 message.message(),
                 null,
                 received));
@@ -234,7 +237,7 @@ final class MessageCodecTest {
 
   @ParameterizedTest
   @EnumSource(MessageType.class)
-  void onlyMessagesBetweenPeersAreKnown(MessageType type) {
+  void onlyMessagesBetweenPeersAreDecoded(MessageType type) {
     var proto = RaftMessage.newBuilder();
     if (type == MessageType.UNRECOGNIZED) {
       proto.getMessageBuilder().setMsgTypeValue(99);
@@ -247,7 +250,7 @@ final class MessageCodecTest {
 
   /// No message from another process may throw on the receiving thread.
   @Test
-  void aSnapshotOfAnImpossibleConfigurationIsNoMessage() {
+  void aSnapshotWithAnInvalidConfigurationIsDropped() {
     var both = ConfState.newBuilder().addVoters(1).addLearners(1);
     var proto = RaftMessage.newBuilder();
     proto
@@ -259,7 +262,7 @@ final class MessageCodecTest {
   }
 
   @Test
-  void aRequestForAVoteOverKeysThatEndBeforeTheyBeginIsNoMessage() {
+  void aVoteRequestWithAnInvertedKeyRangeIsDropped() {
     var proto =
         RaftMessage.newBuilder()
             .setStartKey(ByteString.copyFromUtf8("b"))

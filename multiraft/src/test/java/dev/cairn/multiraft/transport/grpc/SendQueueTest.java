@@ -3,7 +3,7 @@ package dev.cairn.multiraft.transport.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.multiraft.transport.GroupMessage;
-import dev.cairn.multiraft.transport.GroupStamp;
+import dev.cairn.multiraft.transport.MessageEpoch;
 import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.raft.Message;
 import dev.cairn.raft.log.Entry;
@@ -25,7 +25,7 @@ final class SendQueueTest {
   private long now;
 
   private static GroupMessage message(long group, Message message) {
-    return new GroupMessage.OfRaft(group, FROM, TO, GroupStamp.ZERO, message, null, null);
+    return new GroupMessage.OfRaft(group, FROM, TO, MessageEpoch.ZERO, message, null, null);
   }
 
   private static GroupMessage append(long group, long index, boolean committed) {
@@ -53,7 +53,7 @@ final class SendQueueTest {
         List.of(
             HEARTBEAT,
             append(1, 1, false),
-            new GroupMessage.Resolved(FROM, TO, List.of()),
+            new GroupMessage.ResolvedTs(FROM, TO, List.of()),
             append(2, 1, true));
     byUrgency.reversed().forEach(queue::add);
     assertThat(queue.poll(0, 0)).isEqualTo(byUrgency);

@@ -9,16 +9,16 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /// A fake log that stores nothing and records which groups' hard states are written together.
-final class NotingLog implements RaftLog {
+final class RecordingRaftLog implements RaftLog {
   private final List<String> events;
   Runnable duringWrite = () -> {};
   long bytesPerChange = 1;
 
-  NotingLog(List<String> events) {
+  RecordingRaftLog(List<String> events) {
     this.events = events;
   }
 
-  private final class Changes implements Batch {
+  private final class RecordingBatch implements Batch {
     private final List<Long> groups = new ArrayList<>();
 
     @Override
@@ -59,64 +59,64 @@ final class NotingLog implements RaftLog {
 
   @Override
   public Batch batch() {
-    return new Changes();
+    return new RecordingBatch();
   }
 
   @Override
   public void write(Batch batch) {
-    events.add("write " + ((Changes) batch).groups);
+    events.add("write " + ((RecordingBatch) batch).groups);
     duringWrite.run();
     events.add("written");
   }
 
   @Override
   public SortedSet<Long> groups() {
-    throw reading();
+    throw readUnsupported();
   }
 
   @Override
   public HardStateRecord hardState(long group) {
-    throw reading();
+    throw readUnsupported();
   }
 
   @Override
   public long truncatedIndex(long group) {
-    throw reading();
+    throw readUnsupported();
   }
 
   @Override
   public long truncatedTerm(long group) {
-    throw reading();
+    throw readUnsupported();
   }
 
   @Override
   public long lastTerm(long group) {
-    throw reading();
+    throw readUnsupported();
   }
 
   @Override
   public long lastIndex(long group) {
-    throw reading();
+    throw readUnsupported();
   }
 
   @Override
   public long term(long group, long index) {
-    throw reading();
+    throw readUnsupported();
   }
 
   @Override
   public List<LogEntry> entries(long group, long from, long to, long maxBytes) {
-    throw reading();
+    throw readUnsupported();
   }
 
   @Override
   public byte @Nullable [] note(long group) {
-    throw reading();
+    throw readUnsupported();
   }
 
   @Override
   public long sizeBytes(long group) {
-    throw reading();
+    throw readUnsupported();
   }
 
   @Override
@@ -132,7 +132,7 @@ final class NotingLog implements RaftLog {
   @Override
   public void close() {}
 
-  private static UnsupportedOperationException reading() {
+  private static UnsupportedOperationException readUnsupported() {
     return new UnsupportedOperationException("a writer does not read");
   }
 }

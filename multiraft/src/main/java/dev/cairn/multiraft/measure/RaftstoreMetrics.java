@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.LongAdder;
 /// ```
 /// proposed --- append (including fdatasync), quorum acknowledgement ---> committed -> applied
 /// ```
-public final class StepTimes {
+public final class RaftstoreMetrics {
   private static final double FIRST_BUCKET_SECONDS = 0.00005;
   private static final int BUCKETS = 20;
   private static final double NANOS_PER_SECOND = 1e9;
@@ -22,12 +22,12 @@ public final class StepTimes {
   private final Clock clock;
   private final LongAdder committedNanos = new LongAdder();
   private final LongAdder commits = new LongAdder();
-  private final LongAdder underWay = new LongAdder();
+  private final LongAdder pendingProposals = new LongAdder();
 
   /// Sum of the proposal times of pending entries, in microseconds since the metrics were created.
   private final LongAdder proposedMicros = new LongAdder();
 
-  private final long opened;
+  private final long createdNanos;
   private final Histogram append =
       histogram("append", "Time to write a batch of entries to the Raft log, including fdatasync");
   private final Histogram commit =
@@ -36,14 +36,14 @@ public final class StepTimes {
       histogram("apply", "Time to write a batch of committed entries to the engine");
 
   /// Creates empty histograms.
-  public StepTimes(Clock clock) {
+  public RaftstoreMetrics(Clock clock) {
     this.clock = clock;
-    this.opened = clock.monotonicNanos();
+    this.createdNanos = clock.monotonicNanos();
   }
 
-  private static Histogram histogram(String step, String help) {
+  private static Histogram histogram(String phase, String help) {
     return Histogram.builder()
-        .name("tikv_raftstore_" + step + "_log_duration_seconds")
+        .name("tikv_raftstore_" + phase + "_log_duration_seconds")
         .help(help)
         // Exemplar sampling takes locks and runs on the library's own threads.
         .withoutExemplars()
@@ -59,40 +59,40 @@ public final class StepTimes {
     registry.register(apply);
   }
 
-  /// Returns the start time to pass to [#appended] or [#applied].
-  public long begin() {
+  /// Returns the start time to pass to [#onAppended] or [#onApplied].
+  public long startTimer() {
     return clock.monotonicNanos();
   }
 
   /// Records the duration of a log append.
-  public void appended(long begun) {
-    append.observe(since(begun));
+  public void onAppended(long startNanos) {
+    append.observe(secondsSince(startNanos));
   }
 
-  /// Marks a proposal as pending. Returns the time to pass to [#committed] or [#abandoned].
-  public long proposed() {
+  /// Marks a proposal as pending. Returns the time to pass to [#onCommitted] or [#onAbandoned].
+  public long onProposed() {
     long now = clock.monotonicNanos();
-    underWay.increment();
-    proposedMicros.add(micros(now));
+    pendingProposals.increment();
+    proposedMicros.add(microsSinceCreation(now));
     return now;
   }
 
   /// Removes a pending proposal without recording a duration.
-  public void abandoned(long begun) {
-    underWay.decrement();
-    proposedMicros.add(-micros(begun));
+  public void onAbandoned(long startNanos) {
+    pendingProposals.decrement();
+    proposedMicros.add(-microsSinceCreation(startNanos));
   }
 
-  private long micros(long moment) {
-    return TimeUnit.NANOSECONDS.toMicros(moment - opened);
+  private long microsSinceCreation(long nanoTime) {
+    return TimeUnit.NANOSECONDS.toMicros(nanoTime - createdNanos);
   }
 
   /// Records the commit duration of a pending proposal. Returns the current time.
-  public long committed(long begun) {
-    abandoned(begun);
+  public long onCommitted(long startNanos) {
+    onAbandoned(startNanos);
     long now = clock.monotonicNanos();
-    commit.observe((now - begun) / NANOS_PER_SECOND);
-    committedNanos.add(now - begun);
+    commit.observe((now - startNanos) / NANOS_PER_SECOND);
+    committedNanos.add(now - startNanos);
     commits.increment();
     return now;
   }
@@ -100,23 +100,25 @@ public final class StepTimes {
   /// Returns the mean commit duration since the previous call, or the mean age of pending proposals
   /// if that is larger, as when commits have stalled. Zero if there are no writes. It resets the
   /// mean, so it supports only one caller.
-  public Duration takeMeanCommit() {
+  public Duration takeMeanCommitDuration() {
     long count = commits.sumThenReset();
     long nanos = committedNanos.sumThenReset();
     var committed = Duration.ofNanos(count == 0 ? 0 : nanos / count);
-    long waiting = underWay.sum();
+    long waiting = pendingProposals.sum();
     long micros =
-        waiting <= 0 ? 0 : micros(clock.monotonicNanos()) - proposedMicros.sum() / waiting;
-    var underWayFor = Duration.of(Math.max(0, micros), ChronoUnit.MICROS);
-    return committed.compareTo(underWayFor) > 0 ? committed : underWayFor;
+        waiting <= 0
+            ? 0
+            : microsSinceCreation(clock.monotonicNanos()) - proposedMicros.sum() / waiting;
+    var pendingAge = Duration.of(Math.max(0, micros), ChronoUnit.MICROS);
+    return committed.compareTo(pendingAge) > 0 ? committed : pendingAge;
   }
 
   /// Records the duration of applying a batch.
-  public void applied(long begun) {
-    apply.observe(since(begun));
+  public void onApplied(long startNanos) {
+    apply.observe(secondsSince(startNanos));
   }
 
-  private double since(long begun) {
-    return (clock.monotonicNanos() - begun) / NANOS_PER_SECOND;
+  private double secondsSince(long startNanos) {
+    return (clock.monotonicNanos() - startNanos) / NANOS_PER_SECOND;
   }
 }

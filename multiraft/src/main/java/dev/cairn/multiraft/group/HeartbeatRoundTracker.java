@@ -6,40 +6,40 @@ import java.util.ArrayDeque;
 /// acknowledges that round or a later one.
 ///
 /// Thread: the group's poller.
-final class Rounds {
-  private static final int KEPT_MAX = 64;
+final class HeartbeatRoundTracker {
+  private static final int PENDING_MAX = 64;
 
   private record Round(long number, long startedNanos) {}
 
-  private final ArrayDeque<Round> open = new ArrayDeque<>();
+  private final ArrayDeque<Round> pending = new ArrayDeque<>();
   private long lastStarted;
   private long lastConfirmed;
 
   /// Records the start of round `number`. Call it before any of its messages is sent.
-  void started(long number, long nowNanos) {
+  void onStarted(long number, long nowNanos) {
     if (number <= lastStarted) {
       return;
     }
     lastStarted = number;
-    if (open.size() == KEPT_MAX) {
-      open.removeFirst();
+    if (pending.size() == PENDING_MAX) {
+      pending.removeFirst();
     }
-    open.addLast(new Round(number, nowNanos));
+    pending.addLast(new Round(number, nowNanos));
   }
 
   /// Records that a quorum has acknowledged round `number`. Returns whether [#confirmedNanos] has
   /// advanced.
-  boolean confirmed(long number) {
+  boolean onConfirmed(long number) {
     if (number <= lastConfirmed) {
       return false;
     }
     lastConfirmed = number;
-    boolean known = false;
-    while (!open.isEmpty() && open.getFirst().number() <= number) {
-      confirmedNanos = open.removeFirst().startedNanos();
-      known = true;
+    boolean advanced = false;
+    while (!pending.isEmpty() && pending.getFirst().number() <= number) {
+      confirmedNanos = pending.removeFirst().startedNanos();
+      advanced = true;
     }
-    return known;
+    return advanced;
   }
 
   private long confirmedNanos;

@@ -9,9 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A loop whose tasks and clock the test drives manually.
-public final class HandLoop implements Loop {
+public final class ManualStepLoop implements Loop {
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
-  private final List<HandTimer> timers = new ArrayList<>();
+  private final List<ManualTimer> timers = new ArrayList<>();
   private long nowNanos;
   private @Nullable RuntimeException failure;
   private boolean ended;
@@ -22,12 +22,12 @@ public final class HandLoop implements Loop {
   }
 
   /// Advances the clock without running tasks, to simulate a slow task.
-  public void pass(Duration time) {
+  public void advanceClock(Duration time) {
     nowNanos += time.toNanos();
   }
 
   /// The number of queued tasks.
-  public int waiting() {
+  public int queuedTasks() {
     return tasks.size();
   }
 
@@ -64,7 +64,7 @@ public final class HandLoop implements Loop {
   public void advance(Duration time) {
     long until = nowNanos + time.toNanos();
     run();
-    for (HandTimer next = nextDue(until); next != null; next = nextDue(until)) {
+    for (ManualTimer next = nextDue(until); next != null; next = nextDue(until)) {
       nowNanos = Math.max(nowNanos, next.dueNanos);
       timers.remove(next);
       tasks.add(next.task);
@@ -73,7 +73,7 @@ public final class HandLoop implements Loop {
     nowNanos = Math.max(nowNanos, until);
   }
 
-  private @Nullable HandTimer nextDue(long until) {
+  private @Nullable ManualTimer nextDue(long until) {
     return timers.stream()
         .filter(timer -> timer.dueNanos <= Math.max(until, nowNanos))
         .min(Comparator.comparingLong(timer -> timer.dueNanos))
@@ -89,7 +89,7 @@ public final class HandLoop implements Loop {
 
   @Override
   public Timer schedule(Duration delay, Runnable task) {
-    var timer = new HandTimer(nowNanos + delay.toNanos(), task);
+    var timer = new ManualTimer(nowNanos + delay.toNanos(), task);
     timers.add(timer);
     return () -> timers.remove(timer);
   }
@@ -106,11 +106,11 @@ public final class HandLoop implements Loop {
     timers.clear();
   }
 
-  private static final class HandTimer {
+  private static final class ManualTimer {
     private final long dueNanos;
     private final Runnable task;
 
-    HandTimer(long dueNanos, Runnable task) {
+    ManualTimer(long dueNanos, Runnable task) {
       this.dueNanos = dueNanos;
       this.task = task;
     }

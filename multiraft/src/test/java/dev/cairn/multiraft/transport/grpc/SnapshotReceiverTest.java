@@ -7,9 +7,9 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.env.Disk;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.multiraft.transport.GroupMessage;
-import dev.cairn.multiraft.transport.GroupStamp;
-import dev.cairn.multiraft.transport.Inbound;
+import dev.cairn.multiraft.transport.MessageEpoch;
 import dev.cairn.multiraft.transport.PeerRef;
+import dev.cairn.multiraft.transport.TransportListener;
 import dev.cairn.raft.Message;
 import dev.cairn.raft.log.SnapshotMeta;
 import dev.cairn.raft.membership.Configuration;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class SnapshotArrivalTest {
+final class SnapshotReceiverTest {
   private static final PeerRef ONE = new PeerRef(1, 11, false);
   private static final PeerRef TWO = new PeerRef(2, 12, true);
 
@@ -40,66 +40,66 @@ final class SnapshotArrivalTest {
   private Path directory;
 
   @SuppressWarnings("NullAway.Init")
-  private SnapshotArrival arrival;
+  private SnapshotReceiver receiver;
 
   @BeforeEach
   void begin() {
     directory = root.resolve("arriving");
     var inbound =
-        new Inbound() {
+        new TransportListener() {
           @Override
           public void deliver(GroupMessage message) {
             delivered.add(message);
           }
 
           @Override
-          public void unreachable(long group, long peer) {
+          public void onUnreachable(long group, long peer) {
             throw new UnsupportedOperationException("nothing is sent here");
           }
         };
-    arrival = new SnapshotArrival(disk, directory, inbound, () -> ends++);
+    receiver = new SnapshotReceiver(disk, directory, inbound, () -> ends++);
   }
 
-  private static SnapshotChunk first(Message message) {
+  private static SnapshotChunk headerChunk(Message message) {
     var proto =
         MessageCodec.encode(
-            new GroupMessage.OfRaft(7, ONE, TWO, GroupStamp.ZERO, message, null, null))
+            new GroupMessage.OfRaft(7, ONE, TWO, MessageEpoch.ZERO, message, null, null))
             .toBuilder();
     proto.getMessageBuilder().getSnapshotBuilder().setData(ByteString.copyFromUtf8("header"));
     return SnapshotChunk.newBuilder().setMessage(proto).build();
   }
 
-  private static SnapshotChunk announcement() {
-    return first(
+  private static SnapshotChunk installSnapshotChunk() {
+    return headerChunk(
         new Message.InstallSnapshot(1, 2, 6, new SnapshotMeta(9, 6, Configuration.ofVoters(1))));
   }
 
-  private static SnapshotChunk piece(int file, String content) {
+  private static SnapshotChunk dataChunk(int file, String content) {
     return SnapshotChunk.newBuilder()
         .setData(ChunkCodec.encode(file, ChunkCodec.allocate().put(content.getBytes(UTF_8))))
         .build();
   }
 
-  private void assertGivenUp() {
+  private void assertAborted() {
     assertThat(ends).isEqualTo(1);
     assertThat(delivered).isEmpty();
     assertThat(directory).doesNotExist();
-    assertThat(arrival.add(piece(0, "late"))).isEqualTo("snapshot transfer was aborted");
-    assertThat(arrival.complete()).isEqualTo("snapshot transfer was aborted");
+    assertThat(receiver.add(dataChunk(0, "late"))).isEqualTo("snapshot transfer was aborted");
+    assertThat(receiver.complete()).isEqualTo("snapshot transfer was aborted");
   }
 
   @Test
   void aSnapshotThatHasArrivedIsDeliveredWithItsFiles() throws IOException {
-    assertThat(arrival.add(announcement())).isNull();
-    assertThat(arrival.add(piece(0, "some "))).isNull();
-    assertThat(arrival.add(piece(0, "more"))).isNull();
-    assertThat(arrival.add(piece(1, "other"))).isNull();
+    assertThat(receiver.add(installSnapshotChunk())).isNull();
+    assertThat(receiver.add(dataChunk(0, "some "))).isNull();
+    assertThat(receiver.add(dataChunk(0, "more"))).isNull();
+    assertThat(receiver.add(dataChunk(1, "other"))).isNull();
     assertThat(delivered).isEmpty();
-    assertThat(arrival.complete()).isNull();
+    assertThat(receiver.complete()).isNull();
     assertThat(ends).isEqualTo(1);
     var message = (GroupMessage.OfRaft) delivered.getFirst();
     assertThat(message.message()).isInstanceOf(Message.InstallSnapshot.class);
-    var received = message.received();
+    var received = message.snapshot();
     assertThat(received).isNotNull();
     assertThat(new String(received.header(), UTF_8)).isEqualTo("header");
     assertThat(Files.readString(received.file(0))).isEqualTo("some more");
@@ -107,65 +107,66 @@ final class SnapshotArrivalTest {
   }
 
   @Test
-  void aPieceThatIsNotWhatWasSentEndsTheArrival() {
-    arrival.add(announcement());
-    arrival.add(piece(0, "sound"));
-    var broken = piece(0, "broken").getData().toByteArray();
+  void aCorruptChunkAbortsTheTransfer() {
+    receiver.add(installSnapshotChunk());
+    receiver.add(dataChunk(0, "sound"));
+    var broken = dataChunk(0, "broken").getData().toByteArray();
     broken[broken.length - 1]++;
-    assertThat(arrival.add(SnapshotChunk.newBuilder().setData(ByteString.copyFrom(broken)).build()))
+    assertThat(
+            receiver.add(SnapshotChunk.newBuilder().setData(ByteString.copyFrom(broken)).build()))
         .isEqualTo("snapshot chunk checksum mismatch");
-    assertGivenUp();
+    assertAborted();
   }
 
   @Test
-  void aFileThatIsLeftOutEndsTheArrival() {
-    arrival.add(announcement());
-    arrival.add(piece(0, "first"));
-    assertThat(arrival.add(piece(2, "third")))
+  void aSkippedFileAbortsTheTransfer() {
+    receiver.add(installSnapshotChunk());
+    receiver.add(dataChunk(0, "first"));
+    assertThat(receiver.add(dataChunk(2, "third")))
         .isEqualTo("out-of-order snapshot chunk: file 2 after file 0");
-    assertGivenUp();
+    assertAborted();
   }
 
   @Test
-  void aPieceBeforeTheMessageEndsTheArrival() {
-    assertThat(arrival.add(piece(0, "early")))
+  void aChunkBeforeTheMessageAbortsTheTransfer() {
+    assertThat(receiver.add(dataChunk(0, "early")))
         .isEqualTo("out-of-order snapshot chunk: file 0 after file -1");
-    assertGivenUp();
+    assertAborted();
   }
 
   @Test
-  void aStreamWithoutAMessageIsNoSnapshot() {
-    assertThat(arrival.complete()).isEqualTo("snapshot stream has no Raft message");
-    assertGivenUp();
+  void aStreamWithoutAMessageIsRejected() {
+    assertThat(receiver.complete()).isEqualTo("snapshot stream has no Raft message");
+    assertAborted();
   }
 
   @Test
-  void filesOfAMessageThatAnnouncesNoSnapshotAreDeleted() {
-    arrival.add(first(new Message.TimeoutNow(1, 2, 6)));
-    arrival.add(piece(0, "stray"));
-    assertThat(arrival.complete())
+  void filesSentWithANonSnapshotMessageAreDeleted() {
+    receiver.add(headerChunk(new Message.TimeoutNow(1, 2, 6)));
+    receiver.add(dataChunk(0, "stray"));
+    assertThat(receiver.complete())
         .isEqualTo("snapshot stream's Raft message is not a valid MsgSnapshot");
-    assertGivenUp();
+    assertAborted();
   }
 
   @Test
-  void filesOfAPeerThatIsToRemoveItselfAreDeleted() {
-    arrival.add(
+  void filesSentWithATombstoneMessageAreDeleted() {
+    receiver.add(
         SnapshotChunk.newBuilder()
             .setMessage(RaftMessage.newBuilder().setIsTombstone(true))
             .build());
-    arrival.add(piece(0, "stray"));
-    assertThat(arrival.complete())
+    receiver.add(dataChunk(0, "stray"));
+    assertThat(receiver.complete())
         .isEqualTo("snapshot stream's Raft message is not a valid MsgSnapshot");
-    assertGivenUp();
+    assertAborted();
   }
 
   @Test
-  void anArrivalThatIsAbortedLeavesNothing() {
-    arrival.add(announcement());
-    arrival.add(piece(0, "half"));
-    arrival.abort();
-    arrival.abort();
-    assertGivenUp();
+  void anAbortedTransferLeavesNoFiles() {
+    receiver.add(installSnapshotChunk());
+    receiver.add(dataChunk(0, "half"));
+    receiver.abort();
+    receiver.abort();
+    assertAborted();
   }
 }

@@ -2,8 +2,8 @@ package dev.cairn.multiraft.transport.grpc;
 
 import dev.cairn.base.env.Disk;
 import dev.cairn.multiraft.transport.GroupMessage;
-import dev.cairn.multiraft.transport.Inbound;
 import dev.cairn.multiraft.transport.ReceivedSnapshot;
+import dev.cairn.multiraft.transport.TransportListener;
 import dev.cairn.raft.Message;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,18 +15,18 @@ import org.jspecify.annotations.Nullable;
 /// Receives one snapshot: writes its files, then delivers its InstallSnapshot message.
 ///
 /// Runs on the [RaftReceiver]'s loop.
-final class SnapshotArrival {
+final class SnapshotReceiver {
   private final Disk disk;
   private final Path directory;
-  private final Inbound inbound;
+  private final TransportListener inbound;
   private final Runnable onEnd;
   private @Nullable RaftMessage message;
   private Disk.@Nullable File file;
-  private int place = -1;
+  private int fileIndex = -1;
   private long position;
   private boolean ended;
 
-  SnapshotArrival(Disk disk, Path directory, Inbound inbound, Runnable onEnd) {
+  SnapshotReceiver(Disk disk, Path directory, TransportListener inbound, Runnable onEnd) {
     this.disk = disk;
     this.directory = directory;
     this.inbound = inbound;
@@ -52,31 +52,31 @@ final class SnapshotArrival {
   }
 
   private @Nullable String write(SnapshotChunk chunk) throws IOException {
-    var piece = ChunkCodec.decode(chunk.getData());
-    if (piece == null) {
+    var fileChunk = ChunkCodec.decode(chunk.getData());
+    if (fileChunk == null) {
       abort();
       return "snapshot chunk checksum mismatch";
     }
-    if (message == null || piece.file() < place || piece.file() > place + 1) {
+    if (message == null || fileChunk.file() < fileIndex || fileChunk.file() > fileIndex + 1) {
       abort();
-      return "out-of-order snapshot chunk: file " + piece.file() + " after file " + place;
+      return "out-of-order snapshot chunk: file " + fileChunk.file() + " after file " + fileIndex;
     }
-    if (piece.file() != place) {
-      endFile();
-      place = piece.file();
+    if (fileChunk.file() != fileIndex) {
+      syncAndCloseFile();
+      fileIndex = fileChunk.file();
       position = 0;
-      file = disk.openForWrite(ReceivedSnapshot.fileIn(directory, place));
+      file = disk.openForWrite(ReceivedSnapshot.fileIn(directory, fileIndex));
     }
     var open = file;
     if (open != null) {
-      int length = piece.bytes().remaining();
-      open.write(piece.bytes(), position);
+      int length = fileChunk.bytes().remaining();
+      open.write(fileChunk.bytes(), position);
       position += length;
     }
     return null;
   }
 
-  private void endFile() throws IOException {
+  private void syncAndCloseFile() throws IOException {
     var open = file;
     if (open != null) {
       open.sync();
@@ -103,7 +103,7 @@ final class SnapshotArrival {
       return "snapshot stream's Raft message is not a valid MsgSnapshot";
     }
     try {
-      endFile();
+      syncAndCloseFile();
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write a snapshot to " + directory, e);
     }

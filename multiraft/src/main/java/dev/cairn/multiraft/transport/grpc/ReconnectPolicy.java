@@ -14,31 +14,31 @@ import java.time.Duration;
 /// A failure is logged once per outage, and at most once a minute if the link flaps. Retries never
 /// stop for an unregistered store, which may just be the last to start. Times are monotonic
 /// nanoseconds. Not thread-safe.
-final class Retries {
+final class ReconnectPolicy {
 
   /// A connection that breaks sooner than this does not reset the backoff.
-  private static final long LASTING_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long STABLE_CONNECTION_NANOS = Duration.ofSeconds(1).toNanos();
 
-  private static final long PATIENCE_NANOS = Duration.ofMinutes(10).toNanos();
-  private static final Duration PARKED = Duration.ofMinutes(1);
-  private static final long LINE_NANOS = Duration.ofMinutes(1).toNanos();
+  private static final long SLOW_RETRY_AFTER_NANOS = Duration.ofMinutes(10).toNanos();
+  private static final Duration SLOW_RETRY_INTERVAL = Duration.ofMinutes(1);
+  private static final long LOG_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
 
   private final Backoff backoff;
   private boolean connected;
   private long connectedNanos;
   private boolean unregistered;
   private long unregisteredNanos;
-  private boolean told;
-  private boolean everTold;
-  private long toldNanos;
+  private boolean failureLogged;
+  private boolean everLogged;
+  private long loggedNanos;
 
-  Retries(LinkConfig config, Dice dice) {
-    this.backoff = new Backoff(config.retryInterval(), config.maxRetryInterval(), dice);
+  ReconnectPolicy(LinkConfig config, Dice random) {
+    this.backoff = new Backoff(config.retryInterval(), config.maxRetryInterval(), random);
   }
 
   /// Returns the delay after a failed or broken connection.
   Duration afterFailure(long now) {
-    if (connected && now - connectedNanos >= LASTING_NANOS) {
+    if (connected && now - connectedNanos >= STABLE_CONNECTION_NANOS) {
       backoff.reset();
     }
     connected = false;
@@ -53,28 +53,28 @@ final class Retries {
       unregistered = true;
       unregisteredNanos = now;
     }
-    return now - unregisteredNanos >= PATIENCE_NANOS ? PARKED : backoff.next();
+    return now - unregisteredNanos >= SLOW_RETRY_AFTER_NANOS ? SLOW_RETRY_INTERVAL : backoff.next();
   }
 
   /// Returns whether to log the current failure, and if so marks it as logged.
-  boolean tellOfTrouble(long now) {
-    if (told || (everTold && now - toldNanos < LINE_NANOS)) {
+  boolean shouldLogFailure(long now) {
+    if (failureLogged || (everLogged && now - loggedNanos < LOG_INTERVAL_NANOS)) {
       return false;
     }
-    told = true;
-    everTold = true;
-    toldNanos = now;
+    failureLogged = true;
+    everLogged = true;
+    loggedNanos = now;
     return true;
   }
 
   /// Records a successful connection. Returns whether to log it, which is when the failure was
   /// logged.
-  boolean reached(long now) {
+  boolean onConnected(long now) {
     connected = true;
     connectedNanos = now;
     unregistered = false;
-    boolean news = told;
-    told = false;
-    return news;
+    boolean logRecovery = failureLogged;
+    failureLogged = false;
+    return logRecovery;
   }
 }

@@ -8,56 +8,56 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class RoundsTest {
-  private final Rounds rounds = new Rounds();
+final class HeartbeatRoundTrackerTest {
+  private final HeartbeatRoundTracker rounds = new HeartbeatRoundTracker();
 
   @Test
-  void aConfirmedRoundCountsFromWhenItBegan() {
-    rounds.started(1, 100);
-    rounds.started(2, 200);
-    rounds.started(3, 300);
-    assertThat(rounds.confirmed(2)).isTrue();
+  void aConfirmedRoundCountsFromItsStart() {
+    rounds.onStarted(1, 100);
+    rounds.onStarted(2, 200);
+    rounds.onStarted(3, 300);
+    assertThat(rounds.onConfirmed(2)).isTrue();
     assertThat(rounds.confirmedNanos()).isEqualTo(200);
-    assertThat(rounds.confirmed(3)).isTrue();
+    assertThat(rounds.onConfirmed(3)).isTrue();
     assertThat(rounds.confirmedNanos()).isEqualTo(300);
   }
 
   @Test
-  void theSameRoundAndOlderOnesAreNoNews() {
-    rounds.started(1, 100);
-    rounds.started(2, 200);
-    assertThat(rounds.confirmed(2)).isTrue();
-    assertThat(rounds.confirmed(2)).isFalse();
-    assertThat(rounds.confirmed(1)).isFalse();
-    assertThat(rounds.confirmed(0)).isFalse();
+  void repeatedAndOlderConfirmationsAreIgnored() {
+    rounds.onStarted(1, 100);
+    rounds.onStarted(2, 200);
+    assertThat(rounds.onConfirmed(2)).isTrue();
+    assertThat(rounds.onConfirmed(2)).isFalse();
+    assertThat(rounds.onConfirmed(1)).isFalse();
+    assertThat(rounds.onConfirmed(0)).isFalse();
     assertThat(rounds.confirmedNanos()).isEqualTo(200);
   }
 
   @Test
-  void aRoundBeginsWhenItIsFirstHeardOf() {
-    rounds.started(1, 100);
-    rounds.started(1, 900);
-    assertThat(rounds.confirmed(1)).isTrue();
+  void aRoundStartsWhenItIsFirstRecorded() {
+    rounds.onStarted(1, 100);
+    rounds.onStarted(1, 900);
+    assertThat(rounds.onConfirmed(1)).isTrue();
     assertThat(rounds.confirmedNanos()).isEqualTo(100);
   }
 
   @Test
-  void ofRoundsThatBeganTogetherOnlyTheLastIsKnown() {
-    rounds.started(1, 100);
-    rounds.started(5, 500);
-    assertThat(rounds.confirmed(4)).isTrue();
+  void onlyTheLastOfSimultaneousRoundsIsTracked() {
+    rounds.onStarted(1, 100);
+    rounds.onStarted(5, 500);
+    assertThat(rounds.onConfirmed(4)).isTrue();
     assertThat(rounds.confirmedNanos()).isEqualTo(100);
-    assertThat(rounds.confirmed(5)).isTrue();
+    assertThat(rounds.onConfirmed(5)).isTrue();
     assertThat(rounds.confirmedNanos()).isEqualTo(500);
   }
 
   @Test
-  void aRoundThatWasDroppedIsNotConfirmedByAGuess() {
+  void aDroppedRoundIsNotConfirmed() {
     for (int number = 1; number <= 1000; number++) {
-      rounds.started(number, number * 10L);
+      rounds.onStarted(number, number * 10L);
     }
-    assertThat(rounds.confirmed(1)).isFalse();
-    assertThat(rounds.confirmed(1000)).isTrue();
+    assertThat(rounds.onConfirmed(1)).isFalse();
+    assertThat(rounds.onConfirmed(1000)).isTrue();
     assertThat(rounds.confirmedNanos()).isEqualTo(10_000);
   }
 
@@ -74,10 +74,10 @@ final class RoundsTest {
         for (int together = random.nextInt(3); together >= 0; together--) {
           began.add(now);
         }
-        rounds.started(began.size() - 1, now);
+        rounds.onStarted(began.size() - 1, now);
       } else {
         int answered = Math.max(0, began.size() - 1 - random.nextInt(200));
-        if (rounds.confirmed(answered)) {
+        if (rounds.onConfirmed(answered)) {
           assertThat(rounds.confirmedNanos()).isLessThanOrEqualTo(began.get(answered));
         }
       }

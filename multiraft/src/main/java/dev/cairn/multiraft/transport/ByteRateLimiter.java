@@ -4,7 +4,7 @@ import java.util.function.LongSupplier;
 
 /// Limits a byte rate by telling each caller how long to wait. Idle time earns no burst credit.
 /// Thread-safe; never sleeps.
-public final class Pacer {
+public final class ByteRateLimiter {
   private static final double NANOS_PER_SECOND = 1e9;
 
   private final LongSupplier bytesPerSecond;
@@ -12,20 +12,20 @@ public final class Pacer {
   private boolean used;
 
   /// Creates a limiter with a fixed rate; 0 means unlimited.
-  public Pacer(long bytesPerSecond) {
+  public ByteRateLimiter(long bytesPerSecond) {
     this(() -> bytesPerSecond);
   }
 
   /// Creates a limiter whose rate may change at any time.
-  public Pacer(LongSupplier bytesPerSecond) {
+  public ByteRateLimiter(LongSupplier bytesPerSecond) {
     this.bytesPerSecond = bytesPerSecond;
   }
 
   /// Reserves `bytes` after all earlier reservations. Returns the nanoseconds to wait before
   /// transferring them.
-  public synchronized long nanosUntil(long bytes, long nowNanos) {
-    long pace = bytesPerSecond.getAsLong();
-    if (pace == 0) {
+  public synchronized long reserve(long bytes, long nowNanos) {
+    long rate = bytesPerSecond.getAsLong();
+    if (rate == 0) {
       return 0;
     }
     if (!used || freeAtNanos - nowNanos < 0) {
@@ -33,7 +33,7 @@ public final class Pacer {
       freeAtNanos = nowNanos;
     }
     long wait = freeAtNanos - nowNanos;
-    freeAtNanos += (long) (bytes * NANOS_PER_SECOND / pace);
+    freeAtNanos += (long) (bytes * NANOS_PER_SECOND / rate);
     return wait;
   }
 }

@@ -8,12 +8,12 @@ import dev.cairn.engine.replicated.DiskUsage;
 /// @param confVer increases with each conf change
 /// @param version increases with each split or merge
 /// @param disk disk usage of the sender's store
-public record GroupStamp(long confVer, long version, DiskUsage disk) {
+public record MessageEpoch(long confVer, long version, DiskUsage disk) {
   /// For groups whose epoch never changes, and for uninitialized senders.
-  public static final GroupStamp ZERO = new GroupStamp(0, 0);
+  public static final MessageEpoch ZERO = new MessageEpoch(0, 0);
 
   /// Creates an epoch with normal disk usage.
-  public GroupStamp(long confVer, long version) {
+  public MessageEpoch(long confVer, long version) {
     this(confVer, version, DiskUsage.NORMAL);
   }
 }

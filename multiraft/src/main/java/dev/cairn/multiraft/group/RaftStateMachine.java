@@ -4,7 +4,7 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.replicated.ReadIntent;
 import dev.cairn.multiraft.apply.ApplyTask;
 import dev.cairn.multiraft.transport.GroupMessage;
-import dev.cairn.multiraft.transport.GroupStamp;
+import dev.cairn.multiraft.transport.MessageEpoch;
 import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.multiraft.transport.ReceivedSnapshot;
 import dev.cairn.raft.Transition;
@@ -18,28 +18,28 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <C> the commands that it receives
 /// @param <R> the results that its apply tasks report
-public interface GroupLogic<C, R> {
+public interface RaftStateMachine<C, R> {
   /// Creates the state machine of a group that is being opened.
   interface Factory<C, R> {
-    GroupLogic<C, R> create(Group group, GroupInbox<C, R> inbox);
+    RaftStateMachine<C, R> create(Group group, GroupInbox<C, R> inbox);
   }
 
-  /// Handles a command from the mailbox. Proposals are best batched until [#endTurn].
-  void command(C command);
+  /// Handles a command from the mailbox. Proposals are best batched until [#onTurnEnd].
+  void onCommand(C command);
 
   /// Called after the last command of a turn, to propose what was batched.
-  void endTurn();
+  void onTurnEnd();
 
   /// Whether nothing in progress needs ticks, so that the group may hibernate.
   boolean isIdle();
 
   /// Whether this command wakes the group from hibernation and restarts its idle time.
-  boolean disturbs(C command);
+  boolean preventsHibernation(C command);
 
   /// The group has woken up from hibernation, so its tick counts and timers are stale.
-  void woke();
+  void onWakeUp();
 
-  void tick();
+  void onTick();
 
   /// Whether to process a message. A stale peer's message is dropped; if it is a request, the
   /// sender may be notified of its removal.
@@ -49,52 +49,52 @@ public interface GroupLogic<C, R> {
   boolean acceptsSnapshot(ReceivedSnapshot snapshot);
 
   /// The node's role, term or leader has changed.
-  void transition(Transition transition);
+  void onRoleChanged(Transition transition);
 
   /// Returns the task that applies these committed entries, in order, on the group's apply worker.
-  ApplyTask committed(List<Entry> entries);
+  ApplyTask onCommitted(List<Entry> entries);
 
   /// The apply worker reported `result` through [GroupInbox#reportApplied].
-  void applied(R result);
+  void onApplyResult(R result);
 
   /// The applied index has advanced since the last call.
-  void appliedAdvanced(long index);
+  void onAppliedIndexAdvanced(long index);
 
   /// A quorum has acknowledged messages sent at `sentAtNanos` (monotonic) or later.
-  void quorumHeard(long sentAtNanos);
+  void onQuorumResponse(long sentAtNanos);
 
   /// The read index request `id` may be served once `index` is applied.
-  void readReady(long id, long index);
+  void onReadIndexReady(long id, long index);
 
   /// The read index request `id` was dropped and may be retried.
-  void readDropped(long id);
+  void onReadIndexDropped(long id);
 
   /// What the leader's store must check for locks before it answers read `id`, or null.
-  default @Nullable ReadIntent intent(long id) {
+  default @Nullable ReadIntent readIntent(long id) {
     return null;
   }
 
   /// That peer needs a snapshot: build and send one, then report with [GroupEvent.SnapshotSent].
-  void snapshotWanted(long peer);
+  void onSnapshotRequested(long peer);
 
   /// Returns a task that durably installs a snapshot that Raft has accepted, and then calls
   /// [Group#reportInstalled]. The group is paused until then.
-  ApplyTask install(SnapshotMeta meta, ReceivedSnapshot snapshot);
+  ApplyTask installSnapshot(SnapshotMeta meta, ReceivedSnapshot snapshot);
 
   /// The snapshot is installed, and the log is reset to it.
-  void installed(SnapshotMeta meta);
+  void onSnapshotInstalled(SnapshotMeta meta);
 
   /// Deletes the files of a snapshot that Raft does not need.
-  void discard(ReceivedSnapshot snapshot);
+  void discardSnapshot(ReceivedSnapshot snapshot);
 
-  List<PeerRef> others();
+  List<PeerRef> otherPeers();
 
   /// The peer with that id, or null if it is unknown.
   @Nullable PeerRef peer(long id);
 
   /// The group's epoch, for outgoing messages.
-  GroupStamp stamp();
+  MessageEpoch stamp();
 
   /// The group's key range at that epoch.
-  KeyRange keys();
+  KeyRange keyRange();
 }

@@ -7,4 +7,4 @@ package dev.cairn.multiraft.transport;
 /// @param term 0 if the leader has confirmed its leadership. Otherwise the value holds only if the
 ///   receiver still follows the sender in this term: the two form a quorum, so no newer leader can
 ///   exist
-public record ResolvedGroup(long group, long version, long index, long timestamp, long term) {}
+public record GroupResolvedTs(long group, long version, long index, long timestamp, long term) {}

@@ -1,20 +1,20 @@
 package dev.cairn.multiraft.transport;
 
 /// Receives messages and connection events from the transport. Thread-safe; never blocks.
-public interface Inbound {
+public interface TransportListener {
   /// Delivers a message to a peer on this store.
   void deliver(GroupMessage message);
 
   /// Whether this store would apply a snapshot that starts arriving now. If not, the sender retries
   /// later.
-  default boolean takesSnapshots() {
+  default boolean acceptsSnapshots() {
     return true;
   }
 
   /// Reports that a message to a peer was dropped because its store is unreachable.
-  void unreachable(long group, long peer);
+  void onUnreachable(long group, long peer);
 
   /// Reports that a store was permanently removed, so peers can stop sending to it. Called once for
   /// each removed store that the transport tried to send to.
-  default void removed(long store) {}
+  default void onStoreRemoved(long store) {}
 }
