@@ -10,12 +10,12 @@ import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.mvcc.command.Command;
-import dev.cairn.mvcc.command.RestoreKeys;
+import dev.cairn.mvcc.command.FlashbackRollbackLocks;
+import dev.cairn.mvcc.command.FlashbackWrite;
 import dev.cairn.mvcc.command.SafePointCheck;
-import dev.cairn.mvcc.command.UndoLocks;
 import dev.cairn.mvcc.read.LockScan;
+import dev.cairn.mvcc.read.MvccReader;
 import dev.cairn.mvcc.read.TxnCursor;
-import dev.cairn.mvcc.read.Versions;
 import dev.cairn.mvcc.record.RecordException;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.mvcc.record.Timestamps;
@@ -36,28 +36,28 @@ import java.util.function.Function;
 ///
 /// Both phases can be retried on any leader, because scans skip finished keys. The result is an
 /// error message, empty on success. Thread-safe.
-public record Flashback(ReplicatedKv kv, Transactions transactions) {
-  private static final int KEYS_AT_ONCE = 256;
+public record Flashback(ReplicatedKv kv, TxnScheduler scheduler) {
+  private static final int BATCH_KEYS_MAX = 256;
 
   /// Lower than any flashback ts, so a Region left in an abandoned flashback can enter a new one.
-  private static final long LONG_AGO = 1;
+  private static final long MIN_TS = 1;
 
   /// The parameters of one flashback.
   ///
   /// @param range stored keys to restore
-  /// @param moment the timestamp to restore to
+  /// @param targetTs the timestamp to restore to
   /// @param startTs identifies the flashback; greater than the target ts
   /// @param commitTs of the new versions; greater than `startTs`, or 0 if not yet known
-  public record Goal(KeyRange range, long moment, long startTs, long commitTs) {
-    private String refuse() {
+  public record FlashbackRequest(KeyRange range, long targetTs, long startTs, long commitTs) {
+    private String validate() {
       boolean isInOrder =
-          Timestamps.isAfter(startTs, moment)
+          Timestamps.isAfter(startTs, targetTs)
               && (commitTs == 0 || Timestamps.isAfter(commitTs, startTs));
-      return moment != 0 && isInOrder
+      return targetTs != 0 && isInOrder
           ? ""
           : "invalid flashback timestamps: need 0 < version (%s) < start_ts (%s) < commit_ts (%s)"
               .formatted(
-                  Long.toUnsignedString(moment),
+                  Long.toUnsignedString(targetTs),
                   Long.toUnsignedString(startTs),
                   Long.toUnsignedString(commitTs));
     }
@@ -71,18 +71,24 @@ public record Flashback(ReplicatedKv kv, Transactions transactions) {
   }
 
   /// Finds the next batch of unprocessed keys in a range.
-  private interface Search {
+  private interface KeyScanner {
     List<Key> find(RegionView view, KeyRange range);
   }
 
   /// Puts the Region into the flashback state and rolls back the locks in the range.
-  public void prepare(RegionContext context, Goal goal, Consumer<TxnOutcome<String>> done) {
-    String wrong = goal.refuse();
-    if (!wrong.isEmpty()) {
-      done.accept(new TxnOutcome.Answered<>(wrong));
+  public void prepare(
+      RegionContext context, FlashbackRequest request, Consumer<TxnOutcome<String>> done) {
+    String invalid = request.validate();
+    if (!invalid.isEmpty()) {
+      done.accept(new TxnOutcome.Completed<>(invalid));
       return;
     }
-    checkSafePoint(context, goal, Phase.BEFORE_ENTERING, () -> begin(context, goal, done), done);
+    checkSafePoint(
+        context,
+        request,
+        Phase.BEFORE_ENTERING,
+        () -> enterAndRollBackLocks(context, request, done),
+        done);
   }
 
   /// Runs `next` unless GC may have removed the versions to restore. A Region in a flashback
@@ -91,28 +97,28 @@ public record Flashback(ReplicatedKv kv, Transactions transactions) {
   /// restored.
   private void checkSafePoint(
       RegionContext context,
-      Goal goal,
+      FlashbackRequest request,
       Phase phase,
       Runnable next,
       Consumer<TxnOutcome<String>> done) {
     kv.read(
-        context.at(LONG_AGO),
+        context.at(MIN_TS),
         outcome -> {
           switch (outcome) {
             case ReadOutcome.Refused(var error) -> done.accept(new TxnOutcome.Refused<>(error));
             case ReadOutcome.Granted(var view) -> {
-              boolean hasEntered = view.region().flashback() == goal.startTs();
-              var error = SafePointCheck.range(view, goal.range(), goal.moment());
+              boolean hasEntered = view.region().flashback() == request.startTs();
+              var error = SafePointCheck.range(view, request.range(), request.targetTs());
               if (error == null || (hasEntered && phase == Phase.RESTORING)) {
                 next.run();
                 return;
               }
-              var refusal = new TxnOutcome.Answered<>(error.getAbort());
+              var refusal = new TxnOutcome.Completed<>(error.getAbort());
               if (phase == Phase.AFTER_ENTERING) {
-                enter(
-                    context.at(LONG_AGO),
-                    new WriteCommand.Flashback(goal.startTs(), false),
-                    left -> done.accept(isGood(left) ? refusal : left));
+                writeFlashbackState(
+                    context.at(MIN_TS),
+                    new WriteCommand.Flashback(request.startTs(), false),
+                    exitOutcome -> done.accept(isSuccess(exitOutcome) ? refusal : exitOutcome));
               } else {
                 done.accept(refusal);
               }
@@ -121,17 +127,20 @@ public record Flashback(ReplicatedKv kv, Transactions transactions) {
         });
   }
 
-  private void begin(RegionContext context, Goal goal, Consumer<TxnOutcome<String>> done) {
-    var before = context.at(goal.moment());
-    enter(
-        context.at(LONG_AGO),
-        new WriteCommand.Flashback(goal.startTs(), true),
+  private void enterAndRollBackLocks(
+      RegionContext context, FlashbackRequest request, Consumer<TxnOutcome<String>> done) {
+    var targetContext = context.at(request.targetTs());
+    writeFlashbackState(
+        context.at(MIN_TS),
+        new WriteCommand.Flashback(request.startTs(), true),
         outcome -> {
-          if (isGood(outcome)) {
-            Function<List<Key>, Command<String>> undo = keys -> new UndoLocks(keys, goal.startTs());
-            var walk = new Walk(before, goal.range(), this::locked, undo, done);
-            transactions.later(
-                () -> checkSafePoint(context, goal, Phase.AFTER_ENTERING, walk, done));
+          if (isSuccess(outcome)) {
+            Function<List<Key>, Command<String>> rollBack =
+                keys -> new FlashbackRollbackLocks(keys, request.startTs());
+            var loop =
+                new BatchLoop(targetContext, request.range(), this::scanLockedKeys, rollBack, done);
+            scheduler.executeAsync(
+                () -> checkSafePoint(context, request, Phase.AFTER_ENTERING, loop, done));
           } else {
             done.accept(outcome);
           }
@@ -139,63 +148,66 @@ public record Flashback(ReplicatedKv kv, Transactions transactions) {
   }
 
   /// Restores the range and ends the Region's flashback state. Reads on the calling thread.
-  public void restore(RegionContext context, Goal goal, Consumer<TxnOutcome<String>> done) {
-    String wrong = goal.refuse();
-    if (!wrong.isEmpty()) {
-      done.accept(new TxnOutcome.Answered<>(wrong));
+  public void restore(
+      RegionContext context, FlashbackRequest request, Consumer<TxnOutcome<String>> done) {
+    String invalid = request.validate();
+    if (!invalid.isEmpty()) {
+      done.accept(new TxnOutcome.Completed<>(invalid));
       return;
     }
-    var before = context.at(goal.moment());
-    var walk =
-        new Walk(
-            before,
-            goal.range(),
-            (view, part) -> changed(view.reads(), part, goal),
-            keys -> new RestoreKeys(keys, goal.moment(), goal.startTs(), goal.commitTs()),
+    var targetContext = context.at(request.targetTs());
+    var loop =
+        new BatchLoop(
+            targetContext,
+            request.range(),
+            (view, part) -> scanChangedKeys(view.reads(), part, request),
+            keys ->
+                new FlashbackWrite(keys, request.targetTs(), request.startTs(), request.commitTs()),
             outcome -> {
-              if (isGood(outcome)) {
-                enter(before, new WriteCommand.Flashback(goal.startTs(), false), done);
+              if (isSuccess(outcome)) {
+                writeFlashbackState(
+                    targetContext, new WriteCommand.Flashback(request.startTs(), false), done);
               } else {
                 done.accept(outcome);
               }
             });
-    checkSafePoint(context, goal, Phase.RESTORING, walk, done);
+    checkSafePoint(context, request, Phase.RESTORING, loop, done);
   }
 
-  private void enter(
-      RegionContext context, WriteCommand.Flashback step, Consumer<TxnOutcome<String>> done) {
+  private void writeFlashbackState(
+      RegionContext context, WriteCommand.Flashback command, Consumer<TxnOutcome<String>> done) {
     kv.write(
         context,
-        step,
+        command,
         outcome ->
             done.accept(
                 outcome instanceof WriteOutcome.Refused(var error)
                     ? new TxnOutcome.Refused<>(error)
-                    : new TxnOutcome.Answered<>("")));
+                    : new TxnOutcome.Completed<>("")));
   }
 
-  private static boolean isGood(TxnOutcome<String> outcome) {
-    return outcome instanceof TxnOutcome.Answered<String>(var wrong) && wrong.isEmpty();
+  private static boolean isSuccess(TxnOutcome<String> outcome) {
+    return outcome instanceof TxnOutcome.Completed<String>(var invalid) && invalid.isEmpty();
   }
 
-  private List<Key> locked(RegionView view, KeyRange range) {
-    var inMemory = transactions.pessimistic().in(view, range);
+  private List<Key> scanLockedKeys(RegionView view, KeyRange range) {
+    var inMemory = scheduler.pessimisticLocks().scan(view, range);
     return List.copyOf(
-        LockScan.first(view.reads(), range, inMemory, _ -> true, KEYS_AT_ONCE).keySet());
+        LockScan.first(view.reads(), range, inMemory, _ -> true, BATCH_KEYS_MAX).keySet());
   }
 
   /// Finds keys whose latest change is after the target ts and is not the flashback's own.
-  private static List<Key> changed(Reads reads, KeyRange range, Goal goal) {
+  private static List<Key> scanChangedKeys(Reads reads, KeyRange range, FlashbackRequest request) {
     var keys = new ArrayList<Key>();
-    try (var cursor = TxnCursor.commits(reads, range);
-        var versions = new Versions(reads)) {
+    try (var cursor = TxnCursor.writes(reads, range);
+        var reader = new MvccReader(reads)) {
       boolean more = cursor.seekToFirst();
-      while (more && keys.size() < KEYS_AT_ONCE) {
+      while (more && keys.size() < BATCH_KEYS_MAX) {
         var key = StoredKeys.key(cursor.key());
-        var newest = versions.change(key, goal.commitTs());
+        var newest = reader.getPutOrDelete(key, request.commitTs());
         if (newest != null
-            && Timestamps.isAfter(newest.commitTs(), goal.moment())
-            && newest.commitTs() != goal.commitTs()) {
+            && Timestamps.isAfter(newest.commitTs(), request.targetTs())
+            && newest.commitTs() != request.commitTs()) {
           keys.add(key);
         }
         more = cursor.seek(Key.of(StoredKeys.version(key, 0)).next().bytes());
@@ -205,23 +217,23 @@ public record Flashback(ReplicatedKv kv, Transactions transactions) {
   }
 
   /// Runs a command on each batch of keys that a scan finds, until it finds none.
-  private final class Walk implements Runnable {
+  private final class BatchLoop implements Runnable {
     private final RegionContext context;
-    private final Search search;
-    private final Function<List<Key>, Command<String>> work;
+    private final KeyScanner scanner;
+    private final Function<List<Key>, Command<String>> commandFactory;
     private final Consumer<TxnOutcome<String>> done;
-    private KeyRange left;
+    private KeyRange remaining;
 
-    Walk(
+    BatchLoop(
         RegionContext context,
         KeyRange range,
-        Search search,
-        Function<List<Key>, Command<String>> work,
+        KeyScanner scanner,
+        Function<List<Key>, Command<String>> commandFactory,
         Consumer<TxnOutcome<String>> done) {
       this.context = context;
-      this.left = range;
-      this.search = search;
-      this.work = work;
+      this.remaining = range;
+      this.scanner = scanner;
+      this.commandFactory = commandFactory;
       this.done = done;
     }
 
@@ -232,48 +244,49 @@ public record Flashback(ReplicatedKv kv, Transactions transactions) {
           outcome -> {
             switch (outcome) {
               case ReadOutcome.Refused(var error) -> done.accept(new TxnOutcome.Refused<>(error));
-              case ReadOutcome.Granted(var view) -> look(view);
+              case ReadOutcome.Granted(var view) -> processBatch(view);
             }
           });
     }
 
-    private void look(RegionView view) {
+    private void processBatch(RegionView view) {
       List<Key> found;
       try {
-        found = search.find(view, within(view.region().range()));
+        found = scanner.find(view, remainingIn(view.region().range()));
       } catch (RecordException unreadable) {
-        var gone = view.confirm();
+        var staleError = view.confirm();
         done.accept(
-            gone == null
-                ? new TxnOutcome.Answered<>(String.valueOf(unreadable.getMessage()))
-                : new TxnOutcome.Refused<>(gone));
+            staleError == null
+                ? new TxnOutcome.Completed<>(String.valueOf(unreadable.getMessage()))
+                : new TxnOutcome.Refused<>(staleError));
         return;
       }
-      var changed = view.confirm();
-      if (changed != null) {
-        done.accept(new TxnOutcome.Refused<>(changed));
+      var viewError = view.confirm();
+      if (viewError != null) {
+        done.accept(new TxnOutcome.Refused<>(viewError));
       } else if (found.isEmpty()) {
-        done.accept(new TxnOutcome.Answered<>(""));
+        done.accept(new TxnOutcome.Completed<>(""));
       } else {
         // The next scan skips the keys that this batch finishes.
-        left = new KeyRange(found.getFirst(), left.end());
-        transactions.execute(context, work.apply(found), this::hear);
+        remaining = new KeyRange(found.getFirst(), remaining.end());
+        scheduler.execute(context, commandFactory.apply(found), this::onBatchDone);
       }
     }
 
-    private void hear(TxnOutcome<String> outcome) {
-      if (isGood(outcome)) {
-        transactions.later(this);
+    private void onBatchDone(TxnOutcome<String> outcome) {
+      if (isSuccess(outcome)) {
+        scheduler.executeAsync(this);
       } else {
         done.accept(outcome);
       }
     }
 
-    private KeyRange within(KeyRange region) {
-      Key start = left.start().compareTo(region.start()) < 0 ? region.start() : left.start();
+    private KeyRange remainingIn(KeyRange region) {
+      Key start =
+          remaining.start().compareTo(region.start()) < 0 ? region.start() : remaining.start();
       Key end = region.end();
-      if (!left.end().isEmpty() && (end.isEmpty() || left.end().compareTo(end) < 0)) {
-        end = left.end();
+      if (!remaining.end().isEmpty() && (end.isEmpty() || remaining.end().compareTo(end) < 0)) {
+        end = remaining.end();
       }
       return !end.isEmpty() && start.compareTo(end) > 0
           ? new KeyRange(end, end)

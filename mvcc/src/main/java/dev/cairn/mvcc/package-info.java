@@ -1,4 +1,4 @@
-/// Transactions over Regions: Percolator with TiKV's extensions. [dev.cairn.mvcc.Transactions] is
+/// Transactions over Regions: Percolator with TiKV's extensions. [dev.cairn.mvcc.TxnScheduler] is
 /// the entry point for writes; reads use the `read` package directly.
 ///
 /// A write acquires its latches ([dev.cairn.mvcc.flow.Latches]), gets a view of the Region and runs

@@ -9,10 +9,10 @@ import org.junit.jupiter.api.Test;
 
 /// Async commit and 1PC with concurrent reads.
 final class AsyncCommitTest {
-  private final OneRegion region = new OneRegion();
+  private final SingleRegionStore region = new SingleRegionStore();
 
   @Test
-  void theBoundIsLaterThanStartForUpdateAndEveryRead() {
+  void minCommitTsExceedsStartTsForUpdateTsAndMaxTs() {
     assertThat(region.txn(10).async().put("a", "1").prewrite().getMinCommitTs()).isEqualTo(11);
     assertThat(region.txn(10).forUpdate(15).async().put("b", "1").prewrite().getMinCommitTs())
         .isEqualTo(16);
@@ -20,21 +20,21 @@ final class AsyncCommitTest {
     assertThat(region.txn(10).async().put("c", "1").prewrite().getMinCommitTs()).isEqualTo(41);
     region.readAt(Timestamps.MAX).findsNothing("d");
     region.txn(10).with(one -> one.setMinCommitTs(50)).async().prewrites("d", "1");
-    assertThat(region.heldOn("d").minCommitTs()).isEqualTo(50);
+    assertThat(region.requireLock("d").minCommitTs()).isEqualTo(50);
   }
 
   @Test
-  void onlyThePrimaryNamesTheOthers() {
+  void onlyThePrimaryListsSecondaries() {
     region.txn(10).async("b").prewrites("a", "1", "b", "2");
-    assertThat(region.heldOn("a").secondaries()).hasSize(1);
-    assertThat(region.heldOn("b").secondaries()).isEmpty();
+    assertThat(region.requireLock("a").secondaries()).hasSize(1);
+    assertThat(region.requireLock("b").secondaries()).isEmpty();
   }
 
   @Test
-  void aRepeatedRequestNamesTheSameBound() {
+  void duplicatePrewriteReturnsTheSameMinCommitTs() {
     var txn = region.txn(10).async("b").put("a", "1").put("b", "2");
     assertThat(txn.prewrite().getMinCommitTs()).isEqualTo(11);
-    region.memory.raise(70);
+    region.memory.updateMaxTs(70);
     assertThat(txn.prewrite().getMinCommitTs()).isEqualTo(11);
     txn.commitsAt(11);
     assertThat(txn.prewrite().getMinCommitTs()).isEqualTo(11);
@@ -48,11 +48,11 @@ final class AsyncCommitTest {
     assertThat(region.lockOn("a")).isNull();
     region.readAt(11).isBlocked("a", 10);
     assertThat(region.readAt(11).scan()).isEqualTo("a=locked by 10");
-    assertThat(region.readAt(11).scanDown()).isEqualTo("a=locked by 10");
+    assertThat(region.readAt(11).scanBackward()).isEqualTo("a=locked by 10");
     region.readAt(10).findsNothing("a");
     region.applyWrites();
     assertThat(prewrite.get().getMinCommitTs()).isEqualTo(11);
-    assertThat(region.memory.at(OneRegion.stored("a"))).isNull();
+    assertThat(region.memory.getLock(SingleRegionStore.stored("a"))).isNull();
     region.readAt(11).isBlocked("a", 10);
   }
 
@@ -70,7 +70,7 @@ final class AsyncCommitTest {
   }
 
   @Test
-  void aReaderNeitherMissesNorHalfSeesACommitInOnePhase() {
+  void onePhaseCommitIsAtomicForReaders() {
     region.kv.holdWrites();
     var prewrite = region.txn(10).inOnePhase().put("a", "1").put("b", "1").sendPrewrite();
     region.readAt(20).isBlocked("a", 10).isBlocked("b", 10);
@@ -80,23 +80,23 @@ final class AsyncCommitTest {
   }
 
   @Test
-  void onePhaseTakesPessimisticLocksAway() {
+  void onePhaseRemovesPessimisticLocks() {
     var txn = region.txn(10).locks("a").inOnePhase().putLocked("a", "1");
     assertThat(txn.prewrite().getOnePcCommitTs()).isEqualTo(11);
     assertThat(region.lockOn("a")).isNull();
   }
 
   @Test
-  void aRepeatedOnePhaseCommitHearsWhenItWasCommitted() {
+  void duplicateOnePhaseCommitReturnsTheCommitTs() {
     var txn = region.txn(10).inOnePhase().put("a", "1");
     assertThat(txn.prewrite().getOnePcCommitTs()).isEqualTo(11);
     region.txn(20).prewrites("a", "2");
     assertThat(txn.prewrite().getOnePcCommitTs()).isEqualTo(11);
-    assertThat(region.heldOn("a").startTs()).isEqualTo(20);
+    assertThat(region.requireLock("a").startTs()).isEqualTo(20);
   }
 
   @Test
-  void beyondTheLatestAllowedTimestampThereAreTwoPhases() {
+  void exceedingMaxCommitTsFallsBackToTwoPhases() {
     region.readAt(30).findsNothing("a");
     for (var txn :
         List.of(
@@ -109,32 +109,32 @@ final class AsyncCommitTest {
         assertThat(answer.getMinCommitTs()).isZero();
       }
     }
-    assertThat(region.heldOn("a").isAsyncCommit()).isFalse();
-    assertThat(region.heldOn("b").isAsyncCommit()).isFalse();
+    assertThat(region.requireLock("a").isAsyncCommit()).isFalse();
+    assertThat(region.requireLock("b").isAsyncCommit()).isFalse();
     region.txn(10).commitsAt(40, "a", "b");
   }
 
   @Test
-  void aLeaderAsksPdForATimestampBeforeItChoosesOne() {
+  void newLeaderSyncsMaxTsBeforeAsyncCommit() {
     region.pdTimestamp = 100L;
     assertThat(region.txn(10).async().put("a", "1").prewrite().getMinCommitTs()).isEqualTo(101);
     region.pdTimestamp = 200L;
     assertThat(region.txn(10).async().put("b", "1").prewrite().getMinCommitTs()).isEqualTo(101);
-    region.kv.leadershipComesBack();
+    region.kv.regainLeadership();
     assertThat(region.txn(10).async().put("c", "1").prewrite().getMinCommitTs()).isEqualTo(201);
   }
 
   @Test
-  void withoutPdItChoosesNoneButServesTwoPhases() {
+  void withoutMaxTsSyncOnlyTwoPhaseCommitIsServed() {
     region.pdTimestamp = null;
-    assertThat(region.txn(10).async().put("a", "1").sendPrewrite().refusal())
+    assertThat(region.txn(10).async().put("a", "1").sendPrewrite().regionError())
         .isInstanceOf(RegionError.ServerBusy.class);
-    assertThat(region.memory.at(OneRegion.stored("a"))).isNull();
+    assertThat(region.memory.getLock(SingleRegionStore.stored("a"))).isNull();
     region.txn(10).prewrites("a", "1").commitsAt(20);
   }
 
   @Test
-  void wordOfARollbackIsNotOverwritten() {
+  void rollbackRecordIsNotOverwritten() {
     assertThat(region.txn(30).cleanUp("a", 0)).isEqualTo("rolled back");
     assertThat(region.txn(29).inOnePhase().put("b", "1").prewrite().getOnePcCommitTs())
         .isEqualTo(31);

@@ -18,21 +18,21 @@ import org.junit.jupiter.api.Test;
 final class BadInputTest {
   private static final byte[] NONSENSE = {'?', 1, 2};
 
-  private final OneRegion region = new OneRegion();
+  private final SingleRegionStore region = new SingleRegionStore();
 
   @Test
-  void aLockThatCannotBeReadIsNamedAndLeftAlone() {
-    byte[] place = OneRegion.stored("a").bytes();
-    region.plant(ColumnFamily.LOCK, place, NONSENSE);
+  void corruptLockIsReportedAndLeftUnchanged() {
+    byte[] place = SingleRegionStore.stored("a").bytes();
+    region.putRaw(ColumnFamily.LOCK, place, NONSENSE);
     var txn = region.txn(10).put("a", "1");
-    assertThat(txn.prewriteRefusal()).contains("lock at ‹a").contains("has an unknown tag");
+    assertThat(txn.prewriteError()).contains("lock at ‹a").contains("has an unknown tag");
     assertThat(txn.commit(20)).contains("lock at ‹a");
     assertThat(txn.rollBack()).contains("lock at ‹a");
     assertThat(txn.resolve(0, "a")).contains("lock at ‹a");
     assertThat(txn.cleanUp("a", 0)).contains("lock at ‹a");
-    assertThat(txn.beat("a", 9)).contains("lock at ‹a");
-    assertThat(txn.lockRefusal("a")).contains("lock at ‹a");
-    assertThat(Told.of(txn.status("a", ask -> ask.setRollbackIfNotExist(true)).getError()))
+    assertThat(txn.heartbeat("a", 9)).contains("lock at ‹a");
+    assertThat(txn.lockError("a")).contains("lock at ‹a");
+    assertThat(KeyErrorText.of(txn.status("a", ask -> ask.setRollbackIfNotExist(true)).getError()))
         .contains("lock at ‹a");
     assertThatThrownBy(() -> region.readAt(10).get("a")).isInstanceOf(RecordException.class);
     assertThatThrownBy(() -> region.readAt(10).scan()).isInstanceOf(RecordException.class);
@@ -41,8 +41,8 @@ final class BadInputTest {
   }
 
   @Test
-  void aLockThatCannotBeReadDoesNotBlockResolvingTheOthers() {
-    region.plant(ColumnFamily.LOCK, OneRegion.stored("a").bytes(), NONSENSE);
+  void corruptLockDoesNotBlockResolvingOthers() {
+    region.putRaw(ColumnFamily.LOCK, SingleRegionStore.stored("a").bytes(), NONSENSE);
     region.txn(10).prewrites("b", "1");
     assertThat(resolveAll().get().hasError()).isFalse();
     region.readAt(30).finds("b", "1");
@@ -50,36 +50,36 @@ final class BadInputTest {
   }
 
   @Test
-  void thatNoLockIsInDataThatIsBeingTakenAwayProvesNothing() {
+  void emptyLockScanOfARegionBeingDeletedIsRejected() {
     region.kv.change = new RegionError.RegionNotFound(1);
-    assertThat(resolveAll().refusal()).isEqualTo(region.kv.change);
+    assertThat(resolveAll().regionError()).isEqualTo(region.kv.change);
   }
 
-  private Answer<ResolveLockResponse> resolveAll() {
-    var answer = new Answer<ResolveLockResponse>();
-    new LockResolution(region.kv, region.transactions)
-        .resolve(OneRegion.CONTEXT, Map.of(10L, 20L), answer::come);
-    region.thread.settle();
+  private PendingResponse<ResolveLockResponse> resolveAll() {
+    var answer = new PendingResponse<ResolveLockResponse>();
+    new RegionLockResolver(region.kv, region.transactions)
+        .resolve(SingleRegionStore.CONTEXT, Map.of(10L, 20L), answer::complete);
+    region.thread.runReady();
     return answer;
   }
 
   @Test
-  void aCommitRecordThatCannotBeReadIsNamedAndLeftAlone() {
-    byte[] place = StoredKeys.version(OneRegion.stored("a"), 7);
-    region.plant(ColumnFamily.WRITE, place, NONSENSE);
-    assertThat(region.txn(10).put("a", "1").prewriteRefusal()).contains("write record at ‹a");
+  void corruptWriteRecordIsReportedAndLeftUnchanged() {
+    byte[] place = StoredKeys.version(SingleRegionStore.stored("a"), 7);
+    region.putRaw(ColumnFamily.WRITE, place, NONSENSE);
+    assertThat(region.txn(10).put("a", "1").prewriteError()).contains("write record at ‹a");
     assertThat(region.txn(5).cleanUp("a", 0)).contains("write record at ‹a");
     assertThatThrownBy(() -> region.readAt(10).get("a")).isInstanceOf(RecordException.class);
     assertThat(region.kv.engine.get(ColumnFamily.WRITE, place)).isEqualTo(NONSENSE);
   }
 
   @Test
-  void aValueThatIsMissingIsNoEmptyValue() {
+  void missingValueIsAnErrorAndNotEmpty() {
     region.txn(10).prewrites("a", "x".repeat(300)).commitsAt(20);
     region.kv.put(
         List.of(
             new Mutation.Delete(
-                ColumnFamily.DEFAULT, StoredKeys.version(OneRegion.stored("a"), 10))));
+                ColumnFamily.DEFAULT, StoredKeys.version(SingleRegionStore.stored("a"), 10))));
     assertThatThrownBy(() -> region.readAt(30).get("a"))
         .isInstanceOf(RecordException.class)
         .hasMessageContaining("with start_ts 10 is missing");
@@ -87,34 +87,34 @@ final class BadInputTest {
 
   @Test
   void aKeyOutsideOfTheRegionIsRefused() {
-    region.kv.range = new KeyRange(OneRegion.stored("b"), OneRegion.stored("c"));
+    region.kv.range = new KeyRange(SingleRegionStore.stored("b"), SingleRegionStore.stored("c"));
     var answer = region.txn(10).put("b", "1").put("c", "1").sendPrewrite();
-    assertThat(answer.refusal()).isInstanceOf(RegionError.KeyNotInRegion.class);
+    assertThat(answer.regionError()).isInstanceOf(RegionError.KeyNotInRegion.class);
     assertThat(region.lockOn("b")).isNull();
     region.txn(10).prewrites("b", "1");
   }
 
   @Test
-  void whatWasReadInAnEarlierTermIsNoGroundToWrite() {
+  void writeBasedOnAnEarlierTermIsRejected() {
     region.kv.holdWrites();
     var prewrite = region.txn(10).put("a", "1").sendPrewrite();
-    region.kv.leadershipComesBack();
+    region.kv.regainLeadership();
     region.applyWrites();
-    assertThat(prewrite.refusal()).isInstanceOf(RegionError.StaleCommand.class);
+    assertThat(prewrite.regionError()).isInstanceOf(RegionError.StaleCommand.class);
     assertThat(region.lockOn("a")).isNull();
     region.txn(10).prewrites("a", "1");
   }
 
   @Test
-  void commandsOnTheSameKeyGoOneAfterTheOther() {
+  void latchesSerializeCommandsOnTheSameKey() {
     region.kv.holdWrites();
     var first = region.txn(10).put("a", "1").sendPrewrite();
     var second = region.txn(20).put("a", "2").sendPrewrite();
     var other = region.txn(20).put("b", "2").sendPrewrite();
-    assertThat(second.isAwaited()).isTrue();
+    assertThat(second.isPending()).isTrue();
     region.applyWrites();
     assertThat(first.get().getErrorsList()).isEmpty();
-    assertThat(Txn.words(second.get().getErrorsList())).isEqualTo("locked by 10");
+    assertThat(TestTxn.describe(second.get().getErrorsList())).isEqualTo("locked by 10");
     assertThat(other.get().getErrorsList()).isEmpty();
   }
 }

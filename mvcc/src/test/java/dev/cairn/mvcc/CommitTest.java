@@ -12,10 +12,10 @@ import org.junit.jupiter.api.Test;
 
 /// Commit, rollback, cleanup and lock resolution.
 final class CommitTest {
-  private final OneRegion region = new OneRegion();
+  private final SingleRegionStore region = new SingleRegionStore();
 
   @Test
-  void whatWasCommittedIsSeenFromItsCommitOn() {
+  void writeIsVisibleFromItsCommitTs() {
     region.txn(10).prewrites("a", "1").commitsAt(20);
     region.readAt(19).findsNothing("a");
     region.readAt(20).finds("a", "1");
@@ -23,7 +23,7 @@ final class CommitTest {
   }
 
   @Test
-  void nothingIsCommittedThatWasNotPrewritten() {
+  void commitWithoutPrewriteFails() {
     assertThat(region.txn(10).commit(20, "a")).isEqualTo("no lock on a");
     region.txn(5).prewrites("a", "1");
     assertThat(region.txn(10).commit(20, "a")).isEqualTo("no lock on a");
@@ -49,42 +49,42 @@ final class CommitTest {
   void allKeysAreCommittedOrNone() {
     region.txn(10).prewrites("a", "1");
     assertThat(region.txn(10).commit(20, "a", "b")).isEqualTo("no lock on b");
-    assertThat(region.heldOn("a").startTs()).isEqualTo(10);
+    assertThat(region.requireLock("a").startTs()).isEqualTo(10);
   }
 
   @Test
-  void aCommitBelowTheLocksBoundIsTooEarly() {
+  void commitBelowMinCommitTsFails() {
     var txn = region.txn(10).with(one -> one.setMinCommitTs(30)).prewrites("a", "1");
     assertThat(txn.commit(29)).isEqualTo("not before 30");
     txn.commitsAt(30);
   }
 
   @Test
-  void aCommitNotAfterTheStartIsAMistake() {
+  void commitTsMustExceedStartTs() {
     var txn = region.txn(10).prewrites("a", "1");
     assertThat(txn.commit(10)).contains("greater than start_ts 10");
     assertThat(txn.resolve(9, "a")).contains("greater than start_ts 10");
-    assertThat(region.heldOn("a").startTs()).isEqualTo(10);
+    assertThat(region.requireLock("a").startTs()).isEqualTo(10);
   }
 
   @Test
-  void aPessimisticLockIsTakenBackInsteadOfCommitted() {
+  void commitReleasesAPessimisticLockWithoutWriting() {
     region.txn(10).locks("a").commitsAt(20, "a");
     assertThat(region.lockOn("a")).isNull();
     assertThat(region.historyOf("a")).isEmpty();
   }
 
   @Test
-  void ofRollbacksInARowOnlyTheNewestStays() {
+  void consecutiveRollbacksAreCollapsed() {
     region.txn(1).primary("p").prewrites("a", "1").rollsBack();
     region.txn(2).primary("p").prewrites("a", "1").rollsBack();
     region.txn(3).rollsBack("a");
     assertThat(region.historyOf("a")).isEqualTo("3 ROLLBACK");
-    assertThat(region.txn(1).put("a", "1").prewriteRefusal()).contains("conflict with 3@3");
+    assertThat(region.txn(1).put("a", "1").prewriteError()).contains("conflict with 3@3");
   }
 
   @Test
-  void rollbacksThatAreProtectedStay() {
+  void protectedRollbacksAreNotCollapsed() {
     region.txn(1).prewrites("a", "1").rollsBack();
     assertThat(region.txn(2).cleanUp("a", 0)).isEqualTo("rolled back");
     region.txn(3).rollsBack("a");
@@ -93,7 +93,7 @@ final class CommitTest {
   }
 
   @Test
-  void aRollbackWhereAnotherCommittedIsNotedInThatCommitWithItsFence() {
+  void overlappedRollbackIsMarkedWithAGcFence() {
     region.txn(10).prewrites("a", "1").commitsAt(20);
     region.txn(30).lock("a").prewrites().commitsAt(35);
     region.txn(40).prewrites("a", "2").commitsAt(50);
@@ -103,25 +103,25 @@ final class CommitTest {
     assertThat(region.historyOf("a")).startsWith("50 PUT of 40+R|0");
     region.readAt(60).finds("a", "2");
     region.readAt(30).finds("a", "1");
-    assertThat(region.txn(50).put("a", "3").prewriteRefusal()).startsWith("SelfRolledBack");
+    assertThat(region.txn(50).put("a", "3").prewriteError()).startsWith("SelfRolledBack");
   }
 
   @Test
-  void aRollbackThatNeedsNoProtectionLeavesTheCommitAsItIs() {
+  void unprotectedRollbackLeavesTheOverlappedWriteUnchanged() {
     region.txn(10).prewrites("a", "1").commitsAt(20);
     region.txn(20).rollsBack("a");
     assertThat(region.historyOf("a")).isEqualTo("20 PUT of 10");
   }
 
   @Test
-  void anotherThatMayCommitWhereThisWasRolledBackRemembersIt() {
+  void asyncCommitLockRecordsARollbackItMayOverlap() {
     region.txn(10).async().prewrites("a", "1");
-    long bound = region.heldOn("a").minCommitTs();
+    long bound = region.requireLock("a").minCommitTs();
     assertThat(region.txn(bound).cleanUp("a", 0)).isEqualTo("rolled back");
-    assertThat(region.heldOn("a").rollbacks()).containsExactly(bound);
+    assertThat(region.requireLock("a").rollbacks()).containsExactly(bound);
     region.txn(10).commitsAt(bound, "a");
     assertThat(region.historyOf("a")).isEqualTo(bound + " PUT of 10+R");
-    assertThat(region.txn(bound).put("a", "2").prewriteRefusal()).startsWith("SelfRolledBack");
+    assertThat(region.txn(bound).put("a", "2").prewriteError()).startsWith("SelfRolledBack");
   }
 
   @Test
@@ -135,17 +135,17 @@ final class CommitTest {
   }
 
   @Test
-  void aHeartbeatProlongsAndNeverShortens() {
+  void heartbeatOnlyExtendsTheTtl() {
     region.txn(10).with(one -> one.setLockTtl(100)).prewrites("a", "1");
-    assertThat(region.txn(10).beat("a", 200)).isEqualTo("200 ms");
-    assertThat(region.txn(10).beat("a", 150)).isEqualTo("200 ms");
-    assertThat(region.txn(11).beat("a", 150)).isEqualTo("nothing known of 11");
+    assertThat(region.txn(10).heartbeat("a", 200)).isEqualTo("200 ms");
+    assertThat(region.txn(10).heartbeat("a", 150)).isEqualTo("200 ms");
+    assertThat(region.txn(11).heartbeat("a", 150)).isEqualTo("nothing known of 11");
     region.txn(10).rollsBack("a");
-    assertThat(region.txn(10).beat("a", 300)).isEqualTo("nothing known of 10");
+    assertThat(region.txn(10).heartbeat("a", 300)).isEqualTo("nothing known of 10");
   }
 
   @Test
-  void resolvingCarriesOutWhatWasDecidedAndMayComeTwice() {
+  void resolveLockAppliesTheStatusAndIsIdempotent() {
     region.txn(10).prewrites("a", "1", "b", "1");
     assertThat(region.txn(10).resolve(20, "a", "b")).isEmpty();
     assertThat(region.txn(10).resolve(20, "a", "b")).isEmpty();
@@ -157,14 +157,14 @@ final class CommitTest {
   }
 
   @Test
-  void aWholeRegionIsResolvedPartByPart() {
+  void wholeRegionIsResolvedInBatches() {
     for (int i = 0; i < 600; i++) {
       region.txn(10 + i % 3).prewrites("key" + i, "1");
     }
-    var answer = new Answer<ResolveLockResponse>();
-    new LockResolution(region.kv, region.transactions)
-        .resolve(OneRegion.CONTEXT, Map.of(10L, 20L, 11L, 0L), answer::come);
-    region.thread.settle();
+    var answer = new PendingResponse<ResolveLockResponse>();
+    new RegionLockResolver(region.kv, region.transactions)
+        .resolve(SingleRegionStore.CONTEXT, Map.of(10L, 20L, 11L, 0L), answer::complete);
+    region.thread.runReady();
     assertThat(answer.get().hasError()).isFalse();
     // One third committed, one third rolled back, one third still running.
     var left = region.readAt(30).scan();
@@ -173,10 +173,11 @@ final class CommitTest {
   }
 
   @Test
-  void locksThatWereSeenButAreNotTheSameAnyMoreAreLeftAlone() {
+  void locksReplacedSinceTheScanAreNotResolved() {
     region.txn(10).prewrites("a", "1");
-    var late = ResolveLock.ofSeen(List.of(OneRegion.stored("a")), Map.of(5L, 0L, 6L, 7L));
+    var late =
+        ResolveLock.ofScanned(List.of(SingleRegionStore.stored("a")), Map.of(5L, 0L, 6L, 7L));
     assertThat(region.send(late).get().hasError()).isFalse();
-    assertThat(region.heldOn("a").startTs()).isEqualTo(10);
+    assertThat(region.requireLock("a").startTs()).isEqualTo(10);
   }
 }

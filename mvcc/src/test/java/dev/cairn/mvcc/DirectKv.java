@@ -46,7 +46,7 @@ final class DirectKv implements ReplicatedKv {
   }
 
   /// Simulates losing and regaining leadership.
-  void leadershipComesBack() {
+  void regainLeadership() {
     term += 2;
   }
 

@@ -10,38 +10,40 @@ import org.junit.jupiter.api.Test;
 final class FlashbackTest {
   private static final String LONG = "v".repeat(700_000);
 
-  private final OneRegion region = new OneRegion();
+  private final SingleRegionStore region = new SingleRegionStore();
   private final Flashback flashback = new Flashback(region.kv, region.transactions);
 
-  private static Flashback.Goal goal(KeyRange range, long startTs, long commitTs) {
-    return new Flashback.Goal(range, 10, startTs, commitTs);
+  private static Flashback.FlashbackRequest request(KeyRange range, long startTs, long commitTs) {
+    return new Flashback.FlashbackRequest(range, 10, startTs, commitTs);
   }
 
-  private Answer<String> prepare(long startTs) {
-    var answer = new Answer<String>();
-    flashback.prepare(OneRegion.CONTEXT, goal(KeyRange.ALL, startTs, 0), answer::come);
-    region.thread.settle();
+  private PendingResponse<String> prepare(long startTs) {
+    var answer = new PendingResponse<String>();
+    flashback.prepare(
+        SingleRegionStore.CONTEXT, request(KeyRange.ALL, startTs, 0), answer::complete);
+    region.thread.runReady();
     return answer;
   }
 
-  private Answer<String> restore(KeyRange range, long startTs, long commitTs) {
-    var answer = new Answer<String>();
-    flashback.restore(OneRegion.CONTEXT, goal(range, startTs, commitTs), answer::come);
-    region.thread.settle();
+  private PendingResponse<String> restore(KeyRange range, long startTs, long commitTs) {
+    var answer = new PendingResponse<String>();
+    flashback.restore(
+        SingleRegionStore.CONTEXT, request(range, startTs, commitTs), answer::complete);
+    region.thread.runReady();
     return answer;
   }
 
-  private void goesBack(long startTs, long commitTs) {
+  private void flashBack(long startTs, long commitTs) {
     assertThat(prepare(startTs).get()).isEmpty();
     assertThat(restore(KeyRange.ALL, startTs, commitTs).get()).isEmpty();
   }
 
   @Test
-  void everyKeyHasItsOldValueAgainAndWhatWasInBetweenStaysReadable() {
+  void oldValuesAreRestoredAndHistoryStaysReadable() {
     region.txn(5).prewrites("a", "1", "b", LONG, "c", "3", "d", "4").commitsAt(6);
     region.txn(12).put("a", "9").delete("b").put("e", "5").prewrites().commitsAt(13);
     region.txn(14).lock("d").prewrites().commitsAt(15);
-    goesBack(20, 21);
+    flashBack(20, 21);
     region.readAt(30).finds("a", "1").finds("b", LONG).finds("c", "3").finds("d", "4");
     region.readAt(30).findsNothing("e");
     region.readAt(20).finds("a", "9").findsNothing("b").finds("e", "5");
@@ -49,23 +51,23 @@ final class FlashbackTest {
   }
 
   @Test
-  void whatWasUnderWayIsRolledBack() {
+  void runningTransactionsAreRolledBack() {
     region.txn(5).prewrites("a", "1").commitsAt(6);
     var late = region.txn(12).prewrites("a", LONG, "b", "2");
     region.txn(14).locks("c");
-    goesBack(20, 21);
+    flashBack(20, 21);
     assertThat(region.lockOn("c")).isNull();
     assertThat(late.commit(25)).startsWith("no lock on");
-    assertThat(late.prewriteRefusal()).contains("conflict");
+    assertThat(late.prewriteError()).contains("conflict");
     region.readAt(30).finds("a", "1").findsNothing("b");
   }
 
   @Test
-  void twiceIsOnceAlsoAfterOthersHaveWrittenAgain() {
+  void flashbackIsIdempotentEvenAfterNewWrites() {
     region.txn(5).prewrites("a", "1").commitsAt(6);
     region.txn(12).prewrites("a", "2").commitsAt(13);
     assertThat(prepare(20).get()).isEmpty();
-    goesBack(20, 21);
+    flashBack(20, 21);
     region.txn(25).prewrites("a", "3").commitsAt(26);
     assertThat(restore(KeyRange.ALL, 20, 21).get()).isEmpty();
     region.readAt(30).finds("a", "3");
@@ -76,16 +78,16 @@ final class FlashbackTest {
   @Test
   void nothingIsRestoredInARegionThatWasNotPreparedForIt() {
     region.txn(12).prewrites("a", "2").commitsAt(13);
-    assertThat(restore(KeyRange.ALL, 20, 21).refusal())
+    assertThat(restore(KeyRange.ALL, 20, 21).regionError())
         .isInstanceOf(RegionError.FlashbackNotPrepared.class);
     prepare(22);
-    assertThat(restore(KeyRange.ALL, 20, 21).refusal())
+    assertThat(restore(KeyRange.ALL, 20, 21).regionError())
         .isInstanceOf(RegionError.FlashbackNotPrepared.class);
     region.readAt(30).finds("a", "2");
   }
 
   @Test
-  void manyKeysAndLargeValuesGoBackInSeveralWrites() {
+  void manyKeysAndLargeValuesAreRestoredInBatches() {
     var first = region.txn(5);
     var second = region.txn(12);
     for (int i = 0; i < 600; i++) {
@@ -94,17 +96,17 @@ final class FlashbackTest {
     }
     first.prewrites().commitsAt(6);
     second.prewrites().commitsAt(13);
-    goesBack(20, 21);
+    flashBack(20, 21);
     for (int i = 0; i < 600; i++) {
       region.readAt(30).finds("k" + i, i < 5 ? LONG : "old");
     }
   }
 
   @Test
-  void onlyKeysOfTheRangeGoBack() {
+  void onlyKeysInTheRangeAreRestored() {
     region.txn(12).prewrites("a", "1", "b", "1", "c", "1").commitsAt(13);
     prepare(20);
-    var range = new KeyRange(OneRegion.stored("b"), OneRegion.stored("c"));
+    var range = new KeyRange(SingleRegionStore.stored("b"), SingleRegionStore.stored("c"));
     assertThat(restore(range, 20, 21).get()).isEmpty();
     assertThat(region.readAt(30).scan()).isEqualTo("a=1 c=1");
   }

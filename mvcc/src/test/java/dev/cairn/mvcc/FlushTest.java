@@ -15,11 +15,11 @@ final class FlushTest {
   private static final long START = Timestamps.ofMillis(1_000);
   private static final String LONG = "v".repeat(300);
 
-  private final OneRegion region = new OneRegion();
-  private final Txn txn = region.txn(START).with(one -> one.setLockTtl(100));
+  private final SingleRegionStore region = new SingleRegionStore();
+  private final TestTxn txn = region.txn(START).with(one -> one.setLockTtl(100));
 
   @Test
-  void partsAreReadBackByTheTransactionAndBecomeVisibleWithItsCommit() {
+  void flushedWritesAreReadableByTheTransactionAndVisibleAfterCommit() {
     txn.put("a", "1").put("b", LONG).flushes(1);
     txn.delete("c").flushes(2);
     assertThat(txn.written("a")).isEqualTo("1");
@@ -34,26 +34,26 @@ final class FlushTest {
   }
 
   @Test
-  void ofSeveralPartsTheLastCountsInWhateverOrderTheyCome() {
+  void highestGenerationWinsInAnyOrder() {
     txn.put("a", LONG).flushes(1);
     txn.put("a", "third").flushes(3);
     txn.put("a", LONG + LONG).flushes(2);
     txn.put("a", "again").flushes(3);
     assertThat(txn.written("a")).isEqualTo("third");
-    byte[] version = StoredKeys.version(OneRegion.stored("a"), START);
+    byte[] version = StoredKeys.version(SingleRegionStore.stored("a"), START);
     assertThat(region.kv.engine.get(ColumnFamily.DEFAULT, version)).isNull();
     txn.commitsAt(START + 9, "a");
     region.readAt(START + 9).finds("a", "third");
   }
 
   @Test
-  void aPartWithoutANumberIsRefused() {
+  void generationZeroIsRejected() {
     assertThat(txn.put("a", "1").flush(0)).contains("must be at least 1");
     assertThat(region.lockOn("a")).isNull();
   }
 
   @Test
-  void whatAnEarlierPartWroteCountsForConstraints() {
+  void constraintsSeeEarlierFlushes() {
     region.txn(5).prewrites("a", "old", "b", "old").commitsAt(6);
     txn.delete("a").put("c", "1").flushes(1);
     assertThat(txn.insert("c", "2").flush(2)).isEqualTo("c exists");
@@ -63,15 +63,15 @@ final class FlushTest {
   }
 
   @Test
-  void whatAClientBelievesOfAKeyIsCheckedInTheFirstPartOnly() {
+  void assertionIsCheckedOnlyInTheFirstFlush() {
     txn.with(one -> one.setAssertionLevel(AssertionLevel.Strict));
-    assertThat(txn.put("a", "1").believing(Assertion.Exist).flush(1)).startsWith("not Exist");
-    txn.put("a", "1").believing(Assertion.NotExist).flushes(1);
-    txn.put("a", "2").believing(Assertion.Exist).flushes(2);
+    assertThat(txn.put("a", "1").withAssertion(Assertion.Exist).flush(1)).startsWith("not Exist");
+    txn.put("a", "1").withAssertion(Assertion.NotExist).flushes(1);
+    txn.put("a", "2").withAssertion(Assertion.Exist).flushes(2);
   }
 
   @Test
-  void othersAreInTheWayAsForAnyTransaction() {
+  void flushConflictsLikeAnyPrewrite() {
     region.txn(START + 2).prewrites("a", "other");
     assertThat(txn.put("a", "1").put("b", "1").flush(1)).isEqualTo("locked by " + (START + 2));
     assertThat(region.lockOn("b")).isNull();
@@ -80,7 +80,7 @@ final class FlushTest {
   }
 
   @Test
-  void aReaderPushesTheCommitAndALaterPartKeepsItPushed() {
+  void laterFlushKeepsAPushedMinCommitTs() {
     txn.put("a", "1").flushes(1);
     long reader = START + 50;
     var status = txn.status("a", ask -> ask.setCallerStartTs(reader).setCurrentTs(reader));
@@ -91,7 +91,7 @@ final class FlushTest {
   }
 
   @Test
-  void onceItIsRolledBackAnywhereNoLaterPartOfThoseKeysIsTaken() {
+  void flushOfARolledBackKeyIsRejected() {
     txn.put("a", "1").put("b", "1").flushes(1);
     var late = Timestamps.ofMillis(2_000);
     var status = txn.status("a", ask -> ask.setCurrentTs(late));

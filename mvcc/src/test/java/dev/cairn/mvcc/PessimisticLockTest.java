@@ -7,8 +7,8 @@ import static kvproto.kvrpcpb.PessimisticLockKeyResultType.LockResultNormal;
 import static kvproto.kvrpcpb.PessimisticLockWakeUpMode.WakeUpModeForceLock;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.mvcc.command.Wire;
-import dev.cairn.mvcc.flow.LockWaits;
+import dev.cairn.mvcc.command.TxnProtoConverter;
+import dev.cairn.mvcc.flow.WaiterManager;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,9 +20,9 @@ import org.junit.jupiter.api.Test;
 
 /// Pessimistic locks, lock waits and deadlock detection.
 final class PessimisticLockTest {
-  private final OneRegion region = new OneRegion();
+  private final SingleRegionStore region = new SingleRegionStore();
 
-  private static void patiently(PessimisticLockRequest.Builder lock) {
+  private static void withWait(PessimisticLockRequest.Builder lock) {
     lock.setWaitTimeout(0);
   }
 
@@ -30,32 +30,32 @@ final class PessimisticLockTest {
     lock.setWakeUpMode(WakeUpModeForceLock).setWaitTimeout(-1);
   }
 
-  private static String told(Answer<PessimisticLockResponse> answer) {
-    return Txn.words(answer.get().getErrorsList());
+  private static String describe(PendingResponse<PessimisticLockResponse> answer) {
+    return TestTxn.describe(answer.get().getErrorsList());
   }
 
   @Test
-  void itKeepsOthersAwayAndReadersNot() {
+  void lockBlocksWritersButNotReaders() {
     region.txn(5).prewrites("a", "1").commitsAt(6);
     region.txn(10).locks("a");
-    assertThat(region.txn(20).lockRefusal("a")).isEqualTo("locked by 10");
-    assertThat(region.txn(20).put("a", "2").prewriteRefusal()).isEqualTo("locked by 10");
+    assertThat(region.txn(20).lockError("a")).isEqualTo("locked by 10");
+    assertThat(region.txn(20).put("a", "2").prewriteError()).isEqualTo("locked by 10");
     region.readAt(30).finds("a", "1");
   }
 
   @Test
   void allKeysAreLockedOrNone() {
     region.txn(10).locks("b");
-    assertThat(region.txn(20).lockRefusal("a", "b", "c")).isEqualTo("locked by 10");
+    assertThat(region.txn(20).lockError("a", "b", "c")).isEqualTo("locked by 10");
     assertThat(region.lockOn("a")).isNull();
   }
 
   @Test
-  void whatIsThereIsToldIfAsked() {
+  void valuesAreReturnedOnRequest() {
     region.txn(5).prewrites("a", "1").commitsAt(6);
     region.txn(7).lock("a").prewrites().commitsAt(8);
     var values = region.txn(10).lockForUpdate(lock -> lock.setReturnValues(true), "a", "b").get();
-    assertThat(values.getValuesList()).containsExactly(Txn.bytes("1"), Txn.bytes(""));
+    assertThat(values.getValuesList()).containsExactly(TestTxn.bytes("1"), TestTxn.bytes(""));
     assertThat(values.getNotFoundsList()).containsExactly(false, true);
     var existence =
         region.txn(10).lockForUpdate(lock -> lock.setCheckExistence(true), "a", "b").get();
@@ -65,7 +65,7 @@ final class PessimisticLockTest {
   }
 
   @Test
-  void askingIsReadingForAsynchronousCommits() {
+  void returningValuesUpdatesMaxTs() {
     region.txn(10).forUpdate(50).lockForUpdate(lock -> lock.setReturnValues(true), "a");
     assertThat(region.txn(20).inOnePhase().put("b", "1").prewrite().getOnePcCommitTs())
         .isEqualTo(51);
@@ -74,76 +74,77 @@ final class PessimisticLockTest {
   @Test
   void aCommitAfterForUpdateIsAConflict() {
     region.txn(15).prewrites("a", "1").commitsAt(20);
-    assertThat(region.txn(10).lockRefusal("a")).isEqualTo("PessimisticRetry conflict with 15@20");
+    assertThat(region.txn(10).lockError("a")).isEqualTo("PessimisticRetry conflict with 15@20");
     region.txn(10).forUpdate(20).locks("a");
   }
 
   @Test
-  void whoWasRolledBackLocksNoMore() {
+  void rolledBackTransactionCannotLock() {
     region.txn(10).rollsBack("a");
-    assertThat(region.txn(10).lockRefusal("a")).isEqualTo("PessimisticLockRolledBack");
+    assertThat(region.txn(10).lockError("a")).isEqualTo("PessimisticLockRolledBack");
     region.txn(15).prewrites("a", "1").commitsAt(20);
-    assertThat(region.txn(10).forUpdate(25).lockRefusal("a"))
-        .isEqualTo("PessimisticLockRolledBack");
+    assertThat(region.txn(10).forUpdate(25).lockError("a")).isEqualTo("PessimisticLockRolledBack");
   }
 
   @Test
   void aKeyThatMustNotExistIsNotLockedIfItDoes() {
     region.txn(5).prewrites("a", "1").commitsAt(6);
     var txn = region.txn(10);
-    assertThat(told(txn.lockForUpdate(PessimisticLockTest::asNew, "a"))).isEqualTo("a exists");
+    assertThat(describe(txn.lockForUpdate(PessimisticLockTest::assertNotExist, "a")))
+        .isEqualTo("a exists");
     assertThat(region.lockOn("a")).isNull();
-    assertThat(told(txn.lockForUpdate(PessimisticLockTest::asNew, "b"))).isEmpty();
+    assertThat(describe(txn.lockForUpdate(PessimisticLockTest::assertNotExist, "b"))).isEmpty();
     // Also when the key is already locked.
     txn.locks("a");
-    assertThat(told(txn.lockForUpdate(PessimisticLockTest::asNew, "a"))).isEqualTo("a exists");
+    assertThat(describe(txn.lockForUpdate(PessimisticLockTest::assertNotExist, "a")))
+        .isEqualTo("a exists");
   }
 
-  private static void asNew(PessimisticLockRequest.Builder lock) {
+  private static void assertNotExist(PessimisticLockRequest.Builder lock) {
     lock.getMutationsBuilder(0).setAssertion(NotExist);
   }
 
   @Test
-  void onlyWhatExistsIsLockedIfAsked() {
+  void lockOnlyIfExistsSkipsMissingKeys() {
     region.txn(5).prewrites("a", "1").commitsAt(6);
     var txn = region.txn(10);
     txn.lockForUpdate(lock -> lock.setLockOnlyIfExists(true).setReturnValues(true), "a", "b");
     assertThat(region.lockOn("a")).isNotNull();
     assertThat(region.lockOn("b")).isNull();
-    assertThat(told(txn.lockForUpdate(lock -> lock.setLockOnlyIfExists(true), "b")))
+    assertThat(describe(txn.lockForUpdate(lock -> lock.setLockOnlyIfExists(true), "b")))
         .contains("values");
   }
 
   @Test
-  void aConflictMayBeIgnoredAndWhatWasMissedIsTold() {
+  void forceLockSucceedsAndReportsTheConflict() {
     region.txn(15).prewrites("a", "1").commitsAt(20);
     var txn = region.txn(10);
     var result = txn.lockForUpdate(PessimisticLockTest::forced, "a").get().getResults(0);
     assertThat(result.getType()).isEqualTo(LockResultLockedWithConflict);
     assertThat(result.getLockedWithConflictTs()).isEqualTo(20);
-    assertThat(result.getValue()).isEqualTo(Txn.bytes("1"));
+    assertThat(result.getValue()).isEqualTo(TestTxn.bytes("1"));
     assertThat(result.getExistence()).isTrue();
-    assertThat(region.heldOn("a").forUpdateTs()).isEqualTo(20);
+    assertThat(region.requireLock("a").forUpdateTs()).isEqualTo(20);
     // A duplicate reports the conflict again; a higher for_update_ts has none.
     result = txn.lockForUpdate(PessimisticLockTest::forced, "a").get().getResults(0);
     assertThat(result.getLockedWithConflictTs()).isEqualTo(20);
     result = txn.forUpdate(30).lockForUpdate(PessimisticLockTest::forced, "a").get().getResults(0);
     assertThat(result.getType()).isEqualTo(LockResultNormal);
-    assertThat(region.heldOn("a").forUpdateTs()).isEqualTo(30);
+    assertThat(region.requireLock("a").forUpdateTs()).isEqualTo(30);
   }
 
   @Test
-  void whatIsWrongWithAForcedLockIsStillTold() {
+  void forceLockStillReportsOtherErrors() {
     region.txn(15).prewrites("a", "1").commitsAt(20);
     var txn = region.txn(10);
     var insert =
         txn.lockForUpdate(
             lock -> {
               forced(lock);
-              asNew(lock);
+              assertNotExist(lock);
             },
             "a");
-    assertThat(told(insert)).isEqualTo("PessimisticRetry conflict with 15@20");
+    assertThat(describe(insert)).isEqualTo("PessimisticRetry conflict with 15@20");
     assertThat(insert.get().getResults(0).getType()).isEqualTo(LockResultFailed);
     region.txn(30).delete("a").prewrites().commitsAt(40);
     var missing =
@@ -153,22 +154,23 @@ final class PessimisticLockTest {
               lock.setLockOnlyIfExists(true).setReturnValues(true);
             },
             "a");
-    assertThat(told(missing)).isEqualTo("PessimisticRetry conflict with 30@40");
-    assertThat(told(txn.lockForUpdate(PessimisticLockTest::forced, "a", "b"))).contains("single");
+    assertThat(describe(missing)).isEqualTo("PessimisticRetry conflict with 30@40");
+    assertThat(describe(txn.lockForUpdate(PessimisticLockTest::forced, "a", "b")))
+        .contains("single");
   }
 
   @Test
   void anotherRequestForTheSameLockRenewsItAndMayNameAnotherPrimary() {
     region.txn(10).primary("a").locks("b");
     region.txn(10).primary("a").forUpdate(9).locks("b");
-    assertThat(region.heldOn("b").forUpdateTs()).isEqualTo(10);
+    assertThat(region.requireLock("b").forUpdateTs()).isEqualTo(10);
     region.txn(10).primary("c").forUpdate(20).locks("b");
-    assertThat(region.heldOn("b").forUpdateTs()).isEqualTo(20);
-    assertThat(region.heldOn("b").primary()).hasToString("c");
+    assertThat(region.requireLock("b").forUpdateTs()).isEqualTo(20);
+    assertThat(region.requireLock("b").primary()).hasToString("c");
   }
 
   @Test
-  void itIsTakenBackUnlessAskedForAnewSince() {
+  void pessimisticRollbackSkipsAReacquiredLock() {
     var txn = region.txn(10).locks("a", "b");
     txn.forUpdate(20).locks("b");
     txn.unlocks(15, "a", "b", "c").unlocks(15, "a");
@@ -182,153 +184,156 @@ final class PessimisticLockTest {
   }
 
   @Test
-  void whoWaitsGetsTheLockWhenItIsGone() {
+  void waiterAcquiresTheLockOnRelease() {
     region.txn(10).locks("a");
-    var waiting = region.txn(20).lockForUpdate(PessimisticLockTest::patiently, "a");
-    assertThat(waiting.isAwaited()).isTrue();
-    assertThat(region.transactions.waiting())
-        .containsExactly(new LockWaits.Edge(20, 10, OneRegion.stored("a")));
+    var waiting = region.txn(20).lockForUpdate(PessimisticLockTest::withWait, "a");
+    assertThat(waiting.isPending()).isTrue();
+    assertThat(region.transactions.lockWaits())
+        .containsExactly(new WaiterManager.Edge(20, 10, SingleRegionStore.stored("a")));
     region.txn(10).unlocks(10, "a");
-    assertThat(told(waiting)).isEmpty();
-    assertThat(region.heldOn("a").startTs()).isEqualTo(20);
-    assertThat(region.transactions.waiting()).isEmpty();
+    assertThat(describe(waiting)).isEmpty();
+    assertThat(region.requireLock("a").startTs()).isEqualTo(20);
+    assertThat(region.transactions.lockWaits()).isEmpty();
   }
 
   @Test
-  void whoWaitsForACommitHearsOfTheConflict() {
+  void waiterGetsAWriteConflictAfterACommit() {
     region.txn(10).locks("a").putLocked("a", "1").prewrites();
-    var waiting = region.txn(20).lockForUpdate(PessimisticLockTest::patiently, "a");
+    var waiting = region.txn(20).lockForUpdate(PessimisticLockTest::withWait, "a");
     region.txn(10).commitsAt(30, "a");
-    assertThat(told(waiting)).isEqualTo("PessimisticRetry conflict with 10@30");
+    assertThat(describe(waiting)).isEqualTo("PessimisticRetry conflict with 10@30");
   }
 
   @Test
   void theOldestTransactionIsWokenFirst() {
     region.txn(10).locks("a");
     var order = new ArrayList<Long>();
-    var waiting = new ArrayList<Answer<PessimisticLockResponse>>();
+    var waiting = new ArrayList<PendingResponse<PessimisticLockResponse>>();
     for (long one : List.of(40L, 20L, 30L)) {
-      waiting.add(region.txn(one).lockForUpdate(PessimisticLockTest::patiently, "a"));
+      waiting.add(region.txn(one).lockForUpdate(PessimisticLockTest::withWait, "a"));
     }
     for (long holder = 10; order.size() < 3; ) {
       region.txn(holder).unlocks(holder, "a");
-      holder = region.heldOn("a").startTs();
+      holder = region.requireLock("a").startTs();
       order.add(holder);
     }
     assertThat(order).containsExactly(20L, 30L, 40L);
-    assertThat(waiting).noneMatch(Answer::isAwaited);
+    assertThat(waiting).noneMatch(PendingResponse::isPending);
   }
 
   @Test
-  void patienceEndsAfterTheTimeThatWasAskedForButAtMostASecond() {
+  void waitTimeoutIsCappedAtOneSecond() {
     region.txn(10).locks("a");
     var brief = region.txn(20).lockForUpdate(lock -> lock.setWaitTimeout(300), "a");
-    var usual = region.txn(30).lockForUpdate(PessimisticLockTest::patiently, "a");
+    var usual = region.txn(30).lockForUpdate(PessimisticLockTest::withWait, "a");
     var endless = region.txn(40).lockForUpdate(lock -> lock.setWaitTimeout(50_000), "a");
-    region.pass(Duration.ofMillis(299));
-    assertThat(brief.isAwaited()).isTrue();
-    region.pass(Duration.ofMillis(1));
-    assertThat(told(brief)).isEqualTo("locked by 10");
-    region.pass(Duration.ofMillis(699));
-    assertThat(usual.isAwaited()).isTrue();
-    region.pass(Duration.ofMillis(1));
-    assertThat(told(usual)).isEqualTo("locked by 10");
-    assertThat(told(endless)).isEqualTo("locked by 10");
+    region.advance(Duration.ofMillis(299));
+    assertThat(brief.isPending()).isTrue();
+    region.advance(Duration.ofMillis(1));
+    assertThat(describe(brief)).isEqualTo("locked by 10");
+    region.advance(Duration.ofMillis(699));
+    assertThat(usual.isPending()).isTrue();
+    region.advance(Duration.ofMillis(1));
+    assertThat(describe(usual)).isEqualTo("locked by 10");
+    assertThat(describe(endless)).isEqualTo("locked by 10");
     region.txn(10).unlocks(10, "a");
     assertThat(region.lockOn("a")).isNull();
   }
 
   @Test
-  void whoWokeAndFoundAnotherLockWaitsOnlyForTheRestOfItsTime() {
+  void wokenWaiterKeepsItsOriginalDeadline() {
     region.txn(10).locks("a");
-    region.txn(20).lockForUpdate(PessimisticLockTest::patiently, "a");
-    var second = region.txn(30).lockForUpdate(PessimisticLockTest::patiently, "a");
-    region.pass(Duration.ofMillis(600));
+    region.txn(20).lockForUpdate(PessimisticLockTest::withWait, "a");
+    var second = region.txn(30).lockForUpdate(PessimisticLockTest::withWait, "a");
+    region.advance(Duration.ofMillis(600));
     region.txn(10).unlocks(10, "a");
-    assertThat(region.heldOn("a").startTs()).isEqualTo(20);
-    assertThat(second.isAwaited()).isTrue();
-    region.pass(Duration.ofMillis(400));
-    assertThat(told(second)).isEqualTo("locked by 20");
+    assertThat(region.requireLock("a").startTs()).isEqualTo(20);
+    assertThat(second.isPending()).isTrue();
+    region.advance(Duration.ofMillis(400));
+    assertThat(describe(second)).isEqualTo("locked by 20");
   }
 
   @Test
-  void twoThatWaitForEachOtherAreNotLeftWaiting() {
+  void deadlockOfTwoIsDetected() {
     region.txn(10).locks("a");
     region.txn(20).locks("b");
-    var first = region.txn(10).lockForUpdate(PessimisticLockTest::patiently, "b");
-    var second = region.txn(20).lockForUpdate(PessimisticLockTest::patiently, "a");
-    assertThat(told(second)).isEqualTo("deadlock 10→20 20→10");
+    var first = region.txn(10).lockForUpdate(PessimisticLockTest::withWait, "b");
+    var second = region.txn(20).lockForUpdate(PessimisticLockTest::withWait, "a");
+    assertThat(describe(second)).isEqualTo("deadlock 10→20 20→10");
     var deadlock = second.get().getErrors(0).getDeadlock();
     assertThat(deadlock.getLockTs()).isEqualTo(10);
-    assertThat(deadlock.getLockKey()).isEqualTo(Txn.bytes("a"));
-    assertThat(deadlock.getDeadlockKey()).isEqualTo(Txn.bytes("b"));
-    assertThat(deadlock.getDeadlockKeyHash()).isEqualTo(Wire.hash(OneRegion.stored("b")));
-    assertThat(first.isAwaited()).isTrue();
+    assertThat(deadlock.getLockKey()).isEqualTo(TestTxn.bytes("a"));
+    assertThat(deadlock.getDeadlockKey()).isEqualTo(TestTxn.bytes("b"));
+    assertThat(deadlock.getDeadlockKeyHash())
+        .isEqualTo(TxnProtoConverter.keyHash(SingleRegionStore.stored("b")));
+    assertThat(first.isPending()).isTrue();
     region.txn(20).unlocks(20, "b");
-    assertThat(told(first)).isEmpty();
+    assertThat(describe(first)).isEmpty();
   }
 
   @Test
-  void aCircleOfThreeIsFoundToo() {
+  void deadlockOfThreeIsDetected() {
     region.txn(10).locks("a");
     region.txn(20).locks("b");
     region.txn(30).locks("c");
-    region.txn(10).lockForUpdate(PessimisticLockTest::patiently, "b");
-    region.txn(20).lockForUpdate(PessimisticLockTest::patiently, "c");
-    var last = region.txn(30).lockForUpdate(PessimisticLockTest::patiently, "a");
-    assertThat(told(last)).isEqualTo("deadlock 10→20 20→30 30→10");
+    region.txn(10).lockForUpdate(PessimisticLockTest::withWait, "b");
+    region.txn(20).lockForUpdate(PessimisticLockTest::withWait, "c");
+    var last = region.txn(30).lockForUpdate(PessimisticLockTest::withWait, "a");
+    assertThat(describe(last)).isEqualTo("deadlock 10→20 20→30 30→10");
   }
 
   @Test
-  void whoHasLostPatienceIsInNobodysCircle() {
+  void timedOutWaiterIsInNoCycle() {
     region.txn(10).locks("a");
     region.txn(20).locks("b");
-    region.txn(10).lockForUpdate(PessimisticLockTest::patiently, "b");
-    region.pass(Duration.ofSeconds(2));
-    var second = region.txn(20).lockForUpdate(PessimisticLockTest::patiently, "a");
-    assertThat(second.isAwaited()).isTrue();
+    region.txn(10).lockForUpdate(PessimisticLockTest::withWait, "b");
+    region.advance(Duration.ofSeconds(2));
+    var second = region.txn(20).lockForUpdate(PessimisticLockTest::withWait, "a");
+    assertThat(second.isPending()).isTrue();
   }
 
   @Test
-  void keysAreNamedByTheHashThatClientsKnow() {
-    assertThat(Wire.hash(OneRegion.stored("a"))).isEqualTo(0xb3454265b6df75e3L);
-    assertThat(Wire.hash(OneRegion.stored("hello world"))).isEqualTo(0x588fb7478bd6b01bL);
+  void keyHashMatchesTheClients() {
+    assertThat(TxnProtoConverter.keyHash(SingleRegionStore.stored("a")))
+        .isEqualTo(0xb3454265b6df75e3L);
+    assertThat(TxnProtoConverter.keyHash(SingleRegionStore.stored("hello world")))
+        .isEqualTo(0x588fb7478bd6b01bL);
   }
 
   @Test
-  void aLookoutHearsOfAllWhoWaitAndMayBeWaitedFor() {
+  void deadlockListenerGetsEveryWaitThatCanDeadlock() {
     region.txn(10).locks("a");
-    region.txn(20).lockForUpdate(PessimisticLockTest::patiently, "a");
+    region.txn(20).lockForUpdate(PessimisticLockTest::withWait, "a");
     region.txn(30).lockForUpdate(lock -> lock.setWaitTimeout(0).setIsFirstLock(true), "a");
     region.txn(10).unlocks(10, "a");
     assertThat(region.toldLookout).containsExactly("20→10", "20 no more");
   }
 
   @Test
-  void whoClosesACircleOverSeveralStoresGivesUpIfItStillWaits() {
+  void crossStoreDeadlockAbortsAnActiveWaiter() {
     region.txn(10).locks("a");
-    var waiting = region.txn(20).lockForUpdate(PessimisticLockTest::patiently, "a");
-    var here = new LockWaits.Edge(20, 10, OneRegion.stored("a"));
-    var elsewhere = new LockWaits.Edge(10, 20, OneRegion.stored("b"));
-    region.transactions.refuse(List.of(elsewhere, here));
-    assertThat(waiting.isAwaited()).isTrue();
-    region.transactions.refuse(List.of(here, elsewhere));
-    assertThat(told(waiting)).isEqualTo("deadlock 10→20 20→10");
-    region.transactions.refuse(List.of(here, elsewhere));
-    assertThat(region.transactions.waiting()).isEmpty();
+    var waiting = region.txn(20).lockForUpdate(PessimisticLockTest::withWait, "a");
+    var here = new WaiterManager.Edge(20, 10, SingleRegionStore.stored("a"));
+    var elsewhere = new WaiterManager.Edge(10, 20, SingleRegionStore.stored("b"));
+    region.transactions.reject(List.of(elsewhere, here));
+    assertThat(waiting.isPending()).isTrue();
+    region.transactions.reject(List.of(here, elsewhere));
+    assertThat(describe(waiting)).isEqualTo("deadlock 10→20 20→10");
+    region.transactions.reject(List.of(here, elsewhere));
+    assertThat(region.transactions.lockWaits()).isEmpty();
   }
 
   @Test
-  void allLocksOfATransactionAreTakenBackIfNoKeysAreNamed() {
+  void pessimisticRollbackWithoutKeysReleasesAllLocks() {
     for (int i = 0; i < 600; i++) {
       region.txn(10 + i % 2).locks("key" + i);
     }
     region.txn(10).primary("key0").forUpdate(20).locks("late").putLocked("key2", "1").prewrites();
     var request = PessimisticRollbackRequest.newBuilder().setStartVersion(10).setForUpdateTs(15);
-    var answer = new Answer<PessimisticRollbackResponse>();
-    new LockResolution(region.kv, region.transactions)
-        .unlock(OneRegion.CONTEXT, request.build(), answer::come);
-    region.thread.settle();
+    var answer = new PendingResponse<PessimisticRollbackResponse>();
+    new RegionLockResolver(region.kv, region.transactions)
+        .pessimisticRollback(SingleRegionStore.CONTEXT, request.build(), answer::complete);
+    region.thread.runReady();
     assertThat(answer.get().getErrorsList()).isEmpty();
     assertThat(region.lockOn("key0")).isNull();
     assertThat(region.lockOn("key598")).isNull();

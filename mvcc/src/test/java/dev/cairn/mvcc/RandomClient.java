@@ -63,20 +63,20 @@ final class RandomClient {
         toLock.add(key);
       }
     }
-    world.ledger.begins(startTs, new Ledger.Written(values, checkedAt));
+    world.ledger.recordStart(startTs, new SnapshotIsolationChecker.WriteSet(values, checkedAt));
   }
 
   private String value(String key) {
     return switch (world.dice.nextInt(8)) {
-      case 0 -> Ledger.GONE;
-      case 1 -> Ledger.UNCHANGED;
+      case 0 -> SnapshotIsolationChecker.GONE;
+      case 1 -> SnapshotIsolationChecker.UNCHANGED;
       case 2 -> key + startTs + "x".repeat(300);
       default -> key + startTs;
     };
   }
 
   /// Takes one step; false if the transaction is finished.
-  boolean goOn() {
+  boolean step() {
     if (world.ledger.isRolledBack(startTs)) {
       return false;
     }
@@ -95,7 +95,7 @@ final class RandomClient {
     Supplier<PessimisticLockResponse> request =
         () ->
             txn(at).lockForUpdate(lock -> lock.setLockTtl(ttlMillis).setWaitTimeout(-1), key).get();
-    remember(() -> assertThat(request.get()).isNotNull());
+    saveForReplay(() -> assertThat(request.get()).isNotNull());
     var answer = request.get();
     if (answer.getErrorsCount() == 0) {
       checkedAt.put(key, at);
@@ -103,13 +103,13 @@ final class RandomClient {
       return true;
     }
     forUpdateTs = world.now();
-    return overcomes(answer.getErrors(0));
+    return canRetry(answer.getErrors(0));
   }
 
   /// Whether a retry can succeed.
-  private boolean overcomes(KeyError error) {
+  private boolean canRetry(KeyError error) {
     if (error.hasLocked()) {
-      world.clear(error.getLocked(), world.now(), new HashSet<>());
+      world.resolveLock(error.getLocked(), world.now(), new HashSet<>());
       return true;
     }
     boolean triesAgain = isPessimistic && error.hasConflict() && !toLock.isEmpty();
@@ -126,7 +126,7 @@ final class RandomClient {
     }
   }
 
-  private Txn txn(long at) {
+  private TestTxn txn(long at) {
     return world.region.txn(startTs).primary(primary).forUpdate(isPessimistic ? at : 0);
   }
 
@@ -137,7 +137,7 @@ final class RandomClient {
     boolean isSync = isTwoPhases;
     long at = forUpdateTs;
     // A much later replay is checked by its effects.
-    remember(() -> take(keys, request(keys, isSync, at).prewrite()));
+    saveForReplay(() -> take(keys, request(keys, isSync, at).prewrite()));
     boolean isSlow = world.oneIn(3);
     if (isSlow) {
       world.region.kv.holdWrites();
@@ -151,13 +151,13 @@ final class RandomClient {
     var answer = pending.get();
     var error = take(keys, answer);
     if (error != null) {
-      return overcomes(error);
+      return canRetry(error);
     }
     toPrewrite.removeAll(keys);
     return true;
   }
 
-  private Txn request(List<String> keys, boolean isSync, long at) {
+  private TestTxn request(List<String> keys, boolean isSync, long at) {
     var txn = txn(at).with(one -> one.setLockTtl(ttlMillis).setMinCommitTs(startTs + 1));
     if (!isSync && mode == Mode.ASYNC) {
       txn.async(
@@ -169,13 +169,13 @@ final class RandomClient {
       txn.with(one -> one.setMaxCommitTs(startTs + Timestamps.ofMillis(30)));
     }
     for (String key : keys) {
-      switch (values.getOrDefault(key, Ledger.UNCHANGED)) {
-        case Ledger.GONE -> txn.delete(key);
-        case Ledger.UNCHANGED -> txn.lock(key);
+      switch (values.getOrDefault(key, SnapshotIsolationChecker.UNCHANGED)) {
+        case SnapshotIsolationChecker.GONE -> txn.delete(key);
+        case SnapshotIsolationChecker.UNCHANGED -> txn.lock(key);
         case String value -> txn.put(key, value);
       }
       if (isPessimistic && checkedAt.containsKey(key)) {
-        txn.knowing(PessimisticAction.DO_PESSIMISTIC_CHECK);
+        txn.withAction(PessimisticAction.DO_PESSIMISTIC_CHECK);
       }
     }
     return txn;
@@ -190,9 +190,9 @@ final class RandomClient {
     } else if (answer.getMinCommitTs() == 0) {
       isTwoPhases = true;
     } else {
-      keys.forEach(key -> bounds.merge(key, answer.getMinCommitTs(), Timestamps::later));
+      keys.forEach(key -> bounds.merge(key, answer.getMinCommitTs(), Timestamps::max));
       if (!isTwoPhases && bounds.size() == values.size()) {
-        world.ledger.committed(startTs, bounds.values().stream().reduce(0L, Timestamps::later));
+        world.ledger.committed(startTs, bounds.values().stream().reduce(0L, Timestamps::max));
       }
     }
     return null;
@@ -213,7 +213,7 @@ final class RandomClient {
   }
 
   private boolean commitRest(long at) {
-    remember(() -> txn(forUpdateTs).commit(at, primary));
+    saveForReplay(() -> txn(forUpdateTs).commit(at, primary));
     for (String key : values.keySet()) {
       if (!world.oneIn(4)) {
         txn(forUpdateTs).commitsAt(at, key);
@@ -222,7 +222,7 @@ final class RandomClient {
     return false;
   }
 
-  private void remember(Runnable request) {
+  private void saveForReplay(Runnable request) {
     if (world.oneIn(3)) {
       world.sent.add(request);
     }

@@ -3,10 +3,10 @@ package dev.cairn.mvcc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.env.Dice;
-import dev.cairn.mvcc.command.Wire;
-import dev.cairn.mvcc.read.Found;
-import dev.cairn.mvcc.read.PointRead;
-import dev.cairn.mvcc.read.ReadAt;
+import dev.cairn.mvcc.command.TxnProtoConverter;
+import dev.cairn.mvcc.read.GetResult;
+import dev.cairn.mvcc.read.MvccReadOptions;
+import dev.cairn.mvcc.read.PointGetter;
 import dev.cairn.mvcc.record.Timestamps;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -19,15 +19,15 @@ import kvproto.kvrpcpb.LockInfo;
 import kvproto.kvrpcpb.Op;
 
 /// A seeded random workload on one store: clients that crash, readers at new and old timestamps
-/// that resolve leftover locks, replayed requests and leader changes. The [Ledger] records
-/// everything.
+/// that resolve leftover locks, replayed requests and leader changes. The
+/// [SnapshotIsolationChecker] records everything.
 final class RandomTransactions {
   static final List<String> KEYS = List.of("a", "b", "c", "d", "e");
   private static final int CLIENTS = 5;
 
   final Dice dice;
-  final OneRegion region = new OneRegion();
-  final Ledger ledger = new Ledger();
+  final SingleRegionStore region = new SingleRegionStore();
+  final SnapshotIsolationChecker ledger = new SnapshotIsolationChecker();
 
   /// Requests that may be replayed.
   final List<Runnable> sent = new ArrayList<>();
@@ -51,8 +51,8 @@ final class RandomTransactions {
         };
   }
 
-  boolean oneIn(int chances) {
-    return dice.nextInt(chances) == 0;
+  boolean oneIn(int odds) {
+    return dice.nextInt(odds) == 0;
   }
 
   /// A new PD timestamp.
@@ -77,13 +77,13 @@ final class RandomTransactions {
       KEYS.forEach(key -> read(key, commitTs - 1, true));
       scan(commitTs);
     }
-    ledger.judge(KEYS);
+    ledger.verify(KEYS);
     assertThat(ledger.commits()).isPositive();
   }
 
   private void step() {
     if (oneIn(60)) {
-      region.failsOver();
+      region.failOver();
     } else if (oneIn(12) && !sent.isEmpty()) {
       sent.get(dice.nextInt(sent.size())).run();
     } else if (oneIn(4)) {
@@ -95,7 +95,7 @@ final class RandomTransactions {
         clients.add(new RandomClient(this));
       }
       var client = clients.get(dice.nextInt(clients.size()));
-      if (oneIn(25) || !client.goOn()) {
+      if (oneIn(25) || !client.step()) {
         clients.remove(client);
       }
     }
@@ -103,30 +103,34 @@ final class RandomTransactions {
 
   /// Reads, resolving locks until none blocks or one cannot be resolved; true if the read
   /// completed.
-  boolean read(String key, long at, boolean clears) {
+  boolean read(String key, long at, boolean resolvesLocks) {
     var resolved = new HashSet<Long>();
     for (int tries = 0; tries < 10; tries++) {
       try (var read =
-          new PointRead(
+          new PointGetter(
               region.kv.engine,
               region.memory,
               region.newest,
-              new ReadAt(at, ReadAt.Isolation.SNAPSHOT, resolved, Set.of()))) {
-        switch (read.get(OneRegion.stored(key))) {
-          case Found.Value(var bytes, _) -> {
-            ledger.saw(at, key, new String(bytes, StandardCharsets.UTF_8));
+              new MvccReadOptions(at, MvccReadOptions.Isolation.SNAPSHOT, resolved, Set.of()))) {
+        switch (read.get(SingleRegionStore.stored(key))) {
+          case GetResult.Value(var bytes, _) -> {
+            ledger.recordRead(at, key, new String(bytes, StandardCharsets.UTF_8));
             return true;
           }
-          case Found.Nothing() -> {
-            ledger.saw(at, key, Ledger.GONE);
+          case GetResult.NotFound() -> {
+            ledger.recordRead(at, key, SnapshotIsolationChecker.GONE);
             return true;
           }
-          case Found.Locked(var lock) -> {
-            if (!clears || !clear(Wire.lockInfo(OneRegion.stored(key), lock), at, resolved)) {
+          case GetResult.Locked(var lock) -> {
+            if (!resolvesLocks
+                || !resolveLock(
+                    TxnProtoConverter.lockInfo(SingleRegionStore.stored(key), lock),
+                    at,
+                    resolved)) {
               return false;
             }
           }
-          case Found.Newer _ -> throw new AssertionError("unexpected RcCheckTs result");
+          case GetResult.NewerVersion _ -> throw new AssertionError("unexpected RcCheckTs result");
         }
       }
     }
@@ -135,25 +139,25 @@ final class RandomTransactions {
 
   private void scan(long at) {
     boolean up = oneIn(2);
-    String all = up ? region.readAt(at).scan() : region.readAt(at).scanDown();
+    String all = up ? region.readAt(at).scan() : region.readAt(at).scanBackward();
     for (String key : KEYS) {
       int place = (" " + all).indexOf(" " + key + "=");
-      String rest = place < 0 ? Ledger.GONE : all.substring(place + 2);
+      String rest = place < 0 ? SnapshotIsolationChecker.GONE : all.substring(place + 2);
       if (!rest.startsWith("locked")) {
-        ledger.saw(at, key, rest.split(" ", 2)[0]);
+        ledger.recordRead(at, key, rest.split(" ", 2)[0]);
       }
     }
   }
 
   /// Checks a blocking lock's transaction and resolves the lock. False if it is alive and still
   /// blocks.
-  boolean clear(LockInfo lock, long reader, Set<Long> resolved) {
-    return clear(lock, reader, resolved, false);
+  boolean resolveLock(LockInfo lock, long reader, Set<Long> resolved) {
+    return resolveLock(lock, reader, resolved, false);
   }
 
-  private boolean clear(LockInfo lock, long reader, Set<Long> resolved, boolean asSync) {
-    String primary = Told.text(lock.getPrimaryLock());
-    String key = Told.text(lock.getKey());
+  private boolean resolveLock(LockInfo lock, long reader, Set<Long> resolved, boolean asSync) {
+    String primary = KeyErrorText.text(lock.getPrimaryLock());
+    String key = KeyErrorText.text(lock.getKey());
     long start = lock.getLockVersion();
     var txn = region.txn(start);
     boolean isPessimistic = lock.getLockType() == Op.PessimisticLock;
@@ -168,13 +172,13 @@ final class RandomTransactions {
                     .setVerifyIsPrimary(true)
                     .setForceSyncCommit(asSync));
     if (status.hasError()) {
-      assertThat(Told.of(status.getError())).startsWith("nothing known");
+      assertThat(KeyErrorText.of(status.getError())).startsWith("nothing known");
       return false;
     }
     if (status.getLockTtl() != 0) {
       if (status.getLockInfo().getUseAsyncCommit() && !asSync) {
         return hasExpired(status.getLockInfo())
-            && clearAsync(status.getLockInfo(), lock, reader, resolved);
+            && resolveAsyncCommit(status.getLockInfo(), lock, reader, resolved);
       }
       boolean isPushed = status.getAction() == Action.MinCommitTSPushed;
       if (isPushed) {
@@ -193,22 +197,23 @@ final class RandomTransactions {
     return true;
   }
 
-  private boolean clearAsync(LockInfo primary, LockInfo met, long reader, Set<Long> resolved) {
+  private boolean resolveAsyncCommit(
+      LockInfo primary, LockInfo blocking, long reader, Set<Long> resolved) {
     long start = primary.getLockVersion();
-    var keys = primary.getSecondariesList().stream().map(Told::text).toArray(String[]::new);
+    var keys = primary.getSecondariesList().stream().map(KeyErrorText::text).toArray(String[]::new);
     var answer = region.txn(start).secondaries(keys);
     long commitTs = answer.getCommitTs();
     if (commitTs == 0 && answer.getLocksCount() == keys.length) {
       if (!answer.getLocksList().stream().allMatch(LockInfo::getUseAsyncCommit)) {
-        return clear(met, reader, resolved, true);
+        return resolveLock(blocking, reader, resolved, true);
       }
       commitTs = primary.getMinCommitTs();
       for (var lock : answer.getLocksList()) {
-        commitTs = Timestamps.later(commitTs, lock.getMinCommitTs());
+        commitTs = Timestamps.max(commitTs, lock.getMinCommitTs());
       }
     }
     decided(start, commitTs);
-    assertThat(region.txn(start).resolve(commitTs, Told.text(primary.getKey()))).isEmpty();
+    assertThat(region.txn(start).resolve(commitTs, KeyErrorText.text(primary.getKey()))).isEmpty();
     assertThat(region.txn(start).resolve(commitTs, keys)).isEmpty();
     return true;
   }
@@ -222,6 +227,6 @@ final class RandomTransactions {
   }
 
   private boolean hasExpired(LockInfo lock) {
-    return Timestamps.millis(lock.getLockVersion()) + lock.getLockTtl() < millis;
+    return Timestamps.physicalMillis(lock.getLockVersion()) + lock.getLockTtl() < millis;
   }
 }

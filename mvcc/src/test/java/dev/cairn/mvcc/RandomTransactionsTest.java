@@ -9,7 +9,7 @@ final class RandomTransactionsTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 1_001, 2_001, 3_001, 4_001})
-  void whatIsCommittedIsThereEntirelyAndWhatIsRolledBackNever(long first) {
+  void commitsAreAtomicAndRollbacksInvisible(long first) {
     for (long seed = first; seed < first + SEEDS_EACH; seed++) {
       try {
         new RandomTransactions(seed).run(300);

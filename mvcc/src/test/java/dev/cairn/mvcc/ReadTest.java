@@ -1,26 +1,26 @@
 package dev.cairn.mvcc;
 
-import static dev.cairn.mvcc.read.ReadAt.Isolation.READ_COMMITTED;
-import static dev.cairn.mvcc.read.ReadAt.Isolation.READ_COMMITTED_CHECKED;
-import static dev.cairn.mvcc.read.ReadAt.Isolation.SNAPSHOT;
+import static dev.cairn.mvcc.read.MvccReadOptions.Isolation.READ_COMMITTED;
+import static dev.cairn.mvcc.read.MvccReadOptions.Isolation.READ_COMMITTED_CHECKED;
+import static dev.cairn.mvcc.read.MvccReadOptions.Isolation.SNAPSHOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.ColumnFamily;
-import dev.cairn.mvcc.read.Found;
-import dev.cairn.mvcc.read.PointRead;
-import dev.cairn.mvcc.read.ReadAt;
-import dev.cairn.mvcc.record.CommitRecord;
+import dev.cairn.mvcc.read.GetResult;
+import dev.cairn.mvcc.read.MvccReadOptions;
+import dev.cairn.mvcc.read.PointGetter;
 import dev.cairn.mvcc.record.LastChange;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.mvcc.record.Timestamps;
+import dev.cairn.mvcc.record.WriteRecord;
 import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /// Visibility of versions and locks at a read ts.
 final class ReadTest {
-  private final OneRegion region = new OneRegion();
+  private final SingleRegionStore region = new SingleRegionStore();
 
   @Test
   void theNewestCommitUntilTheTimestampIsSeen() {
@@ -36,7 +36,7 @@ final class ReadTest {
   }
 
   @Test
-  void locksOnlyAndRollbacksHideNothing() {
+  void lockOnlyAndRollbackRecordsAreSkipped() {
     region.txn(10).prewrites("a", "1").commitsAt(20);
     region.txn(30).lock("a").prewrites().commitsAt(40);
     region.txn(50).prewrites("a", "2").rollsBack();
@@ -74,15 +74,18 @@ final class ReadTest {
   void locksThatTheClientHasResolvedDoNotBlock() {
     region.txn(10).prewrites("a", "1").commitsAt(20);
     region.txn(30).prewrites("a", "2", "b", "3");
-    region.read(new ReadAt(40, SNAPSHOT, Set.of(30L), Set.of())).finds("a", "1").findsNothing("b");
-    var committed = region.read(new ReadAt(40, SNAPSHOT, Set.of(), Set.of(30L)));
+    region
+        .read(new MvccReadOptions(40, SNAPSHOT, Set.of(30L), Set.of()))
+        .finds("a", "1")
+        .findsNothing("b");
+    var committed = region.read(new MvccReadOptions(40, SNAPSHOT, Set.of(), Set.of(30L)));
     committed.finds("a", "2").finds("b", "3");
     assertThat(committed.scan()).isEqualTo("a=2 b=3");
-    assertThat(committed.scanDown()).isEqualTo("b=3 a=2");
+    assertThat(committed.scanBackward()).isEqualTo("b=3 a=2");
   }
 
   @Test
-  void whoeverWantsTheNewestValueIgnoresTheLockOfAnUndecidedPrimary() {
+  void readOfTheLatestVersionIgnoresAPrimaryLock() {
     region.txn(10).prewrites("a", "1", "b", "1").commitsAt(20);
     region.txn(30).prewrites("a", "2", "b", "2");
     region.readAt(Timestamps.MAX).finds("a", "1").isBlocked("b", 30);
@@ -98,34 +101,34 @@ final class ReadTest {
     region.txn(30).prewrites("a", "2");
     region.readAt(40, READ_COMMITTED).finds("a", "1");
     assertThat(region.readAt(40, READ_COMMITTED).scan()).isEqualTo("a=1");
-    assertThat(region.readAt(40, READ_COMMITTED).scanDown()).isEqualTo("a=1");
+    assertThat(region.readAt(40, READ_COMMITTED).scanBackward()).isEqualTo("a=1");
   }
 
   @Test
-  void checkedReadCommittedRefusesWhatIsNewerAndWhatIsUnderWay() {
+  void rcCheckTsRejectsNewerVersionsAndLocks() {
     region.txn(10).prewrites("a", "1", "b", "1").commitsAt(20);
     region.readAt(20, READ_COMMITTED_CHECKED).finds("a", "1");
     region.readAt(19, READ_COMMITTED_CHECKED).finds("a", "newer 20");
     assertThat(region.readAt(19, READ_COMMITTED_CHECKED).scan()).isEqualTo("a=newer 20 b=newer 20");
     region.txn(50).prewrites("b", "2");
     region.readAt(40, READ_COMMITTED_CHECKED).finds("a", "1").finds("b", "to come from 50");
-    assertThat(region.readAt(40, READ_COMMITTED_CHECKED).scanDown())
+    assertThat(region.readAt(40, READ_COMMITTED_CHECKED).scanBackward())
         .isEqualTo("b=to come from 50 a=1");
   }
 
   @Test
-  void scansGoUpAndDownOverKeysLocksAndLongValues() {
+  void forwardAndBackwardScansHandleLocksAndLongValues() {
     var big = "x".repeat(300);
     region.txn(10).prewrites("a", "1", "b", big, "c", "3", "d", "4").commitsAt(20);
     region.txn(30).delete("c").prewrites().commitsAt(40);
     region.txn(50).prewrites("aa", "5", "d", "6");
     var at = region.readAt(45);
     assertThat(at.scan()).isEqualTo("a=1 b=" + big + " d=4");
-    assertThat(at.scanDown()).isEqualTo("d=4 b=" + big + " a=1");
+    assertThat(at.scanBackward()).isEqualTo("d=4 b=" + big + " a=1");
     var later = region.readAt(60);
     assertThat(later.scan()).isEqualTo("a=1 aa=locked by 50 b=" + big + " d=locked by 50");
-    assertThat(later.scanDown()).isEqualTo("d=locked by 50 b=" + big + " aa=locked by 50 a=1");
-    var middle = new KeyRange(OneRegion.stored("aa"), OneRegion.stored("d"));
+    assertThat(later.scanBackward()).isEqualTo("d=locked by 50 b=" + big + " aa=locked by 50 a=1");
+    var middle = new KeyRange(SingleRegionStore.stored("aa"), SingleRegionStore.stored("d"));
     assertThat(at.scan(middle, true)).isEqualTo("b=" + big);
     assertThat(at.scan(middle, false)).isEqualTo("b=" + big);
   }
@@ -139,20 +142,21 @@ final class ReadTest {
       var at = region.readAt(10 * i + 7);
       at.finds("a", "a" + i).finds("b", "b" + i);
       assertThat(at.scan()).isEqualTo("a=a%d b=b%d".formatted(i, i));
-      assertThat(at.scanDown()).isEqualTo("b=b%d a=a%d".formatted(i, i));
+      assertThat(at.scanBackward()).isEqualTo("b=b%d a=a%d".formatted(i, i));
     }
   }
 
   @Test
-  void aChangeBehindManyLocksIsFoundByItsAddress() {
+  void lastChangeSkipsManyLockOnlyRecords() {
     region.txn(10).prewrites("a", "1").commitsAt(20);
     for (long i = 3; i <= 30; i++) {
       region.txn(10 * i).lock("a").prewrites().commitsAt(10 * i + 5);
     }
     byte[] last =
-        region.kv.engine.get(ColumnFamily.WRITE, StoredKeys.version(OneRegion.stored("a"), 305));
+        region.kv.engine.get(
+            ColumnFamily.WRITE, StoredKeys.version(SingleRegionStore.stored("a"), 305));
     assertThat(last).isNotNull();
-    assertThat(CommitRecord.decode(new byte[8], Objects.requireNonNull(last)).lastChange())
+    assertThat(WriteRecord.decode(new byte[8], Objects.requireNonNull(last)).lastChange())
         .isEqualTo(new LastChange(20, 28));
     region.readAt(400).finds("a", "1");
     region.readAt(100).finds("a", "1");
@@ -160,19 +164,24 @@ final class ReadTest {
   }
 
   @Test
-  void aChangeWhoseAddressIsEmptyWasRemovedAndNothingOlderCountsInstead() {
+  void missingLastChangeDoesNotExposeOlderVersions() {
     region.txn(10).prewrites("a", "1").commitsAt(20);
-    var address = CommitRecord.of(CommitRecord.Kind.LOCK, 50, null).after(new LastChange(30, 20));
-    region.plant(
-        ColumnFamily.WRITE, StoredKeys.version(OneRegion.stored("a"), 60), address.encode());
+    var address =
+        WriteRecord.of(WriteRecord.Kind.LOCK, 50, null).withLastChange(new LastChange(30, 20));
+    region.putRaw(
+        ColumnFamily.WRITE,
+        StoredKeys.version(SingleRegionStore.stored("a"), 60),
+        address.encode());
     region.readAt(70).findsNothing("a");
     assertThat(region.readAt(70).scan()).isEmpty();
   }
 
   @Test
-  void aRecordWhoseFenceHasBeenPassedWasRemoved() {
-    var put = CommitRecord.of(CommitRecord.Kind.PUT, 10, new byte[] {'1'}).overlappingRollback(30L);
-    region.plant(ColumnFamily.WRITE, StoredKeys.version(OneRegion.stored("a"), 20), put.encode());
+  void recordIsInvisibleFromItsGcFence() {
+    var put =
+        WriteRecord.of(WriteRecord.Kind.PUT, 10, new byte[] {'1'}).withOverlappedRollback(30L);
+    region.putRaw(
+        ColumnFamily.WRITE, StoredKeys.version(SingleRegionStore.stored("a"), 20), put.encode());
     region.readAt(29).finds("a", "1");
     region.readAt(30).findsNothing("a");
     assertThat(region.readAt(29).scan()).isEqualTo("a=1");
@@ -185,11 +194,12 @@ final class ReadTest {
     region.txn(10).prewrites("a", "1").commitsAt(20);
     region.txn(30).prewrites("b", "2");
     try (var read =
-        new PointRead(region.kv.engine, region.memory, region.newest, ReadAt.snapshot(50))) {
-      read.get(OneRegion.stored("a"));
+        new PointGetter(
+            region.kv.engine, region.memory, region.newest, MvccReadOptions.snapshot(50))) {
+      read.get(SingleRegionStore.stored("a"));
       // A commit can get its ts before the reader's and write its records afterwards.
       region.txn(30).commitsAt(40, "b");
-      assertThat(read.get(OneRegion.stored("b"))).isInstanceOf(Found.Value.class);
+      assertThat(read.get(SingleRegionStore.stored("b"))).isInstanceOf(GetResult.Value.class);
     }
   }
 }

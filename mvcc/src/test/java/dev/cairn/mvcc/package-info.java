@@ -1,5 +1,5 @@
-/// Tests of the transaction rules. [dev.cairn.mvcc.OneRegion] is the store fixture, and
-/// [dev.cairn.mvcc.Txn] drives a transaction on it.
+/// Tests of the transaction rules. [dev.cairn.mvcc.SingleRegionStore] is the store fixture, and
+/// [dev.cairn.mvcc.TestTxn] drives a transaction on it.
 @NullMarked
 package dev.cairn.mvcc;
 

@@ -4,8 +4,8 @@ import dev.cairn.base.env.Loop;
 import dev.cairn.base.format.FormatGate;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.replicated.RawFormat;
-import dev.cairn.mvcc.gc.GarbageSweep;
-import dev.cairn.mvcc.resolved.ResolvedWatch;
+import dev.cairn.mvcc.gc.GcRunner;
+import dev.cairn.mvcc.resolved.ResolvedTsAdvancer;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.server.expiry.ExpirySweep;
 import dev.cairn.store.Store;
@@ -18,7 +18,7 @@ final class BackgroundWorkers implements AutoCloseable {
   private static final Duration SAFE_POINT_POLL_INTERVAL = Duration.ofSeconds(10);
 
   private final Store store;
-  private final @Nullable ResolvedWatch resolvedTs;
+  private final @Nullable ResolvedTsAdvancer resolvedTs;
   private final Teardown teardown;
 
   /// What the workers use from other components.
@@ -52,17 +52,17 @@ final class BackgroundWorkers implements AutoCloseable {
     StoreMetrics.register(context.metrics(), checker);
   }
 
-  private static ResolvedWatch startResolvedTs(
+  private static ResolvedTsAdvancer startResolvedTs(
       ServerContext context, Dependencies dependencies, Teardown opened) {
     var store = dependencies.store();
     var txn = dependencies.txn();
     var loop = openLoop(context, store, "resolved");
     var worker =
-        new ResolvedWatch(
-            new ResolvedWatch.Parts(
+        new ResolvedTsAdvancer(
+            new ResolvedTsAdvancer.Dependencies(
                 store::led,
                 txn.locks(),
-                txn.transactions().pessimistic(),
+                txn.transactions().pessimisticLocks(),
                 txn.maxTsLimit()::refresh,
                 store::tellResolved,
                 timestamp -> {
@@ -80,8 +80,8 @@ final class BackgroundWorkers implements AutoCloseable {
     var store = dependencies.store();
     var loop = openLoop(context, store, "gc");
     var worker =
-        new GarbageSweep(
-            new GarbageSweep.Parts(
+        new GcRunner(
+            new GcRunner.Dependencies(
                 store::led,
                 store,
                 SAFE_POINT_POLL_INTERVAL,
@@ -100,7 +100,7 @@ final class BackgroundWorkers implements AutoCloseable {
 
   /// The timestamp up to which every Region on this store can serve stale reads; 0 if none.
   long safeTimestamp() {
-    return resolvedTs == null ? 0 : store.safeTimestamp(resolvedTs.timestamp());
+    return resolvedTs == null ? 0 : store.safeTimestamp(resolvedTs.resolvedTs());
   }
 
   @Override

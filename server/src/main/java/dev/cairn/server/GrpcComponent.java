@@ -80,7 +80,7 @@ final class GrpcComponent implements AutoCloseable {
               config.storage().rawFormat(),
               readPool,
               context.onRequestFailure());
-      var deadlock = new DeadlockService(txn.detector(), txn.transactions()::waiting);
+      var deadlock = new DeadlockService(txn.detector(), txn.transactions()::lockWaits);
       var importer = openImportService(context, readPool, dependencies.admission(), opened);
       var inbound = new Admission("partly received requests", memory.arriving(), env.clock());
       var limits =

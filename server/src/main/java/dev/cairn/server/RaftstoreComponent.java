@@ -4,7 +4,7 @@ import dev.cairn.engine.replicated.GcSafePoints;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.multiraft.transport.grpc.GrpcTransport;
 import dev.cairn.multiraft.transport.grpc.RaftReceiver;
-import dev.cairn.mvcc.replica.CommitGuard;
+import dev.cairn.mvcc.replica.ReplicaReadLockChecker;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.server.config.Derived;
 import dev.cairn.server.grpc.InFlightRequests;
@@ -58,7 +58,7 @@ final class RaftstoreComponent implements AutoCloseable {
                   context.onFatal()),
               Derived.store(settings::get, context.memory()));
       opened.push("store", store::close);
-      store.guardReads(new CommitGuard(dependencies.txn().locks()));
+      store.guardReads(new ReplicaReadLockChecker(dependencies.txn().locks()));
       transport.attach(store.inbound());
       var receiveDir = context.config().storage().dataDir().resolve("snap").resolve("receive");
       var receiver =
@@ -70,7 +70,7 @@ final class RaftstoreComponent implements AutoCloseable {
       StoreMetrics.register(context.metrics(), store.health(), store.semiSync());
       store.start();
       context.gate().open(store, receiver);
-      store.beforeChanges(dependencies.txn().transactions()::beforeChange);
+      store.beforeChanges(dependencies.txn().transactions()::persistLocksBefore);
       teardown = opened.transfer();
     }
   }

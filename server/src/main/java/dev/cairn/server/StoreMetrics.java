@@ -3,8 +3,8 @@ package dev.cairn.server;
 import dev.cairn.base.env.Disk;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.raftlog.RaftLog;
-import dev.cairn.mvcc.Transactions;
-import dev.cairn.mvcc.gc.GarbageSweep;
+import dev.cairn.mvcc.TxnScheduler;
+import dev.cairn.mvcc.gc.GcRunner;
 import dev.cairn.server.admission.Admission;
 import dev.cairn.server.expiry.ExpirySweep;
 import dev.cairn.store.Store;
@@ -104,11 +104,11 @@ final class StoreMetrics {
         .register(registry);
   }
 
-  static void register(PrometheusRegistry registry, Transactions transactions) {
+  static void register(PrometheusRegistry registry, TxnScheduler transactions) {
     GaugeWithCallback.builder()
         .name("cairn_lock_waits")
         .help("Number of transactions waiting for a lock on this store")
-        .callback(gauge -> gauge.call(transactions.waiting().size()))
+        .callback(gauge -> gauge.call(transactions.lockWaits().size()))
         .register(registry);
   }
 
@@ -120,7 +120,7 @@ final class StoreMetrics {
         .register(registry);
   }
 
-  static void register(PrometheusRegistry registry, GarbageSweep sweep) {
+  static void register(PrometheusRegistry registry, GcRunner sweep) {
     CounterWithCallback.builder()
         .name("cairn_garbage_records_deleted_total")
         .help("MVCC records deleted by GC on this store")

@@ -6,12 +6,12 @@ import dev.cairn.base.env.Loops;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.PutListener;
-import dev.cairn.mvcc.Transactions;
+import dev.cairn.mvcc.TxnScheduler;
 import dev.cairn.mvcc.flow.MaxTsLimit;
-import dev.cairn.mvcc.read.EarlierRecords;
-import dev.cairn.mvcc.read.LockedKeys;
-import dev.cairn.mvcc.read.MemoryLocks;
-import dev.cairn.mvcc.read.NewestRecords;
+import dev.cairn.mvcc.read.ConcurrencyManager;
+import dev.cairn.mvcc.read.LatestWriteCache;
+import dev.cairn.mvcc.read.LatestWriteCacheLoader;
+import dev.cairn.mvcc.read.LockedKeyFilter;
 import dev.cairn.mvcc.record.Timestamps;
 import dev.cairn.server.config.Derived;
 import dev.cairn.server.grpc.DeadlockDetector;
@@ -28,8 +28,8 @@ import dev.cairn.store.region.DataKeys;
 final class TransactionComponent implements AutoCloseable {
   private static final int TXN_THREADS = 2;
 
-  private final MemoryLocks locks;
-  private final NewestRecords newest;
+  private final ConcurrencyManager locks;
+  private final LatestWriteCache newest;
   private final DeadlockDetector detector;
   private final TxnOperations.Parts dependencies;
   private final Teardown teardown;
@@ -44,13 +44,13 @@ final class TransactionComponent implements AutoCloseable {
     var memory = context.memory();
     var gate = context.gate();
     var pd = cluster.pd();
-    locks = new MemoryLocks(new LockedKeys(memory.lockedKeys()));
+    locks = new ConcurrencyManager(new LockedKeyFilter(memory.lockedKeys()));
     newest =
-        new NewestRecords(Timestamps.ofMillis(env.clock().wallMillis()), memory.newestRecords());
+        new LatestWriteCache(Timestamps.ofMillis(env.clock().wallMillis()), memory.newestRecords());
     var writeListener = writeRecordListener(newest);
     engine.onPut(ColumnFamily.WRITE, () -> writeListener);
     engine.onPut(
-        ColumnFamily.LOCK, locks.inEngine().listeners(key -> Key.of(DataKeys.decode(key))));
+        ColumnFamily.LOCK, locks.lockedKeyFilter().listeners(key -> Key.of(DataKeys.decode(key))));
     detector = new DeadlockDetector(() -> termOfFirstRegion(gate), env.clock());
 
     try (var opened = new Teardown()) {
@@ -63,8 +63,8 @@ final class TransactionComponent implements AutoCloseable {
       var detectorClient =
           new DeadlockLookout(detector, detectorLeader::find, cluster.channels(), timers);
       var transactions =
-          new Transactions(
-              new Transactions.Parts(
+          new TxnScheduler(
+              new TxnScheduler.Dependencies(
                   gate,
                   env.clock(),
                   pool,
@@ -82,8 +82,8 @@ final class TransactionComponent implements AutoCloseable {
     }
   }
 
-  private static PutListener writeRecordListener(NewestRecords newest) {
-    return key -> newest.comes(DataKeys.decode(key));
+  private static PutListener writeRecordListener(LatestWriteCache newest) {
+    return key -> newest.onWrite(DataKeys.decode(key));
   }
 
   private static long termOfFirstRegion(Door gate) {
@@ -92,15 +92,15 @@ final class TransactionComponent implements AutoCloseable {
   }
 
   /// Creates the task that indexes the write records already in `engine` at start.
-  EarlierRecords newIndexLoader(Engine engine, Loop loop) {
-    return new EarlierRecords(engine, writeRecordListener(newest), newest, loop);
+  LatestWriteCacheLoader newIndexLoader(Engine engine, Loop loop) {
+    return new LatestWriteCacheLoader(engine, writeRecordListener(newest), newest, loop);
   }
 
-  Transactions transactions() {
+  TxnScheduler transactions() {
     return dependencies.transactions();
   }
 
-  MemoryLocks locks() {
+  ConcurrencyManager locks() {
     return locks;
   }
 

@@ -13,7 +13,7 @@ public final class BatchRollback implements Command<BatchRollbackResponse> {
 
   public BatchRollback(BatchRollbackRequest request) {
     this.startTs = request.getStartVersion();
-    this.keys = Wire.stored(request.getKeysList());
+    this.keys = TxnProtoConverter.toStored(request.getKeysList());
   }
 
   @Override
@@ -22,20 +22,19 @@ public final class BatchRollback implements Command<BatchRollbackResponse> {
   }
 
   @Override
-  public BatchRollbackResponse run(Workspace work) {
-    var rollingBack = new RollingBack(work, startTs);
+  public BatchRollbackResponse run(MvccTxn txn) {
+    var action = new RollbackAction(txn, startTs);
     for (Key key : keys) {
-      if (rollingBack.rollBack(key, 0, false)
-          instanceof RollingBack.Outcome.Committed(var version)) {
-        work.changeNothing();
-        return refused(KeyErrors.committed(key, startTs, version));
+      if (action.rollBack(key, 0, false) instanceof RollbackAction.Outcome.Committed(var version)) {
+        txn.discardChanges();
+        return errorResponse(KeyErrors.committed(key, startTs, version));
       }
     }
     return BatchRollbackResponse.getDefaultInstance();
   }
 
   @Override
-  public BatchRollbackResponse refused(KeyError error) {
+  public BatchRollbackResponse errorResponse(KeyError error) {
     return BatchRollbackResponse.newBuilder().setError(error).build();
   }
 }

@@ -16,7 +16,7 @@ public final class CheckSecondaryLocks implements Command<CheckSecondaryLocksRes
 
   public CheckSecondaryLocks(CheckSecondaryLocksRequest request) {
     this.startTs = request.getStartVersion();
-    this.keys = Wire.stored(request.getKeysList());
+    this.keys = TxnProtoConverter.toStored(request.getKeysList());
   }
 
   @Override
@@ -30,31 +30,32 @@ public final class CheckSecondaryLocks implements Command<CheckSecondaryLocksRes
   }
 
   @Override
-  public CheckSecondaryLocksResponse run(Workspace work) {
-    work.memory().raise(startTs);
-    var answer = CheckSecondaryLocksResponse.newBuilder();
+  public CheckSecondaryLocksResponse run(MvccTxn txn) {
+    txn.concurrencyManager().updateMaxTs(startTs);
+    var response = CheckSecondaryLocksResponse.newBuilder();
     for (Key key : keys) {
-      var lock = work.lock(key);
+      var lock = txn.lock(key);
       if (lock != null && lock.startTs() == startTs) {
         if (!lock.isPessimistic()) {
-          answer.addLocks(Wire.lockInfo(key, lock));
+          response.addLocks(TxnProtoConverter.lockInfo(key, lock));
           continue;
         }
-        work.removeLock(key);
+        txn.removeLock(key);
         lock = null;
       }
-      var fate = Fate.of(work.versions(), key, startTs);
-      if (fate instanceof Fate.Unknown(var overlap)) {
-        new Undoing(work, startTs).forbid(key, lock, true, overlap);
+      var status = TxnCommitRecord.find(txn.reader(), key, startTs);
+      if (status instanceof TxnCommitRecord.NotFound(var overlap)) {
+        new RollbackWriter(txn, startTs).rollBackMissingLock(key, lock, true, overlap);
       }
-      long commitTs = fate instanceof Fate.Committed(var version) ? version.commitTs() : 0;
-      return answer.clearLocks().setCommitTs(commitTs).build();
+      long commitTs =
+          status instanceof TxnCommitRecord.Committed(var version) ? version.commitTs() : 0;
+      return response.clearLocks().setCommitTs(commitTs).build();
     }
-    return answer.build();
+    return response.build();
   }
 
   @Override
-  public CheckSecondaryLocksResponse refused(KeyError error) {
+  public CheckSecondaryLocksResponse errorResponse(KeyError error) {
     return CheckSecondaryLocksResponse.newBuilder().setError(error).build();
   }
 }

@@ -31,7 +31,7 @@ public final class CheckTxnStatus implements Command<CheckTxnStatusResponse> {
 
   public CheckTxnStatus(CheckTxnStatusRequest request) {
     this.request = request;
-    this.primary = Wire.stored(request.getPrimaryKey());
+    this.primary = TxnProtoConverter.toStored(request.getPrimaryKey());
     this.startTs = request.getLockTs();
   }
 
@@ -42,106 +42,110 @@ public final class CheckTxnStatus implements Command<CheckTxnStatusResponse> {
 
   @Override
   public long maxTs() {
-    return Timestamps.laterMoment(startTs, request.getCallerStartTs());
+    return Timestamps.maxConcrete(startTs, request.getCallerStartTs());
   }
 
   @Override
-  public CheckTxnStatusResponse run(Workspace work) {
-    work.memory().raise(startTs);
-    work.memory().raise(request.getCallerStartTs());
-    var lock = work.lock(primary);
-    return lock != null && lock.startTs() == startTs ? underWay(work, lock) : decided(work, lock);
+  public CheckTxnStatusResponse run(MvccTxn txn) {
+    txn.concurrencyManager().updateMaxTs(startTs);
+    txn.concurrencyManager().updateMaxTs(request.getCallerStartTs());
+    var lock = txn.lock(primary);
+    return lock != null && lock.startTs() == startTs
+        ? checkLock(txn, lock)
+        : checkMissingLock(txn, lock);
   }
 
-  private CheckTxnStatusResponse underWay(Workspace work, Lock lock) {
-    boolean decides = StoredKeys.of(lock.primary().bytes()).equals(primary);
-    if (isLeftOver(work, lock, decides)) {
-      work.removeLock(primary);
-      return decided(work, null);
+  private CheckTxnStatusResponse checkLock(MvccTxn txn, Lock lock) {
+    boolean isPrimary = StoredKeys.of(lock.primary().bytes()).equals(primary);
+    if (isStalePessimisticLock(txn, lock, isPrimary)) {
+      txn.removeLock(primary);
+      return checkMissingLock(txn, null);
     }
-    if (request.getVerifyIsPrimary() && !decides) {
-      return refused(KeyErrors.primaryMismatch(primary, lock));
+    if (request.getVerifyIsPrimary() && !isPrimary) {
+      return errorResponse(KeyErrors.primaryMismatch(primary, lock));
     }
     if (lock.isAsyncCommit() && !request.getForceSyncCommit()) {
-      return alive(lock, Action.NoAction);
+      return aliveResponse(lock, Action.NoAction);
     }
     if (lock.hasExpiredBy(request.getCurrentTs())) {
-      return expired(work, lock);
+      return rollBackExpired(txn, lock);
     }
-    long reader = request.getCallerStartTs();
-    if (!Timestamps.isMoment(reader)) {
+    long callerStartTs = request.getCallerStartTs();
+    if (!Timestamps.isConcrete(callerStartTs)) {
       // The caller reads the latest committed version, and this lock is not committed.
-      return alive(lock, Action.MinCommitTSPushed);
+      return aliveResponse(lock, Action.MinCommitTSPushed);
     }
     var pushed = lock;
     // A lock without min_commit_ts is from an old client, which cannot handle a pushed one.
-    if (lock.minCommitTs() != 0 && !Timestamps.isBefore(reader, lock.minCommitTs())) {
+    if (lock.minCommitTs() != 0 && !Timestamps.isBefore(callerStartTs, lock.minCommitTs())) {
       // current_ts may be ahead of PD, and a pessimistic lock's min_commit_ts can become a
       // commit_ts.
-      long bound = Timestamps.later(reader + 1, lock.isPessimistic() ? 0 : request.getCurrentTs());
-      pushed = lock.toBuilder().minCommitTs(bound).build();
-      work.putLock(primary, pushed);
+      long minCommitTs =
+          Timestamps.max(callerStartTs + 1, lock.isPessimistic() ? 0 : request.getCurrentTs());
+      pushed = lock.toBuilder().minCommitTs(minCommitTs).build();
+      txn.putLock(primary, pushed);
     }
-    boolean passes = reader != 0 && Timestamps.isAfter(pushed.minCommitTs(), reader);
-    return alive(pushed, passes ? Action.MinCommitTSPushed : Action.NoAction);
+    boolean canBypass =
+        callerStartTs != 0 && Timestamps.isAfter(pushed.minCommitTs(), callerStartTs);
+    return aliveResponse(pushed, canBypass ? Action.MinCommitTSPushed : Action.NoAction);
   }
 
   /// Detects two kinds of stale pessimistic lock: one on a former primary key, after the client
   /// began to prewrite with another primary; and one force-locked late despite a conflict, which
   /// may have been the transaction's own commit.
-  private boolean isLeftOver(Workspace work, Lock lock, boolean decides) {
+  private boolean isStalePessimisticLock(MvccTxn txn, Lock lock, boolean isPrimary) {
     if (!lock.isPessimistic()) {
       return false;
     }
-    if (request.getVerifyIsPrimary() && !decides) {
+    if (request.getVerifyIsPrimary() && !isPrimary) {
       return !request.getResolvingPessimisticLock();
     }
-    return Fate.precedes(lock, work.versions(), primary);
+    return TxnCommitRecord.finishedBeforeLock(lock, txn.reader(), primary);
   }
 
-  private CheckTxnStatusResponse expired(Workspace work, Lock lock) {
+  private CheckTxnStatusResponse rollBackExpired(MvccTxn txn, Lock lock) {
     if (request.getResolvingPessimisticLock() && lock.isPessimistic()) {
-      work.removeLock(primary);
-      return action(Action.TTLExpirePessimisticRollback);
+      txn.removeLock(primary);
+      return actionResponse(Action.TTLExpirePessimisticRollback);
     }
-    new Undoing(work, startTs).undo(primary, lock, true);
-    return action(Action.TTLExpireRollback);
+    new RollbackWriter(txn, startTs).rollBackLock(primary, lock, true);
+    return actionResponse(Action.TTLExpireRollback);
   }
 
-  private CheckTxnStatusResponse decided(Workspace work, @Nullable Lock other) {
-    return switch (Fate.of(work.versions(), primary, startTs)) {
-      case Fate.Committed(var version) ->
+  private CheckTxnStatusResponse checkMissingLock(MvccTxn txn, @Nullable Lock otherLock) {
+    return switch (TxnCommitRecord.find(txn.reader(), primary, startTs)) {
+      case TxnCommitRecord.Committed(var version) ->
           CheckTxnStatusResponse.newBuilder().setCommitVersion(version.commitTs()).build();
-      case Fate.RolledBack() -> action(Action.NoAction);
-      case Fate.Unknown(var overlap) -> {
+      case TxnCommitRecord.RolledBack() -> actionResponse(Action.NoAction);
+      case TxnCommitRecord.NotFound(var overlap) -> {
         if (!request.getRollbackIfNotExist()) {
-          work.changeNothing();
-          yield refused(KeyErrors.txnNotFound(primary, startTs));
+          txn.discardChanges();
+          yield errorResponse(KeyErrors.txnNotFound(primary, startTs));
         }
         if (request.getResolvingPessimisticLock()) {
-          yield action(Action.LockNotExistDoNothing);
+          yield actionResponse(Action.LockNotExistDoNothing);
         }
-        new Undoing(work, startTs).forbid(primary, other, true, overlap);
-        yield action(Action.LockNotExistRollback);
+        new RollbackWriter(txn, startTs).rollBackMissingLock(primary, otherLock, true, overlap);
+        yield actionResponse(Action.LockNotExistRollback);
       }
     };
   }
 
-  private CheckTxnStatusResponse alive(Lock lock, Action action) {
-    var answer =
+  private CheckTxnStatusResponse aliveResponse(Lock lock, Action action) {
+    var response =
         CheckTxnStatusResponse.newBuilder()
             .setLockTtl(lock.ttlMillis())
             .setAction(action)
-            .setLockInfo(Wire.lockInfo(primary, lock));
-    return answer.build();
+            .setLockInfo(TxnProtoConverter.lockInfo(primary, lock));
+    return response.build();
   }
 
-  private static CheckTxnStatusResponse action(Action action) {
+  private static CheckTxnStatusResponse actionResponse(Action action) {
     return CheckTxnStatusResponse.newBuilder().setAction(action).build();
   }
 
   @Override
-  public CheckTxnStatusResponse refused(KeyError error) {
+  public CheckTxnStatusResponse errorResponse(KeyError error) {
     return CheckTxnStatusResponse.newBuilder().setError(error).build();
   }
 }

@@ -13,7 +13,7 @@ public final class Cleanup implements Command<CleanupResponse> {
 
   public Cleanup(CleanupRequest request) {
     this.request = request;
-    this.key = Wire.stored(request.getKey());
+    this.key = TxnProtoConverter.toStored(request.getKey());
   }
 
   @Override
@@ -27,30 +27,31 @@ public final class Cleanup implements Command<CleanupResponse> {
   }
 
   @Override
-  public CleanupResponse run(Workspace work) {
+  public CleanupResponse run(MvccTxn txn) {
     // Keeps async commits from choosing this rollback record's ts as their commit ts.
-    work.memory().raise(request.getStartVersion());
-    var late = work.lock(key);
+    txn.concurrencyManager().updateMaxTs(request.getStartVersion());
+    var late = txn.lock(key);
     if (late != null
         && late.startTs() == request.getStartVersion()
-        && Fate.precedes(late, work.versions(), key)) {
-      work.removeLock(key);
-      return Fate.of(work.versions(), key, late.startTs()) instanceof Fate.Committed(var version)
+        && TxnCommitRecord.finishedBeforeLock(late, txn.reader(), key)) {
+      txn.removeLock(key);
+      return TxnCommitRecord.find(txn.reader(), key, late.startTs())
+              instanceof TxnCommitRecord.Committed(var version)
           ? CleanupResponse.newBuilder().setCommitVersion(version.commitTs()).build()
           : CleanupResponse.getDefaultInstance();
     }
-    var rollingBack = new RollingBack(work, request.getStartVersion());
-    var answer = CleanupResponse.newBuilder();
-    return switch (rollingBack.rollBack(key, request.getCurrentTs(), true)) {
-      case RollingBack.Outcome.Done() -> answer.build();
-      case RollingBack.Outcome.Committed(var version) ->
-          answer.setCommitVersion(version.commitTs()).build();
-      case RollingBack.Outcome.Alive(var lock) -> refused(KeyErrors.locked(key, lock));
+    var action = new RollbackAction(txn, request.getStartVersion());
+    var response = CleanupResponse.newBuilder();
+    return switch (action.rollBack(key, request.getCurrentTs(), true)) {
+      case RollbackAction.Outcome.Done() -> response.build();
+      case RollbackAction.Outcome.Committed(var version) ->
+          response.setCommitVersion(version.commitTs()).build();
+      case RollbackAction.Outcome.Alive(var lock) -> errorResponse(KeyErrors.locked(key, lock));
     };
   }
 
   @Override
-  public CleanupResponse refused(KeyError error) {
+  public CleanupResponse errorResponse(KeyError error) {
     return CleanupResponse.newBuilder().setError(error).build();
   }
 }

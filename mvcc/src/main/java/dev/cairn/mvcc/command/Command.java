@@ -13,10 +13,10 @@ public interface Command<R> {
 
   /// Reads, buffers its changes and returns the response, which is discarded if the write fails.
   /// Runs again after a lock wait.
-  R run(Workspace work);
+  R run(MvccTxn txn);
 
   /// Builds a response that holds only `error`.
-  R refused(KeyError error);
+  R errorResponse(KeyError error);
 
   /// The highest timestamp by which it may raise max_ts or choose a commit_ts, 0 if none.
   default long maxTs() {
@@ -24,7 +24,7 @@ public interface Command<R> {
   }
 
   /// How long it may wait for a conflicting lock, in ms; 0 for no wait.
-  default long patienceMillis() {
+  default long waitTimeoutMillis() {
     return 0;
   }
 
@@ -34,12 +34,12 @@ public interface Command<R> {
   }
 
   /// Whether its write can be lost safely, so that the response need not wait for a quorum.
-  default boolean mayBeLost() {
+  default boolean canBePipelined() {
     return false;
   }
 
   /// Whether it derives a commit ts from max_ts, which a new leader must first sync with PD.
-  default boolean choosesTimestamp() {
+  default boolean needsMaxTsSync() {
     return false;
   }
 }

@@ -14,7 +14,7 @@ public final class Commit implements Command<CommitResponse> {
 
   public Commit(CommitRequest request) {
     this.request = request;
-    this.keys = Wire.stored(request.getKeysList());
+    this.keys = TxnProtoConverter.toStored(request.getKeysList());
   }
 
   @Override
@@ -23,21 +23,21 @@ public final class Commit implements Command<CommitResponse> {
   }
 
   @Override
-  public CommitResponse run(Workspace work) {
+  public CommitResponse run(MvccTxn txn) {
     long commitTs = request.getCommitVersion();
-    var committing = new Committing(work, request.getStartVersion(), commitTs);
+    var action = new CommitAction(txn, request.getStartVersion(), commitTs);
     for (Key key : keys) {
-      var error = committing.commit(key);
+      var error = action.commit(key);
       if (error != null) {
-        work.changeNothing();
-        return refused(error);
+        txn.discardChanges();
+        return errorResponse(error);
       }
     }
     return CommitResponse.newBuilder().setCommitVersion(commitTs).build();
   }
 
   @Override
-  public CommitResponse refused(KeyError error) {
+  public CommitResponse errorResponse(KeyError error) {
     return CommitResponse.newBuilder().setError(error).build();
   }
 }

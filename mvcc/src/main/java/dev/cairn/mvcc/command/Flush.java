@@ -31,8 +31,7 @@ public final class Flush implements Command<FlushResponse> {
                 .setLockTtl(request.getLockTtl())
                 .setTxnSize(SIZE_UNKNOWN)
                 // Readers can push min_commit_ts only if it is set.
-                .setMinCommitTs(
-                    Timestamps.later(request.getMinCommitTs(), request.getStartTs() + 1))
+                .setMinCommitTs(Timestamps.max(request.getMinCommitTs(), request.getStartTs() + 1))
                 .setAssertionLevel(request.getAssertionLevel())
                 .build(),
             generation);
@@ -49,14 +48,14 @@ public final class Flush implements Command<FlushResponse> {
   }
 
   @Override
-  public FlushResponse run(Workspace work) {
+  public FlushResponse run(MvccTxn txn) {
     return generation == 0
-        ? refused(KeyErrors.abort("flush generation must be at least 1"))
-        : FlushResponse.newBuilder().addAllErrors(prewrite.run(work).getErrorsList()).build();
+        ? errorResponse(KeyErrors.abort("flush generation must be at least 1"))
+        : FlushResponse.newBuilder().addAllErrors(prewrite.run(txn).getErrorsList()).build();
   }
 
   @Override
-  public FlushResponse refused(KeyError error) {
+  public FlushResponse errorResponse(KeyError error) {
     return FlushResponse.newBuilder().addErrors(error).build();
   }
 }

@@ -1,7 +1,7 @@
 package dev.cairn.mvcc.command;
 
 import dev.cairn.base.bytes.Key;
-import dev.cairn.mvcc.flow.LockWaits;
+import dev.cairn.mvcc.flow.WaiterManager;
 import dev.cairn.mvcc.read.Version;
 import dev.cairn.mvcc.record.Lock;
 import java.util.List;
@@ -23,12 +23,12 @@ public final class KeyErrors {
 
   /// The key is locked by another transaction.
   public static KeyError locked(Key key, Lock lock) {
-    return KeyError.newBuilder().setLocked(Wire.lockInfo(key, lock)).build();
+    return KeyError.newBuilder().setLocked(TxnProtoConverter.lockInfo(key, lock)).build();
   }
 
   /// The transaction must abort, for a reason without a dedicated field.
-  public static KeyError abort(String why) {
-    return KeyError.newBuilder().setAbort(why).build();
+  public static KeyError abort(String message) {
+    return KeyError.newBuilder().setAbort(message).build();
   }
 
   /// A write conflict. Old clients match only the text.
@@ -40,8 +40,8 @@ public final class KeyErrors {
                 .setStartTs(startTs)
                 .setConflictTs(version.record().startTs())
                 .setConflictCommitTs(version.commitTs())
-                .setKey(Wire.client(key))
-                .setPrimary(Wire.wrap(primary))
+                .setKey(TxnProtoConverter.toClientKey(key))
+                .setPrimary(TxnProtoConverter.wrap(primary))
                 .setReason(reason))
         .setRetryable(
             "Txn(Mvcc(WriteConflict { start_ts: %s, conflict_commit_ts: %s, key: %s, reason: %s }))"
@@ -55,7 +55,7 @@ public final class KeyErrors {
 
   static KeyError alreadyExists(Key key) {
     return KeyError.newBuilder()
-        .setAlreadyExist(AlreadyExist.newBuilder().setKey(Wire.client(key)))
+        .setAlreadyExist(AlreadyExist.newBuilder().setKey(TxnProtoConverter.toClientKey(key)))
         .build();
   }
 
@@ -65,7 +65,7 @@ public final class KeyErrors {
             CommitTsExpired.newBuilder()
                 .setStartTs(lock.startTs())
                 .setAttemptedCommitTs(commitTs)
-                .setKey(Wire.client(key))
+                .setKey(TxnProtoConverter.toClientKey(key))
                 .setMinCommitTs(lock.minCommitTs()))
         .build();
   }
@@ -73,7 +73,9 @@ public final class KeyErrors {
   static KeyError txnNotFound(Key primary, long startTs) {
     return KeyError.newBuilder()
         .setTxnNotFound(
-            TxnNotFound.newBuilder().setStartTs(startTs).setPrimaryKey(Wire.client(primary)))
+            TxnNotFound.newBuilder()
+                .setStartTs(startTs)
+                .setPrimaryKey(TxnProtoConverter.toClientKey(primary)))
         .build();
   }
 
@@ -81,7 +83,7 @@ public final class KeyErrors {
   /// text.
   static KeyError lockNotFound(Key key, long startTs, long commitTs) {
     return KeyError.newBuilder()
-        .setTxnLockNotFound(TxnLockNotFound.newBuilder().setKey(Wire.client(key)))
+        .setTxnLockNotFound(TxnLockNotFound.newBuilder().setKey(TxnProtoConverter.toClientKey(key)))
         .setRetryable(
             "Txn(Mvcc(TxnLockNotFound { start_ts: %s, commit_ts: %s, key: %s }))"
                 .formatted(Long.toUnsignedString(startTs), Long.toUnsignedString(commitTs), key))
@@ -98,35 +100,36 @@ public final class KeyErrors {
 
   /// The first wait of `cycle` would close a cycle. The wait chain starts at that wait's lock
   /// holder and ends with the rejected wait.
-  public static KeyError deadlock(List<LockWaits.Edge> circle) {
-    var refused = circle.getFirst();
-    var closing = circle.getLast();
+  public static KeyError deadlock(List<WaiterManager.Edge> cycle) {
+    var rejected = cycle.getFirst();
+    var closing = cycle.getLast();
     var deadlock =
         Deadlock.newBuilder()
-            .setLockTs(refused.holder())
-            .setLockKey(Wire.client(refused.key()))
-            .setDeadlockKey(Wire.client(closing.key()))
-            .setDeadlockKeyHash(Wire.hash(closing.key()));
-    circle.stream().skip(1).map(Wire::waiting).forEach(deadlock::addWaitChain);
-    deadlock.addWaitChain(Wire.waiting(refused));
+            .setLockTs(rejected.holder())
+            .setLockKey(TxnProtoConverter.toClientKey(rejected.key()))
+            .setDeadlockKey(TxnProtoConverter.toClientKey(closing.key()))
+            .setDeadlockKeyHash(TxnProtoConverter.keyHash(closing.key()));
+    cycle.stream().skip(1).map(TxnProtoConverter::convertWait).forEach(deadlock::addWaitChain);
+    deadlock.addWaitChain(TxnProtoConverter.convertWait(rejected));
     return KeyError.newBuilder().setDeadlock(deadlock).build();
   }
 
-  static KeyError pessimisticLockNotFound(Key key, long startTs, String why) {
+  static KeyError pessimisticLockNotFound(Key key, long startTs, String message) {
     return abort(
         "Txn(Mvcc(PessimisticLockNotFound { start_ts: %s, key: %s, reason: %s }))"
-            .formatted(Long.toUnsignedString(startTs), key, why));
+            .formatted(Long.toUnsignedString(startTs), key, message));
   }
 
-  static KeyError lockOfAnotherKind(Key key, Lock lock, String wanted) {
+  static KeyError lockTypeNotMatch(Key key, Lock lock, String expected) {
     return abort(
         "Txn(Mvcc(LockTypeNotMatch { start_ts: %s, key: %s })): found a %s lock, expected %s"
-            .formatted(Long.toUnsignedString(lock.startTs()), key, lock.kind(), wanted));
+            .formatted(Long.toUnsignedString(lock.startTs()), key, lock.kind(), expected));
   }
 
   static KeyError primaryMismatch(Key key, Lock lock) {
     return KeyError.newBuilder()
-        .setPrimaryMismatch(PrimaryMismatch.newBuilder().setLockInfo(Wire.lockInfo(key, lock)))
+        .setPrimaryMismatch(
+            PrimaryMismatch.newBuilder().setLockInfo(TxnProtoConverter.lockInfo(key, lock)))
         .build();
   }
 
@@ -135,7 +138,7 @@ public final class KeyErrors {
     var failed =
         AssertionFailed.newBuilder()
             .setStartTs(startTs)
-            .setKey(Wire.client(key))
+            .setKey(TxnProtoConverter.toClientKey(key))
             .setAssertion(assertion);
     if (found != null) {
       failed.setExistingStartTs(found.record().startTs()).setExistingCommitTs(found.commitTs());

@@ -2,10 +2,10 @@ package dev.cairn.mvcc.command;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.mvcc.read.Version;
-import dev.cairn.mvcc.record.CommitRecord;
 import dev.cairn.mvcc.record.LastChange;
 import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.Timestamps;
+import dev.cairn.mvcc.record.WriteRecord;
 import java.util.List;
 import kvproto.kvrpcpb.Assertion;
 import kvproto.kvrpcpb.AssertionLevel;
@@ -22,19 +22,19 @@ final class KeyPrewrite {
   private final PrewriteRequest request;
   private final Mutation mutation;
   private final Key key;
-  private final Workspace work;
-  private final Prewrite.CommitBound bound;
+  private final MvccTxn txn;
+  private final Prewrite.MinCommitTs minCommitTs;
   private final long startTs;
   private final PessimisticAction action;
   private final long expectedForUpdateTs;
   private final long generation;
-  private @Nullable Lock own;
-  private @Nullable Version before;
-  private boolean lookedBefore;
+  private @Nullable Lock ownLock;
+  private @Nullable Version latestWrite;
+  private boolean latestWriteLoaded;
 
   sealed interface Outcome {
     /// The lock to write; `replacesOwnLock` if it replaces the transaction's existing lock.
-    record Locked(Lock lock, boolean overOwn) implements Outcome {}
+    record Locked(Lock lock, boolean replacesOwnLock) implements Outcome {}
 
     /// Nothing to write.
     record Done() implements Outcome {}
@@ -46,10 +46,10 @@ final class KeyPrewrite {
     record Failed(KeyError error) implements Outcome {}
 
     /// The mutation's assertion failed. Any other fatal error takes precedence.
-    record Surprised(KeyError error) implements Outcome {}
+    record AssertionViolated(KeyError error) implements Outcome {}
 
     /// A duplicate request: the transaction is already committed.
-    record CommittedBefore(long commitTs) implements Outcome {}
+    record AlreadyCommitted(long commitTs) implements Outcome {}
   }
 
   /// Prepares the mutation at `index`.
@@ -59,14 +59,14 @@ final class KeyPrewrite {
       PrewriteRequest request,
       int index,
       Key key,
-      Workspace work,
-      Prewrite.CommitBound bound,
+      MvccTxn txn,
+      Prewrite.MinCommitTs minCommitTs,
       long generation) {
     this.request = request;
     this.mutation = request.getMutations(index);
     this.key = key;
-    this.work = work;
-    this.bound = bound;
+    this.txn = txn;
+    this.minCommitTs = minCommitTs;
     this.startTs = request.getStartVersion();
     this.generation = generation;
     this.action =
@@ -88,26 +88,26 @@ final class KeyPrewrite {
 
   Outcome run() {
     if (mustNotExist()) {
-      work.memory().raise(startTs);
+      txn.concurrencyManager().updateMaxTs(startTs);
     }
-    own = work.lock(key);
-    var ended = own == null ? withoutLock() : withLock(own);
-    if (ended == null) {
-      ended = skipsConstraints() ? checkFate() : checkBefore();
+    ownLock = txn.lock(key);
+    var result = ownLock == null ? amendPessimisticLock() : checkLock(ownLock);
+    if (result == null) {
+      result = skipsConstraints() ? checkAlreadyFinished() : checkForNewerVersion();
     }
-    if (ended == null) {
-      ended = checkAssertion();
+    if (result == null) {
+      result = checkAssertion();
     }
     // GC may have removed the conflict. A retry of what has already succeeded stays a success.
-    boolean isRetry = ended instanceof Outcome.Done || ended instanceof Outcome.CommittedBefore;
-    var collected = isRetry ? null : work.checkSafePoint(key, startTs);
-    if (collected != null) {
-      return new Outcome.Failed(collected);
+    boolean isRetry = result instanceof Outcome.Done || result instanceof Outcome.AlreadyCommitted;
+    var safePointError = isRetry ? null : txn.checkSafePoint(key, startTs);
+    if (safePointError != null) {
+      return new Outcome.Failed(safePointError);
     }
-    if (ended != null) {
-      return ended;
+    if (result != null) {
+      return result;
     }
-    return mutation.getOp() == Op.CheckNotExists ? checked() : lock();
+    return mutation.getOp() == Op.CheckNotExists ? finishCheckNotExists() : writeLock();
   }
 
   private boolean isPessimistic() {
@@ -119,35 +119,35 @@ final class KeyPrewrite {
   }
 
   /// Checks an existing lock. Returns null to continue.
-  private @Nullable Outcome withLock(Lock lock) {
+  private @Nullable Outcome checkLock(Lock lock) {
     if (lock.startTs() != startTs) {
       return action == PessimisticAction.DO_PESSIMISTIC_CHECK
-          ? lost("LockTsMismatch")
-          : unlessCommitted(new Outcome.Blocked(blockedBy(lock)));
+          ? pessimisticLockNotFound("LockTsMismatch")
+          : unlessCommitted(new Outcome.Blocked(lockedError(lock)));
     }
     if (!lock.isPessimistic()) {
-      return generation > lock.generation() ? inLaterPart(lock) : again(lock);
+      return generation > lock.generation() ? onHigherGeneration(lock) : onDuplicate(lock);
     }
     if (!isPessimistic()) {
-      return new Outcome.Failed(KeyErrors.lockOfAnotherKind(key, lock, "an optimistic lock"));
+      return new Outcome.Failed(KeyErrors.lockTypeNotMatch(key, lock, "an optimistic lock"));
     }
     return expectedForUpdateTs != 0 && lock.forUpdateTs() != expectedForUpdateTs
-        ? lost("LockForUpdateTsMismatch")
+        ? pessimisticLockNotFound("LockForUpdateTsMismatch")
         : null;
   }
 
   /// Handles a duplicate request. An already prewritten key rules out 1PC.
-  private Outcome again(Lock lock) {
+  private Outcome onDuplicate(Lock lock) {
     if (lock.isAsyncCommit() && !request.getTryOnePc()) {
-      bound.include(lock.minCommitTs());
+      minCommitTs.include(lock.minCommitTs());
     } else {
-      bound.giveUp();
+      minCommitTs.fallBackToTwoPhase();
     }
     return new Outcome.Done();
   }
 
   /// A higher generation overwrites the transaction's earlier flush.
-  private @Nullable Outcome inLaterPart(Lock lock) {
+  private @Nullable Outcome onHigherGeneration(Lock lock) {
     return mustNotExist() && lock.kind() == Lock.Kind.PUT
         ? new Outcome.Failed(KeyErrors.alreadyExists(key))
         : null;
@@ -155,43 +155,44 @@ final class KeyPrewrite {
 
   /// A pessimistic transaction already holds the locks that order it. A lock on its other keys
   /// belongs to a transaction that lost, so it is reported with TTL 0 to be resolved immediately.
-  private KeyError blockedBy(Lock lock) {
+  private KeyError lockedError(Lock lock) {
     return KeyErrors.locked(key, isPessimistic() ? lock.toBuilder().ttlMillis(0).build() : lock);
   }
 
   /// Amends a missing pessimistic lock if the key has not been written since the start ts.
-  private @Nullable Outcome withoutLock() {
-    if (action != PessimisticAction.DO_PESSIMISTIC_CHECK || isUntouched()) {
+  private @Nullable Outcome amendPessimisticLock() {
+    if (action != PessimisticAction.DO_PESSIMISTIC_CHECK || hasNoWriteSinceStart()) {
       return null;
     }
-    var newest = lookBefore();
+    var newest = loadLatestWrite();
     return newest != null && !Timestamps.isBefore(newest.commitTs(), startTs)
-        ? lost("LockMissingAmendFail")
+        ? pessimisticLockNotFound("LockMissingAmendFail")
         : null;
   }
 
-  private Outcome lost(String reason) {
+  private Outcome pessimisticLockNotFound(String reason) {
     return unlessCommitted(
         new Outcome.Failed(KeyErrors.pessimisticLockNotFound(key, startTs, reason)));
   }
 
   /// If the first response was lost, a retry sees the transaction's own commit as a conflict.
   private Outcome unlessCommitted(Outcome outcome) {
-    return Fate.of(work.versions(), key, startTs) instanceof Fate.Committed(var version)
-        ? new Outcome.CommittedBefore(version.commitTs())
+    return TxnCommitRecord.find(txn.reader(), key, startTs)
+            instanceof TxnCommitRecord.Committed(var version)
+        ? new Outcome.AlreadyCommitted(version.commitTs())
         : outcome;
   }
 
   /// Whether the write record lookup can be skipped: no conflict, commit or rollback can exist.
   /// `Op.Lock` always looks, because it must record the last change.
-  private boolean isUntouched() {
-    return mutation.getOp() != Op.Lock && work.isUntouchedSince(key, startTs);
+  private boolean hasNoWriteSinceStart() {
+    return mutation.getOp() != Op.Lock && txn.hasNoWriteSince(key, startTs);
   }
 
-  private @Nullable Version lookBefore() {
-    lookedBefore = true;
-    before = work.versions().newest(key, Timestamps.MAX);
-    return before;
+  private @Nullable Version loadLatestWrite() {
+    latestWriteLoaded = true;
+    latestWrite = txn.reader().seekWrite(key, Timestamps.MAX);
+    return latestWrite;
   }
 
   private boolean skipsConstraints() {
@@ -208,35 +209,37 @@ final class KeyPrewrite {
 
   /// A request that arrives after the commit or rollback must not restart the transaction, even
   /// when constraint checks are skipped.
-  private @Nullable Outcome checkFate() {
-    if (own != null || lookedBefore || isUntouched()) {
+  private @Nullable Outcome checkAlreadyFinished() {
+    if (ownLock != null || latestWriteLoaded || hasNoWriteSinceStart()) {
       return null;
     }
-    var newest = lookBefore();
+    var newest = loadLatestWrite();
     if (newest == null || Timestamps.isBefore(newest.commitTs(), startTs)) {
       return null;
     }
-    return switch (Fate.of(work.versions(), key, startTs)) {
-      case Fate.Committed(var version) -> new Outcome.CommittedBefore(version.commitTs());
-      case Fate.RolledBack() ->
+    return switch (TxnCommitRecord.find(txn.reader(), key, startTs)) {
+      case TxnCommitRecord.Committed(var version) ->
+          new Outcome.AlreadyCommitted(version.commitTs());
+      case TxnCommitRecord.RolledBack() ->
           new Outcome.Failed(
               conflict(
-                  new Version(startTs, CommitRecord.rollback(startTs, true)),
+                  new Version(startTs, WriteRecord.rollback(startTs, true)),
                   Reason.SelfRolledBack));
-      case Fate.Unknown _ -> null;
+      case TxnCommitRecord.NotFound _ -> null;
     };
   }
 
   /// Checks for write conflicts and constraint violations. Returns null if there are none.
-  private @Nullable Outcome checkBefore() {
-    if (!mustNotExist() && isUntouched()) {
+  private @Nullable Outcome checkForNewerVersion() {
+    if (!mustNotExist() && hasNoWriteSinceStart()) {
       return null;
     }
-    var version = lookBefore();
+    var version = loadLatestWrite();
     boolean asOptimistic = !isPessimistic() || action == PessimisticAction.DO_CONSTRAINT_CHECK;
     while (version != null) {
-      boolean isRollback = version.record().kind() == CommitRecord.Kind.ROLLBACK;
-      if (version.commitTs() == startTs && (isRollback || version.record().overlapsRollback())) {
+      boolean isRollback = version.record().kind() == WriteRecord.Kind.ROLLBACK;
+      if (version.commitTs() == startTs
+          && (isRollback || version.record().hasOverlappedRollback())) {
         return new Outcome.Failed(conflict(version, Reason.SelfRolledBack));
       }
       if (asOptimistic && Timestamps.isAfter(version.commitTs(), startTs)) {
@@ -248,9 +251,9 @@ final class KeyPrewrite {
       }
       // A rollback record can appear under a pessimistic lock and is not a conflict.
       if (!isRollback) {
-        return lost("NonLockKeyConflict");
+        return pessimisticLockNotFound("NonLockKeyConflict");
       }
-      version = work.versions().older(key);
+      version = txn.reader().nextOlderWrite(key);
     }
     return version != null && mustNotExist() && exists()
         ? new Outcome.Failed(KeyErrors.alreadyExists(key))
@@ -259,10 +262,10 @@ final class KeyPrewrite {
 
   /// Whether the key exists for this transaction, which may have deleted it in an earlier flush.
   private boolean exists() {
-    if (own != null && own.kind() == Lock.Kind.DELETE) {
+    if (ownLock != null && ownLock.kind() == Lock.Kind.DELETE) {
       return false;
     }
-    var change = work.versions().change(key, Timestamps.MAX);
+    var change = txn.reader().getPutOrDelete(key, Timestamps.MAX);
     return change != null && change.isPut();
   }
 
@@ -274,70 +277,73 @@ final class KeyPrewrite {
   /// Checks the client's existence assertion, which catches client bugs before they corrupt data.
   private @Nullable Outcome checkAssertion() {
     var assertion = mutation.getAssertion();
-    boolean isLaterPart = generation != 0 && own != null;
+    boolean isLaterFlush = generation != 0 && ownLock != null;
     boolean isChecked =
-        !skipsConstraints() || (own == null && action == PessimisticAction.DO_PESSIMISTIC_CHECK);
-    boolean looks =
+        !skipsConstraints()
+            || (ownLock == null && action == PessimisticAction.DO_PESSIMISTIC_CHECK);
+    boolean shouldCheck =
         request.getAssertionLevel() == AssertionLevel.Strict
             || (request.getAssertionLevel() == AssertionLevel.Fast && isChecked);
-    if (!looks || isLaterPart || assertion == Assertion.None) {
+    if (!shouldCheck || isLaterFlush || assertion == Assertion.None) {
       return null;
     }
-    var change = work.versions().change(key, Timestamps.MAX);
+    var change = txn.reader().getPutOrDelete(key, Timestamps.MAX);
     boolean exists = change != null && change.isPut();
     if (exists == (assertion == Assertion.Exist)) {
       return null;
     }
-    var reason = isChecked ? null : checkBefore();
+    var reason = isChecked ? null : checkForNewerVersion();
     return reason != null
         ? reason
-        : new Outcome.Surprised(KeyErrors.assertionFailed(key, startTs, assertion, change));
+        : new Outcome.AssertionViolated(KeyErrors.assertionFailed(key, startTs, assertion, change));
   }
 
   /// `CheckNotExists` writes nothing, so its min_commit_ts does not depend on max_ts.
-  private Outcome checked() {
-    if (bound.isWanted()) {
-      bound.include(Timestamps.later(request.getMinCommitTs(), startTs + 1));
+  private Outcome finishCheckNotExists() {
+    if (minCommitTs.isEnabled()) {
+      minCommitTs.include(Timestamps.max(request.getMinCommitTs(), startTs + 1));
     }
     return new Outcome.Done();
   }
 
-  private Outcome lock() {
-    Lock plain = plainLock();
-    if (!bound.isWanted()) {
-      return new Outcome.Locked(plain, own != null);
+  private Outcome writeLock() {
+    Lock baseLock = buildLock();
+    if (!minCommitTs.isEnabled()) {
+      return new Outcome.Locked(baseLock, ownLock != null);
     }
     // Even a blind write must commit after the latest existing version.
-    long newest = before == null ? 0 : before.commitTs();
-    long floor = Timestamps.later(newest, Timestamps.later(startTs, plain.forUpdateTs()));
+    long newest = latestWrite == null ? 0 : latestWrite.commitTs();
+    long floor = Timestamps.max(newest, Timestamps.max(startTs, baseLock.forUpdateTs()));
     var secondaries = request.getUseAsyncCommit() ? secondaries() : null;
-    Lock bounded =
-        work.held()
+    Lock asyncLock =
+        txn.lockGuard()
             .put(
                 key,
                 floor,
                 earliest ->
-                    plain.toBuilder()
+                    baseLock.toBuilder()
                         .secondaries(secondaries)
-                        .minCommitTs(Timestamps.later(earliest, plain.minCommitTs()))
+                        .minCommitTs(Timestamps.max(earliest, baseLock.minCommitTs()))
                         .build());
-    long latest = request.getMaxCommitTs();
-    if (latest != 0 && Timestamps.isAfter(bounded.minCommitTs(), latest)) {
-      bound.giveUp();
-      return unlessCommitted(new Outcome.Locked(plain, own != null));
+    long maxCommitTs = request.getMaxCommitTs();
+    if (maxCommitTs != 0 && Timestamps.isAfter(asyncLock.minCommitTs(), maxCommitTs)) {
+      minCommitTs.fallBackToTwoPhase();
+      return unlessCommitted(new Outcome.Locked(baseLock, ownLock != null));
     }
-    bound.include(bounded.minCommitTs());
-    return new Outcome.Locked(bounded, own != null);
+    minCommitTs.include(asyncLock.minCommitTs());
+    return new Outcome.Locked(asyncLock, ownLock != null);
   }
 
   /// Only the primary lock lists the secondaries.
   private List<Key> secondaries() {
     return mutation.getKey().equals(request.getPrimaryLock())
-        ? request.getSecondariesList().stream().map(one -> Key.of(one.toByteArray())).toList()
+        ? request.getSecondariesList().stream()
+            .map(secondary -> Key.of(secondary.toByteArray()))
+            .toList()
         : List.of();
   }
 
-  private Lock plainLock() {
+  private Lock buildLock() {
     var kind =
         switch (mutation.getOp()) {
           case Del -> Lock.Kind.DELETE;
@@ -355,30 +361,30 @@ final class KeyPrewrite {
     if (kind == Lock.Kind.LOCK) {
       lock.lastChange(lastChange());
     }
-    if (own != null) {
+    if (ownLock != null) {
       // The pessimistic lock's TTL or min_commit_ts may have been raised.
-      lock.ttlMillis(Math.max(request.getLockTtl(), own.ttlMillis()))
-          .forUpdateTs(Timestamps.later(request.getForUpdateTs(), own.forUpdateTs()))
-          .minCommitTs(Timestamps.later(request.getMinCommitTs(), own.minCommitTs()));
+      lock.ttlMillis(Math.max(request.getLockTtl(), ownLock.ttlMillis()))
+          .forUpdateTs(Timestamps.max(request.getForUpdateTs(), ownLock.forUpdateTs()))
+          .minCommitTs(Timestamps.max(request.getMinCommitTs(), ownLock.minCommitTs()));
     }
-    if (own != null && own.hasLongValue()) {
-      work.removeValue(key, startTs);
+    if (ownLock != null && ownLock.hasLongValue()) {
+      txn.removeValue(key, startTs);
     }
     if (kind == Lock.Kind.PUT) {
       byte[] value = mutation.getValue().toByteArray();
-      if (value.length <= CommitRecord.SHORT_VALUE_MAX) {
+      if (value.length <= WriteRecord.SHORT_VALUE_MAX) {
         lock.shortValue(value);
       } else {
-        work.putValue(key, startTs, value);
+        txn.putValue(key, startTs, value);
       }
     }
     return lock.build();
   }
 
   private LastChange lastChange() {
-    if (lookedBefore) {
-      return work.versions().lastChange(key, before);
+    if (latestWriteLoaded) {
+      return txn.reader().lastChange(key, latestWrite);
     }
-    return own != null ? own.lastChange() : LastChange.UNKNOWN;
+    return ownLock != null ? ownLock.lastChange() : LastChange.UNKNOWN;
   }
 }

@@ -16,7 +16,7 @@ public final class PessimisticRollback implements Command<PessimisticRollbackRes
 
   /// For a request that lists its keys.
   public PessimisticRollback(PessimisticRollbackRequest request) {
-    this(request, Wire.stored(request.getKeysList()));
+    this(request, TxnProtoConverter.toStored(request.getKeysList()));
   }
 
   /// For a request without keys; `keys` come from a lock scan.
@@ -26,7 +26,7 @@ public final class PessimisticRollback implements Command<PessimisticRollbackRes
   }
 
   /// Whether the request applies to this lock, ignoring the key.
-  public static boolean isMeant(PessimisticRollbackRequest request, Lock lock) {
+  public static boolean matches(PessimisticRollbackRequest request, Lock lock) {
     return lock.isPessimistic()
         && lock.startTs() == request.getStartVersion()
         && !Timestamps.isAfter(lock.forUpdateTs(), request.getForUpdateTs());
@@ -38,18 +38,18 @@ public final class PessimisticRollback implements Command<PessimisticRollbackRes
   }
 
   @Override
-  public PessimisticRollbackResponse run(Workspace work) {
+  public PessimisticRollbackResponse run(MvccTxn txn) {
     for (Key key : keys) {
-      var lock = work.lock(key);
-      if (lock != null && isMeant(request, lock)) {
-        work.removeLock(key);
+      var lock = txn.lock(key);
+      if (lock != null && matches(request, lock)) {
+        txn.removeLock(key);
       }
     }
     return PessimisticRollbackResponse.getDefaultInstance();
   }
 
   @Override
-  public PessimisticRollbackResponse refused(KeyError error) {
+  public PessimisticRollbackResponse errorResponse(KeyError error) {
     return PessimisticRollbackResponse.newBuilder().addErrors(error).build();
   }
 }

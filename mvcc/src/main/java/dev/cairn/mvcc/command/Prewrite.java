@@ -32,7 +32,7 @@ public final class Prewrite implements Command<PrewriteResponse> {
   private final PrewriteRequest request;
   private final long generation;
   private final List<Key> keys;
-  private final Set<Key> distinct;
+  private final Set<Key> distinctKeys;
 
   public Prewrite(PrewriteRequest request) {
     this(request, 0);
@@ -44,73 +44,73 @@ public final class Prewrite implements Command<PrewriteResponse> {
     this.generation = generation;
     this.keys = new ArrayList<>(request.getMutationsCount());
     for (var mutation : request.getMutationsList()) {
-      keys.add(Wire.stored(mutation.getKey()));
+      keys.add(TxnProtoConverter.toStored(mutation.getKey()));
     }
-    this.distinct = keys.size() == 1 ? Set.of(keys.getFirst()) : new LinkedHashSet<>(keys);
+    this.distinctKeys = keys.size() == 1 ? Set.of(keys.getFirst()) : new LinkedHashSet<>(keys);
   }
 
   @Override
   public Set<Key> keys() {
-    return distinct;
+    return distinctKeys;
   }
 
   @Override
-  public boolean choosesTimestamp() {
+  public boolean needsMaxTsSync() {
     return request.getUseAsyncCommit() || request.getTryOnePc();
   }
 
   @Override
   public long maxTs() {
-    long read = Timestamps.laterMoment(request.getStartVersion(), request.getForUpdateTs());
-    return Timestamps.laterMoment(read, choosesTimestamp() ? request.getMinCommitTs() : 0);
+    long readTs = Timestamps.maxConcrete(request.getStartVersion(), request.getForUpdateTs());
+    return Timestamps.maxConcrete(readTs, needsMaxTsSync() ? request.getMinCommitTs() : 0);
   }
 
   @Override
-  public PrewriteResponse run(Workspace work) {
-    String wrong = refuse();
-    if (wrong != null) {
-      return refused(KeyErrors.abort(wrong));
+  public PrewriteResponse run(MvccTxn txn) {
+    String invalid = validate();
+    if (invalid != null) {
+      return errorResponse(KeyErrors.abort(invalid));
     }
-    var timestamp = new CommitBound(choosesTimestamp());
+    var minCommitTs = new MinCommitTs(needsMaxTsSync());
     var prewritten = new ArrayList<PrewrittenKey>();
-    var obstacles = new ArrayList<KeyError>();
-    KeyError surprise = null;
+    var lockErrors = new ArrayList<KeyError>();
+    KeyError assertionError = null;
     for (int i = 0; i < keys.size(); i++) {
-      switch (new KeyPrewrite(request, i, keys.get(i), work, timestamp, generation).run()) {
-        case KeyPrewrite.Outcome.Locked(var lock, var overOwn) ->
-            prewritten.add(new PrewrittenKey(keys.get(i), lock, overOwn));
+      switch (new KeyPrewrite(request, i, keys.get(i), txn, minCommitTs, generation).run()) {
+        case KeyPrewrite.Outcome.Locked(var lock, var replacesOwnLock) ->
+            prewritten.add(new PrewrittenKey(keys.get(i), lock, replacesOwnLock));
         case KeyPrewrite.Outcome.Done() -> {}
-        case KeyPrewrite.Outcome.Blocked(var error) -> obstacles.add(error);
-        case KeyPrewrite.Outcome.Surprised(var error) ->
-            surprise = surprise == null ? error : surprise;
+        case KeyPrewrite.Outcome.Blocked(var error) -> lockErrors.add(error);
+        case KeyPrewrite.Outcome.AssertionViolated(var error) ->
+            assertionError = assertionError == null ? error : assertionError;
         case KeyPrewrite.Outcome.Failed(var error) -> {
-          work.changeNothing();
-          return refused(error);
+          txn.discardChanges();
+          return errorResponse(error);
         }
-        case KeyPrewrite.Outcome.CommittedBefore(long commitTs) -> {
-          work.changeNothing();
-          return answer(commitTs);
+        case KeyPrewrite.Outcome.AlreadyCommitted(long commitTs) -> {
+          txn.discardChanges();
+          return buildResponse(commitTs);
         }
       }
     }
-    if (surprise != null) {
-      work.changeNothing();
-      return refused(surprise);
+    if (assertionError != null) {
+      txn.discardChanges();
+      return errorResponse(assertionError);
     }
-    if (!obstacles.isEmpty()) {
-      work.changeNothing();
-      return PrewriteResponse.newBuilder().addAllErrors(obstacles).build();
+    if (!lockErrors.isEmpty()) {
+      txn.discardChanges();
+      return PrewriteResponse.newBuilder().addAllErrors(lockErrors).build();
     }
-    boolean onePhase = request.getTryOnePc() && timestamp.isKnown();
-    prewritten.forEach(one -> one.write(work, onePhase ? timestamp.get() : 0));
-    return answer(timestamp.get());
+    boolean onePhase = request.getTryOnePc() && minCommitTs.isKnown();
+    prewritten.forEach(prewrittenKey -> prewrittenKey.write(txn, onePhase ? minCommitTs.get() : 0));
+    return buildResponse(minCommitTs.get());
   }
 
-  private @Nullable String refuse() {
+  private @Nullable String validate() {
     if (request.getPrimaryLock().isEmpty()) {
       return "primary_lock must not be empty";
     }
-    if (distinct.size() < keys.size()) {
+    if (distinctKeys.size() < keys.size()) {
       return "duplicate key in prewrite mutations";
     }
     for (var mutation : request.getMutationsList()) {
@@ -129,7 +129,7 @@ public final class Prewrite implements Command<PrewriteResponse> {
     return null;
   }
 
-  private PrewriteResponse answer(long timestamp) {
+  private PrewriteResponse buildResponse(long timestamp) {
     return PrewriteResponse.newBuilder()
         .setMinCommitTs(request.getUseAsyncCommit() ? timestamp : 0)
         .setOnePcCommitTs(request.getTryOnePc() ? timestamp : 0)
@@ -137,54 +137,54 @@ public final class Prewrite implements Command<PrewriteResponse> {
   }
 
   @Override
-  public PrewriteResponse refused(KeyError error) {
+  public PrewriteResponse errorResponse(KeyError error) {
     return PrewriteResponse.newBuilder().addErrors(error).build();
   }
 
   /// A key whose lock is built but not yet written.
-  private record PrewrittenKey(Key key, Lock lock, boolean overOwn) {
+  private record PrewrittenKey(Key key, Lock lock, boolean replacesOwnLock) {
     /// Writes the lock, or for 1PC (nonzero `commitTs`) the write record.
-    void write(Workspace work, long commitTs) {
+    void write(MvccTxn txn, long commitTs) {
       if (commitTs == 0) {
-        work.putLock(key, lock);
+        txn.putLock(key, lock);
       } else {
-        work.putRecord(key, commitTs, Committing.record(lock, commitTs));
-        if (overOwn) {
-          work.removeLock(key);
+        txn.putWrite(key, commitTs, CommitAction.toWriteRecord(lock, commitTs));
+        if (replacesOwnLock) {
+          txn.removeLock(key);
         }
       }
     }
   }
 
   /// The transaction's min_commit_ts: the maximum over its keys.
-  static final class CommitBound {
-    private boolean wanted;
-    private long bound;
+  static final class MinCommitTs {
+    private boolean enabled;
+    private long value;
 
-    CommitBound(boolean wanted) {
-      this.wanted = wanted;
+    MinCommitTs(boolean enabled) {
+      this.enabled = enabled;
     }
 
-    boolean isWanted() {
-      return wanted;
+    boolean isEnabled() {
+      return enabled;
     }
 
     boolean isKnown() {
-      return wanted && bound != 0;
+      return enabled && value != 0;
     }
 
-    void include(long keyBound) {
-      bound = Timestamps.later(bound, keyBound);
+    void include(long keyMinCommitTs) {
+      value = Timestamps.max(value, keyMinCommitTs);
     }
 
     /// Falls back to 2PC, where the client gets the commit ts from PD.
-    void giveUp() {
-      wanted = false;
+    void fallBackToTwoPhase() {
+      enabled = false;
     }
 
     /// Returns 0 for 2PC.
     long get() {
-      return wanted ? bound : 0;
+      return enabled ? value : 0;
     }
   }
 }

@@ -15,24 +15,24 @@ import org.jspecify.annotations.Nullable;
 public final class ResolveLock implements Command<ResolveLockResponse> {
   private final Collection<Key> keys;
   private final Map<Long, Long> commits;
-  private final boolean named;
+  private final boolean explicitKeys;
 
-  private ResolveLock(Collection<Key> keys, Map<Long, Long> commits, boolean named) {
+  private ResolveLock(Collection<Key> keys, Map<Long, Long> commits, boolean explicitKeys) {
     this.keys = keys;
     this.commits = commits;
-    this.named = named;
+    this.explicitKeys = explicitKeys;
   }
 
   /// For a request that lists keys of one transaction. A key is resolved even if it has no lock.
   public static ResolveLock ofKeys(ResolveLockRequest request) {
     return new ResolveLock(
-        Wire.stored(request.getKeysList()),
+        TxnProtoConverter.toStored(request.getKeysList()),
         Map.of(request.getStartVersion(), request.getCommitVersion()),
         true);
   }
 
   /// For keys from a lock scan. `commits` maps start ts to commit ts, 0 for a rollback.
-  public static ResolveLock ofSeen(List<Key> keys, Map<Long, Long> commits) {
+  public static ResolveLock ofScanned(List<Key> keys, Map<Long, Long> commits) {
     return new ResolveLock(keys, commits, false);
   }
 
@@ -41,7 +41,7 @@ public final class ResolveLock implements Command<ResolveLockResponse> {
     return request.getTxnInfosList().isEmpty()
         ? Map.of(request.getStartVersion(), request.getCommitVersion())
         : request.getTxnInfosList().stream()
-            .collect(Collectors.toMap(TxnInfo::getTxn, TxnInfo::getStatus, (one, _) -> one));
+            .collect(Collectors.toMap(TxnInfo::getTxn, TxnInfo::getStatus, (first, _) -> first));
   }
 
   @Override
@@ -50,40 +50,40 @@ public final class ResolveLock implements Command<ResolveLockResponse> {
   }
 
   @Override
-  public ResolveLockResponse run(Workspace work) {
+  public ResolveLockResponse run(MvccTxn txn) {
     for (Key key : keys) {
-      var error = named ? resolveNamed(work, key) : resolveSeen(work, key);
+      var error = explicitKeys ? resolveExplicit(txn, key) : resolveScanned(txn, key);
       if (error != null) {
-        work.changeNothing();
-        return refused(error);
+        txn.discardChanges();
+        return errorResponse(error);
       }
     }
     return ResolveLockResponse.getDefaultInstance();
   }
 
-  private @Nullable KeyError resolveNamed(Workspace work, Key key) {
+  private @Nullable KeyError resolveExplicit(MvccTxn txn, Key key) {
     var only = commits.entrySet().iterator().next();
-    return resolve(work, key, only.getKey(), only.getValue());
+    return resolve(txn, key, only.getKey(), only.getValue());
   }
 
-  private @Nullable KeyError resolveSeen(Workspace work, Key key) {
-    var lock = work.lock(key);
+  private @Nullable KeyError resolveScanned(MvccTxn txn, Key key) {
+    var lock = txn.lock(key);
     Long commitTs = lock == null ? null : commits.get(lock.startTs());
-    return lock == null || commitTs == null ? null : resolve(work, key, lock.startTs(), commitTs);
+    return lock == null || commitTs == null ? null : resolve(txn, key, lock.startTs(), commitTs);
   }
 
-  private static @Nullable KeyError resolve(Workspace work, Key key, long startTs, long commitTs) {
+  private static @Nullable KeyError resolve(MvccTxn txn, Key key, long startTs, long commitTs) {
     if (commitTs != 0) {
-      return new Committing(work, startTs, commitTs).commit(key);
+      return new CommitAction(txn, startTs, commitTs).commit(key);
     }
-    return new RollingBack(work, startTs).rollBack(key, 0, false)
-            instanceof RollingBack.Outcome.Committed(var version)
+    return new RollbackAction(txn, startTs).rollBack(key, 0, false)
+            instanceof RollbackAction.Outcome.Committed(var version)
         ? KeyErrors.committed(key, startTs, version)
         : null;
   }
 
   @Override
-  public ResolveLockResponse refused(KeyError error) {
+  public ResolveLockResponse errorResponse(KeyError error) {
     return ResolveLockResponse.newBuilder().setError(error).build();
   }
 }

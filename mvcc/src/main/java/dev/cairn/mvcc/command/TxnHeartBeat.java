@@ -14,7 +14,7 @@ public final class TxnHeartBeat implements Command<TxnHeartBeatResponse> {
 
   public TxnHeartBeat(TxnHeartBeatRequest request) {
     this.request = request;
-    this.primary = Wire.stored(request.getPrimaryLock());
+    this.primary = TxnProtoConverter.toStored(request.getPrimaryLock());
   }
 
   @Override
@@ -23,26 +23,26 @@ public final class TxnHeartBeat implements Command<TxnHeartBeatResponse> {
   }
 
   @Override
-  public TxnHeartBeatResponse run(Workspace work) {
-    var lock = work.lock(primary);
+  public TxnHeartBeatResponse run(MvccTxn txn) {
+    var lock = txn.lock(primary);
     if (lock == null || lock.startTs() != request.getStartVersion()) {
-      return refused(KeyErrors.txnNotFound(primary, request.getStartVersion()));
+      return errorResponse(KeyErrors.txnNotFound(primary, request.getStartVersion()));
     }
     long ttl = Math.max(lock.ttlMillis(), request.getAdviseLockTtl());
     // Only a pipelined transaction advances min_commit_ts by heartbeat.
-    boolean isInParts = lock.generation() != 0 && !lock.isAsyncCommit();
-    long bound =
-        isInParts
-            ? Timestamps.later(lock.minCommitTs(), request.getMinCommitTs())
+    boolean isPipelined = lock.generation() != 0 && !lock.isAsyncCommit();
+    long minCommitTs =
+        isPipelined
+            ? Timestamps.max(lock.minCommitTs(), request.getMinCommitTs())
             : lock.minCommitTs();
-    if (ttl != lock.ttlMillis() || bound != lock.minCommitTs()) {
-      work.putLock(primary, lock.toBuilder().ttlMillis(ttl).minCommitTs(bound).build());
+    if (ttl != lock.ttlMillis() || minCommitTs != lock.minCommitTs()) {
+      txn.putLock(primary, lock.toBuilder().ttlMillis(ttl).minCommitTs(minCommitTs).build());
     }
     return TxnHeartBeatResponse.newBuilder().setLockTtl(ttl).build();
   }
 
   @Override
-  public TxnHeartBeatResponse refused(KeyError error) {
+  public TxnHeartBeatResponse errorResponse(KeyError error) {
     return TxnHeartBeatResponse.newBuilder().setError(error).build();
   }
 }

@@ -18,17 +18,17 @@ public final class Latches {
   /// A command's position in the latch queues.
   public static final class Ticket {
     private final Collection<Key> keys;
-    private final Consumer<Ticket> begin;
-    private int behind;
+    private final Consumer<Ticket> onAcquired;
+    private int pendingLatches;
 
-    private Ticket(Collection<Key> keys, Consumer<Ticket> begin) {
+    private Ticket(Collection<Key> keys, Consumer<Ticket> onAcquired) {
       this.keys = keys;
-      this.begin = begin;
+      this.onAcquired = onAcquired;
     }
 
     /// Starts the command once it holds all its latches.
     public void run() {
-      begin.accept(this);
+      onAcquired.accept(this);
     }
   }
 
@@ -36,16 +36,16 @@ public final class Latches {
 
   /// Queues for `keys`, which must be distinct. If all are free, `onAcquired` runs on this thread;
   /// otherwise a caller of [#release] runs the ticket. Either way [#release] must follow.
-  public void acquire(Collection<Key> keys, Consumer<Ticket> begin) {
-    var ticket = new Ticket(keys, begin);
+  public void acquire(Collection<Key> keys, Consumer<Ticket> onAcquired) {
+    var ticket = new Ticket(keys, onAcquired);
     boolean free;
     synchronized (this) {
       for (Key key : keys) {
         var queue = queues.computeIfAbsent(key, _ -> new ArrayDeque<>(2));
         queue.addLast(ticket);
-        ticket.behind += queue.size() > 1 ? 1 : 0;
+        ticket.pendingLatches += queue.size() > 1 ? 1 : 0;
       }
-      free = ticket.behind == 0;
+      free = ticket.pendingLatches == 0;
     }
     if (free) {
       ticket.run();
@@ -64,7 +64,7 @@ public final class Latches {
         var first = queue.peekFirst();
         if (first == null) {
           queues.remove(key);
-        } else if (--first.behind == 0) {
+        } else if (--first.pendingLatches == 0) {
           next.add(first);
         }
       }

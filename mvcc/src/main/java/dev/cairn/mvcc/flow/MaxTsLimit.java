@@ -44,8 +44,8 @@ public final class MaxTsLimit {
   public boolean allows(long timestamp) {
     var sample = latest.get();
     long elapsed = (clock.monotonicNanos() - sample.receivedNanos()) / NANOS_PER_MILLI;
-    return !Timestamps.isMoment(timestamp)
-        || Timestamps.millis(timestamp)
-            <= Timestamps.millis(sample.timestamp()) + elapsed + TOLERANCE_MILLIS;
+    return !Timestamps.isConcrete(timestamp)
+        || Timestamps.physicalMillis(timestamp)
+            <= Timestamps.physicalMillis(sample.timestamp()) + elapsed + TOLERANCE_MILLIS;
   }
 }

@@ -18,7 +18,7 @@ public final class LockScan {
   /// Receives locks in key order.
   public interface Sink {
     /// Returns false to stop the scan.
-    boolean take(Key key, Lock lock);
+    boolean accept(Key key, Lock lock);
   }
 
   /// Passes every lock in `range` to `sink`.
@@ -28,7 +28,7 @@ public final class LockScan {
       while (more) {
         var key = Key.of(cursor.key());
         var lock = decode(key, cursor.value());
-        more = (lock == null || sink.take(key, lock)) && cursor.next();
+        more = (lock == null || sink.accept(key, lock)) && cursor.next();
       }
     }
   }
@@ -47,23 +47,23 @@ public final class LockScan {
   ///
   /// @param inMemory in-memory locks, collected before `reads` is accessed
   public static NavigableMap<Key, Lock> first(
-      Reads reads, KeyRange range, Map<Key, Lock> inMemory, Predicate<Lock> wanted, int most) {
+      Reads reads, KeyRange range, Map<Key, Lock> inMemory, Predicate<Lock> filter, int limit) {
     var found = new TreeMap<Key, Lock>();
     run(
         reads,
         range,
         (key, lock) -> {
-          if (wanted.test(lock)) {
+          if (filter.test(lock)) {
             found.put(key, lock);
           }
-          return found.size() < most;
+          return found.size() < limit;
         });
     inMemory.forEach((key, lock) -> {
-      if (wanted.test(lock)) {
+      if (filter.test(lock)) {
         found.putIfAbsent(key, lock);
       }
     });
-    while (found.size() > most) {
+    while (found.size() > limit) {
       found.pollLastEntry();
     }
     return found;

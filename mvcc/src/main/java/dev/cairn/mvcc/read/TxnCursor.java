@@ -24,7 +24,7 @@ public final class TxnCursor implements Cursor {
   }
 
   /// Over the write records in `range`.
-  public static Cursor commits(Reads reads, KeyRange range) {
+  public static Cursor writes(Reads reads, KeyRange range) {
     return new TxnCursor(reads.cursor(ColumnFamily.WRITE, range), Long.BYTES);
   }
 

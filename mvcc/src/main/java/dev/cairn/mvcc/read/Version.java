@@ -1,19 +1,19 @@
 package dev.cairn.mvcc.read;
 
-import dev.cairn.mvcc.record.CommitRecord;
 import dev.cairn.mvcc.record.Lock;
+import dev.cairn.mvcc.record.WriteRecord;
 
 /// A write record with its commit ts.
 ///
 /// @param commitTs 0 if not yet committed
-public record Version(long commitTs, CommitRecord record) {
+public record Version(long commitTs, WriteRecord record) {
   /// The version that a lock would commit, without its value.
-  static Version toCome(Lock lock) {
-    var kind = lock.kind() == Lock.Kind.DELETE ? CommitRecord.Kind.DELETE : CommitRecord.Kind.PUT;
-    return new Version(0, CommitRecord.of(kind, lock.startTs(), null));
+  static Version pending(Lock lock) {
+    var kind = lock.kind() == Lock.Kind.DELETE ? WriteRecord.Kind.DELETE : WriteRecord.Kind.PUT;
+    return new Version(0, WriteRecord.of(kind, lock.startTs(), null));
   }
 
   public boolean isPut() {
-    return record.kind() == CommitRecord.Kind.PUT;
+    return record.kind() == WriteRecord.Kind.PUT;
   }
 }

@@ -17,7 +17,7 @@ public record LastChange(long timestamp, long versions) {
   }
 
   /// The same change, as seen from the next newer record.
-  public LastChange further() {
+  public LastChange forNextRecord() {
     return timestamp == 0 ? this : new LastChange(timestamp, versions + 1);
   }
 }

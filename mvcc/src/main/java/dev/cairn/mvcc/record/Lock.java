@@ -72,7 +72,7 @@ public record Lock(
   }
 
   /// Whether its transaction is pessimistic.
-  public boolean isOfPessimistic() {
+  public boolean isPessimisticTxn() {
     return forUpdateTs != 0;
   }
 
@@ -87,7 +87,7 @@ public record Lock(
 
   /// Whether the TTL has expired by the physical time of `timestamp`.
   public boolean hasExpiredBy(long timestamp) {
-    return Timestamps.millis(startTs) + ttlMillis < Timestamps.millis(timestamp);
+    return Timestamps.physicalMillis(startTs) + ttlMillis < Timestamps.physicalMillis(timestamp);
   }
 
   public Builder toBuilder() {
@@ -124,9 +124,9 @@ public record Lock(
     return out.toArray();
   }
 
-  private static void putNumber(RecordOutput out, char part, long value) {
+  private static void putNumber(RecordOutput out, char tag, long value) {
     if (value != 0) {
-      out.putByte(part).putLong(value);
+      out.putByte(tag).putLong(value);
     }
   }
 
@@ -137,8 +137,8 @@ public record Lock(
     var lock = new Builder(kind, Key.of(in.compactBytes()), in.varint());
     lock.ttlMillis(in.hasMore() ? in.varint() : 0);
     while (in.hasMore()) {
-      byte part = in.next();
-      switch (part) {
+      byte tag = in.next();
+      switch (tag) {
         case 'v' -> lock.shortValue(in.shortBytes());
         case 'f' -> lock.forUpdateTs(in.fixed());
         case 't' -> lock.txnSize(in.fixed());
@@ -149,7 +149,7 @@ public record Lock(
         case 's' -> lock.source(in.varint());
         case 'F' -> lock.lockedWithConflict(true);
         case 'g' -> lock.generation(in.fixed());
-        default -> throw in.unknown(part);
+        default -> throw in.unknownTag(tag);
       }
     }
     return lock.build();
@@ -162,7 +162,7 @@ public record Lock(
         return kind;
       }
     }
-    throw in.unknown(code);
+    throw in.unknownTag(code);
   }
 
   private static List<Key> keys(RecordInput in) {
@@ -259,13 +259,13 @@ public record Lock(
       return this;
     }
 
-    public Builder source(long origin) {
-      source = origin;
+    public Builder source(long txnSource) {
+      source = txnSource;
       return this;
     }
 
-    public Builder lockedWithConflict(boolean had) {
-      lockedWithConflict = had;
+    public Builder lockedWithConflict(boolean withConflict) {
+      lockedWithConflict = withConflict;
       return this;
     }
 

@@ -6,30 +6,30 @@ import java.util.Arrays;
 
 /// Decodes the output of [RecordOutput]. Errors name the record's key.
 final class RecordInput {
-  private final String what;
-  private final byte[] place;
+  private final String recordType;
+  private final byte[] key;
   private final byte[] bytes;
-  private int at;
+  private int position;
 
-  RecordInput(String what, byte[] place, byte[] bytes) {
-    this.what = what;
-    this.place = place;
+  RecordInput(String recordType, byte[] key, byte[] bytes) {
+    this.recordType = recordType;
+    this.key = key;
     this.bytes = bytes;
   }
 
   boolean hasMore() {
-    return at < bytes.length;
+    return position < bytes.length;
   }
 
   byte next() {
-    need(1);
-    return bytes[at++];
+    require(1);
+    return bytes[position++];
   }
 
   long fixed() {
-    need(Long.BYTES);
-    long value = ByteBuffer.wrap(bytes).getLong(at);
-    at += Long.BYTES;
+    require(Long.BYTES);
+    long value = ByteBuffer.wrap(bytes).getLong(position);
+    position += Long.BYTES;
     return value;
   }
 
@@ -42,7 +42,7 @@ final class RecordInput {
         return value;
       }
     }
-    throw wrong("has a varint of more than 64 bits");
+    throw corrupt("has a varint of more than 64 bits");
   }
 
   byte[] shortBytes() {
@@ -50,32 +50,33 @@ final class RecordInput {
   }
 
   byte[] compactBytes() {
-    long doubled = varint();
-    if ((doubled & 1) != 0 || doubled >>> 1 > bytes.length) {
-      throw wrong("is truncated");
+    long zigzag = varint();
+    if ((zigzag & 1) != 0 || zigzag >>> 1 > bytes.length) {
+      throw corrupt("is truncated");
     }
-    return array((int) (doubled >>> 1));
+    return array((int) (zigzag >>> 1));
   }
 
   private byte[] array(int length) {
-    need(length);
-    at += length;
-    return Arrays.copyOfRange(bytes, at - length, at);
+    require(length);
+    position += length;
+    return Arrays.copyOfRange(bytes, position - length, position);
   }
 
-  private void need(int more) {
-    if (bytes.length - at < more) {
-      throw wrong("is truncated");
+  private void require(int count) {
+    if (bytes.length - position < count) {
+      throw corrupt("is truncated");
     }
   }
 
-  RecordException unknown(byte part) {
-    return wrong("has an unknown tag '" + (char) part + "'");
+  RecordException unknownTag(byte tag) {
+    return corrupt("has an unknown tag '" + (char) tag + "'");
   }
 
-  private RecordException wrong(String why) {
+  private RecordException corrupt(String problem) {
     return new RecordException(
         "%s at %s %s, at byte %d of %s"
-            .formatted(what, Printable.marked(place), why, at, Printable.marked(bytes)));
+            .formatted(
+                recordType, Printable.marked(key), problem, position, Printable.marked(bytes)));
   }
 }

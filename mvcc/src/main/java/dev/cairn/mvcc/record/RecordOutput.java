@@ -15,27 +15,27 @@ final class RecordOutput {
     this.bytes = new byte[expected];
   }
 
-  private void need(int more) {
-    if (length + more > bytes.length) {
-      bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, length + more));
+  private void ensureCapacity(int count) {
+    if (length + count > bytes.length) {
+      bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, length + count));
     }
   }
 
   RecordOutput putByte(int value) {
-    need(1);
+    ensureCapacity(1);
     bytes[length++] = (byte) value;
     return this;
   }
 
   RecordOutput putLong(long value) {
-    need(Long.BYTES);
+    ensureCapacity(Long.BYTES);
     ByteBuffer.wrap(bytes).putLong(length, value);
     length += Long.BYTES;
     return this;
   }
 
   RecordOutput putVarint(long value) {
-    need(VARINT_MAX);
+    ensureCapacity(VARINT_MAX);
     long rest = value;
     while ((rest & ~0x7FL) != 0) {
       bytes[length++] = (byte) (rest | 0x80);
@@ -56,7 +56,7 @@ final class RecordOutput {
   }
 
   private RecordOutput putAll(byte[] value) {
-    need(value.length);
+    ensureCapacity(value.length);
     System.arraycopy(value, 0, bytes, length, value.length);
     length += value.length;
     return this;

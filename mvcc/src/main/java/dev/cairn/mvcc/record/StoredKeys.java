@@ -24,10 +24,10 @@ public final class StoredKeys {
   public static byte[] clientKey(Key stored) {
     try {
       return MemComparable.decode(stored.bytes());
-    } catch (IllegalArgumentException wrong) {
+    } catch (IllegalArgumentException malformed) {
       throw new RecordException(
           "key " + Printable.marked(stored.bytes()) + " is not in the transactional encoding",
-          wrong);
+          malformed);
     }
   }
 

@@ -6,13 +6,13 @@ public final class Timestamps {
   /// The greatest timestamp; a read at it gets the latest version.
   public static final long MAX = -1L;
 
-  private static final int COUNTER_BITS = 18;
+  private static final int LOGICAL_BITS = 18;
 
   private Timestamps() {}
 
   /// Whether this is a real timestamp, not a request for the latest version: the unsigned maximum,
   /// or the signed maximum that Java clients send.
-  public static boolean isMoment(long timestamp) {
+  public static boolean isConcrete(long timestamp) {
     return timestamp != MAX && timestamp != Long.MAX_VALUE;
   }
 
@@ -27,22 +27,22 @@ public final class Timestamps {
   }
 
   /// The later one of two.
-  public static long later(long one, long other) {
+  public static long max(long one, long other) {
     return isAfter(one, other) ? one : other;
   }
 
   /// The later of two, leaving out the values that stand for the latest version.
-  public static long laterMoment(long one, long other) {
-    return later(isMoment(one) ? one : 0, isMoment(other) ? other : 0);
+  public static long maxConcrete(long one, long other) {
+    return max(isConcrete(one) ? one : 0, isConcrete(other) ? other : 0);
   }
 
   /// The physical part, in milliseconds since 1970.
-  public static long millis(long timestamp) {
-    return timestamp >>> COUNTER_BITS;
+  public static long physicalMillis(long timestamp) {
+    return timestamp >>> LOGICAL_BITS;
   }
 
   /// The first timestamp of a millisecond.
   public static long ofMillis(long millis) {
-    return millis << COUNTER_BITS;
+    return millis << LOGICAL_BITS;
   }
 }

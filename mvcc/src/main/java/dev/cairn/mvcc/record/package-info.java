@@ -4,7 +4,7 @@
 /// | column family | key | value |
 /// |---|---|---|
 /// | `lock` | stored key | [dev.cairn.mvcc.record.Lock] |
-/// | `write` | stored key, commit ts | [dev.cairn.mvcc.record.CommitRecord] |
+/// | `write` | stored key, commit ts | [dev.cairn.mvcc.record.WriteRecord] |
 /// | `default` | stored key, start ts | a value too long to inline |
 ///
 /// A *stored key* is the client's key in memcomparable form ([dev.cairn.mvcc.record.StoredKeys]);

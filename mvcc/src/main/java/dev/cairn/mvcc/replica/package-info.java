@@ -1,4 +1,4 @@
-/// The leader's lock check for replica reads: [dev.cairn.mvcc.replica.CommitGuard].
+/// The leader's lock check for replica reads: [dev.cairn.mvcc.replica.ReplicaReadLockChecker].
 @NullMarked
 package dev.cairn.mvcc.replica;
 

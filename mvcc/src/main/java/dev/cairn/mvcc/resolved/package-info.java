@@ -1,4 +1,4 @@
-/// Resolved ts tracking: [dev.cairn.mvcc.resolved.ResolvedWatch].
+/// Resolved ts tracking: [dev.cairn.mvcc.resolved.ResolvedTsAdvancer].
 @NullMarked
 package dev.cairn.mvcc.resolved;
 

@@ -24,32 +24,32 @@ final class RecordsTest {
 
   @Test
   void aPutHasItsShortValueInTheRecord() {
-    var put = CommitRecord.of(CommitRecord.Kind.PUT, 300, text("hi"));
+    var put = WriteRecord.of(WriteRecord.Kind.PUT, 300, text("hi"));
     assertThat(hex(put.encode())).isEqualTo("50 ac02 76026869".replace(" ", ""));
   }
 
   @Test
   void aProtectedRollbackHasTheValueP() {
-    assertThat(hex(CommitRecord.rollback(5, false).encode())).isEqualTo("5205");
-    assertThat(hex(CommitRecord.rollback(5, true).encode())).isEqualTo("5205760170");
+    assertThat(hex(WriteRecord.rollback(5, false).encode())).isEqualTo("5205");
+    assertThat(hex(WriteRecord.rollback(5, true).encode())).isEqualTo("5205760170");
   }
 
   @Test
-  void aCommitRecordWithEveryPartKeepsTheOrderOfParts() {
+  void writeRecordWithAllFieldsKeepsTheFieldOrder() {
     var all =
-        CommitRecord.of(CommitRecord.Kind.LOCK, 1, text("v"))
-            .overlappingRollback(9L)
-            .after(new LastChange(4, 200))
-            .from(3);
+        WriteRecord.of(WriteRecord.Kind.LOCK, 1, text("v"))
+            .withOverlappedRollback(9L)
+            .withLastChange(new LastChange(4, 200))
+            .withSource(3);
     assertThat(hex(all.encode()))
         .isEqualTo(
             "4c01 760176 52 460000000000000009 6c0000000000000004c801 5303".replace(" ", ""));
-    assertThat(hex(CommitRecord.decode(StoredKeys.version(KEY, 2), all.encode()).encode()))
+    assertThat(hex(WriteRecord.decode(StoredKeys.version(KEY, 2), all.encode()).encode()))
         .isEqualTo(hex(all.encode()));
   }
 
   @Test
-  void aLockWithEveryPartKeepsTheOrderOfParts() {
+  void lockWithAllFieldsKeepsTheFieldOrder() {
     var all =
         Lock.of(Lock.Kind.PUT, Key.of("pk"), 1)
             .ttlMillis(200)
@@ -74,7 +74,7 @@ final class RecordsTest {
   }
 
   @Test
-  void anAsyncLockWithoutSecondariesIsStillOne() {
+  void lockWithEmptySecondariesIsStillAsyncCommit() {
     var lock = Lock.of(Lock.Kind.DELETE, Key.of("p"), 1).secondaries(List.of()).build();
     assertThat(hex(lock.encode())).isEqualTo("44027001006100");
     assertThat(Lock.decode(KEY, lock.encode()).isAsyncCommit()).isTrue();
@@ -88,10 +88,10 @@ final class RecordsTest {
   }
 
   @Test
-  void whatIsNotUnderstoodIsRefusedWithItsPlace() {
+  void corruptRecordIsRejectedWithItsKey() {
     for (String bytes : List.of("", "58", "50", "5001ff", "5001760568", "50015a")) {
       assertThatThrownBy(
-              () -> CommitRecord.decode(StoredKeys.version(KEY, 2), HexFormat.of().parseHex(bytes)))
+              () -> WriteRecord.decode(StoredKeys.version(KEY, 2), HexFormat.of().parseHex(bytes)))
           .as(bytes)
           .isInstanceOf(RecordException.class)
           .hasMessageContaining("write record at ‹k");

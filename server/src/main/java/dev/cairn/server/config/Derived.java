@@ -10,7 +10,7 @@ import dev.cairn.multiraft.MultiRaftConfig;
 import dev.cairn.multiraft.transport.ByteRateLimiter;
 import dev.cairn.multiraft.transport.grpc.LinkConfig;
 import dev.cairn.multiraft.transport.grpc.SnapshotLimits;
-import dev.cairn.mvcc.flow.PessimisticLocks;
+import dev.cairn.mvcc.flow.PessimisticLockTable;
 import dev.cairn.raft.RaftConfig;
 import dev.cairn.server.admission.Admission;
 import dev.cairn.server.memory.MemoryPlan;
@@ -136,10 +136,10 @@ public final class Derived {
   }
 
   /// The limits of in-memory and pipelined pessimistic locks.
-  public static PessimisticLocks.Limits pessimisticLocks(
+  public static PessimisticLockTable.Limits pessimisticLocks(
       StoreServerConfig config, MemoryPlan memory) {
     var locks = config.pessimisticTxn();
-    return new PessimisticLocks.Limits(
+    return new PessimisticLockTable.Limits(
         locks.inMemory() ? locks.inMemoryPeerSizeLimit().bytes() : 0,
         Math.min(locks.inMemoryInstanceSizeLimit().bytes(), memory.locks()),
         locks.pipelined());

@@ -1,8 +1,8 @@
 package dev.cairn.server.grpc;
 
 import dev.cairn.base.env.Clock;
-import dev.cairn.mvcc.flow.LockWaits;
-import dev.cairn.mvcc.flow.WaitGraph;
+import dev.cairn.mvcc.flow.WaitForGraph;
+import dev.cairn.mvcc.flow.WaiterManager;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +15,7 @@ public final class DeadlockDetector {
   private final LongSupplier term;
   private final Clock clock;
   private long graphTerm;
-  private @Nullable WaitGraph graph;
+  private @Nullable WaitForGraph graph;
 
   /// `term` supplies the term in which this store leads the first Region, or 0 if it does not.
   public DeadlockDetector(LongSupplier term, Clock clock) {
@@ -24,11 +24,11 @@ public final class DeadlockDetector {
   }
 
   /// The wait-for graph; null if another store is the detector.
-  synchronized @Nullable WaitGraph graph() {
+  synchronized @Nullable WaitForGraph graph() {
     long now = term.getAsLong();
     if (now != graphTerm) {
       graphTerm = now;
-      graph = now == 0 ? null : new WaitGraph(clock, LockWaits.PATIENCE_MAX);
+      graph = now == 0 ? null : new WaitForGraph(clock, WaiterManager.WAIT_TIMEOUT_MAX);
     }
     return graph;
   }

@@ -1,9 +1,9 @@
 package dev.cairn.server.grpc;
 
 import dev.cairn.base.env.Loop;
-import dev.cairn.mvcc.Transactions;
-import dev.cairn.mvcc.command.Wire;
-import dev.cairn.mvcc.flow.LockWaits;
+import dev.cairn.mvcc.TxnScheduler;
+import dev.cairn.mvcc.command.TxnProtoConverter;
+import dev.cairn.mvcc.flow.WaiterManager;
 import dev.cairn.net.channel.ChannelPool;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
@@ -27,15 +27,15 @@ import org.jspecify.annotations.Nullable;
 /// | another store is | sends the waits over one stream |
 /// | the stream breaks or the detector moves | asks PD for the detector and resends all waits |
 ///
-/// Runs on its loop, except [#begins] and [#ends].
-public final class DeadlockLookout implements LockWaits.Lookout {
+/// Runs on its loop, except [#onWaitStart] and [#onWaitEnd].
+public final class DeadlockLookout implements WaiterManager.DeadlockListener {
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   private final DeadlockDetector detector;
   private final Whereabouts whereabouts;
   private final ChannelPool channels;
   private final Loop loop;
-  private @Nullable Transactions transactions;
+  private @Nullable TxnScheduler transactions;
   private @Nullable Line line;
   private boolean isLooking;
 
@@ -54,21 +54,21 @@ public final class DeadlockLookout implements LockWaits.Lookout {
   }
 
   /// Sets the scheduler whose waits are reported. Call once, before any wait.
-  public void attach(Transactions those) {
+  public void attach(TxnScheduler those) {
     loop.execute(() -> transactions = those);
   }
 
   @Override
-  public void begins(LockWaits.Edge edge) {
+  public void onWaitStart(WaiterManager.Edge edge) {
     loop.execute(() -> tell(DeadlockRequestType.Detect, edge));
   }
 
   @Override
-  public void ends(LockWaits.Edge edge) {
+  public void onWaitEnd(WaiterManager.Edge edge) {
     loop.execute(() -> tell(DeadlockRequestType.CleanUpWaitFor, edge));
   }
 
-  private void tell(DeadlockRequestType type, LockWaits.Edge edge) {
+  private void tell(DeadlockRequestType type, WaiterManager.Edge edge) {
     var here = detector.graph();
     if (here != null) {
       if (type == DeadlockRequestType.Detect) {
@@ -83,17 +83,17 @@ public final class DeadlockLookout implements LockWaits.Lookout {
     }
   }
 
-  private void refuse(List<LockWaits.Edge> circle) {
+  private void refuse(List<WaiterManager.Edge> circle) {
     if (transactions != null && !circle.isEmpty()) {
-      transactions.refuse(circle);
+      transactions.reject(circle);
     }
   }
 
   /// The waits to report. A transaction that holds no lock yet cannot be part of a cycle.
-  private List<LockWaits.Edge> waiting() {
+  private List<WaiterManager.Edge> waiting() {
     return transactions == null
         ? List.of()
-        : transactions.waiting().stream().filter(edge -> !edge.isFirst()).toList();
+        : transactions.lockWaits().stream().filter(edge -> !edge.isFirstLock()).toList();
   }
 
   /// Locates the detector, retrying as long as there are waits.
@@ -132,18 +132,23 @@ public final class DeadlockLookout implements LockWaits.Lookout {
       requests = stream;
     }
 
-    void tell(DeadlockRequestType type, LockWaits.Edge edge) {
+    void tell(DeadlockRequestType type, WaiterManager.Edge edge) {
       if (requests != null) {
         requests.onNext(
-            DeadlockRequest.newBuilder().setTp(type).setEntry(Wire.waiting(edge)).build());
+            DeadlockRequest.newBuilder()
+                .setTp(type)
+                .setEntry(TxnProtoConverter.convertWait(edge))
+                .build());
       }
     }
 
     @Override
     public void onNext(DeadlockResponse response) {
-      var circle = new ArrayList<LockWaits.Edge>();
-      circle.add(Wire.waiting(response.getEntry()));
-      response.getWaitChainList().forEach(entry -> circle.add(Wire.waiting(entry)));
+      var circle = new ArrayList<WaiterManager.Edge>();
+      circle.add(TxnProtoConverter.convertWait(response.getEntry()));
+      response
+          .getWaitChainList()
+          .forEach(entry -> circle.add(TxnProtoConverter.convertWait(entry)));
       loop.execute(() -> refuse(circle));
     }
 

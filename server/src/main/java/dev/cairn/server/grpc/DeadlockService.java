@@ -1,8 +1,8 @@
 package dev.cairn.server.grpc;
 
-import dev.cairn.mvcc.command.Wire;
-import dev.cairn.mvcc.flow.LockWaits;
-import dev.cairn.mvcc.flow.WaitGraph;
+import dev.cairn.mvcc.command.TxnProtoConverter;
+import dev.cairn.mvcc.flow.WaitForGraph;
+import dev.cairn.mvcc.flow.WaiterManager;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -18,10 +18,10 @@ import kvproto.deadlock.WaitForEntriesResponse;
 /// FAILED_PRECONDITION.
 public final class DeadlockService extends DeadlockGrpc.DeadlockImplBase {
   private final DeadlockDetector detector;
-  private final Supplier<List<LockWaits.Edge>> waiting;
+  private final Supplier<List<WaiterManager.Edge>> waiting;
 
   /// @param waiting supplies the lock waits on this store
-  public DeadlockService(DeadlockDetector detector, Supplier<List<LockWaits.Edge>> waiting) {
+  public DeadlockService(DeadlockDetector detector, Supplier<List<WaiterManager.Edge>> waiting) {
     this.detector = detector;
     this.waiting = waiting;
   }
@@ -29,7 +29,7 @@ public final class DeadlockService extends DeadlockGrpc.DeadlockImplBase {
   @Override
   public void getWaitForEntries(
       WaitForEntriesRequest request, StreamObserver<WaitForEntriesResponse> observer) {
-    var entries = waiting.get().stream().map(Wire::waiting).toList();
+    var entries = waiting.get().stream().map(TxnProtoConverter::convertWait).toList();
     observer.onNext(WaitForEntriesResponse.newBuilder().addAllEntries(entries).build());
     observer.onCompleted();
   }
@@ -72,8 +72,8 @@ public final class DeadlockService extends DeadlockGrpc.DeadlockImplBase {
   }
 
   private static void take(
-      DeadlockRequest request, WaitGraph graph, StreamObserver<DeadlockResponse> found) {
-    var edge = Wire.waiting(request.getEntry());
+      DeadlockRequest request, WaitForGraph graph, StreamObserver<DeadlockResponse> found) {
+    var edge = TxnProtoConverter.convertWait(request.getEntry());
     switch (request.getTp()) {
       case Detect -> {
         var circle = graph.add(edge);
@@ -88,13 +88,13 @@ public final class DeadlockService extends DeadlockGrpc.DeadlockImplBase {
   }
 
   /// The wait that closed the cycle is the response's entry and is left out of the chain.
-  private static DeadlockResponse answer(List<LockWaits.Edge> circle) {
-    var closing = Wire.waiting(circle.getLast());
+  private static DeadlockResponse answer(List<WaiterManager.Edge> circle) {
+    var closing = TxnProtoConverter.convertWait(circle.getLast());
     return DeadlockResponse.newBuilder()
-        .setEntry(Wire.waiting(circle.getFirst()))
+        .setEntry(TxnProtoConverter.convertWait(circle.getFirst()))
         .setDeadlockKey(closing.getKey())
         .setDeadlockKeyHash(closing.getKeyHash())
-        .addAllWaitChain(circle.stream().skip(1).map(Wire::waiting).toList())
+        .addAllWaitChain(circle.stream().skip(1).map(TxnProtoConverter::convertWait).toList())
         .build();
   }
 }

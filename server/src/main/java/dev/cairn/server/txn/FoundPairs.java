@@ -3,8 +3,8 @@ package dev.cairn.server.txn;
 import com.google.protobuf.ByteString;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.mvcc.command.KeyErrors;
-import dev.cairn.mvcc.command.Wire;
-import dev.cairn.mvcc.read.Found;
+import dev.cairn.mvcc.command.TxnProtoConverter;
+import dev.cairn.mvcc.read.GetResult;
 import dev.cairn.server.admission.Hold;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,10 +35,10 @@ final class FoundPairs {
   }
 
   /// Adds a value. Returns false if the read should stop.
-  boolean add(ByteString key, Found.Value found, boolean tellsCommit) {
+  boolean add(ByteString key, GetResult.Value found, boolean tellsCommit) {
     var pair = KvPair.newBuilder().setKey(key);
     if (found.bytes().length > 0) {
-      pair.setValue(Wire.wrap(found.bytes()));
+      pair.setValue(TxnProtoConverter.wrap(found.bytes()));
     }
     if (tellsCommit) {
       pair.setCommitTs(found.commitTs());

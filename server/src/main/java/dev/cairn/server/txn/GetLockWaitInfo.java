@@ -1,7 +1,7 @@
 package dev.cairn.server.txn;
 
-import dev.cairn.mvcc.Transactions;
-import dev.cairn.mvcc.command.Wire;
+import dev.cairn.mvcc.TxnScheduler;
+import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.server.operation.Answer;
 import dev.cairn.server.operation.Operation;
 import kvproto.kvrpcpb.Context;
@@ -10,9 +10,9 @@ import kvproto.kvrpcpb.GetLockWaitInfoResponse;
 
 /// Handles GetLockWaitInfo: lists the lock waits on this store.
 final class GetLockWaitInfo implements Operation<GetLockWaitInfoRequest, GetLockWaitInfoResponse> {
-  private final Transactions transactions;
+  private final TxnScheduler transactions;
 
-  GetLockWaitInfo(Transactions transactions) {
+  GetLockWaitInfo(TxnScheduler transactions) {
     this.transactions = transactions;
   }
 
@@ -29,8 +29,8 @@ final class GetLockWaitInfo implements Operation<GetLockWaitInfoRequest, GetLock
   @Override
   public void run(GetLockWaitInfoRequest request, Answer<GetLockWaitInfoResponse> answer) {
     var response = GetLockWaitInfoResponse.newBuilder();
-    for (var edge : transactions.waiting()) {
-      response.addEntries(Wire.waiting(edge));
+    for (var edge : transactions.lockWaits()) {
+      response.addEntries(TxnProtoConverter.convertWait(edge));
     }
     answer.send(response.build());
   }

@@ -4,13 +4,13 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Snapshot;
-import dev.cairn.mvcc.command.Wire;
+import dev.cairn.mvcc.command.TxnProtoConverter;
+import dev.cairn.mvcc.read.MvccReader;
 import dev.cairn.mvcc.read.Version;
-import dev.cairn.mvcc.read.Versions;
-import dev.cairn.mvcc.record.CommitRecord;
 import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.mvcc.record.Timestamps;
+import dev.cairn.mvcc.record.WriteRecord;
 import kvproto.kvrpcpb.MvccInfo;
 import kvproto.kvrpcpb.MvccLock;
 import kvproto.kvrpcpb.MvccValue;
@@ -23,15 +23,15 @@ final class KeyHistory {
 
   static MvccInfo of(Snapshot snapshot, Key key) {
     var info = MvccInfo.newBuilder();
-    try (var versions = new Versions(snapshot)) {
-      var lock = versions.lock(key);
+    try (var versions = new MvccReader(snapshot)) {
+      var lock = versions.loadLock(key);
       if (lock != null) {
         info.setLock(lock(lock));
       }
-      var version = versions.newest(key, Timestamps.MAX);
+      var version = versions.seekWrite(key, Timestamps.MAX);
       while (version != null) {
         info.addWrites(write(version));
-        version = versions.older(key);
+        version = versions.nextOlderWrite(key);
       }
     }
     var values =
@@ -43,7 +43,7 @@ final class KeyHistory {
         info.addValues(
             MvccValue.newBuilder()
                 .setStartTs(StoredKeys.timestamp(cursor.key()))
-                .setValue(Wire.wrap(cursor.value())));
+                .setValue(TxnProtoConverter.wrap(cursor.value())));
       }
     }
     return info.build();
@@ -52,9 +52,9 @@ final class KeyHistory {
   private static MvccLock lock(Lock lock) {
     var message =
         MvccLock.newBuilder()
-            .setType(Wire.op(lock))
+            .setType(TxnProtoConverter.lockType(lock))
             .setStartTs(lock.startTs())
-            .setPrimary(Wire.wrap(lock.primary().bytes()))
+            .setPrimary(TxnProtoConverter.wrap(lock.primary().bytes()))
             .setTtl(lock.ttlMillis())
             .setForUpdateTs(lock.forUpdateTs())
             .setTxnSize(lock.txnSize())
@@ -64,17 +64,18 @@ final class KeyHistory {
             .setVersionsToLastChange(lock.lastChange().versions());
     byte[] value = lock.shortValue();
     if (value != null) {
-      message.setShortValue(Wire.wrap(value));
+      message.setShortValue(TxnProtoConverter.wrap(value));
     }
     var secondaries = lock.secondaries();
     if (secondaries != null) {
-      secondaries.forEach(secondary -> message.addSecondaries(Wire.wrap(secondary.bytes())));
+      secondaries.forEach(
+          secondary -> message.addSecondaries(TxnProtoConverter.wrap(secondary.bytes())));
     }
     return message.build();
   }
 
   private static MvccWrite write(Version version) {
-    CommitRecord record = version.record();
+    WriteRecord record = version.record();
     var message =
         MvccWrite.newBuilder()
             .setType(
@@ -86,14 +87,14 @@ final class KeyHistory {
                 })
             .setStartTs(record.startTs())
             .setCommitTs(version.commitTs())
-            .setHasOverlappedRollback(record.overlapsRollback())
+            .setHasOverlappedRollback(record.hasOverlappedRollback())
             .setLastChangeTs(record.lastChange().timestamp())
             .setVersionsToLastChange(record.lastChange().versions());
     byte[] value = record.shortValue();
     if (value != null) {
-      message.setShortValue(Wire.wrap(value));
+      message.setShortValue(TxnProtoConverter.wrap(value));
     }
-    Long fence = record.fence();
+    Long fence = record.gcFence();
     if (fence != null) {
       message.setHasGcFence(true).setGcFence(fence);
     }

@@ -5,9 +5,9 @@ import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.mvcc.command.KeyErrors;
 import dev.cairn.mvcc.command.SafePointCheck;
-import dev.cairn.mvcc.command.Wire;
-import dev.cairn.mvcc.read.Found;
-import dev.cairn.mvcc.read.PointRead;
+import dev.cairn.mvcc.command.TxnProtoConverter;
+import dev.cairn.mvcc.read.GetResult;
+import dev.cairn.mvcc.read.PointGetter;
 import dev.cairn.mvcc.record.Timestamps;
 import dev.cairn.server.admission.Hold;
 import dev.cairn.server.error.ErrorMapper;
@@ -44,7 +44,7 @@ final class KvBatchGet implements Operation<BatchGetRequest, BatchGetResponse> {
 
   @Override
   public void run(BatchGetRequest request, Answer<BatchGetResponse> answer) {
-    var keys = request.getKeysList().stream().map(Wire::stored).toList();
+    var keys = request.getKeysList().stream().map(TxnProtoConverter::toStored).toList();
     var reader = new Keys(request, keys, parts);
     String wrong = parts.rules().refuseReads(name(), request.getContext(), keys);
     if (wrong != null) {
@@ -77,9 +77,9 @@ final class KvBatchGet implements Operation<BatchGetRequest, BatchGetResponse> {
       }
       var at = ReadParts.at(request.getContext(), request.getVersion(), request.getNeedCommitTs());
       var pairs = new FoundPairs(hold, parts.rules().answerBytesMax());
-      var inMemory = parts.memory().before(at.timestamp(), view.region().range());
+      var inMemory = parts.memory().prepareSnapshotRead(at.timestamp(), view.region().range());
       try (var snapshot = view.snapshot();
-          var point = new PointRead(snapshot, inMemory, parts.newest(), at, false)) {
+          var point = new PointGetter(snapshot, inMemory, parts.newest(), at, false)) {
         boolean more = true;
         for (int i = 0; i < keys.size() && more; i++) {
           Key key = keys.get(i);
@@ -90,12 +90,12 @@ final class KvBatchGet implements Operation<BatchGetRequest, BatchGetResponse> {
           var found = point.get(key);
           var error = ReadParts.error(key, found, at);
           long bytes = 0;
-          if (error != null && !Timestamps.isMoment(at.timestamp())) {
+          if (error != null && !Timestamps.isConcrete(at.timestamp())) {
             return failed(error);
           }
           if (error != null) {
             more = pairs.add(error);
-          } else if (found instanceof Found.Value value) {
+          } else if (found instanceof GetResult.Value value) {
             more = pairs.add(request.getKeys(i), value, request.getNeedCommitTs());
             bytes = Reading.bytes(key.bytes(), value.bytes());
           }

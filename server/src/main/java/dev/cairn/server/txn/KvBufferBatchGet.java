@@ -3,9 +3,9 @@ package dev.cairn.server.txn;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.mvcc.command.KeyErrors;
-import dev.cairn.mvcc.command.Wire;
-import dev.cairn.mvcc.read.Found;
-import dev.cairn.mvcc.read.Versions;
+import dev.cairn.mvcc.command.TxnProtoConverter;
+import dev.cairn.mvcc.read.GetResult;
+import dev.cairn.mvcc.read.MvccReader;
 import dev.cairn.server.admission.Hold;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.operation.Answer;
@@ -40,7 +40,7 @@ final class KvBufferBatchGet implements Operation<BufferBatchGetRequest, BufferB
 
   @Override
   public void run(BufferBatchGetRequest request, Answer<BufferBatchGetResponse> answer) {
-    var keys = request.getKeysList().stream().map(Wire::stored).toList();
+    var keys = request.getKeysList().stream().map(TxnProtoConverter::toStored).toList();
     var reader = new Keys(request, keys, parts.rules().answerBytesMax());
     String wrong = parts.rules().refuseReads(name(), request.getContext(), keys);
     if (wrong != null) {
@@ -63,13 +63,13 @@ final class KvBufferBatchGet implements Operation<BufferBatchGetRequest, BufferB
       var pairs = new FoundPairs(hold, answerBytesMax);
       // Needs a snapshot: a later flush may replace a lock and its value between the two reads.
       try (var snapshot = view.snapshot();
-          var versions = new Versions(snapshot)) {
+          var versions = new MvccReader(snapshot)) {
         boolean more = true;
         for (int i = 0; i < keys.size() && more; i++) {
           Key key = keys.get(i);
-          byte[] written = versions.written(key, request.getVersion());
+          byte[] written = versions.bufferedValue(key, request.getVersion());
           if (written != null) {
-            more = pairs.add(request.getKeys(i), new Found.Value(written, 0), false);
+            more = pairs.add(request.getKeys(i), new GetResult.Value(written, 0), false);
           }
           view.countRead(key.bytes(), Reading.bytes(key.bytes(), written));
         }

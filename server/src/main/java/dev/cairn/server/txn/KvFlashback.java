@@ -27,7 +27,8 @@ final class KvFlashback<Q extends MessageLite, R> implements Operation<Q, R> {
 
   /// Runs one phase.
   private interface Step {
-    void begin(RegionContext context, Flashback.Goal goal, Consumer<TxnOutcome<String>> done);
+    void begin(
+        RegionContext context, Flashback.FlashbackRequest goal, Consumer<TxnOutcome<String>> done);
   }
 
   /// Converts a phase's messages to and from those of the second phase, which have all fields of
@@ -96,16 +97,16 @@ final class KvFlashback<Q extends MessageLite, R> implements Operation<Q, R> {
     var high = asked.getEndKey();
     String wrong = writing.rules().refuseRange(name(), asked.getContext(), low, high);
     if (wrong != null) {
-      answer.send(answer(new TxnOutcome.Answered<>(wrong)));
+      answer.send(answer(new TxnOutcome.Completed<>(wrong)));
       return;
     }
     var range = writing.rules().range(asked.getContext(), low, high, false);
     if (!range.end().isEmpty() && range.start().compareTo(range.end()) > 0) {
-      answer.send(answer(new TxnOutcome.Answered<>("the start key is greater than the end key")));
+      answer.send(answer(new TxnOutcome.Completed<>("the start key is greater than the end key")));
       return;
     }
     var goal =
-        new Flashback.Goal(
+        new Flashback.FlashbackRequest(
             new KeyRange(range.start(), range.end()),
             asked.getVersion(),
             asked.getStartTs(),
@@ -124,7 +125,7 @@ final class KvFlashback<Q extends MessageLite, R> implements Operation<Q, R> {
   private R answer(TxnOutcome<String> outcome) {
     var response = FlashbackToVersionResponse.newBuilder();
     switch (outcome) {
-      case TxnOutcome.Answered<String>(var wrong) -> response.setError(wrong);
+      case TxnOutcome.Completed<String>(var wrong) -> response.setError(wrong);
       case TxnOutcome.Refused<String>(var error) ->
           response.setRegionError(ErrorMapper.regionError(error));
     }

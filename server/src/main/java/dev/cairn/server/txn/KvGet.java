@@ -7,11 +7,11 @@ import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.mvcc.command.KeyErrors;
 import dev.cairn.mvcc.command.SafePointCheck;
-import dev.cairn.mvcc.command.Wire;
-import dev.cairn.mvcc.read.Found;
-import dev.cairn.mvcc.read.PointRead;
+import dev.cairn.mvcc.command.TxnProtoConverter;
+import dev.cairn.mvcc.read.GetResult;
+import dev.cairn.mvcc.read.PointGetter;
 import dev.cairn.mvcc.record.RecordException;
-import dev.cairn.mvcc.replica.CommitGuard;
+import dev.cairn.mvcc.replica.ReplicaReadLockChecker;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.operation.Answer;
 import dev.cairn.server.operation.Checks;
@@ -45,7 +45,7 @@ final class KvGet implements Operation<GetRequest, GetResponse> {
 
   @Override
   public void run(GetRequest request, Answer<GetResponse> answer) {
-    Key key = Wire.stored(request.getKey());
+    Key key = TxnProtoConverter.toStored(request.getKey());
     String wrong = parts.rules().refuseReads(name(), request.getContext(), List.of(key));
     if (wrong != null) {
       answer.send(failed(KeyErrors.abort(wrong)));
@@ -75,7 +75,7 @@ final class KvGet implements Operation<GetRequest, GetResponse> {
       ReadOutcome outcome, GetRequest request, Key key, Answer<GetResponse> answer) {
     switch (outcome) {
       case ReadOutcome.Refused(RegionError.ReadHeld(_, var why)) ->
-          answer.send(failed(CommitGuard.explain(why)));
+          answer.send(failed(ReplicaReadLockChecker.toKeyError(why)));
       case ReadOutcome.Refused(var error) -> answer.send(refused(error));
       case ReadOutcome.Granted(var view) ->
           parts
@@ -90,8 +90,8 @@ final class KvGet implements Operation<GetRequest, GetResponse> {
       return refused(outside);
     }
     var at = ReadParts.at(request.getContext(), request.getVersion(), request.getNeedCommitTs());
-    Found found;
-    try (var point = new PointRead(reads, parts.memory(), parts.newest(), at)) {
+    GetResult found;
+    try (var point = new PointGetter(reads, parts.memory(), parts.newest(), at)) {
       found = point.get(key);
     } catch (RecordException unreadable) {
       var gone = view.confirm();
@@ -107,9 +107,9 @@ final class KvGet implements Operation<GetRequest, GetResponse> {
     if (collected != null) {
       return failed(collected);
     }
-    if (found instanceof Found.Value(var value, long commitTs)) {
+    if (found instanceof GetResult.Value(var value, long commitTs)) {
       view.countRead(key.bytes(), Reading.bytes(key.bytes(), value));
-      var response = GetResponse.newBuilder().setValue(Wire.wrap(value));
+      var response = GetResponse.newBuilder().setValue(TxnProtoConverter.wrap(value));
       return request.getNeedCommitTs() ? response.setCommitTs(commitTs).build() : response.build();
     }
     view.countRead(key.bytes(), 0);

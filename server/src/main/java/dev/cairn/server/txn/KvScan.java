@@ -6,10 +6,10 @@ import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.mvcc.command.KeyErrors;
 import dev.cairn.mvcc.command.SafePointCheck;
-import dev.cairn.mvcc.command.Wire;
-import dev.cairn.mvcc.read.Found;
-import dev.cairn.mvcc.read.RangeRead;
-import dev.cairn.mvcc.read.ReadAt;
+import dev.cairn.mvcc.command.TxnProtoConverter;
+import dev.cairn.mvcc.read.GetResult;
+import dev.cairn.mvcc.read.MvccReadOptions;
+import dev.cairn.mvcc.read.MvccScanner;
 import dev.cairn.mvcc.record.Timestamps;
 import dev.cairn.server.admission.Hold;
 import dev.cairn.server.error.ErrorMapper;
@@ -86,7 +86,7 @@ final class KvScan implements Operation<ScanRequest, ScanResponse> {
         return ScanResponse.getDefaultInstance();
       }
       var at = ReadParts.at(request.getContext(), request.getVersion());
-      var inMemory = parts.memory().before(at.timestamp(), part);
+      var inMemory = parts.memory().prepareSnapshotRead(at.timestamp(), part);
       try (var snapshot = view.snapshot()) {
         var collected = SafePointCheck.range(view, part, at.timestamp());
         if (collected != null) {
@@ -94,11 +94,11 @@ final class KvScan implements Operation<ScanRequest, ScanResponse> {
         }
         var sink = new Sink(request, at, new FoundPairs(hold, parts.rules().answerBytesMax()));
         var reader =
-            new RangeRead(snapshot, part, inMemory, parts.newest(), at, request.getKeyOnly());
+            new MvccScanner(snapshot, part, inMemory, parts.newest(), at, request.getKeyOnly());
         if (range.reverse()) {
-          reader.down(sink);
+          reader.scanBackward(sink);
         } else {
-          reader.up(sink);
+          reader.scanForward(sink);
         }
         count(view, part, sink);
         return answer(sink);
@@ -140,8 +140,8 @@ final class KvScan implements Operation<ScanRequest, ScanResponse> {
   }
 
   /// Collects every pair, or every `sample_step`-th.
-  private static final class Sink implements RangeRead.Sink {
-    private final ReadAt at;
+  private static final class Sink implements MvccScanner.Sink {
+    private final MvccReadOptions at;
     private final FoundPairs pairs;
     private final long limit;
     private final long step;
@@ -149,7 +149,7 @@ final class KvScan implements Operation<ScanRequest, ScanResponse> {
     private @Nullable Key last;
     private @Nullable KeyError failure;
 
-    Sink(ScanRequest request, ReadAt at, FoundPairs pairs) {
+    Sink(ScanRequest request, MvccReadOptions at, FoundPairs pairs) {
       this.at = at;
       this.pairs = pairs;
       this.limit = Integer.toUnsignedLong(request.getLimit());
@@ -157,7 +157,7 @@ final class KvScan implements Operation<ScanRequest, ScanResponse> {
     }
 
     @Override
-    public boolean take(Key key, Found found) {
+    public boolean accept(Key key, GetResult found) {
       boolean more = add(key, found) && pairs.size() < limit;
       if (!more) {
         last = key;
@@ -165,14 +165,15 @@ final class KvScan implements Operation<ScanRequest, ScanResponse> {
       return more;
     }
 
-    private boolean add(Key key, Found found) {
-      if (found instanceof Found.Value value) {
+    private boolean add(Key key, GetResult found) {
+      if (found instanceof GetResult.Value value) {
         boolean isSample = values % step == 0;
         values++;
-        return !isSample || pairs.add(Wire.client(key), value, false);
+        return !isSample || pairs.add(TxnProtoConverter.toClientKey(key), value, false);
       }
       var error = ReadParts.error(key, found, at);
-      if (error != null && (found instanceof Found.Newer || !Timestamps.isMoment(at.timestamp()))) {
+      if (error != null
+          && (found instanceof GetResult.NewerVersion || !Timestamps.isConcrete(at.timestamp()))) {
         failure = error;
         return false;
       }

@@ -5,10 +5,10 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.mvcc.command.KeyErrors;
-import dev.cairn.mvcc.command.Wire;
-import dev.cairn.mvcc.flow.PessimisticLocks;
+import dev.cairn.mvcc.command.TxnProtoConverter;
+import dev.cairn.mvcc.flow.PessimisticLockTable;
+import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.mvcc.read.LockScan;
-import dev.cairn.mvcc.read.MemoryLocks;
 import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.Timestamps;
 import dev.cairn.server.admission.Hold;
@@ -30,9 +30,9 @@ final class KvScanLock implements Operation<ScanLockRequest, ScanLockResponse> {
   private static final long MEMORY_BYTES = 512;
 
   private final ReadParts parts;
-  private final PessimisticLocks pessimistic;
+  private final PessimisticLockTable pessimistic;
 
-  KvScanLock(ReadParts parts, PessimisticLocks pessimistic) {
+  KvScanLock(ReadParts parts, PessimisticLockTable pessimistic) {
     this.parts = parts;
     this.pessimistic = pessimistic;
   }
@@ -74,11 +74,14 @@ final class KvScanLock implements Operation<ScanLockRequest, ScanLockResponse> {
   }
 
   private static Key stored(ByteString bound) {
-    return bound.isEmpty() ? Key.EMPTY : Wire.stored(bound);
+    return bound.isEmpty() ? Key.EMPTY : TxnProtoConverter.toStored(bound);
   }
 
   private record Range(
-      ScanLockRequest request, ScanRange range, MemoryLocks memory, PessimisticLocks pessimistic)
+      ScanLockRequest request,
+      ScanRange range,
+      ConcurrencyManager memory,
+      PessimisticLockTable pessimistic)
       implements ReadParts.Reader<ScanLockResponse> {
     @Override
     public ScanLockResponse find(RegionView view, Hold hold) {
@@ -88,7 +91,7 @@ final class KvScanLock implements Operation<ScanLockRequest, ScanLockResponse> {
         return refused(ErrorMapper.regionError(outside));
       }
       // Updates max_ts, so that no async commit can later choose a commit ts at or below it.
-      memory.raise(request.getMaxVersion());
+      memory.updateMaxTs(request.getMaxVersion());
       var part = range.within(view.region().range());
       var answer = ScanLockResponse.newBuilder();
       if (part != null) {
@@ -96,7 +99,7 @@ final class KvScanLock implements Operation<ScanLockRequest, ScanLockResponse> {
           if (answer.getLocksCount() == limit()) {
             break;
           }
-          var info = Wire.lockInfo(entry.getKey(), entry.getValue());
+          var info = TxnProtoConverter.lockInfo(entry.getKey(), entry.getValue());
           if (!hold.tryAdd(info.getSerializedSize() + MEMORY_BYTES)) {
             return refused(ErrorMapper.regionError(hold.busy()));
           }
@@ -113,9 +116,9 @@ final class KvScanLock implements Operation<ScanLockRequest, ScanLockResponse> {
     /// Reads in-memory locks first, because a lock leaves memory only once the engine has it.
     /// In-memory async commit locks are newer than the engine's.
     private NavigableMap<Key, Lock> locks(RegionView view, KeyRange part) {
-      var newer = memory.in(part);
+      var newer = memory.scanLocks(part);
       newer.values().removeIf(lock -> !isWanted(lock));
-      var inMemory = pessimistic.in(view, part);
+      var inMemory = pessimistic.scan(view, part);
       var locks = LockScan.first(view.reads(), part, inMemory, this::isWanted, limit());
       locks.putAll(newer);
       return locks;

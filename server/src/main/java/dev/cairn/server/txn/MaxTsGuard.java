@@ -70,7 +70,7 @@ record MaxTsGuard(MaxTsLimit limit, Admission admission, Loops.Pool pool) {
         "timestamp %s is %d ms ahead of PD, which is at %s; use timestamps from PD"
             .formatted(
                 Long.toUnsignedString(timestamp),
-                Timestamps.millis(timestamp) - Timestamps.millis(now),
+                Timestamps.physicalMillis(timestamp) - Timestamps.physicalMillis(now),
                 Long.toUnsignedString(now)));
   }
 }

@@ -2,7 +2,7 @@ package dev.cairn.server.txn;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.engine.replicated.RegionView;
-import dev.cairn.mvcc.command.Wire;
+import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.server.admission.Hold;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.operation.Answer;
@@ -35,7 +35,7 @@ final class MvccGetByKey implements Operation<MvccGetByKeyRequest, MvccGetByKeyR
 
   @Override
   public void run(MvccGetByKeyRequest request, Answer<MvccGetByKeyResponse> answer) {
-    Key key = Wire.stored(request.getKey());
+    Key key = TxnProtoConverter.toStored(request.getKey());
     String wrong = parts.rules().refuseReads(name(), request.getContext(), List.of(key));
     if (wrong != null) {
       answer.send(MvccGetByKeyResponse.newBuilder().setError(wrong).build());

@@ -4,11 +4,11 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.Snapshot;
 import dev.cairn.engine.replicated.RegionView;
-import dev.cairn.mvcc.command.Wire;
+import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.mvcc.read.LockScan;
 import dev.cairn.mvcc.read.TxnCursor;
-import dev.cairn.mvcc.record.CommitRecord;
 import dev.cairn.mvcc.record.StoredKeys;
+import dev.cairn.mvcc.record.WriteRecord;
 import dev.cairn.server.admission.Hold;
 import dev.cairn.server.operation.Answer;
 import dev.cairn.server.operation.Operation;
@@ -69,7 +69,7 @@ final class MvccGetByStartTs
         return key == null
             ? MvccGetByStartTsResponse.getDefaultInstance()
             : MvccGetByStartTsResponse.newBuilder()
-                .setKey(Wire.client(key))
+                .setKey(TxnProtoConverter.toClientKey(key))
                 .setInfo(KeyHistory.of(snapshot, key))
                 .build();
       }
@@ -90,10 +90,10 @@ final class MvccGetByStartTs
     }
 
     private @Nullable Key written(Snapshot snapshot, KeyRange range) {
-      try (var cursor = TxnCursor.commits(snapshot, range)) {
+      try (var cursor = TxnCursor.writes(snapshot, range)) {
         for (boolean more = cursor.seekToFirst(); more; more = cursor.next()) {
           byte[] place = cursor.key();
-          if (CommitRecord.decode(place, cursor.value()).startTs() == startTs) {
+          if (WriteRecord.decode(place, cursor.value()).startTs() == startTs) {
             return StoredKeys.key(place);
           }
         }

@@ -8,12 +8,12 @@ import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.mvcc.command.KeyErrors;
-import dev.cairn.mvcc.read.Found;
-import dev.cairn.mvcc.read.MemoryLocks;
-import dev.cairn.mvcc.read.NewestRecords;
-import dev.cairn.mvcc.read.ReadAt;
+import dev.cairn.mvcc.read.ConcurrencyManager;
+import dev.cairn.mvcc.read.GetResult;
+import dev.cairn.mvcc.read.LatestWriteCache;
+import dev.cairn.mvcc.read.MvccReadOptions;
 import dev.cairn.mvcc.record.RecordException;
-import dev.cairn.mvcc.replica.CommitGuard;
+import dev.cairn.mvcc.replica.ReplicaReadLockChecker;
 import dev.cairn.server.admission.Hold;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.operation.Answer;
@@ -32,7 +32,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param guard rejects timestamps ahead of PD
 record ReadParts(
-    Reading reading, MemoryLocks memory, NewestRecords newest, TxnRules rules, MaxTsGuard guard) {
+    Reading reading,
+    ConcurrencyManager memory,
+    LatestWriteCache newest,
+    TxnRules rules,
+    MaxTsGuard guard) {
   private static final byte[] NO_PRIMARY = {};
 
   /// A read that targets the leader by default and turns a corrupt record into a key error.
@@ -60,7 +64,7 @@ record ReadParts(
     @Override
     default R refused(RegionError error) {
       return error instanceof RegionError.ReadHeld(_, var why)
-          ? failed(CommitGuard.explain(why))
+          ? failed(ReplicaReadLockChecker.toKeyError(why))
           : refused(ErrorMapper.regionError(error));
     }
   }
@@ -110,21 +114,23 @@ record ReadParts(
 
   /// The read options of a request. A stale read ignores locks, because data below the safe ts can
   /// no longer change; see [ReadFrom.Past].
-  static ReadAt at(Context context, long timestamp) {
+  static MvccReadOptions at(Context context, long timestamp) {
     return at(context, timestamp, false);
   }
 
   /// With `needsCommitTs`, locks of committed transactions also block the read until they are
   /// resolved, because a lock does not carry the commit ts.
-  static ReadAt at(Context context, long timestamp, boolean needsCommitTs) {
+  static MvccReadOptions at(Context context, long timestamp, boolean needsCommitTs) {
     var isolation =
         switch (context.getIsolationLevel()) {
           case SI, UNRECOGNIZED ->
-              context.getStaleRead() ? ReadAt.Isolation.READ_COMMITTED : ReadAt.Isolation.SNAPSHOT;
-          case RC -> ReadAt.Isolation.READ_COMMITTED;
-          case RCCheckTS -> ReadAt.Isolation.READ_COMMITTED_CHECKED;
+              context.getStaleRead()
+                  ? MvccReadOptions.Isolation.READ_COMMITTED
+                  : MvccReadOptions.Isolation.SNAPSHOT;
+          case RC -> MvccReadOptions.Isolation.READ_COMMITTED;
+          case RCCheckTS -> MvccReadOptions.Isolation.READ_COMMITTED_CHECKED;
         };
-    return new ReadAt(
+    return new MvccReadOptions(
         timestamp,
         isolation,
         new HashSet<>(context.getResolvedLocksList()),
@@ -132,13 +138,13 @@ record ReadParts(
   }
 
   /// The key error for a read result, or null.
-  static @Nullable KeyError error(Key key, Found found, ReadAt at) {
+  static @Nullable KeyError error(Key key, GetResult found, MvccReadOptions at) {
     return switch (found) {
-      case Found.Locked(var lock) -> KeyErrors.locked(key, lock);
-      case Found.Newer(var version) ->
+      case GetResult.Locked(var lock) -> KeyErrors.locked(key, lock);
+      case GetResult.NewerVersion(var version) ->
           KeyErrors.conflict(
               key, at.timestamp(), NO_PRIMARY, version, WriteConflict.Reason.RcCheckTs);
-      case Found.Value _, Found.Nothing _ -> null;
+      case GetResult.Value _, GetResult.NotFound _ -> null;
     };
   }
 }

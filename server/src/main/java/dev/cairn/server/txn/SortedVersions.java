@@ -6,9 +6,9 @@ import dev.cairn.base.error.CorruptionException;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.rocks.SortedPairs;
-import dev.cairn.mvcc.record.CommitRecord;
 import dev.cairn.mvcc.record.RecordException;
 import dev.cairn.mvcc.record.StoredKeys;
+import dev.cairn.mvcc.record.WriteRecord;
 import dev.cairn.server.bulk.BulkLoad;
 import dev.cairn.server.bulk.PairKind;
 import dev.cairn.server.bulk.StagedFile;
@@ -98,7 +98,7 @@ final class SortedVersions implements PairKind<ByteString> {
     // Throws if the key is not an encoded transactional key, such as a raw key.
     byte[] _ = StoredKeys.clientKey(key);
     if (family == ColumnFamily.WRITE) {
-      var _ = CommitRecord.decode(version, value);
+      var _ = WriteRecord.decode(version, value);
     }
     staged.add(List.of(new Mutation.Put(family, version, value)));
     return rules.refuseWrites("upload", context, List.of(key));

@@ -2,21 +2,21 @@ package dev.cairn.server.txn;
 
 import dev.cairn.base.env.Loops;
 import dev.cairn.mvcc.Flashback;
-import dev.cairn.mvcc.LockResolution;
-import dev.cairn.mvcc.Transactions;
+import dev.cairn.mvcc.RegionLockResolver;
+import dev.cairn.mvcc.TxnScheduler;
+import dev.cairn.mvcc.command.AcquirePessimisticLock;
 import dev.cairn.mvcc.command.BatchRollback;
 import dev.cairn.mvcc.command.CheckSecondaryLocks;
 import dev.cairn.mvcc.command.CheckTxnStatus;
 import dev.cairn.mvcc.command.Cleanup;
 import dev.cairn.mvcc.command.Commit;
 import dev.cairn.mvcc.command.Flush;
-import dev.cairn.mvcc.command.PessimisticLock;
 import dev.cairn.mvcc.command.PessimisticRollback;
 import dev.cairn.mvcc.command.Prewrite;
 import dev.cairn.mvcc.command.ResolveLock;
 import dev.cairn.mvcc.command.TxnHeartBeat;
 import dev.cairn.mvcc.flow.MaxTsLimit;
-import dev.cairn.mvcc.read.MemoryLocks;
+import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.server.operation.Operation;
 import dev.cairn.server.operation.Reading;
 import kvproto.kvrpcpb.BatchGetRequest;
@@ -99,15 +99,19 @@ public record TxnOperations(
   /// @param pool runs commands that scan a whole Region for locks
   /// @param maxTsLimit bounds the timestamps of requests
   public record Parts(
-      Transactions transactions, MemoryLocks memory, Loops.Pool pool, MaxTsLimit maxTsLimit) {}
+      TxnScheduler transactions,
+      ConcurrencyManager memory,
+      Loops.Pool pool,
+      MaxTsLimit maxTsLimit) {}
 
   /// Creates the handlers. Writes share the Regions and the memory quota of `reading`.
   public static TxnOperations over(Reading reading, Parts parts, TxnRules rules) {
     var guard = new MaxTsGuard(parts.maxTsLimit(), reading.admission(), parts.pool());
-    var read = new ReadParts(reading, parts.memory(), parts.transactions().newest(), rules, guard);
+    var read =
+        new ReadParts(reading, parts.memory(), parts.transactions().latestWrites(), rules, guard);
     var write =
         new TxnWriting(parts.transactions(), reading.admission(), rules, parts.pool(), guard);
-    var wholeRegion = new LockResolution(reading.kv(), parts.transactions());
+    var wholeRegion = new RegionLockResolver(reading.kv(), parts.transactions());
     var flashback = new Flashback(reading.kv(), parts.transactions());
     return new TxnOperations(
         new PastAtLeader<>(
@@ -132,7 +136,7 @@ public record TxnOperations(
         pessimisticLock(write),
         pessimisticRollback(write, wholeRegion),
         resolveLock(write, wholeRegion),
-        new KvScanLock(read, parts.transactions().pessimistic()),
+        new KvScanLock(read, parts.transactions().pessimisticLocks()),
         new KvDeleteRange(reading.kv(), reading.admission(), rules),
         new MvccGetByKey(read),
         new MvccGetByStartTs(read),
@@ -216,23 +220,23 @@ public record TxnOperations(
         write,
         "kv_pessimistic_lock",
         PessimisticLockRequest::getContext,
-        PessimisticLock::new,
+        AcquirePessimisticLock::new,
         error -> PessimisticLockResponse.newBuilder().setRegionError(error).build());
   }
 
   private static Operation<PessimisticRollbackRequest, PessimisticRollbackResponse>
-      pessimisticRollback(TxnWriting write, LockResolution wholeRegion) {
+      pessimisticRollback(TxnWriting write, RegionLockResolver wholeRegion) {
     return new TxnWrite<>(
         write,
         "kv_pessimistic_rollback",
         PessimisticRollbackRequest::getContext,
         PessimisticRollback::new,
         error -> PessimisticRollbackResponse.newBuilder().setRegionError(error).build(),
-        wholeRegion::unlock);
+        wholeRegion::pessimisticRollback);
   }
 
   private static Operation<ResolveLockRequest, ResolveLockResponse> resolveLock(
-      TxnWriting write, LockResolution wholeRegion) {
+      TxnWriting write, RegionLockResolver wholeRegion) {
     return new TxnWrite<>(
         write,
         "kv_resolve_lock",

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.Printable;
 import dev.cairn.engine.replicated.RawFormat;
-import dev.cairn.mvcc.command.Wire;
+import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.server.operation.ApiVersions;
 import dev.cairn.server.operation.KeyPrefix;
@@ -93,10 +93,10 @@ public record TxnRules(RawFormat format, int keyBytesMax, long answerBytesMax) {
 
   /// Encodes a range that has passed [#refuseRange].
   ScanRange range(Context context, ByteString low, ByteString high, boolean reverse) {
-    Key from = low.isEmpty() ? Key.EMPTY : Wire.stored(low);
+    Key from = low.isEmpty() ? Key.EMPTY : TxnProtoConverter.toStored(low);
     Key to;
     if (!high.isEmpty()) {
-      to = Wire.stored(high);
+      to = TxnProtoConverter.toStored(high);
     } else if (format == RawFormat.V2) {
       to = StoredKeys.of(KeyPrefix.after(low, prefixBytes(context)));
     } else {

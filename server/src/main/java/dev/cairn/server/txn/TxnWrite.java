@@ -76,7 +76,7 @@ final class TxnWrite<Q extends MessageLite, R> implements Operation<Q, R> {
     var asked = context.apply(request);
     String wrong = writing.rules().refuseWrites(name, asked, work.keys());
     if (wrong != null) {
-      answer.send(work.refused(KeyErrors.abort(wrong)));
+      answer.send(work.errorResponse(KeyErrors.abort(wrong)));
       return;
     }
     // Before admission and latches, which commands that are stuck on the disk may hold.
@@ -90,7 +90,7 @@ final class TxnWrite<Q extends MessageLite, R> implements Operation<Q, R> {
             asked,
             work.maxTs(),
             request.getSerializedSize(),
-            error -> answer.send(work.refused(error)),
+            error -> answer.send(work.errorResponse(error)),
             error -> answer.send(refusal.apply(error)));
     writing
         .guard()
@@ -115,7 +115,7 @@ final class TxnWrite<Q extends MessageLite, R> implements Operation<Q, R> {
 
   private R answer(TxnOutcome<R> outcome) {
     return switch (outcome) {
-      case TxnOutcome.Answered<R>(var response) -> response;
+      case TxnOutcome.Completed<R>(var response) -> response;
       case TxnOutcome.Refused<R>(var error) -> refusal.apply(ErrorMapper.regionError(error));
     };
   }

@@ -1,8 +1,8 @@
 package dev.cairn.server.txn;
 
 import dev.cairn.base.env.Loops;
-import dev.cairn.mvcc.Transactions;
 import dev.cairn.mvcc.TxnOutcome;
+import dev.cairn.mvcc.TxnScheduler;
 import dev.cairn.server.admission.Admission;
 import java.util.function.Consumer;
 
@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 /// @param pool runs commands that scan a whole Region for locks
 /// @param guard rejects timestamps ahead of PD
 record TxnWriting(
-    Transactions transactions,
+    TxnScheduler transactions,
     Admission admission,
     TxnRules rules,
     Loops.Pool pool,

@@ -3,9 +3,9 @@ package dev.cairn.server.txn;
 import com.google.protobuf.ByteString;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.Mutation;
-import dev.cairn.mvcc.command.Wire;
-import dev.cairn.mvcc.record.CommitRecord;
+import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.mvcc.record.StoredKeys;
+import dev.cairn.mvcc.record.WriteRecord;
 import dev.cairn.server.bulk.BulkLoad;
 import dev.cairn.server.bulk.PairKind;
 import dev.cairn.server.bulk.StagedFile;
@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 public record VersionKind(TxnRules rules) implements PairKind<WriteBatch> {
   @Override
   public @Nullable String refuse(Context context, WriteBatch batch) {
-    var keys = batch.getPairsList().stream().map(pair -> Wire.stored(pair.getKey())).toList();
+    var keys =
+        batch.getPairsList().stream()
+            .map(pair -> TxnProtoConverter.toStored(pair.getKey()))
+            .toList();
     return batch.getCommitTs() == 0
         ? "an import batch must have a non-zero commit_ts"
         : rules.refuseWrites("write", context, keys);
@@ -41,21 +44,21 @@ public record VersionKind(TxnRules rules) implements PairKind<WriteBatch> {
   }
 
   private static List<Mutation> changes(Pair pair, long commitTs) {
-    byte[] version = StoredKeys.version(Wire.stored(pair.getKey()), commitTs);
+    byte[] version = StoredKeys.version(TxnProtoConverter.toStored(pair.getKey()), commitTs);
     if (pair.getOp() == Pair.OP.Delete) {
-      return List.of(record(version, CommitRecord.Kind.DELETE, commitTs, null));
+      return List.of(record(version, WriteRecord.Kind.DELETE, commitTs, null));
     }
     byte[] value = pair.getValue().toByteArray();
-    return value.length <= CommitRecord.SHORT_VALUE_MAX
-        ? List.of(record(version, CommitRecord.Kind.PUT, commitTs, value))
+    return value.length <= WriteRecord.SHORT_VALUE_MAX
+        ? List.of(record(version, WriteRecord.Kind.PUT, commitTs, value))
         : List.of(
             new Mutation.Put(ColumnFamily.DEFAULT, version, value),
-            record(version, CommitRecord.Kind.PUT, commitTs, null));
+            record(version, WriteRecord.Kind.PUT, commitTs, null));
   }
 
   private static Mutation record(
-      byte[] version, CommitRecord.Kind kind, long commitTs, byte @Nullable [] shortValue) {
-    var record = CommitRecord.of(kind, commitTs, shortValue);
+      byte[] version, WriteRecord.Kind kind, long commitTs, byte @Nullable [] shortValue) {
+    var record = WriteRecord.of(kind, commitTs, shortValue);
     return new Mutation.Put(ColumnFamily.WRITE, version, record.encode());
   }
 }

@@ -2,7 +2,7 @@ package dev.cairn.server.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.mvcc.command.Wire;
+import dev.cairn.mvcc.command.TxnProtoConverter;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
@@ -94,7 +94,8 @@ final class DeadlocksTest {
     assertThat(deadlock.getLockKey()).isEqualTo(ServedStore.bytes(isOlder ? "l" : "k"));
     assertThat(deadlock.getDeadlockKey()).isEqualTo(ServedStore.bytes(isOlder ? "k" : "l"));
     assertThat(deadlock.getDeadlockKeyHash())
-        .isEqualTo(Wire.hash(Wire.stored(deadlock.getDeadlockKey())));
+        .isEqualTo(
+            TxnProtoConverter.keyHash(TxnProtoConverter.toStored(deadlock.getDeadlockKey())));
     assertThat(deadlock.getWaitChainList())
         .map(entry -> entry.getTxn() + "→" + entry.getWaitForTxn())
         .containsExactly(isOlder ? "20→10" : "10→20", isOlder ? "10→20" : "20→10");
@@ -149,7 +150,7 @@ final class DeadlocksTest {
     }
     assertThat(seen.getEntries(0).getTxn()).isEqualTo(20);
     assertThat(seen.getEntries(0).getKeyHash())
-        .isEqualTo(Wire.hash(Wire.stored(ServedStore.bytes("k"))));
+        .isEqualTo(TxnProtoConverter.keyHash(TxnProtoConverter.toStored(ServedStore.bytes("k"))));
     unlock(one, 10);
     assertThat(waiting.join()).isEqualTo(Deadlock.getDefaultInstance());
   }

@@ -9,8 +9,8 @@ import com.google.protobuf.ByteString;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.rocks.RocksEngine;
 import dev.cairn.engine.rocks.RocksOptions;
-import dev.cairn.mvcc.record.CommitRecord;
 import dev.cairn.mvcc.record.StoredKeys;
+import dev.cairn.mvcc.record.WriteRecord;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -197,7 +197,7 @@ final class ImportTest {
   void filesThatTheLoaderHasSortedAreTakenOver() throws IOException {
     String large = "v".repeat(1_000);
     byte[] values = sorted(VERSION, large.getBytes(UTF_8));
-    byte[] records = sorted(VERSION, CommitRecord.of(CommitRecord.Kind.PUT, 20, null).encode());
+    byte[] records = sorted(VERSION, WriteRecord.of(WriteRecord.Kind.PUT, 20, null).encode());
     var ingest =
         MultiIngestRequest.newBuilder()
             .setContext(CONTEXT)

@@ -9,11 +9,11 @@ import dev.cairn.base.env.Loops;
 import dev.cairn.base.env.QueueLoad;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.engine.replicated.RawFormat;
-import dev.cairn.mvcc.Transactions;
+import dev.cairn.mvcc.TxnScheduler;
 import dev.cairn.mvcc.flow.MaxTsLimit;
-import dev.cairn.mvcc.flow.PessimisticLocks;
-import dev.cairn.mvcc.read.MemoryLocks;
-import dev.cairn.mvcc.read.NewestRecords;
+import dev.cairn.mvcc.flow.PessimisticLockTable;
+import dev.cairn.mvcc.read.ConcurrencyManager;
+import dev.cairn.mvcc.read.LatestWriteCache;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
@@ -76,7 +76,7 @@ final class ServedStore implements AutoCloseable {
   final EventLoops eventLoops = EventLoops.open("test-grpc", 2);
   final GrpcFront front;
   final ManagedChannel channel;
-  final MemoryLocks memoryLocks = new MemoryLocks();
+  final ConcurrencyManager memoryLocks = new ConcurrencyManager();
 
   /// The timestamp that PD returns.
   volatile long timestamp = 1;
@@ -150,7 +150,7 @@ final class ServedStore implements AutoCloseable {
             limits,
             List.of(
                 service,
-                new DeadlockService(detector, transactions::waiting),
+                new DeadlockService(detector, transactions::lockWaits),
                 importService(format)));
     channel = channels.channel(front.address().toString());
   }
@@ -172,17 +172,17 @@ final class ServedStore implements AutoCloseable {
     }
   }
 
-  private Transactions transactions(DeadlockLookout lookout) {
-    return new Transactions(
-        new Transactions.Parts(
+  private TxnScheduler transactions(DeadlockLookout lookout) {
+    return new TxnScheduler(
+        new TxnScheduler.Dependencies(
             kv,
             env.clock(),
             readPool,
             readPool,
             timers,
             memoryLocks,
-            new NewestRecords(0, 0),
-            PessimisticLocks.Limits.DEFAULT,
+            new LatestWriteCache(0, 0),
+            PessimisticLockTable.Limits.DEFAULT,
             lookout,
             () -> CompletableFuture.completedFuture(timestamp)));
   }

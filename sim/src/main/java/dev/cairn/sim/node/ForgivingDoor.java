@@ -8,7 +8,7 @@ import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteListener;
 import dev.cairn.engine.replicated.WriteOutcome;
-import dev.cairn.mvcc.record.CommitRecord;
+import dev.cairn.mvcc.record.WriteRecord;
 import java.util.function.Consumer;
 
 /// Drops rollback records from writes: [Mutation#ROLLBACK_LOST].
@@ -30,7 +30,7 @@ record ForgivingDoor(ReplicatedKv whole) implements ReplicatedKv {
   private static boolean isRollback(dev.cairn.engine.replicated.Mutation mutation) {
     return mutation instanceof Put(var family, var key, var value)
         && family == ColumnFamily.WRITE
-        && CommitRecord.decode(key, value).kind() == CommitRecord.Kind.ROLLBACK;
+        && WriteRecord.decode(key, value).kind() == WriteRecord.Kind.ROLLBACK;
   }
 
   @Override

@@ -6,9 +6,9 @@ import dev.cairn.base.env.Loop;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.PutListener;
-import dev.cairn.mvcc.read.EarlierRecords;
-import dev.cairn.mvcc.read.LockedKeys;
-import dev.cairn.mvcc.read.NewestRecords;
+import dev.cairn.mvcc.read.LatestWriteCache;
+import dev.cairn.mvcc.read.LatestWriteCacheLoader;
+import dev.cairn.mvcc.read.LockedKeyFilter;
 import dev.cairn.mvcc.record.Timestamps;
 import dev.cairn.store.region.DataKeys;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,32 +20,32 @@ import java.util.concurrent.atomic.AtomicLong;
 final class KeyIndexes {
   private final Engine engine;
   private final Mutation mutation;
-  private final NewestRecords newest;
-  private final LockedKeys locked = new LockedKeys(0);
+  private final LatestWriteCache newest;
+  private final LockedKeyFilter locked = new LockedKeyFilter(0);
   private final AtomicLong puts = new AtomicLong();
 
   KeyIndexes(Engine engine, Clock clock, Mutation mutation) {
     this.engine = engine;
     this.mutation = mutation;
-    this.newest = new NewestRecords(Timestamps.ofMillis(clock.wallMillis()), 0);
+    this.newest = new LatestWriteCache(Timestamps.ofMillis(clock.wallMillis()), 0);
     var locks = locked.listeners(key -> Key.of(DataKeys.decode(key)));
     engine.onPut(ColumnFamily.WRITE, () -> lossyIf(Mutation.RECORDS_MISSED, this::addRecord));
     engine.onPut(ColumnFamily.LOCK, () -> lossyIf(Mutation.LOCKS_MISSED, locks.get()));
   }
 
-  LockedKeys locked() {
+  LockedKeyFilter locked() {
     return locked;
   }
 
   /// Starts the initial scan on `loop` and returns the index that it fills. Call it once.
-  NewestRecords loadNewest(Loop loop) {
+  LatestWriteCache loadNewest(Loop loop) {
     PutListener earlier = mutation == Mutation.PAST_FORGOTTEN ? _ -> {} : this::addRecord;
-    new EarlierRecords(engine, earlier, newest, loop).start();
+    new LatestWriteCacheLoader(engine, earlier, newest, loop).start();
     return newest;
   }
 
   private void addRecord(byte[] key) {
-    newest.comes(DataKeys.decode(key));
+    newest.onWrite(DataKeys.decode(key));
   }
 
   /// Drops every other key if the store runs with the given mutation.

@@ -18,7 +18,7 @@ import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.multiraft.transport.Transport;
-import dev.cairn.mvcc.gc.GarbageSweep;
+import dev.cairn.mvcc.gc.GcRunner;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.sim.runtime.Machine;
 import dev.cairn.sim.runtime.SimProcess;
@@ -263,8 +263,8 @@ public final class StoreNode implements Addressee {
   /// Each store polls at its own interval, so followers often learn a safe point from the log
   /// first.
   private void startGc(Store store, Env env) {
-    new GarbageSweep(
-            new GarbageSweep.Parts(
+    new GcRunner(
+            new GcRunner.Dependencies(
                 store::led,
                 store,
                 Duration.ofMillis(500L + env.dice().nextInt(5_000)),

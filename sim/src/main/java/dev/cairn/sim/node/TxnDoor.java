@@ -6,13 +6,13 @@ import dev.cairn.base.env.QueueLoad;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.engine.replicated.ReplicatedKv;
-import dev.cairn.mvcc.Transactions;
-import dev.cairn.mvcc.flow.LockWaits;
+import dev.cairn.mvcc.TxnScheduler;
 import dev.cairn.mvcc.flow.MaxTsLimit;
-import dev.cairn.mvcc.flow.PessimisticLocks;
-import dev.cairn.mvcc.read.MemoryLocks;
-import dev.cairn.mvcc.replica.CommitGuard;
-import dev.cairn.mvcc.resolved.ResolvedWatch;
+import dev.cairn.mvcc.flow.PessimisticLockTable;
+import dev.cairn.mvcc.flow.WaiterManager;
+import dev.cairn.mvcc.read.ConcurrencyManager;
+import dev.cairn.mvcc.replica.ReplicaReadLockChecker;
+import dev.cairn.mvcc.resolved.ResolvedTsAdvancer;
 import dev.cairn.server.admission.Admission;
 import dev.cairn.server.operation.Operation;
 import dev.cairn.server.operation.Reading;
@@ -46,8 +46,8 @@ import kvproto.kvrpcpb.TxnHeartBeatRequest;
 /// Used by the process's fibers.
 public final class TxnDoor {
   /// Three or four in-memory locks per Region; further locks are pipelined through the Raft log.
-  private static final PessimisticLocks.Limits LOCKS_IN_MEMORY =
-      new PessimisticLocks.Limits(1 << 10, 1 << 20, true);
+  private static final PessimisticLockTable.Limits LOCKS_IN_MEMORY =
+      new PessimisticLockTable.Limits(1 << 10, 1 << 20, true);
 
   /// Ten seconds as a timestamp difference.
   private static final long TOO_SOON = 10_000L << 18;
@@ -60,7 +60,7 @@ public final class TxnDoor {
 
   private final Mutation mutation;
 
-  private final Transactions transactions;
+  private final TxnScheduler transactions;
   private final TxnOperations operations;
 
   /// @param kv serves reads and writes; the store, possibly wrapped by a mutant
@@ -80,15 +80,15 @@ public final class TxnDoor {
     var clock = env.clock();
     var pool = env.loops().pool("txn", THREADS, QUEUE_MAX, onFatal);
     var locked = indexes.locked();
-    var memory = new MemoryLocks(locked);
-    var ofReaders = mutation == Mutation.READS_UNKNOWN ? new MemoryLocks(locked) : memory;
+    var memory = new ConcurrencyManager(locked);
+    var ofReaders = mutation == Mutation.READS_UNKNOWN ? new ConcurrencyManager(locked) : memory;
     Supplier<CompletionStage<Long>> timestamps =
         mutation == Mutation.PAST_FORGOTTEN
             ? () -> CompletableFuture.completedFuture(1L)
             : pd::timestamp;
     this.transactions =
-        new Transactions(
-            new Transactions.Parts(
+        new TxnScheduler(
+            new TxnScheduler.Dependencies(
                 regions,
                 clock,
                 pool,
@@ -97,7 +97,7 @@ public final class TxnDoor {
                 memory,
                 indexes.loadNewest(timers),
                 LOCKS_IN_MEMORY,
-                LockWaits.Lookout.NOBODY,
+                WaiterManager.DeadlockListener.NONE,
                 timestamps));
     var maxTsLimit = new MaxTsLimit(clock, pd::timestamp);
     var admission = new Admission("requests under way", IN_FLIGHT_BYTES_MAX, clock);
@@ -107,15 +107,15 @@ public final class TxnDoor {
             new TxnOperations.Parts(transactions, ofReaders, pool, maxTsLimit),
             new TxnRules(RawFormat.V1, KEY_BYTES_MAX, ANSWER_BYTES_MAX));
     if (mutation != Mutation.GUARD_NOT_ASKED) {
-      store.guardReads(new CommitGuard(ofReaders));
+      store.guardReads(new ReplicaReadLockChecker(ofReaders));
     }
-    new ResolvedWatch(
-            new ResolvedWatch.Parts(
+    new ResolvedTsAdvancer(
+            new ResolvedTsAdvancer.Dependencies(
                 store::led,
                 ofReaders,
-                transactions.pessimistic(),
+                transactions.pessimisticLocks(),
                 maxTsLimit::refresh,
-                resolved -> tell(store, resolved, ofReaders.newestRead()),
+                resolved -> tell(store, resolved, ofReaders.maxTs()),
                 _ -> {},
                 clock,
                 env.loops().open("resolved", onFatal)))
@@ -134,7 +134,7 @@ public final class TxnDoor {
     if (mutation == Mutation.LOCKS_LEFT_BEHIND) {
       change.run();
     } else {
-      transactions.beforeChange(region, change);
+      transactions.persistLocksBefore(region, change);
     }
   }
 

@@ -19,17 +19,17 @@ import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.mvcc.Flashback;
-import dev.cairn.mvcc.Transactions;
 import dev.cairn.mvcc.TxnOutcome;
-import dev.cairn.mvcc.flow.LockWaits;
-import dev.cairn.mvcc.flow.PessimisticLocks;
-import dev.cairn.mvcc.read.Found;
-import dev.cairn.mvcc.read.MemoryLocks;
-import dev.cairn.mvcc.read.NewestRecords;
-import dev.cairn.mvcc.read.PointRead;
-import dev.cairn.mvcc.read.ReadAt;
-import dev.cairn.mvcc.record.CommitRecord;
+import dev.cairn.mvcc.TxnScheduler;
+import dev.cairn.mvcc.flow.PessimisticLockTable;
+import dev.cairn.mvcc.flow.WaiterManager;
+import dev.cairn.mvcc.read.ConcurrencyManager;
+import dev.cairn.mvcc.read.GetResult;
+import dev.cairn.mvcc.read.LatestWriteCache;
+import dev.cairn.mvcc.read.MvccReadOptions;
+import dev.cairn.mvcc.read.PointGetter;
 import dev.cairn.mvcc.record.StoredKeys;
+import dev.cairn.mvcc.record.WriteRecord;
 import dev.cairn.store.message.SplitOutcome;
 import dev.cairn.store.region.LocalStates;
 import java.io.IOException;
@@ -43,8 +43,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests a flashback of a three-peer Region to timestamp 10, across leader changes and restarts.
 final class FlashbackTest {
-  private static final Flashback.Goal GOAL = new Flashback.Goal(KeyRange.ALL, 10, 20, 0);
-  private static final Flashback.Goal WHOLE = new Flashback.Goal(KeyRange.ALL, 10, 20, 21);
+  private static final Flashback.FlashbackRequest GOAL =
+      new Flashback.FlashbackRequest(KeyRange.ALL, 10, 20, 0);
+  private static final Flashback.FlashbackRequest WHOLE =
+      new Flashback.FlashbackRequest(KeyRange.ALL, 10, 20, 21);
 
   @TempDir Path root;
   private final Env env = SystemEnv.create();
@@ -82,7 +84,7 @@ final class FlashbackTest {
 
   private void commit(String key, String value, long startTs, long commitTs) {
     var version = StoredKeys.version(StoredKeys.of(key.getBytes(UTF_8)), commitTs);
-    var record = CommitRecord.of(CommitRecord.Kind.PUT, startTs, value.getBytes(UTF_8));
+    var record = WriteRecord.of(WriteRecord.Kind.PUT, startTs, value.getBytes(UTF_8));
     var put = new Mutation.Put(ColumnFamily.WRITE, version, record.encode());
     until(() ->
         cluster.write(leader(), new WriteCommand.Mutate(List.of(put)))
@@ -91,20 +93,20 @@ final class FlashbackTest {
 
   private Flashback flashback(int number) {
     var store = cluster.store(number);
-    var memory = new MemoryLocks();
+    var memory = new ConcurrencyManager();
     return new Flashback(
         store,
-        new Transactions(
-            new Transactions.Parts(
+        new TxnScheduler(
+            new TxnScheduler.Dependencies(
                 store,
                 env.clock(),
                 pool,
                 pool,
                 timers,
                 memory,
-                new NewestRecords(0, 0),
-                PessimisticLocks.Limits.DEFAULT,
-                LockWaits.Lookout.NOBODY,
+                new LatestWriteCache(0, 0),
+                PessimisticLockTable.Limits.DEFAULT,
+                WaiterManager.DeadlockListener.NONE,
                 () -> CompletableFuture.completedFuture(30L))));
   }
 
@@ -123,7 +125,7 @@ final class FlashbackTest {
   }
 
   private static boolean isDone(TxnOutcome<String> outcome) {
-    return outcome.equals(new TxnOutcome.Answered<>(""));
+    return outcome.equals(new TxnOutcome.Completed<>(""));
   }
 
   /// The value at that timestamp, or the error.
@@ -138,10 +140,11 @@ final class FlashbackTest {
     return switch (granted.join()) {
       case ReadOutcome.Refused(var error) -> error.getClass().getSimpleName();
       case ReadOutcome.Granted(var view) -> {
-        var at = ReadAt.snapshot(context.moment());
+        var at = MvccReadOptions.snapshot(context.moment());
         try (var point =
-            new PointRead(view.reads(), new MemoryLocks(), new NewestRecords(0, 0), at)) {
-          yield point.get(StoredKeys.of(key.getBytes(UTF_8))) instanceof Found.Value value
+            new PointGetter(
+                view.reads(), new ConcurrencyManager(), new LatestWriteCache(0, 0), at)) {
+          yield point.get(StoredKeys.of(key.getBytes(UTF_8))) instanceof GetResult.Value value
               ? new String(value.bytes(), UTF_8)
               : "-";
         }

@@ -13,14 +13,14 @@ import dev.cairn.base.env.SystemEnv;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.RegionContext;
-import dev.cairn.mvcc.Transactions;
 import dev.cairn.mvcc.TxnOutcome;
-import dev.cairn.mvcc.command.PessimisticLock;
-import dev.cairn.mvcc.command.Wire;
-import dev.cairn.mvcc.flow.LockWaits;
-import dev.cairn.mvcc.flow.PessimisticLocks;
-import dev.cairn.mvcc.read.MemoryLocks;
-import dev.cairn.mvcc.read.NewestRecords;
+import dev.cairn.mvcc.TxnScheduler;
+import dev.cairn.mvcc.command.AcquirePessimisticLock;
+import dev.cairn.mvcc.command.TxnProtoConverter;
+import dev.cairn.mvcc.flow.PessimisticLockTable;
+import dev.cairn.mvcc.flow.WaiterManager;
+import dev.cairn.mvcc.read.ConcurrencyManager;
+import dev.cairn.mvcc.read.LatestWriteCache;
 import dev.cairn.store.message.SplitOutcome;
 import dev.cairn.store.report.RegionOrder;
 import java.io.IOException;
@@ -48,7 +48,7 @@ final class PlannedChangesTest {
 
   @TempDir Path root;
   private final Env env = SystemEnv.create();
-  private final Map<Integer, Transactions> transactions = new HashMap<>();
+  private final Map<Integer, TxnScheduler> transactions = new HashMap<>();
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
   private StoreCluster cluster;
   private Loop timers;
@@ -64,20 +64,20 @@ final class PlannedChangesTest {
     growToThree(cluster);
     for (int number = 1; number <= 3; number++) {
       var those =
-          new Transactions(
-              new Transactions.Parts(
+          new TxnScheduler(
+              new TxnScheduler.Dependencies(
                   cluster.store(number),
                   env.clock(),
                   pool,
                   pool,
                   timers,
-                  new MemoryLocks(),
-                  new NewestRecords(0, 0),
-                  PessimisticLocks.Limits.DEFAULT,
-                  LockWaits.Lookout.NOBODY,
+                  new ConcurrencyManager(),
+                  new LatestWriteCache(0, 0),
+                  PessimisticLockTable.Limits.DEFAULT,
+                  WaiterManager.DeadlockListener.NONE,
                   () -> CompletableFuture.completedFuture(1L)));
       transactions.put(number, those);
-      cluster.store(number).beforeChanges(those::beforeChange);
+      cluster.store(number).beforeChanges(those::persistLocksBefore);
     }
   }
 
@@ -108,7 +108,9 @@ final class PlannedChangesTest {
     until(() -> {
       for (var store : transactions.entrySet()) {
         for (var view : cluster.store(store.getKey()).led()) {
-          if (view.region().range().contains(Wire.stored(ByteString.copyFromUtf8(key)))) {
+          if (view.region()
+              .range()
+              .contains(TxnProtoConverter.toStored(ByteString.copyFromUtf8(key)))) {
             ask(store.getValue(), view.region(), request, answer);
           }
         }
@@ -119,16 +121,16 @@ final class PlannedChangesTest {
   }
 
   private static void ask(
-      Transactions store,
+      TxnScheduler store,
       Region region,
       PessimisticLockRequest request,
       AtomicReference<@Nullable PessimisticLockResponse> answer) {
     var done = new CompletableFuture<TxnOutcome<PessimisticLockResponse>>();
     store.execute(
         new RegionContext(region.id(), 0, 0, region.epoch(), 0, false),
-        new PessimisticLock(request),
+        new AcquirePessimisticLock(request),
         done::complete);
-    if (done.join() instanceof TxnOutcome.Answered<PessimisticLockResponse>(var response)) {
+    if (done.join() instanceof TxnOutcome.Completed<PessimisticLockResponse>(var response)) {
       answer.set(response);
     }
   }
@@ -136,7 +138,7 @@ final class PlannedChangesTest {
   private void takes(String... keys) {
     for (String key : keys) {
       assertThat(lock(HOLDER, key).getErrorsList()).isEmpty();
-      byte[] stored = Wire.stored(ByteString.copyFromUtf8(key)).bytes();
+      byte[] stored = TxnProtoConverter.toStored(ByteString.copyFromUtf8(key)).bytes();
       assertThat(transactions.keySet())
           .allSatisfy(number ->
               assertThat(cluster.store(number).led())
@@ -184,7 +186,7 @@ final class PlannedChangesTest {
   @Test
   void noKeyIsPartedFromWhatIsRememberedOfIt() {
     takes("c");
-    var stored = Wire.stored(ByteString.copyFromUtf8("c"));
+    var stored = TxnProtoConverter.toStored(ByteString.copyFromUtf8("c"));
     var leader = cluster.store(leader());
     var region = leader.led().getFirst().region();
     var done = new CompletableFuture<SplitOutcome>();

@@ -14,10 +14,10 @@ import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.multiraft.transport.GroupMessage;
-import dev.cairn.mvcc.read.MemoryLocks;
+import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.StoredKeys;
-import dev.cairn.mvcc.replica.CommitGuard;
+import dev.cairn.mvcc.replica.ReplicaReadLockChecker;
 import dev.cairn.raft.Message;
 import dev.cairn.store.message.SplitOutcome;
 import java.io.IOException;
@@ -80,10 +80,10 @@ final class ReplicaReadsTest {
   }
 
   /// Installs the same memory locks on every store, because any of them may become leader.
-  private MemoryLocks guard() {
-    var memory = new MemoryLocks();
+  private ConcurrencyManager guard() {
+    var memory = new ConcurrencyManager();
     IntStream.rangeClosed(1, 3)
-        .forEach(store -> cluster.store(store).guardReads(new CommitGuard(memory)));
+        .forEach(store -> cluster.store(store).guardReads(new ReplicaReadLockChecker(memory)));
     return memory;
   }
 
@@ -97,7 +97,7 @@ final class ReplicaReadsTest {
   void whoCommitsByItselfDoesSoLaterThanAFollowerWasRead() {
     var memory = guard();
     until(() -> readNewest(follower, 50) instanceof ReadOutcome.Granted);
-    try (var held = memory.hold()) {
+    try (var held = memory.newLockGuard()) {
       assertThat(held.put(KEY, 40, bound -> lock(40, bound)).minCommitTs()).isEqualTo(51);
     }
   }
@@ -105,12 +105,12 @@ final class ReplicaReadsTest {
   @Test
   void aFollowersReaderHearsOfALockThatOnlyTheLeaderKnows() {
     var memory = guard();
-    try (var held = memory.hold()) {
+    try (var held = memory.newLockGuard()) {
       held.put(KEY, 40, bound -> lock(40, bound));
       until(() ->
           readNewest(follower, 50) instanceof ReadOutcome.Refused(var error)
               && error instanceof RegionError.ReadHeld(_, var why)
-              && CommitGuard.explain(why).getLocked().getLockVersion() == 40);
+              && ReplicaReadLockChecker.toKeyError(why).getLocked().getLockVersion() == 40);
     }
     until(() -> readNewest(follower, 50) instanceof ReadOutcome.Granted);
   }

@@ -1,0 +1,388 @@
+package dev.cairn.mvcc;
+
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.env.Clock;
+import dev.cairn.base.env.Loop;
+import dev.cairn.base.env.Loops;
+import dev.cairn.engine.CacheMissException;
+import dev.cairn.engine.Reads;
+import dev.cairn.engine.replicated.Epoch;
+import dev.cairn.engine.replicated.ReadOutcome;
+import dev.cairn.engine.replicated.RegionContext;
+import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.engine.replicated.RegionView;
+import dev.cairn.engine.replicated.ReplicatedKv;
+import dev.cairn.engine.replicated.WriteCommand;
+import dev.cairn.engine.replicated.WriteListener;
+import dev.cairn.engine.replicated.WriteOutcome;
+import dev.cairn.mvcc.command.Command;
+import dev.cairn.mvcc.command.KeyErrors;
+import dev.cairn.mvcc.command.MvccTxn;
+import dev.cairn.mvcc.command.PersistPessimisticLocks;
+import dev.cairn.mvcc.command.SafePointCheck;
+import dev.cairn.mvcc.flow.Latches;
+import dev.cairn.mvcc.flow.MaxTsSync;
+import dev.cairn.mvcc.flow.PessimisticLockTable;
+import dev.cairn.mvcc.flow.WaiterManager;
+import dev.cairn.mvcc.read.ConcurrencyManager;
+import dev.cairn.mvcc.read.LatestWriteCache;
+import dev.cairn.mvcc.read.MvccReader;
+import dev.cairn.mvcc.record.Lock;
+import dev.cairn.mvcc.record.RecordException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import kvproto.kvrpcpb.KeyError;
+import org.jspecify.annotations.Nullable;
+
+/// Schedules transactional write commands: acquires their latches, runs them and replicates their
+/// changes. See [dev.cairn.mvcc] for the full path. One per store.
+///
+/// A command runs on the calling thread if its latches are free and this store leads the Region,
+/// and otherwise on the pool. Both read only the cache; after a miss it reruns on the disk pool.
+///
+/// Thread-safe.
+public final class TxnScheduler {
+  private static final long BUSY_BACKOFF_MILLIS = 50;
+
+  private final ReplicatedKv kv;
+  private final Clock clock;
+  private final Loops.Pool pool;
+  private final Loops.Pool diskPool;
+  private final Loop timers;
+  private final Latches latches = new Latches();
+  private final WaiterManager waiterManager;
+  private final PessimisticLockTable pessimisticLocks;
+  private final ConcurrencyManager concurrencyManager;
+  private final MaxTsSync maxTsSync;
+  private final LatestWriteCache latestWriteCache;
+
+  /// The scheduler's dependencies.
+  ///
+  /// @param pool runs commands that had to wait
+  /// @param diskPool runs commands after a cache miss
+  /// @param timers runs lock wait timeouts, and tasks that the full pool rejects
+  /// @param concurrencyManager shared with all readers
+  /// @param latestWrites shared with all readers, and notified of writes to the engine
+  /// @param pessimisticLocks limits on in-memory pessimistic locks
+  /// @param deadlockDetector detects deadlocks across stores
+  /// @param tso gets a new timestamp from PD on each call
+  public record Dependencies(
+      ReplicatedKv kv,
+      Clock clock,
+      Loops.Pool pool,
+      Loops.Pool diskPool,
+      Loop timers,
+      ConcurrencyManager concurrencyManager,
+      LatestWriteCache latestWrites,
+      PessimisticLockTable.Limits pessimisticLocks,
+      WaiterManager.DeadlockListener deadlockDetector,
+      Supplier<CompletionStage<Long>> tso) {}
+
+  public TxnScheduler(Dependencies dependencies) {
+    this.kv = dependencies.kv();
+    this.clock = dependencies.clock();
+    this.pool = dependencies.pool();
+    this.diskPool = dependencies.diskPool();
+    this.timers = dependencies.timers();
+    this.waiterManager =
+        new WaiterManager(
+            dependencies.timers(), dependencies.clock(), dependencies.deadlockDetector());
+    this.pessimisticLocks =
+        new PessimisticLockTable(dependencies.clock(), dependencies.pessimisticLocks());
+    this.concurrencyManager = dependencies.concurrencyManager();
+    this.latestWriteCache = dependencies.latestWrites();
+    this.maxTsSync = new MaxTsSync(concurrencyManager, dependencies.tso());
+  }
+
+  /// Runs a command. `done` is called once, on the caller's thread or a store thread, and must not
+  /// block.
+  public <R> void execute(RegionContext context, Command<R> command, Consumer<TxnOutcome<R>> done) {
+    new CommandTask<>(context, command, done).acquireLatches();
+  }
+
+  /// See [ReplicatedKv#redirect].
+  public @Nullable RegionError redirect(long region) {
+    return kv.redirect(region);
+  }
+
+  public LatestWriteCache latestWrites() {
+    return latestWriteCache;
+  }
+
+  /// The in-memory pessimistic locks.
+  public PessimisticLockTable pessimisticLocks() {
+    return pessimisticLocks;
+  }
+
+  /// The current lock waits.
+  public List<WaiterManager.Edge> lockWaits() {
+    return waiterManager.edges();
+  }
+
+  /// Aborts the first waiter of a cycle that the cross-store deadlock detector found.
+  public void reject(List<WaiterManager.Edge> cycle) {
+    waiterManager.abortDeadlocked(cycle);
+  }
+
+  /// Proposes a Region's in-memory pessimistic locks before a leader transfer, split or merge. Then
+  /// runs `change`, even if the proposal failed.
+  public void persistLocksBefore(long region, Runnable change) {
+    var remaining = pessimisticLocks.suspend(region);
+    if (remaining == null) {
+      change.run();
+      return;
+    }
+    var context = new RegionContext(region, 0, 0, new Epoch(0, remaining.version()), 0, false);
+    executeAsync(
+        () -> execute(context, new PersistPessimisticLocks(remaining.keys()), _ -> change.run()));
+  }
+
+  /// Runs a task on another thread. Admission control at the entry point bounds their number.
+  void executeAsync(Runnable txn) {
+    if (!pool.tryExecute(txn)) {
+      timers.execute(txn);
+    }
+  }
+
+  /// The in-memory state of one Region, as a command sees it.
+  private final class RegionMemoryState implements MvccTxn.MemoryState {
+    private final RegionView view;
+
+    RegionMemoryState(RegionView view) {
+      this.view = view;
+    }
+
+    @Override
+    public @Nullable Lock lock(Key key) {
+      return pessimisticLocks.get(view, key);
+    }
+
+    @Override
+    public boolean hasNoWriteSince(Key key, long timestamp) {
+      return latestWriteCache.hasNoWriteSince(key, timestamp);
+    }
+
+    @Override
+    public @Nullable KeyError checkSafePoint(Key key, long timestamp) {
+      return SafePointCheck.key(view, key, timestamp);
+    }
+  }
+
+  /// One command in progress.
+  private final class CommandTask<R> {
+    private final RegionContext context;
+    private final Command<R> command;
+    private final Consumer<TxnOutcome<R>> done;
+    private final ConcurrencyManager.LockGuard lockGuard = concurrencyManager.newLockGuard();
+    private final long waitDeadlineNanos;
+    private Latches.@Nullable Ticket ticket;
+    private boolean responded;
+
+    CommandTask(RegionContext context, Command<R> command, Consumer<TxnOutcome<R>> done) {
+      this.context = context;
+      this.command = command;
+      this.done = done;
+      this.waitDeadlineNanos = clock.monotonicNanos() + command.waitTimeoutMillis() * 1_000_000;
+    }
+
+    void acquireLatches() {
+      latches.acquire(command.keys(), this::onLatchesAcquired);
+    }
+
+    /// Queues for the latches immediately, so that woken waiters keep their order.
+    private void reacquireLatches() {
+      latches.acquire(command.keys(), acquired -> executeAsync(() -> onLatchesAcquired(acquired)));
+    }
+
+    private void onLatchesAcquired(Latches.Ticket acquired) {
+      ticket = acquired;
+      kv.read(context, this::onReadOutcome);
+    }
+
+    private void onReadOutcome(ReadOutcome outcome) {
+      switch (outcome) {
+        case ReadOutcome.Refused(var error) -> reject(error);
+        case ReadOutcome.Granted(var view) -> {
+          if (!command.needsMaxTsSync() || maxTsSync.isSynced(view)) {
+            run(view);
+          } else {
+            maxTsSync.sync(view, this::onMaxTsSync);
+          }
+        }
+      }
+    }
+
+    private void onMaxTsSync(boolean isSynced) {
+      if (isSynced) {
+        executeAsync(() -> kv.read(context, this::onReadOutcome));
+      } else {
+        reject(
+            new RegionError.ServerBusy(
+                "max_ts not synced after a leader or epoch change: no timestamp from PD",
+                BUSY_BACKOFF_MILLIS));
+      }
+    }
+
+    private void run(RegionView view) {
+      for (Key key : command.keys()) {
+        if (!view.region().range().contains(key)) {
+          reject(new RegionError.KeyNotInRegion(key, view.region()));
+          return;
+        }
+      }
+      try {
+        run(view, view.cachedReads());
+      } catch (CacheMissException _) {
+        // The command keeps its latches and starts over.
+        lockGuard.close();
+        if (!diskPool.tryExecute(() -> run(view, view.reads()))) {
+          reject(new RegionError.ServerBusy("disk read queue is full", BUSY_BACKOFF_MILLIS));
+        }
+      }
+    }
+
+    private void run(RegionView view, Reads reads) {
+      try (var reader = new MvccReader(reads)) {
+        var txn = new MvccTxn(reader, concurrencyManager, lockGuard, new RegionMemoryState(view));
+        R response = runCommand(txn);
+        var viewError = view.confirm();
+        var blockingLock = txn.blockingLock();
+        long timeout = waitDeadlineNanos - clock.monotonicNanos();
+        if (viewError != null) {
+          reject(viewError);
+        } else if (blockingLock != null && timeout > 0) {
+          waitForLock(blockingLock, Duration.ofNanos(timeout), response);
+        } else if (txn.mutations().isEmpty()
+            && pessimisticLocks.tryUpdate(view, txn.changedLockKeys(), txn.pessimisticLocks())) {
+          finish(new TxnOutcome.Completed<>(response), txn.releasedKeys());
+        } else {
+          txn.persistPessimisticLocks();
+          write(view, txn, response);
+        }
+      } catch (RecordException unreadable) {
+        var viewError = view.confirm();
+        if (viewError != null) {
+          // The Region's data was being deleted.
+          reject(viewError);
+        } else {
+          finish(
+              new TxnOutcome.Completed<>(
+                  command.errorResponse(KeyErrors.abort(String.valueOf(unreadable.getMessage())))),
+              List.of());
+        }
+      }
+    }
+
+    /// Releases the latches if the command throws, so that a bug cannot block its keys forever.
+    private R runCommand(MvccTxn txn) {
+      boolean ended = false;
+      try {
+        R response = command.run(txn);
+        ended = true;
+        return response;
+      } catch (CacheMissException miss) {
+        ended = true;
+        throw miss;
+      } finally {
+        if (!ended) {
+          releaseLatches();
+        }
+      }
+    }
+
+    private void write(RegionView view, MvccTxn txn, R response) {
+      boolean isPipelined = command.canBePipelined() && pessimisticLocks.isPipelined(view);
+      var guardedContext = context.restingOn(view);
+      kv.write(
+          isPipelined ? guardedContext.unobserved() : guardedContext,
+          new WriteCommand.Mutate(txn.mutations(), command.flashback()),
+          new WriteListener() {
+            @Override
+            public void proposed() {
+              if (isPipelined) {
+                // The latches stay held until apply, so the next command sees the locks.
+                respond(new TxnOutcome.Completed<>(response));
+              }
+            }
+
+            @Override
+            public void accept(WriteOutcome outcome) {
+              onWriteOutcome(outcome, view, txn, response);
+            }
+          });
+    }
+
+    private void onWriteOutcome(WriteOutcome outcome, RegionView view, MvccTxn txn, R response) {
+      if (outcome instanceof WriteOutcome.Refused(var error)) {
+        // If the write was applied anyway, this store has lost leadership, which invalidates its
+        // in-memory locks.
+        reject(error);
+      } else {
+        var _ = pessimisticLocks.tryUpdate(view, txn.changedLockKeys(), Map.of());
+        finish(new TxnOutcome.Completed<>(response), txn.releasedKeys());
+      }
+    }
+
+    /// Registers the waiter before releasing the latches, so that it cannot miss the lock's
+    /// release.
+    private void waitForLock(WaiterManager.Edge blockingLock, Duration timeout, R lockedResponse) {
+      waiterManager.await(
+          blockingLock,
+          timeout,
+          () -> {
+            recordLockWaitEnd();
+            reacquireLatches();
+          },
+          cycle -> {
+            recordLockWaitEnd();
+            done.accept(
+                new TxnOutcome.Completed<>(
+                    cycle.isEmpty()
+                        ? lockedResponse
+                        : command.errorResponse(KeyErrors.deadlock(cycle))));
+          });
+      releaseLatches();
+    }
+
+    private void recordLockWaitEnd() {
+      var stages = context.stages();
+      if (stages != null) {
+        stages.unblocked();
+      }
+    }
+
+    private void reject(RegionError error) {
+      finish(new TxnOutcome.Refused<>(error), List.of());
+    }
+
+    private void finish(TxnOutcome<R> outcome, List<Key> released) {
+      releaseLatches();
+      waiterManager.wakeUp(released);
+      respond(outcome);
+    }
+
+    /// Needs no lock: a write reports its outcome on the proposing thread, or after the proposal.
+    private void respond(TxnOutcome<R> outcome) {
+      if (!responded) {
+        responded = true;
+        done.accept(outcome);
+      }
+    }
+
+    private void releaseLatches() {
+      lockGuard.close();
+      var acquired = ticket;
+      if (acquired == null) {
+        return;
+      }
+      ticket = null;
+      for (var next : latches.release(acquired)) {
+        executeAsync(next::run);
+      }
+    }
+  }
+}

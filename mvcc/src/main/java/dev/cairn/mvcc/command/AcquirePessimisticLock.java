@@ -1,0 +1,268 @@
+package dev.cairn.mvcc.command;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.base.bytes.Key;
+import dev.cairn.mvcc.flow.WaiterManager;
+import dev.cairn.mvcc.read.Version;
+import dev.cairn.mvcc.record.Lock;
+import dev.cairn.mvcc.record.Timestamps;
+import dev.cairn.mvcc.record.WriteRecord;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import kvproto.kvrpcpb.Assertion;
+import kvproto.kvrpcpb.KeyError;
+import kvproto.kvrpcpb.Mutation;
+import kvproto.kvrpcpb.PessimisticLockKeyResult;
+import kvproto.kvrpcpb.PessimisticLockKeyResultType;
+import kvproto.kvrpcpb.PessimisticLockRequest;
+import kvproto.kvrpcpb.PessimisticLockResponse;
+import kvproto.kvrpcpb.PessimisticLockWakeUpMode;
+import kvproto.kvrpcpb.WriteConflict.Reason;
+import org.jspecify.annotations.Nullable;
+
+/// Acquires pessimistic locks on all of the keys or none, and optionally returns their values.
+///
+/// A commit after `for_update_ts` is a write conflict, and the client retries with a newer ts. In
+/// force-lock mode a single key is locked anyway and the response reports the conflict.
+public final class AcquirePessimisticLock implements Command<PessimisticLockResponse> {
+  private static final long WAIT_TIMEOUT_MILLIS_MAX = WaiterManager.WAIT_TIMEOUT_MAX.toMillis();
+
+  private final PessimisticLockRequest request;
+  private final List<Key> keys;
+  private final boolean forceLock;
+
+  public AcquirePessimisticLock(PessimisticLockRequest request) {
+    this.request = request;
+    this.keys =
+        request.getMutationsList().stream()
+            .map(Mutation::getKey)
+            .map(TxnProtoConverter::toStored)
+            .toList();
+    this.forceLock = request.getWakeUpMode() == PessimisticLockWakeUpMode.WakeUpModeForceLock;
+  }
+
+  private sealed interface Result {
+    /// The key is locked, or needs no lock.
+    ///
+    /// @param value null if absent or not requested
+    /// @param conflictTs the ts of a conflicting commit, or 0
+    record Locked(boolean exists, @Nullable ByteString value, long conflictTs) implements Result {}
+
+    record Failed(KeyError error) implements Result {}
+  }
+
+  @Override
+  public Set<Key> keys() {
+    return new LinkedHashSet<>(keys);
+  }
+
+  /// In the request, 0 means the default and a negative value means no wait.
+  @Override
+  public long waitTimeoutMillis() {
+    long requested =
+        request.getWaitTimeout() == 0 ? WAIT_TIMEOUT_MILLIS_MAX : request.getWaitTimeout();
+    return Math.clamp(requested, 0, WAIT_TIMEOUT_MILLIS_MAX);
+  }
+
+  /// A transaction whose lock was lost can still commit if the key was not written meanwhile.
+  @Override
+  public boolean canBePipelined() {
+    return true;
+  }
+
+  @Override
+  public long maxTs() {
+    long readTs = Timestamps.maxConcrete(request.getStartVersion(), request.getForUpdateTs());
+    return Timestamps.maxConcrete(readTs, request.getMinCommitTs());
+  }
+
+  @Override
+  public PessimisticLockResponse run(MvccTxn txn) {
+    if (request.getPrimaryLock().isEmpty()) {
+      return errorResponse(KeyErrors.abort("primary_lock must not be empty"));
+    }
+    if (forceLock && keys.size() != 1) {
+      return errorResponse(KeyErrors.abort("force-lock mode supports only a single key"));
+    }
+    if (request.getLockOnlyIfExists() && !request.getReturnValues()) {
+      return errorResponse(KeyErrors.abort("lock_only_if_exists requires return_values"));
+    }
+    var results = new ArrayList<Result.Locked>();
+    for (int i = 0; i < keys.size(); i++) {
+      var result = lock(txn, keys.get(i), request.getMutations(i));
+      var safePointError = txn.checkSafePoint(keys.get(i), request.getStartVersion());
+      switch (safePointError == null ? result : new Result.Failed(safePointError)) {
+        case Result.Locked locked -> results.add(locked);
+        case Result.Failed(var error) -> {
+          txn.discardChanges();
+          return errorResponse(error);
+        }
+      }
+    }
+    return buildResponse(results);
+  }
+
+  private boolean needsRead() {
+    return request.getReturnValues() || request.getCheckExistence();
+  }
+
+  private Result lock(MvccTxn txn, Key key, Mutation mutation) {
+    boolean mustNotExist = mutation.getAssertion() == Assertion.NotExist;
+    if (mustNotExist || forceLock || needsRead()) {
+      txn.concurrencyManager().updateMaxTs(request.getForUpdateTs());
+    }
+    var lock = txn.lock(key);
+    if (lock == null) {
+      return acquire(txn, key, mustNotExist);
+    }
+    if (lock.startTs() != request.getStartVersion()) {
+      txn.setBlockingLock(
+          new WaiterManager.Edge(
+              request.getStartVersion(), lock.startTs(), key, request.getIsFirstLock()));
+      return new Result.Failed(KeyErrors.locked(key, lock));
+    }
+    return lock.isPessimistic()
+        ? reacquire(txn, key, lock, mustNotExist)
+        : new Result.Failed(KeyErrors.lockTypeNotMatch(key, lock, "a pessimistic lock"));
+  }
+
+  private Result acquire(MvccTxn txn, Key key, boolean mustNotExist) {
+    var newest = txn.reader().seekWrite(key, Timestamps.MAX);
+    var conflicting =
+        newest != null && Timestamps.isAfter(newest.commitTs(), request.getForUpdateTs())
+            ? newest
+            : null;
+    if (conflicting != null && !forceLock) {
+      return conflict(key, conflicting);
+    }
+    if (newest != null && wasRolledBack(txn, key, newest)) {
+      return new Result.Failed(
+          KeyErrors.abort(
+              "Txn(Mvcc(PessimisticLockRolledBack { start_ts: %s, key: %s }))"
+                  .formatted(Long.toUnsignedString(request.getStartVersion()), key)));
+    }
+    boolean needsValue = newest != null && (mustNotExist || conflicting != null || needsRead());
+    var change = needsValue ? txn.reader().getPutOrDelete(key, Timestamps.MAX) : null;
+    boolean exists = change != null && change.isPut();
+    boolean skipLock = request.getLockOnlyIfExists() && !exists;
+    if (conflicting != null && (skipLock || (mustNotExist && exists))) {
+      return conflict(key, conflicting);
+    }
+    if (mustNotExist && exists) {
+      return new Result.Failed(KeyErrors.alreadyExists(key));
+    }
+    long conflictTs = conflicting == null ? 0 : conflicting.commitTs();
+    if (!skipLock) {
+      var builder =
+          lockAt(Timestamps.max(request.getForUpdateTs(), conflictTs))
+              .minCommitTs(request.getMinCommitTs())
+              .lockedWithConflict(conflicting != null)
+              .lastChange(txn.reader().lastChange(key, newest));
+      txn.putLock(key, builder.build());
+    }
+    return lockedResult(txn, key, change, conflictTs);
+  }
+
+  /// Handles a key that the transaction already locked; it may relock with a higher for_update_ts
+  /// and another primary. A stale force-lock request gets the current lock's ts as a conflict.
+  private Result reacquire(MvccTxn txn, Key key, Lock lock, boolean mustNotExist) {
+    long forUpdateTs = request.getForUpdateTs();
+    boolean isStale = forceLock && Timestamps.isBefore(forUpdateTs, lock.forUpdateTs());
+    long valueTs = isStale ? lock.forUpdateTs() : forUpdateTs;
+    var change =
+        mustNotExist || isStale || needsRead() ? txn.reader().getPutOrDelete(key, valueTs) : null;
+    if (mustNotExist && change != null && change.isPut()) {
+      return Timestamps.isAfter(change.commitTs(), forUpdateTs)
+          ? conflict(key, change)
+          : new Result.Failed(KeyErrors.alreadyExists(key));
+    }
+    if (Timestamps.isAfter(forUpdateTs, lock.forUpdateTs())) {
+      var renewed =
+          lockAt(forUpdateTs)
+              .ttlMillis(Math.max(lock.ttlMillis(), request.getLockTtl()))
+              .minCommitTs(Timestamps.max(lock.minCommitTs(), request.getMinCommitTs()))
+              .lockedWithConflict(lock.lockedWithConflict())
+              .lastChange(lock.lastChange());
+      txn.putLock(key, renewed.build());
+    }
+    return lockedResult(txn, key, change, isStale ? lock.forUpdateTs() : 0);
+  }
+
+  private Lock.Builder lockAt(long forUpdateTs) {
+    var primary = Key.of(request.getPrimaryLock().toByteArray());
+    return Lock.of(Lock.Kind.PESSIMISTIC, primary, request.getStartVersion())
+        .ttlMillis(request.getLockTtl())
+        .forUpdateTs(forUpdateTs);
+  }
+
+  private Result conflict(Key key, Version version) {
+    return new Result.Failed(
+        KeyErrors.conflict(
+            key,
+            request.getStartVersion(),
+            request.getPrimaryLock().toByteArray(),
+            version,
+            Reason.PessimisticRetry));
+  }
+
+  private boolean wasRolledBack(MvccTxn txn, Key key, Version newest) {
+    long startTs = request.getStartVersion();
+    if (Timestamps.isBefore(newest.commitTs(), startTs)) {
+      return false;
+    }
+    var atStart = newest.commitTs() == startTs ? newest : txn.reader().seekWrite(key, startTs);
+    return atStart != null
+        && atStart.commitTs() == startTs
+        && (atStart.record().kind() == WriteRecord.Kind.ROLLBACK
+            || atStart.record().hasOverlappedRollback());
+  }
+
+  private Result lockedResult(MvccTxn txn, Key key, @Nullable Version change, long conflictTs) {
+    if (change == null || !change.isPut()) {
+      return new Result.Locked(false, null, conflictTs);
+    }
+    boolean returnsValue = request.getReturnValues() || conflictTs != 0;
+    var value =
+        returnsValue ? TxnProtoConverter.wrap(txn.reader().value(key, change.record())) : null;
+    return new Result.Locked(true, value, conflictTs);
+  }
+
+  private PessimisticLockResponse buildResponse(List<Result.Locked> results) {
+    var response = PessimisticLockResponse.newBuilder();
+    for (var result : results) {
+      var value = result.value() == null ? ByteString.EMPTY : result.value();
+      if (forceLock) {
+        response.addResults(
+            PessimisticLockKeyResult.newBuilder()
+                .setType(
+                    result.conflictTs() == 0
+                        ? PessimisticLockKeyResultType.LockResultNormal
+                        : PessimisticLockKeyResultType.LockResultLockedWithConflict)
+                .setValue(value)
+                .setExistence(result.exists())
+                .setLockedWithConflictTs(result.conflictTs()));
+        continue;
+      }
+      if (request.getReturnValues()) {
+        response.addValues(value);
+      }
+      if (request.getReturnValues() || request.getCheckExistence()) {
+        response.addNotFounds(!result.exists());
+      }
+    }
+    return response.build();
+  }
+
+  @Override
+  public PessimisticLockResponse errorResponse(KeyError error) {
+    var response = PessimisticLockResponse.newBuilder().addErrors(error);
+    if (forceLock) {
+      response.addResults(
+          PessimisticLockKeyResult.newBuilder()
+              .setType(PessimisticLockKeyResultType.LockResultFailed));
+    }
+    return response.build();
+  }
+}

@@ -1,0 +1,33 @@
+package dev.cairn.mvcc.gc;
+
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.engine.replicated.RegionView;
+import org.jspecify.annotations.Nullable;
+
+/// The progress of GC within one Region.
+///
+/// @param isConfirmed whether the view comes from a confirmed read, and so has all committed writes
+/// @param remaining the range not yet scanned
+/// @param keyState the state of a partly scanned key at the start of that range, or null
+record GcCursor(
+    RegionView view,
+    boolean isConfirmed,
+    KeyRange remaining,
+    GcFilter.@Nullable KeyState keyState) {
+  /// The start of a Region.
+  static GcCursor of(RegionView view) {
+    return new GcCursor(view, false, view.region().range(), null);
+  }
+
+  /// The same position in a view from a confirmed read.
+  GcCursor withConfirmedView(RegionView confirmed) {
+    return new GcCursor(confirmed, true, remaining, keyState);
+  }
+
+  /// The position after `last`.
+  GcCursor after(byte[] last, GcFilter.@Nullable KeyState state) {
+    return new GcCursor(
+        view, isConfirmed, new KeyRange(Key.of(last).next(), remaining.end()), state);
+  }
+}

@@ -1,0 +1,75 @@
+package dev.cairn.mvcc.read;
+
+import dev.cairn.base.bytes.Key;
+import dev.cairn.mvcc.record.StoredKeys;
+import dev.cairn.mvcc.record.Timestamps;
+import org.jspecify.annotations.Nullable;
+
+/// Caches the ts of each key's latest write record. Reads use it for a point lookup instead of a
+/// seek through every file, and writes use it to skip conflict checks.
+///
+/// It is notified of every write record that enters the engine, on leaders and followers alike, and
+/// keeps an upper bound per key. It reports nothing until [LatestWriteCacheLoader] has loaded the
+/// records from before startup, which may have any timestamp.
+///
+/// One per store; thread-safe.
+public final class LatestWriteCache {
+  private final long startedTs;
+  private final long bytesMax;
+
+  /// Allocated on the first record, since many stores have no transactions.
+  private volatile @Nullable LatestTimestampTable latest;
+
+  private volatile boolean isLoaded;
+
+  /// Creates an empty cache.
+  ///
+  /// @param now PD's timestamp to within a year; the local clock is good enough
+  /// @param bytesMax table size limit; about eight bytes per key
+  public LatestWriteCache(long now, long bytesMax) {
+    this.startedTs = now;
+    this.bytesMax = bytesMax;
+  }
+
+  /// Records a key of the `write` column family. Must be called for every put before it becomes
+  /// readable, starting before any query.
+  public void onWrite(byte[] version) {
+    if (version.length >= Long.BYTES) {
+      long timestamp = StoredKeys.timestamp(version);
+      var current = latest;
+      var table = current == null ? newTable() : current;
+      table.add(StoredKeys.key(version), timestamp);
+    }
+  }
+
+  /// Marks the records from before startup as loaded.
+  void markLoaded() {
+    isLoaded = true;
+  }
+
+  private synchronized LatestTimestampTable newTable() {
+    var current = latest;
+    if (current == null) {
+      current = new LatestTimestampTable(bytesMax, startedTs);
+      latest = current;
+    }
+    return current;
+  }
+
+  private long lookUp(Key key) {
+    var current = latest;
+    return current == null ? 0 : current.upperBound(key);
+  }
+
+  /// An upper bound on the ts of the key's records readable before this call, or 0 if unknown.
+  public long latestWriteTs(Key key) {
+    // Read the flag first: the table is complete only once it is set.
+    return isLoaded ? lookUp(key) : 0;
+  }
+
+  /// Whether all records of the key readable before this call are older than `timestamp`; false if
+  /// unknown.
+  public boolean hasNoWriteSince(Key key, long timestamp) {
+    return isLoaded && Timestamps.isAfter(timestamp, lookUp(key));
+  }
+}

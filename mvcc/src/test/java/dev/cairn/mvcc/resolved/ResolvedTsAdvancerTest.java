@@ -1,0 +1,205 @@
+package dev.cairn.mvcc.resolved;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.env.SystemEnv;
+import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.Engine;
+import dev.cairn.engine.Reads;
+import dev.cairn.engine.Snapshot;
+import dev.cairn.engine.memory.MemoryEngine;
+import dev.cairn.engine.memory.MemoryOptions;
+import dev.cairn.engine.replicated.Epoch;
+import dev.cairn.engine.replicated.Region;
+import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.engine.replicated.RegionView;
+import dev.cairn.mvcc.flow.PessimisticLockTable;
+import dev.cairn.mvcc.gc.SteppedLoop;
+import dev.cairn.mvcc.read.ConcurrencyManager;
+import dev.cairn.mvcc.record.Lock;
+import dev.cairn.mvcc.record.StoredKeys;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// Runs on a store that leads the keys below `m` and from `t` on.
+final class ResolvedTsAdvancerTest {
+  private final Engine engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.UNWALLED);
+  private final ConcurrencyManager memory = new ConcurrencyManager();
+  private final SteppedLoop loop = new SteppedLoop();
+  private final List<Long> reported = new ArrayList<>();
+  private final Map<Key, Long> told = new HashMap<>();
+  private long now = 100;
+  private long flashback;
+  private final ResolvedTsAdvancer watch =
+      new ResolvedTsAdvancer(
+          new ResolvedTsAdvancer.Dependencies(
+              () ->
+                  List.of(
+                      new View(engine, new KeyRange(Key.EMPTY, stored("m")), 0),
+                      new View(engine, new KeyRange(stored("t"), Key.EMPTY), flashback)),
+              memory,
+              new PessimisticLockTable(
+                  SystemEnv.create().clock(), PessimisticLockTable.Limits.DEFAULT),
+              () -> CompletableFuture.completedFuture(now),
+              regions -> regions.forEach((view, at) -> told.put(view.region().range().start(), at)),
+              reported::add,
+              SystemEnv.create().clock(),
+              loop));
+
+  ResolvedTsAdvancerTest() {
+    watch.start();
+    put(ColumnFamily.WRITE, Key.of("committed long ago"), new byte[0]);
+  }
+
+  @AfterEach
+  void close() {
+    engine.close();
+  }
+
+  private record View(Reads reads, KeyRange range, long flashback) implements RegionView {
+    @Override
+    public Region region() {
+      return new Region(1, range, new Epoch(1, 1), List.of(), flashback);
+    }
+
+    @Override
+    public long term() {
+      return 6;
+    }
+
+    @Override
+    public Snapshot snapshot() {
+      throw new UnsupportedOperationException("a look needs no snapshot");
+    }
+
+    @Override
+    public @Nullable RegionError confirm() {
+      return null;
+    }
+  }
+
+  private static Key stored(String key) {
+    return StoredKeys.of(Key.of(key).bytes());
+  }
+
+  private static Lock lock(Lock.Kind kind, long startTs) {
+    return Lock.of(kind, Key.of("a"), startTs).build();
+  }
+
+  private void put(Key key, byte[] value) {
+    put(ColumnFamily.LOCK, key, value);
+  }
+
+  private void put(ColumnFamily family, Key key, byte[] value) {
+    try (var batch = engine.batch()) {
+      batch.put(family, key.bytes(), value);
+      engine.write(batch);
+    }
+  }
+
+  private void unlock(String key) {
+    try (var batch = engine.batch()) {
+      batch.delete(ColumnFamily.LOCK, stored(key).bytes());
+      engine.write(batch);
+    }
+  }
+
+  private long advance() {
+    loop.runDelayed();
+    return watch.resolvedTs();
+  }
+
+  @Test
+  void storeWithoutTransactionsReportsNothing() {
+    try (var batch = engine.batch()) {
+      batch.delete(ColumnFamily.WRITE, Key.of("committed long ago").bytes());
+      engine.write(batch);
+    }
+    assertThat(advance()).isZero();
+    assertThat(reported).isEmpty();
+  }
+
+  @Test
+  void flashbackHoldsBackResolvedTs() {
+    flashback = 90;
+    assertThat(advance()).isEqualTo(90);
+    flashback = 0;
+    assertThat(advance()).isEqualTo(100);
+  }
+
+  @Test
+  void withoutLocksResolvedTsIsPdsTimestamp() {
+    assertThat(advance()).isEqualTo(100);
+    now = 110;
+    assertThat(advance()).isEqualTo(110);
+    assertThat(reported).containsExactly(100L, 110L);
+  }
+
+  @Test
+  void lockHoldsResolvedTsAtItsStartTs() {
+    put(stored("a"), lock(Lock.Kind.PUT, 70).encode());
+    put(stored("x"), lock(Lock.Kind.DELETE, 60).encode());
+    assertThat(advance()).isEqualTo(60);
+    unlock("x");
+    assertThat(advance()).isEqualTo(70);
+    unlock("a");
+    assertThat(advance()).isEqualTo(100);
+  }
+
+  @Test
+  void eachRegionHasItsOwnResolvedTs() {
+    put(stored("a"), lock(Lock.Kind.PUT, 70).encode());
+    advance();
+    assertThat(told).isEqualTo(Map.of(Key.EMPTY, 70L, stored("t"), 100L));
+  }
+
+  @Test
+  void inMemoryLockHoldsBackResolvedTs() {
+    try (var held = memory.newLockGuard()) {
+      held.put(stored("a"), 80, _ -> lock(Lock.Kind.PUT, 80));
+      assertThat(advance()).isEqualTo(80);
+    }
+    assertThat(advance()).isEqualTo(100);
+  }
+
+  @Test
+  void advancingUpdatesMaxTs() {
+    advance();
+    assertThat(memory.maxTs()).isEqualTo(100);
+  }
+
+  @Test
+  void pessimisticLocksAndThoseOfOtherLeadersDoNotCount() {
+    put(stored("a"), lock(Lock.Kind.PESSIMISTIC, 50).encode());
+    put(stored("n"), lock(Lock.Kind.PUT, 40).encode());
+    put(Key.of("raw"), Key.of("pair").bytes());
+    assertThat(advance()).isEqualTo(100);
+  }
+
+  @Test
+  void resolvedTsNeverDecreases() {
+    advance();
+    put(stored("a"), lock(Lock.Kind.PUT, 70).encode());
+    now = 110;
+    assertThat(advance()).isEqualTo(100);
+    assertThat(reported).containsExactly(100L);
+  }
+
+  @Test
+  void corruptLockStopsResolvedTs() {
+    advance();
+    put(stored("a"), Key.of("?").bytes());
+    now = 110;
+    assertThat(advance()).isEqualTo(100);
+    unlock("a");
+    assertThat(advance()).isEqualTo(110);
+  }
+}
