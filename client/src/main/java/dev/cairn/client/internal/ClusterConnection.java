@@ -31,34 +31,30 @@ public final class ClusterConnection implements AutoCloseable {
     this.regions = new RouteCache(pd);
   }
 
-  /// Connects to the PD members at `endpoints`. Calls to PD are retried for at most `patience`.
+  /// Connects to the PD members at `endpoints`. Calls to PD are retried for at most `timeout`.
   public static ClusterConnection connect(
-      List<String> endpoints, Duration patience, int eventLoopThreads) {
-    return connect(endpoints, patience, eventLoopThreads, Tls.NONE);
+      List<String> endpoints, Duration timeout, int eventLoopThreads) {
+    return connect(endpoints, timeout, eventLoopThreads, Tls.NONE);
   }
 
   /// Connects with TLS.
   public static ClusterConnection connect(
-      List<String> endpoints, Duration patience, int eventLoopThreads, Tls tls) {
+      List<String> endpoints, Duration timeout, int eventLoopThreads, Tls tls) {
     var eventLoops = EventLoops.open("tool", eventLoopThreads);
-    return connect(endpoints, patience, eventLoops, true, tls);
+    return connect(endpoints, timeout, eventLoops, true, tls);
   }
 
   /// Connects on the caller's event loops, which [#close] leaves open.
   public static ClusterConnection connect(
-      List<String> endpoints, Duration patience, EventLoops eventLoops) {
-    return connect(endpoints, patience, eventLoops, false, Tls.NONE);
+      List<String> endpoints, Duration timeout, EventLoops eventLoops) {
+    return connect(endpoints, timeout, eventLoops, false, Tls.NONE);
   }
 
   private static ClusterConnection connect(
-      List<String> endpoints,
-      Duration patience,
-      EventLoops eventLoops,
-      boolean ownsLoops,
-      Tls tls) {
+      List<String> endpoints, Duration timeout, EventLoops eventLoops, boolean ownsLoops, Tls tls) {
     Env env = SystemEnv.create();
     var channels = new ChannelPool(eventLoops, env.loops(), ChannelPool.Config.DEFAULT.with(tls));
-    var config = PdClientConfig.of(endpoints).withCallTimeout(patience);
+    var config = PdClientConfig.of(endpoints).withCallTimeout(timeout);
     var pd = PdClient.openOn(eventLoops, env, channels, config);
     return new ClusterConnection(eventLoops, ownsLoops, channels, pd);
   }
@@ -78,11 +74,11 @@ public final class ClusterConnection implements AutoCloseable {
     return channels;
   }
 
-  /// Sends a request to the store at `address`. The call fails with `CANCELLED` after `most`, to
+  /// Sends a request to the store at `address`. The call fails with `CANCELLED` after `timeout`, to
   /// within 100 ms.
   public <Q, R> ListenableFuture<R> call(
-      String address, MethodDescriptor<Q, R> method, Q request, Duration most) {
-    return calls.call(address, method, request, most);
+      String address, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
+    return calls.call(address, method, request, timeout);
   }
 
   /// The event loops that run the connections.

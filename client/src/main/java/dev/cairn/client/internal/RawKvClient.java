@@ -49,32 +49,32 @@ public final class RawKvClient {
   private static final int SCAN_PAGE = 1024;
 
   private final ClusterConnection cluster;
-  private final Duration patience;
-  private final boolean repeatsWrites;
+  private final Duration timeout;
+  private final boolean retriesWrites;
   private final Env env = SystemEnv.create();
 
-  /// Creates a client whose calls fail after `patience`.
-  public RawKvClient(ClusterConnection cluster, Duration patience) {
-    this(cluster, patience, false);
+  /// Creates a client whose calls fail after `timeout`.
+  public RawKvClient(ClusterConnection cluster, Duration timeout) {
+    this(cluster, timeout, false);
   }
 
-  private RawKvClient(ClusterConnection cluster, Duration patience, boolean repeatsWrites) {
+  private RawKvClient(ClusterConnection cluster, Duration timeout, boolean retriesWrites) {
     this.cluster = cluster;
-    this.patience = patience;
-    this.repeatsWrites = repeatsWrites;
+    this.timeout = timeout;
+    this.retriesWrites = retriesWrites;
   }
 
   /// Creates a client that also retries writes whose outcome is unknown. Safe only for keys with a
   /// single writer.
-  public static RawKvClient retryingWrites(ClusterConnection cluster, Duration patience) {
-    return new RawKvClient(cluster, patience, true);
+  public static RawKvClient retryingWrites(ClusterConnection cluster, Duration timeout) {
+    return new RawKvClient(cluster, timeout, true);
   }
 
   /// The value of `key`, if it exists.
   public Optional<ByteString> get(ByteString key) {
-    var answer =
+    var response =
         call(
-            new Call<>(
+            new RawRpc<>(
                 "get",
                 TikvGrpc.getRawGetMethod(),
                 to -> RawGetRequest.newBuilder().setContext(to.context()).setKey(key).build(),
@@ -82,15 +82,15 @@ public final class RawKvClient {
                 RawGetResponse::getError,
                 false),
             key);
-    return answer.answer().getNotFound()
+    return response.response().getNotFound()
         ? Optional.empty()
-        : Optional.of(answer.answer().getValue());
+        : Optional.of(response.response().getValue());
   }
 
   /// Sets the value of `key`.
   public void put(ByteString key, ByteString value) {
     call(
-        new Call<>(
+        new RawRpc<>(
             "put",
             TikvGrpc.getRawPutMethod(),
             to ->
@@ -108,7 +108,7 @@ public final class RawKvClient {
   /// Deletes `key` if it exists.
   public void delete(ByteString key) {
     call(
-        new Call<>(
+        new RawRpc<>(
             "delete",
             TikvGrpc.getRawDeleteMethod(),
             to -> RawDeleteRequest.newBuilder().setContext(to.context()).setKey(key).build(),
@@ -126,9 +126,9 @@ public final class RawKvClient {
     while (pairs.size() < limit) {
       var start = next;
       int page = Math.min(SCAN_PAGE, limit - pairs.size());
-      var answer =
+      var response =
           call(
-              new Call<>(
+              new RawRpc<>(
                   "scan",
                   TikvGrpc.getRawScanMethod(),
                   at ->
@@ -143,12 +143,12 @@ public final class RawKvClient {
                   RawKvClient::scanFailure,
                   false),
               start);
-      var found = answer.answer().getKvsList();
+      var found = response.response().getKvsList();
       pairs.addAll(found);
       if (found.size() == page) {
         next = found.getLast().getKey().concat(ByteString.copyFrom(new byte[1]));
       } else {
-        next = answer.from().region().getEndKey();
+        next = response.from().region().getEndKey();
         if (next.isEmpty() || (!to.isEmpty() && isAtOrAfter(next, to))) {
           break;
         }
@@ -161,13 +161,13 @@ public final class RawKvClient {
     return ByteString.unsignedLexicographicalComparator().compare(key, end) >= 0;
   }
 
-  private static @Nullable Error scanError(RawScanResponse answer) {
-    return answer.hasRegionError() ? answer.getRegionError() : null;
+  private static @Nullable Error scanError(RawScanResponse response) {
+    return response.hasRegionError() ? response.getRegionError() : null;
   }
 
-  private static String scanFailure(RawScanResponse answer) {
-    return answer.getKvsCount() > 0 && answer.getKvs(0).hasError()
-        ? answer.getKvs(0).getError().getAbort()
+  private static String scanFailure(RawScanResponse response) {
+    return response.getKvsCount() > 0 && response.getKvs(0).hasError()
+        ? response.getKvs(0).getError().getAbort()
         : "";
   }
 
@@ -175,55 +175,55 @@ public final class RawKvClient {
   ///
   /// @param name the operation's name in errors
   /// @param request builds the request for each attempt
-  /// @param refusal extracts the Region error from a response
+  /// @param regionError extracts the Region error from a response
   /// @param failure extracts any other error; empty for none
-  private record Call<Q, R>(
+  private record RawRpc<Q, R>(
       String name,
       MethodDescriptor<Q, R> method,
       Function<RegionRoute, Q> request,
-      Function<R, @Nullable Error> refusal,
+      Function<R, @Nullable Error> regionError,
       Function<R, String> failure,
       boolean write) {}
 
-  private record Answer<R>(RegionRoute from, R answer) {}
+  private record RoutedResponse<R>(RegionRoute from, R response) {}
 
-  private <Q, R> Answer<R> call(Call<Q, R> call, ByteString key) {
-    var deadline = Deadline.in(patience, env.clock());
+  private <Q, R> RoutedResponse<R> call(RawRpc<Q, R> call, ByteString key) {
+    var deadline = Deadline.in(timeout, env.clock());
     var backoff = new Backoff(BACKOFF_FIRST, BACKOFF_MAX, env.dice());
-    var last = "no attempt was made";
+    var lastError = "no attempt was made";
     while (!deadline.expired()) {
-      @Nullable RegionRoute location = null;
+      @Nullable RegionRoute route = null;
       try {
-        location = locate(key, deadline);
-        var answer = attempt(call, location, deadline);
-        var refusal = call.refusal().apply(answer);
-        if (refusal == null) {
-          var failure = call.failure().apply(answer);
+        route = locate(key, deadline);
+        var response = attempt(call, route, deadline);
+        var regionError = call.regionError().apply(response);
+        if (regionError == null) {
+          var failure = call.failure().apply(response);
           if (!failure.isEmpty()) {
             throw new CairnException(ErrorCode.REQUEST_FAILED, call.name() + ": " + failure);
           }
-          return new Answer<>(location, answer);
+          return new RoutedResponse<>(route, response);
         }
-        if (refusal.hasRaftEntryTooLarge()) {
+        if (regionError.hasRaftEntryTooLarge()) {
           throw new CairnException(
-              ErrorCode.REQUEST_FAILED, call.name() + ": " + refusal.getMessage());
+              ErrorCode.REQUEST_FAILED, call.name() + ": " + regionError.getMessage());
         }
-        if (refusal.hasUndeterminedResult() && isOnce(call)) {
-          throw mayHaveHappened(call, refusal.getMessage(), null);
+        if (regionError.hasUndeterminedResult() && isAtMostOnce(call)) {
+          throw outcomeUnknown(call, regionError.getMessage(), null);
         }
-        last = location.address() + " returned: " + refusal.getMessage();
-        refused(location, refusal);
-      } catch (StatusRuntimeException broken) {
-        if (isOnce(call) && !neverSent(broken)) {
-          throw mayHaveHappened(call, broken.getStatus().toString(), broken);
+        lastError = route.address() + " returned: " + regionError.getMessage();
+        onRegionError(route, regionError);
+      } catch (StatusRuntimeException e) {
+        if (isAtMostOnce(call) && !neverSent(e)) {
+          throw outcomeUnknown(call, e.getStatus().toString(), e);
         }
-        last = String.valueOf(broken.getMessage());
-        if (location != null) {
-          cluster.regions().invalidate(location, null);
-          cluster.channels().retryNow(location.address());
+        lastError = String.valueOf(e.getMessage());
+        if (route != null) {
+          cluster.regions().invalidate(route, null);
+          cluster.channels().retryNow(route.address());
         }
-      } catch (NotYet waiting) {
-        last = String.valueOf(waiting.getMessage());
+      } catch (RetryableLookupException e) {
+        lastError = String.valueOf(e.getMessage());
       }
       pause(backoff.next(), deadline);
     }
@@ -231,31 +231,31 @@ public final class RawKvClient {
         ErrorCode.REQUEST_FAILED,
         call.name()
             + " did not succeed within "
-            + patience.toSeconds()
+            + timeout.toSeconds()
             + " s; last error: "
-            + last);
+            + lastError);
   }
 
   /// Whether the call must not be retried once it may have been applied.
-  private boolean isOnce(Call<?, ?> call) {
-    return call.write() && !repeatsWrites;
+  private boolean isAtMostOnce(RawRpc<?, ?> call) {
+    return call.write() && !retriesWrites;
   }
 
-  private static CairnException mayHaveHappened(
-      Call<?, ?> call, String why, @Nullable Throwable cause) {
+  private static CairnException outcomeUnknown(
+      RawRpc<?, ?> call, String reason, @Nullable Throwable cause) {
     return new CairnException(
         ErrorCode.REQUEST_FAILED,
         "the "
             + call.name()
             + " may or may not have been applied: "
-            + why
+            + reason
             + "; read the key to find out",
         cause);
   }
 
   /// Whether the call failed before it had a connection.
-  private static boolean neverSent(StatusRuntimeException broken) {
-    for (Throwable cause = broken; cause != null; cause = cause.getCause()) {
+  private static boolean neverSent(StatusRuntimeException e) {
+    for (Throwable cause = e; cause != null; cause = cause.getCause()) {
       if (cause instanceof ConnectException) {
         return true;
       }
@@ -263,13 +263,13 @@ public final class RawKvClient {
     return false;
   }
 
-  private void refused(RegionRoute location, Error refusal) {
-    if (!refusal.hasServerIsBusy()) {
+  private void onRegionError(RegionRoute route, Error regionError) {
+    if (!regionError.hasServerIsBusy()) {
       var hint =
-          refusal.hasNotLeader() && refusal.getNotLeader().hasLeader()
-              ? refusal.getNotLeader().getLeader()
+          regionError.hasNotLeader() && regionError.getNotLeader().hasLeader()
+              ? regionError.getNotLeader().getLeader()
               : null;
-      cluster.regions().invalidate(location, hint);
+      cluster.regions().invalidate(route, hint);
     }
   }
 
@@ -277,21 +277,21 @@ public final class RawKvClient {
     try {
       return await(cluster.regions().locate(key), deadline);
     } catch (ExecutionException failed) {
-      if (failed.getCause() instanceof CairnException known) {
-        if (known.code() == ErrorCode.REQUEST_FAILED) {
-          throw new NotYet(String.valueOf(known.getMessage()), known);
+      if (failed.getCause() instanceof CairnException cause) {
+        if (cause.code() == ErrorCode.REQUEST_FAILED) {
+          throw new RetryableLookupException(String.valueOf(cause.getMessage()), cause);
         }
-        throw known;
+        throw cause;
       }
       throw new CairnException(ErrorCode.REQUEST_FAILED, "Region lookup in PD failed", failed);
     }
   }
 
-  private <Q, R> R attempt(Call<Q, R> call, RegionRoute location, Deadline deadline) {
-    var request = call.request().apply(location);
-    var most = deadline.remainingAtMost(ATTEMPT_MAX);
+  private <Q, R> R attempt(RawRpc<Q, R> call, RegionRoute route, Deadline deadline) {
+    var request = call.request().apply(route);
+    var attemptTimeout = deadline.remainingAtMost(ATTEMPT_MAX);
     try {
-      return cluster.call(location.address(), call.method(), request, most).get();
+      return cluster.call(route.address(), call.method(), request, attemptTimeout).get();
     } catch (ExecutionException failed) {
       if (failed.getCause() instanceof StatusRuntimeException status) {
         throw status;
@@ -308,8 +308,8 @@ public final class RawKvClient {
       return future.get(deadline.remaining().plus(PD_GRACE).toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException interrupted) {
       throw interrupted(interrupted);
-    } catch (TimeoutException late) {
-      throw new NotYet("Region lookup in PD timed out", late);
+    } catch (TimeoutException e) {
+      throw new RetryableLookupException("Region lookup in PD timed out", e);
     }
   }
 
@@ -327,10 +327,10 @@ public final class RawKvClient {
   }
 
   /// A Region lookup failed in a way that a retry may fix.
-  private static final class NotYet extends RuntimeException {
+  private static final class RetryableLookupException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    NotYet(String message, Throwable cause) {
+    RetryableLookupException(String message, Throwable cause) {
       super(message, cause);
     }
   }

@@ -39,12 +39,12 @@ import kvproto.metapb.Peer;
 /// The gRPC transport of the transactional client. Thread-safe; close it before its connection.
 public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
   /// How long [#close] waits for background tasks.
-  private static final Duration REST_MAX = Duration.ofSeconds(5);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
   private final ClusterConnection cluster;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final Map<Long, String> addresses = new ConcurrentHashMap<>();
-  private int beside;
+  private int backgroundTasks;
 
   /// Uses the connections of `cluster`.
   public RemoteTxnCluster(ClusterConnection cluster) {
@@ -79,11 +79,11 @@ public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
   }
 
   @Override
-  public <Q, R> Reply<R> send(Peer to, Rpc<Q, R> rpc, Q request, Duration patience) {
+  public <Q, R> Reply<R> send(Peer to, Rpc<Q, R> rpc, Q request, Duration timeout) {
     var address = addressOf(to);
     return address.isEmpty()
         ? new Reply.NotSent<>()
-        : reply(to, address, cluster.call(address, rpc.method(), request, patience));
+        : reply(to, address, cluster.call(address, rpc.method(), request, timeout));
   }
 
   /// Sends from the thread that receives the timestamp, because waking another thread would take as
@@ -93,63 +93,63 @@ public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
       List<Peer> to,
       Rpc<Q, R> rpc,
       Function<Long, List<Q>> requests,
-      Consumer<List<Reply<R>>> aside,
-      Duration patience) {
-    var at = to.stream().map(this::addressOf).toList();
-    if (at.contains("")) {
-      return TxnCluster.super.open(to, rpc, requests, aside, patience);
+      Consumer<List<Reply<R>>> onReplies,
+      Duration timeout) {
+    var storeAddresses = to.stream().map(this::addressOf).toList();
+    if (storeAddresses.contains("")) {
+      return TxnCluster.super.open(to, rpc, requests, onReplies, timeout);
     }
     return PdClient.await(
         cluster
             .pd()
             .timestamp()
             .thenCompose(timestamp -> {
-              var whole = requests.apply(timestamp);
+              var built = requests.apply(timestamp);
               var calls = new ArrayList<ListenableFuture<R>>();
-              for (int i = 0; i < at.size(); i++) {
-                calls.add(cluster.call(at.get(i), rpc.method(), whole.get(i), patience));
+              for (int i = 0; i < storeAddresses.size(); i++) {
+                calls.add(cluster.call(storeAddresses.get(i), rpc.method(), built.get(i), timeout));
               }
               var all = new CompletableFuture<List<Reply<R>>>();
-              var open = new AtomicInteger(calls.size());
-              Runnable answered =
+              var remaining = new AtomicInteger(calls.size());
+              Runnable onResponse =
                   () -> {
-                    if (open.decrementAndGet() == 0) {
+                    if (remaining.decrementAndGet() == 0) {
                       // Wake the caller before running the callback.
-                      all.completeAsync(() -> replies(to, at, calls), Runnable::run);
-                      var _ = all.thenAccept(aside);
+                      all.completeAsync(() -> replies(to, storeAddresses, calls), Runnable::run);
+                      var _ = all.thenAccept(onReplies);
                     }
                   };
-              calls.forEach(call -> call.addListener(answered, MoreExecutors.directExecutor()));
+              calls.forEach(call -> call.addListener(onResponse, MoreExecutors.directExecutor()));
               return all;
             }));
   }
 
   private <R> List<Reply<R>> replies(
-      List<Peer> from, List<String> at, List<ListenableFuture<R>> answers) {
+      List<Peer> from, List<String> storeAddresses, List<ListenableFuture<R>> responses) {
     var replies = new ArrayList<Reply<R>>();
-    for (int i = 0; i < at.size(); i++) {
-      replies.add(reply(from.get(i), at.get(i), answers.get(i)));
+    for (int i = 0; i < storeAddresses.size(); i++) {
+      replies.add(reply(from.get(i), storeAddresses.get(i), responses.get(i)));
     }
     return replies;
   }
 
   /// The cached address of the peer's store; empty if the store was removed or is unknown.
   private String addressOf(Peer peer) {
-    var address = addresses.computeIfAbsent(peer.getStoreId(), this::address);
+    var address = addresses.computeIfAbsent(peer.getStoreId(), this::lookUpAddress);
     if (address.isEmpty()) {
       addresses.remove(peer.getStoreId());
     }
     return address;
   }
 
-  private <R> Reply<R> reply(Peer from, String address, ListenableFuture<R> answer) {
+  private <R> Reply<R> reply(Peer from, String address, ListenableFuture<R> response) {
     try {
-      return new Reply.Answered<>(answer.get());
+      return new Reply.Answered<>(response.get());
     } catch (ExecutionException failed) {
       if (!(failed.getCause() instanceof StatusRuntimeException status)) {
         throw new CairnException(ErrorCode.BUG, "a call to " + address + " failed", failed);
       }
-      if (!isOfTheMoment(status)) {
+      if (!isTransient(status)) {
         throw new CairnException(ErrorCode.REQUEST_FAILED, address + ": " + status, status);
       }
       addresses.remove(from.getStoreId());
@@ -161,14 +161,14 @@ public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
   }
 
   /// Looks the address up in PD; empty if the store was removed or is unknown.
-  private String address(long store) {
+  private String lookUpAddress(long store) {
     return switch (PdClient.await(cluster.pd().store(store))) {
       case StoreLookup.Found(var known) -> known.getAddress();
       case StoreLookup.Tombstone _, StoreLookup.NotFound _ -> "";
     };
   }
 
-  private static boolean isOfTheMoment(StatusRuntimeException status) {
+  private static boolean isTransient(StatusRuntimeException status) {
     return switch (status.getStatus().getCode()) {
       case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, ABORTED, RESOURCE_EXHAUSTED, UNKNOWN -> true;
       case OK,
@@ -228,28 +228,30 @@ public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
   @Override
   public void later(Runnable task) {
     synchronized (this) {
-      beside++;
+      backgroundTasks++;
     }
     threads.execute(() -> {
       try {
         task.run();
       } finally {
-        ended();
+        onTaskFinished();
       }
     });
   }
 
-  private synchronized void ended() {
-    beside--;
+  private synchronized void onTaskFinished() {
+    backgroundTasks--;
     notifyAll();
   }
 
   /// Waits for background commits and rollbacks, so that later transactions find no leftover locks.
   @Override
   public synchronized void close() {
-    long end = System.nanoTime() + REST_MAX.toNanos();
+    long end = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
     try {
-      for (long left = REST_MAX.toNanos(); beside > 0 && left > 0; left = end - System.nanoTime()) {
+      for (long left = CLOSE_TIMEOUT.toNanos();
+          backgroundTasks > 0 && left > 0;
+          left = end - System.nanoTime()) {
         TimeUnit.NANOSECONDS.timedWait(this, left);
       }
     } catch (InterruptedException interrupted) {

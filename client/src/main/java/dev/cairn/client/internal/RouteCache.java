@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 /// At most one PD lookup runs at a time, so that the many callers of a failed leader do not flood
 /// PD. A lookup also fetches the following Regions.
 public final class RouteCache {
-  private static final int AT_ONCE = 16;
+  private static final int PREFETCH_REGIONS = 16;
 
   private final PdClient pd;
-  private final RouteIndex locations = new RouteIndex();
+  private final RouteIndex routes = new RouteIndex();
   private @Nullable CompletableFuture<RegionRoute> pending;
 
   RouteCache(PdClient pd) {
@@ -28,7 +28,7 @@ public final class RouteCache {
 
   /// The cached route for `key`, or null.
   public @Nullable RegionRoute cached(ByteString key) {
-    return locations.find(key);
+    return routes.find(key);
   }
 
   /// The route for `key`. Fails with [CairnException] if PD knows no leader.
@@ -42,57 +42,57 @@ public final class RouteCache {
       if (running != null && !running.isDone()) {
         return running.thenCompose(_ -> locate(key));
       }
-      var asked = ask(key);
-      pending = asked;
-      return asked;
+      var lookup = loadFromPd(key);
+      pending = lookup;
+      return lookup;
     }
   }
 
-  /// Drops a stale route. If `hint` names the new leader, a route to it is cached once its store's
-  /// address is known.
-  public void invalidate(RegionRoute wrong, @Nullable Peer hint) {
-    if (locations.remove(wrong) && hint != null && hint.getStoreId() != 0) {
+  /// Drops a stale route. If `leaderHint` names the new leader, a route to it is cached once its
+  /// store's address is known.
+  public void invalidate(RegionRoute stale, @Nullable Peer leaderHint) {
+    if (routes.remove(stale) && leaderHint != null && leaderHint.getStoreId() != 0) {
       synchronized (this) {
         if (pending == null || pending.isDone()) {
           pending =
-              address(hint.getStoreId())
-                  .thenApply(address -> keep(RegionRoute.of(wrong.region(), hint, address)));
+              address(leaderHint.getStoreId())
+                  .thenApply(address -> cache(RegionRoute.of(stale.region(), leaderHint, address)));
         }
       }
     }
   }
 
-  private CompletableFuture<RegionRoute> ask(ByteString key) {
-    return pd.scanRegions(key, ByteString.EMPTY, AT_ONCE)
+  private CompletableFuture<RegionRoute> loadFromPd(ByteString key) {
+    return pd.scanRegions(key, ByteString.EMPTY, PREFETCH_REGIONS)
         .thenCompose(found -> {
           var addresses = new HashMap<Long, CompletableFuture<String>>();
-          var kept = new ArrayList<CompletableFuture<RegionRoute>>();
+          var loaded = new ArrayList<CompletableFuture<RegionRoute>>();
           for (var region : found) {
             var leader = region.getLeader();
             if (leader.getStoreId() != 0) {
-              kept.add(
+              loaded.add(
                   addresses
                       .computeIfAbsent(leader.getStoreId(), this::address)
-                      .thenApply(at -> keep(RegionRoute.of(region.getRegion(), leader, at))));
+                      .thenApply(at -> cache(RegionRoute.of(region.getRegion(), leader, at))));
             }
           }
-          return CompletableFuture.allOf(kept.toArray(CompletableFuture<?>[]::new));
+          return CompletableFuture.allOf(loaded.toArray(CompletableFuture<?>[]::new));
         })
-        .thenApply(_ -> known(key));
+        .thenApply(_ -> requireCached(key));
   }
 
-  private RegionRoute known(ByteString key) {
-    var location = locations.find(key);
-    if (location == null) {
+  private RegionRoute requireCached(ByteString key) {
+    var route = routes.find(key);
+    if (route == null) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED, "PD has no leader for the key's Region yet");
     }
-    return location;
+    return route;
   }
 
-  private RegionRoute keep(RegionRoute location) {
-    locations.keep(location);
-    return location;
+  private RegionRoute cache(RegionRoute route) {
+    routes.put(route);
+    return route;
   }
 
   private CompletableFuture<String> address(long store) {
@@ -100,12 +100,13 @@ public final class RouteCache {
         .thenApply(found ->
             switch (found) {
               case StoreLookup.Found(var known) -> known.getAddress();
-              case StoreLookup.Tombstone _ -> throw gone(store, "was removed");
-              case StoreLookup.NotFound _ -> throw gone(store, "is not registered with PD");
+              case StoreLookup.Tombstone _ -> throw storeNotFound(store, "was removed");
+              case StoreLookup.NotFound _ ->
+                  throw storeNotFound(store, "is not registered with PD");
             });
   }
 
-  private static CairnException gone(long store, String why) {
-    return new CairnException(ErrorCode.REQUEST_FAILED, "store " + store + " " + why);
+  private static CairnException storeNotFound(long store, String reason) {
+    return new CairnException(ErrorCode.REQUEST_FAILED, "store " + store + " " + reason);
   }
 }

@@ -14,21 +14,21 @@ final class RouteIndex {
     return entry != null && entry.getValue().contains(key) ? entry.getValue() : null;
   }
 
-  /// Adds `location` and removes all routes that it overlaps. Otherwise a merged source Region
-  /// would hide the target.
-  synchronized void keep(RegionRoute location) {
-    var start = location.region().getStartKey();
+  /// Adds `route` and removes all routes that it overlaps. Otherwise a merged source Region would
+  /// hide the target.
+  synchronized void put(RegionRoute route) {
+    var start = route.region().getStartKey();
     var before = byStart.lowerEntry(start);
     if (before != null && before.getValue().contains(start)) {
       byStart.remove(before.getKey());
     }
-    var end = location.region().getEndKey();
+    var end = route.region().getEndKey();
     (end.isEmpty() ? byStart.tailMap(start) : byStart.subMap(start, end)).clear();
-    byStart.put(start, location);
+    byStart.put(start, route);
   }
 
-  /// Returns whether `location` was present.
-  synchronized boolean remove(RegionRoute location) {
-    return byStart.remove(location.region().getStartKey(), location);
+  /// Returns whether `route` was present.
+  synchronized boolean remove(RegionRoute route) {
+    return byStart.remove(route.region().getStartKey(), route);
   }
 }

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 /// and sets a timer on the store.
 final class StoreRpcClient implements AutoCloseable {
   private final ChannelPool channels;
-  private final HashedWheelTimer patience =
+  private final HashedWheelTimer timer =
       new HashedWheelTimer(new DefaultThreadFactory("tool-timeout", true));
 
   /// The caller keeps ownership of `channels`.
@@ -25,22 +25,22 @@ final class StoreRpcClient implements AutoCloseable {
     this.channels = channels;
   }
 
-  /// Sends a request. The call fails with `CANCELLED` after `most`, to within 100 ms.
+  /// Sends a request. The call fails with `CANCELLED` after `timeout`, to within 100 ms.
   <Q, R> ListenableFuture<R> call(
-      String address, MethodDescriptor<Q, R> method, Q request, Duration most) {
+      String address, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
     var call = channels.channel(address).newCall(method, CallOptions.DEFAULT);
-    var answer = ClientCalls.futureUnaryCall(call, request);
-    var end =
-        patience.newTimeout(
-            _ -> call.cancel("no response within " + most.toMillis() + " ms", null),
-            most.toNanos(),
+    var response = ClientCalls.futureUnaryCall(call, request);
+    var expiry =
+        timer.newTimeout(
+            _ -> call.cancel("no response within " + timeout.toMillis() + " ms", null),
+            timeout.toNanos(),
             TimeUnit.NANOSECONDS);
-    answer.addListener(end::cancel, MoreExecutors.directExecutor());
-    return answer;
+    response.addListener(expiry::cancel, MoreExecutors.directExecutor());
+    return response;
   }
 
   @Override
   public void close() {
-    patience.stop();
+    timer.stop();
   }
 }

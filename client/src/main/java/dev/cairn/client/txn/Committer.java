@@ -7,10 +7,10 @@ import dev.cairn.base.error.Invariant;
 import dev.cairn.client.txn.CommitOutcome.Committed;
 import dev.cairn.client.txn.CommitOutcome.RolledBack;
 import dev.cairn.client.txn.CommitOutcome.Unknown;
-import dev.cairn.client.txn.Regions.Asking;
-import dev.cairn.client.txn.Regions.Attempt;
-import dev.cairn.client.txn.Regions.Next;
-import dev.cairn.client.txn.Regions.Part;
+import dev.cairn.client.txn.RegionRequestSender.Attempt;
+import dev.cairn.client.txn.RegionRequestSender.Next;
+import dev.cairn.client.txn.RegionRequestSender.RegionAttempt;
+import dev.cairn.client.txn.RegionRequestSender.RequestBuilder;
 import dev.cairn.net.channel.Deadline;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -43,89 +43,97 @@ import org.jspecify.annotations.Nullable;
 /// Every request is retried if its response is lost. The outcome is unknown only if a request that
 /// could have committed the transaction is unanswered when retries end.
 final class Committer {
-  private final Regions regions;
-  private final LockResolver locks;
+  private final RegionRequestSender sender;
+  private final LockResolver resolver;
   private final TxnConfig config;
-  private final Pulse pulse;
-  private final Draft draft;
+  private final TxnHeartbeater heartbeater;
+  private final CommitPlan plan;
   private final boolean isAsync;
 
   private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
   private final AtomicLong commitTs = new AtomicLong();
 
   /// The number of unanswered requests that may have committed the transaction.
-  private final AtomicInteger open = new AtomicInteger();
+  private final AtomicInteger undetermined = new AtomicInteger();
 
-  private final AtomicBoolean isSeenTo = new AtomicBoolean();
-  private volatile boolean isOvertaken;
+  private final AtomicBoolean isLockCommitStarted = new AtomicBoolean();
+  private volatile boolean hasWriteConflict;
   private volatile boolean isAborted;
-  private volatile boolean isPlain;
+  private volatile boolean isTwoPhase;
   private volatile boolean isOnePhase;
-  private long earliest;
+  private long minCommitTs;
 
   /// The results of the prewrites sent as soon as the start ts arrived.
-  private List<Part<PrewriteResponse>> first = List.of();
+  private List<RegionAttempt<PrewriteResponse>> initialPrewrites = List.of();
 
   /// The error that left those results unknown.
-  private @Nullable CairnException broken;
+  private @Nullable CairnException initialFailure;
 
-  Committer(Regions regions, LockResolver locks, TxnConfig config, Pulse pulse, Draft draft) {
-    this.regions = regions;
-    this.locks = locks;
+  Committer(
+      RegionRequestSender sender,
+      LockResolver resolver,
+      TxnConfig config,
+      TxnHeartbeater heartbeater,
+      CommitPlan plan) {
+    this.sender = sender;
+    this.resolver = resolver;
     this.config = config;
-    this.pulse = pulse;
-    this.draft = draft;
-    this.isAsync = draft.mutations().size() <= config.asyncCommitKeysMax();
-    this.isPlain = !isAsync;
-    this.earliest = draft.startTs() + 1;
+    this.heartbeater = heartbeater;
+    this.plan = plan;
+    this.isAsync = plan.mutations().size() <= config.asyncCommitKeysMax();
+    this.isTwoPhase = !isAsync;
+    this.minCommitTs = plan.startTs() + 1;
   }
 
   /// Gets a start ts and immediately prewrites `keys`.
   ///
-  /// @param beginning creates the committer for a start ts; must not block
-  static Committer open(
-      Regions regions,
+  /// @param committerFactory creates the committer for a start ts; must not block
+  static Committer beginAndPrewrite(
+      RegionRequestSender sender,
       Collection<ByteString> keys,
-      Function<Long, Committer> beginning,
+      Function<Long, Committer> committerFactory,
       Deadline deadline) {
     // Set to empty once the caller stops waiting, so that a late timestamp cannot start the
     // transaction.
-    var begun = new AtomicReference<@Nullable Optional<Committer>>();
-    Function<Long, Asking<PrewriteRequest>> opening =
+    var started = new AtomicReference<@Nullable Optional<Committer>>();
+    Function<Long, RequestBuilder<PrewriteRequest>> builderFactory =
         timestamp -> {
-          var committer = beginning.apply(timestamp);
-          if (!begun.compareAndSet(null, Optional.of(committer))) {
+          var committer = committerFactory.apply(timestamp);
+          if (!started.compareAndSet(null, Optional.of(committer))) {
             throw new CairnException(
                 ErrorCode.REQUEST_FAILED, "transaction aborted before it got a start_ts");
           }
-          return committer::opening;
+          return committer::initialRequest;
         };
     try {
-      Consumer<List<PrewriteResponse>> aside =
-          answers -> Objects.requireNonNull(begun.get()).ifPresent(one -> one.settle(answers));
-      var first = regions.open(keys, Rpc.PREWRITE, opening, aside, deadline);
-      var committer = Invariant.present(begun.get(), "the started committer").orElseThrow();
-      first.forEach(part -> committer.count(part.keys(), part.attempt()));
-      committer.first = first;
+      Consumer<List<PrewriteResponse>> onResponses =
+          responses ->
+              Objects.requireNonNull(started.get())
+                  .ifPresent(startedCommitter -> startedCommitter.commitLocksEarly(responses));
+      var initialPrewrites =
+          sender.sendWithTimestamp(keys, Rpc.PREWRITE, builderFactory, onResponses, deadline);
+      var committer = Invariant.present(started.get(), "the started committer").orElseThrow();
+      initialPrewrites.forEach(part -> committer.countResult(part.keys(), part.attempt()));
+      committer.initialPrewrites = initialPrewrites;
       return committer;
     } catch (CairnException failed) {
-      if (begun.compareAndSet(null, Optional.empty())) {
+      if (started.compareAndSet(null, Optional.empty())) {
         throw failed;
       }
-      var committer = Invariant.present(begun.get(), "the started committer").orElseThrow();
-      committer.breakOff(failed);
+      var committer = Invariant.present(started.get(), "the started committer").orElseThrow();
+      committer.onInitialFailure(failed);
       return committer;
     }
   }
 
   /// Records a failure after which prewrites may be in flight or may still be sent.
-  private void breakOff(CairnException why) {
-    broken = why;
-    open.addAndGet(isAsync || config.onePhase() ? 1 : 0);
+  private void onInitialFailure(CairnException reason) {
+    initialFailure = reason;
+    undetermined.addAndGet(isAsync || config.onePhase() ? 1 : 0);
   }
 
-  private PrewriteRequest opening(Context.Builder context, List<ByteString> keys) {
-    open.addAndGet(decisive(keys));
+  private PrewriteRequest initialRequest(Context.Builder context, List<ByteString> keys) {
+    undetermined.addAndGet(commitPointCount(keys));
     return request(keys).setContext(context).build();
   }
 
@@ -133,275 +141,279 @@ final class Committer {
     try {
       // A store's commit ts reflects only reads of its own keys, so linearizability needs a ts from
       // PD.
-      boolean storesChoose = isAsync || config.onePhase();
-      boolean asks = storesChoose && config.inOrderOfTime() && !draft.beginsNow();
-      if (asks) {
-        earliest = regions.timestamp(deadline) + 1;
+      boolean storesPickCommitTs = isAsync || config.onePhase();
+      boolean needsTsFromPd =
+          storesPickCommitTs && config.inOrderOfTime() && !plan.startedAtCommit();
+      if (needsTsFromPd) {
+        minCommitTs = sender.timestamp(deadline) + 1;
       }
-      regions.everywhere(
-          left(deadline), deadline, (place, keys) -> prewrite(place, keys, deadline));
-    } catch (CairnException late) {
-      failure.compareAndSet(null, text(late));
-      return open.get() > 0 ? new Unknown(text(late)) : undone(text(late));
+      sender.forEachRegion(
+          remainingKeys(deadline),
+          deadline,
+          (location, keys) -> prewrite(location, keys, deadline));
+    } catch (CairnException error) {
+      failure.compareAndSet(null, message(error));
+      return undetermined.get() > 0 ? new Unknown(message(error)) : rollBackAsync(message(error));
     }
-    var why = failure.get();
-    if (why != null) {
+    var reason = failure.get();
+    if (reason != null) {
       // An abort, such as for the GC safe point, says nothing about an unanswered earlier attempt.
-      return isAborted && hasLostAnswers() ? new Unknown(why) : undone(why);
+      return isAborted && hasUndeterminedRequests() ? new Unknown(reason) : rollBackAsync(reason);
     }
     if (isOnePhase) {
       return new Committed(commitTs.get());
     }
-    if (isPlain) {
+    if (isTwoPhase) {
       return commitPrimary(deadline);
     }
-    long decided = commitTs.get();
-    commitLocks(decided);
-    return new Committed(decided);
+    long finalCommitTs = commitTs.get();
+    commitLocks(finalCommitTs);
+    return new Committed(finalCommitTs);
   }
 
   /// Starts committing the locks if these responses alone commit the transaction, before the caller
   /// wakes up.
-  private void settle(List<PrewriteResponse> answers) {
+  private void commitLocksEarly(List<PrewriteResponse> responses) {
     long latest = 0;
-    for (var answer : answers) {
-      if (answer.getErrorsCount() > 0 || answer.getMinCommitTs() == 0) {
+    for (var response : responses) {
+      if (response.getErrorsCount() > 0 || response.getMinCommitTs() == 0) {
         return;
       }
-      latest = Math.max(latest, answer.getMinCommitTs());
+      latest = Math.max(latest, response.getMinCommitTs());
     }
     commitLocks(latest);
   }
 
   /// Runs once, on whichever thread gets here first, so that the caller usually avoids the cost of
   /// waking another thread.
-  private void commitLocks(long at) {
-    if (isSeenTo.compareAndSet(false, true)) {
-      regions.later(() -> commit(keys(), at));
+  private void commitLocks(long ts) {
+    if (isLockCommitStarted.compareAndSet(false, true)) {
+      sender.runInBackground(() -> commit(keys(), ts));
     }
   }
 
   /// Whether it failed on a write conflict: another transaction wrote one of its keys after the
   /// start ts, or rolled it back as expired.
-  boolean isOvertaken() {
-    return isOvertaken;
+  boolean hasWriteConflict() {
+    return hasWriteConflict;
   }
 
   /// Whether an unanswered request may have committed it.
-  boolean hasLostAnswers() {
-    return open.get() > 0;
+  boolean hasUndeterminedRequests() {
+    return undetermined.get() > 0;
   }
 
-  private static String text(CairnException late) {
-    return String.valueOf(late.getMessage());
+  private static String message(CairnException error) {
+    return String.valueOf(error.getMessage());
   }
 
   private List<ByteString> keys() {
-    return List.copyOf(draft.mutations().keySet());
+    return List.copyOf(plan.mutations().keySet());
   }
 
   /// The keys still to prewrite.
-  private Collection<ByteString> left(Deadline deadline) {
-    if (broken != null) {
-      throw broken;
+  private Collection<ByteString> remainingKeys(Deadline deadline) {
+    if (initialFailure != null) {
+      throw initialFailure;
     }
-    if (first.isEmpty()) {
-      return draft.mutations().keySet();
+    if (initialPrewrites.isEmpty()) {
+      return plan.mutations().keySet();
     }
-    var left = new ArrayList<ByteString>();
-    for (var part : first) {
-      if (received(part.keys(), part.attempt(), deadline) == Next.AGAIN) {
-        left.addAll(part.keys());
+    var remaining = new ArrayList<ByteString>();
+    for (var part : initialPrewrites) {
+      if (onPrewriteAttempt(part.keys(), part.attempt(), deadline) == Next.RETRY) {
+        remaining.addAll(part.keys());
       }
     }
-    return left;
+    return remaining;
   }
 
   private boolean isInOnePhase(List<ByteString> keys) {
-    return config.onePhase() && keys.size() == draft.mutations().size();
+    return config.onePhase() && keys.size() == plan.mutations().size();
   }
 
   /// Returns 1 if prewriting these keys may commit the transaction, otherwise 0.
-  private int decisive(List<ByteString> keys) {
+  private int commitPointCount(List<ByteString> keys) {
     return isInOnePhase(keys) || isAsync ? 1 : 0;
   }
 
-  private Next prewrite(Place place, List<ByteString> keys, Deadline deadline) {
+  private Next prewrite(RegionLocation location, List<ByteString> keys, Deadline deadline) {
     // Count it before sending, because sending may throw.
-    open.addAndGet(decisive(keys));
+    undetermined.addAndGet(commitPointCount(keys));
     if (failure.get() != null) {
-      open.addAndGet(-decisive(keys));
+      undetermined.addAndGet(-commitPointCount(keys));
       return Next.DONE;
     }
     var attempt =
-        regions.ask(
-            place, Rpc.PREWRITE, context -> request(keys).setContext(context).build(), deadline);
-    count(keys, attempt);
-    return received(keys, attempt, deadline);
+        sender.sendOnce(
+            location, Rpc.PREWRITE, context -> request(keys).setContext(context).build(), deadline);
+    countResult(keys, attempt);
+    return onPrewriteAttempt(keys, attempt, deadline);
   }
 
   /// Uncounts an attempt whose result is known.
-  private void count(List<ByteString> keys, Attempt<PrewriteResponse> attempt) {
-    if (!(attempt instanceof Attempt.Open<PrewriteResponse>)) {
-      open.addAndGet(-decisive(keys));
+  private void countResult(List<ByteString> keys, Attempt<PrewriteResponse> attempt) {
+    if (!(attempt instanceof Attempt.Undetermined<PrewriteResponse>)) {
+      undetermined.addAndGet(-commitPointCount(keys));
     }
   }
 
-  private Next received(
+  private Next onPrewriteAttempt(
       List<ByteString> keys, Attempt<PrewriteResponse> attempt, Deadline deadline) {
-    return attempt instanceof Attempt.Answered<PrewriteResponse>(var answer)
-        ? prewritten(answer, isInOnePhase(keys), deadline)
-        : again(deadline);
+    return attempt instanceof Attempt.Served<PrewriteResponse>(var response)
+        ? onPrewriteResponse(response, isInOnePhase(keys), deadline)
+        : retry(deadline);
   }
 
-  private Next again(Deadline deadline) {
-    pulse.beatIfDue(draft.primary(), deadline);
-    return Next.AGAIN;
+  private Next retry(Deadline deadline) {
+    heartbeater.heartbeatIfDue(plan.primary(), deadline);
+    return Next.RETRY;
   }
 
   private PrewriteRequest.Builder request(List<ByteString> keys) {
     boolean inOnePhase = isInOnePhase(keys);
-    long lockMillis = pulse.lockMillis();
+    long lockMillis = heartbeater.lockTtlMillis();
     var request =
         PrewriteRequest.newBuilder()
-            .setPrimaryLock(draft.primary())
-            .setStartVersion(draft.startTs())
+            .setPrimaryLock(plan.primary())
+            .setStartVersion(plan.startTs())
             .setLockTtl(lockMillis)
             .setTxnSize(keys.size())
-            .setMinCommitTs(earliest)
+            .setMinCommitTs(minCommitTs)
             // Bounds the commit ts if a read in the future has pushed the store's max_ts, which
             // would make the commit invisible.
-            .setMaxCommitTs(draft.startTs() + (lockMillis << LockResolver.COUNTER_BITS))
-            .setForUpdateTs(draft.forUpdateTs())
+            .setMaxCommitTs(plan.startTs() + (lockMillis << LockResolver.LOGICAL_BITS))
+            .setForUpdateTs(plan.forUpdateTs())
             .setTryOnePc(inOnePhase)
             .setUseAsyncCommit(isAsync && !inOnePhase);
     for (var key : keys) {
-      request.addMutations(draft.mutations().get(key));
-      if (draft.forUpdateTs() != 0) {
+      request.addMutations(plan.mutations().get(key));
+      if (plan.forUpdateTs() != 0) {
         request.addPessimisticActions(
-            draft.locked().contains(key)
+            plan.locked().contains(key)
                 ? PessimisticAction.DO_PESSIMISTIC_CHECK
                 : PessimisticAction.DO_CONSTRAINT_CHECK);
       }
     }
-    if (request.getUseAsyncCommit() && keys.contains(draft.primary())) {
+    if (request.getUseAsyncCommit() && keys.contains(plan.primary())) {
       request.addAllSecondaries(
-          draft.mutations().keySet().stream().filter(key -> !key.equals(draft.primary())).toList());
+          plan.mutations().keySet().stream().filter(key -> !key.equals(plan.primary())).toList());
     }
     return request;
   }
 
-  private Next prewritten(PrewriteResponse answer, boolean inOnePhase, Deadline deadline) {
-    for (var error : answer.getErrorsList()) {
+  private Next onPrewriteResponse(
+      PrewriteResponse response, boolean inOnePhase, Deadline deadline) {
+    for (var error : response.getErrorsList()) {
       if (!error.hasLocked()) {
-        if (failure.compareAndSet(null, Reasons.text(error))) {
-          isOvertaken = error.hasConflict();
+        if (failure.compareAndSet(null, KeyErrorFormatter.format(error))) {
+          hasWriteConflict = error.hasConflict();
           isAborted = !error.getAbort().isEmpty();
         }
         return Next.DONE;
       }
     }
-    if (answer.getErrorsCount() > 0) {
-      answer.getErrorsList().forEach(error -> locks.settle(error.getLocked(), 0, deadline));
-      return again(deadline);
+    if (response.getErrorsCount() > 0) {
+      response.getErrorsList().forEach(error -> resolver.resolve(error.getLocked(), 0, deadline));
+      return retry(deadline);
     }
-    long bound = inOnePhase ? answer.getOnePcCommitTs() : answer.getMinCommitTs();
-    if (bound == 0) {
-      isPlain = true;
+    long storeTs = inOnePhase ? response.getOnePcCommitTs() : response.getMinCommitTs();
+    if (storeTs == 0) {
+      isTwoPhase = true;
     } else {
       isOnePhase |= inOnePhase;
-      commitTs.accumulateAndGet(bound, Math::max);
+      commitTs.accumulateAndGet(storeTs, Math::max);
     }
     return Next.DONE;
   }
 
   /// The second phase of 2PC: committing the primary key commits the transaction.
   private CommitOutcome commitPrimary(Deadline deadline) {
-    var stored = StoredKeys.of(draft.primary());
-    var backoff = regions.backoff();
-    boolean mayHaveHappened = false;
+    var stored = StoredKeys.of(plan.primary());
+    var backoff = sender.backoff();
+    boolean mayBeCommitted = false;
     try {
-      long at = regions.timestamp(deadline);
-      while (at < commitTs.get()) {
+      long ts = sender.timestamp(deadline);
+      while (ts < commitTs.get()) {
         // A store returned a min_commit_ts ahead of PD; wait for PD to pass it.
-        regions.pause(backoff.next(), deadline);
-        at = regions.timestamp(deadline);
+        sender.sleepBeforeRetry(backoff.next(), deadline);
+        ts = sender.timestamp(deadline);
       }
       while (true) {
-        var place = regions.locate(stored, deadline);
-        boolean wasOpen = mayHaveHappened;
+        var location = sender.locate(stored, deadline);
+        boolean wasUndetermined = mayBeCommitted;
         // Set before sending, because sending may throw.
-        mayHaveHappened = true;
-        var attempt = commit(place, List.of(draft.primary()), at, deadline);
-        if (attempt instanceof Attempt.Answered<CommitResponse>(var answer)) {
-          if (!answer.hasError()) {
-            long decided = at;
-            regions.later(() -> commit(keys(), decided));
-            return new Committed(at);
+        mayBeCommitted = true;
+        var attempt = commit(location, List.of(plan.primary()), ts, deadline);
+        if (attempt instanceof Attempt.Served<CommitResponse>(var response)) {
+          if (!response.hasError()) {
+            long finalCommitTs = ts;
+            sender.runInBackground(() -> commit(keys(), finalCommitTs));
+            return new Committed(ts);
           }
-          if (!answer.getError().hasCommitTsExpired()) {
-            var why = Reasons.text(answer.getError());
-            return wasOpen && !answer.getError().getAbort().isEmpty()
-                ? new Unknown(why)
-                : undone(why);
+          if (!response.getError().hasCommitTsExpired()) {
+            var reason = KeyErrorFormatter.format(response.getError());
+            return wasUndetermined && !response.getError().getAbort().isEmpty()
+                ? new Unknown(reason)
+                : rollBackAsync(reason);
           }
           // A reader pushed min_commit_ts above this commit ts, so earlier attempts cannot succeed
           // either.
-          mayHaveHappened = false;
-          at = regions.timestamp(deadline);
+          mayBeCommitted = false;
+          ts = sender.timestamp(deadline);
           continue;
         }
-        mayHaveHappened = wasOpen || attempt instanceof Attempt.Open<CommitResponse>;
-        pulse.beatIfDue(draft.primary(), deadline);
-        regions.pause(backoff.next(), deadline);
+        mayBeCommitted = wasUndetermined || attempt instanceof Attempt.Undetermined<CommitResponse>;
+        heartbeater.heartbeatIfDue(plan.primary(), deadline);
+        sender.sleepBeforeRetry(backoff.next(), deadline);
       }
-    } catch (CairnException late) {
-      return mayHaveHappened ? new Unknown(text(late)) : undone(text(late));
+    } catch (CairnException error) {
+      return mayBeCommitted ? new Unknown(message(error)) : rollBackAsync(message(error));
     }
   }
 
   private Attempt<CommitResponse> commit(
-      Place place, List<ByteString> keys, long at, Deadline deadline) {
-    return regions.ask(
-        place,
+      RegionLocation location, List<ByteString> keys, long ts, Deadline deadline) {
+    return sender.sendOnce(
+        location,
         Rpc.COMMIT,
         context ->
             CommitRequest.newBuilder()
                 .setContext(context)
-                .setStartVersion(draft.startTs())
-                .setCommitVersion(at)
+                .setStartVersion(plan.startTs())
+                .setCommitVersion(ts)
                 .addAllKeys(keys)
                 .build(),
         deadline);
   }
 
   /// Commits the remaining locks of a committed transaction, so that readers need not resolve them.
-  private void commit(List<ByteString> keys, long at) {
-    var deadline = regions.within(config.patience());
-    regions.everywhere(
+  private void commit(List<ByteString> keys, long ts) {
+    var deadline = sender.deadlineIn(config.patience());
+    sender.forEachRegion(
         keys,
         deadline,
-        (place, part) ->
-            commit(place, part, at, deadline) instanceof Attempt.Answered<CommitResponse>
+        (location, part) ->
+            commit(location, part, ts, deadline) instanceof Attempt.Served<CommitResponse>
                 ? Next.DONE
-                : Next.AGAIN);
+                : Next.RETRY);
   }
 
-  private CommitOutcome undone(String why) {
-    var keys = new ArrayList<>(draft.mutations().keySet());
-    regions.later(
-        () -> rollBack(regions, draft.startTs(), keys, regions.within(config.patience())));
-    return new RolledBack(why);
+  private CommitOutcome rollBackAsync(String reason) {
+    var keys = new ArrayList<>(plan.mutations().keySet());
+    sender.runInBackground(
+        () -> rollBack(sender, plan.startTs(), keys, sender.deadlineIn(config.patience())));
+    return new RolledBack(reason);
   }
 
   private static void rollBack(
-      Regions regions, long startTs, List<ByteString> keys, Deadline deadline) {
-    regions.everywhere(
+      RegionRequestSender sender, long startTs, List<ByteString> keys, Deadline deadline) {
+    sender.forEachRegion(
         keys,
         deadline,
-        (place, part) ->
-            regions.ask(
-                        place,
+        (location, part) ->
+            sender.sendOnce(
+                        location,
                         Rpc.ROLLBACK,
                         context ->
                             BatchRollbackRequest.newBuilder()
@@ -410,8 +422,8 @@ final class Committer {
                                 .addAllKeys(part)
                                 .build(),
                         deadline)
-                    instanceof Attempt.Answered<?>
+                    instanceof Attempt.Served<?>
                 ? Next.DONE
-                : Next.AGAIN);
+                : Next.RETRY);
   }
 }

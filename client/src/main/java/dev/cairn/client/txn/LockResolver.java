@@ -1,7 +1,7 @@
 package dev.cairn.client.txn;
 
-import dev.cairn.client.txn.Regions.Attempt;
-import dev.cairn.client.txn.Regions.Next;
+import dev.cairn.client.txn.RegionRequestSender.Attempt;
+import dev.cairn.client.txn.RegionRequestSender.Next;
 import dev.cairn.net.channel.Deadline;
 import java.time.Duration;
 import kvproto.kvrpcpb.Action;
@@ -26,91 +26,96 @@ import kvproto.kvrpcpb.ResolveLockRequest;
 /// | alive | wait; a reader may bypass it if min_commit_ts was pushed above the read ts |
 final class LockResolver {
   /// How long to wait before checking again for a primary lock that is not there yet.
-  private static final Duration SHORTLY = Duration.ofMillis(20);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(20);
 
   /// The logical bits of a timestamp; the higher bits are milliseconds.
-  static final int COUNTER_BITS = 18;
+  static final int LOGICAL_BITS = 18;
 
-  private final Regions regions;
+  private final RegionRequestSender sender;
 
-  LockResolver(Regions regions) {
-    this.regions = regions;
+  LockResolver(RegionRequestSender sender) {
+    this.sender = sender;
   }
 
   /// The status of a lock's transaction.
-  sealed interface Way {
+  sealed interface TxnStatus {
     /// The transaction has finished and the lock is being removed. A reader need not wait for that.
     ///
     /// @param commitTs 0 if it was rolled back
-    record Decided(long commitTs) implements Way {}
+    record Decided(long commitTs) implements TxnStatus {}
 
     /// The transaction is alive but will commit after the read ts.
-    record Passable() implements Way {}
+    record Bypassable() implements TxnStatus {}
 
     /// The transaction is alive for at least this long.
-    record Alive(Duration left) implements Way {}
+    record Alive(Duration remainingTtl) implements TxnStatus {}
   }
 
   /// Resolves a lock. For a reader the lock is removed in the background, since the status is
   /// enough to continue.
   ///
   /// @param readerTs the read ts; 0 for a writer, which cannot bypass locks
-  Way settle(LockInfo lock, long readerTs, Deadline deadline) {
-    long now = regions.timestamp(deadline);
-    var way = ask(lock, new Moment(readerTs, now, false), deadline);
-    if (way instanceof Way.Alive) {
-      regions.heard("key " + Reasons.key(lock.getKey()) + " is locked by a running transaction");
+  TxnStatus resolve(LockInfo lock, long readerTs, Deadline deadline) {
+    long now = sender.timestamp(deadline);
+    var txnStatus = checkStatus(lock, new StatusQuery(readerTs, now, false), deadline);
+    if (txnStatus instanceof TxnStatus.Alive) {
+      sender.recordError(
+          "key "
+              + KeyErrorFormatter.formatKey(lock.getKey())
+              + " is locked by a running transaction");
     }
-    if (way instanceof Way.Decided(var commitTs)) {
+    if (txnStatus instanceof TxnStatus.Decided(var commitTs)) {
       if (readerTs == 0) {
-        carryOut(lock, commitTs, deadline);
+        removeLock(lock, commitTs, deadline);
       } else {
-        regions.later(() -> carryOut(lock, commitTs, deadline));
+        sender.runInBackground(() -> removeLock(lock, commitTs, deadline));
       }
     }
-    return way;
+    return txnStatus;
   }
 
   /// The parameters of a status check.
   ///
-  /// @param forcesPlain whether an async commit is known to have fallen back to 2PC
-  private record Moment(long readerTs, long now, boolean forcesPlain) {}
+  /// @param forceSyncCommit whether an async commit is known to have fallen back to 2PC
+  private record StatusQuery(long readerTs, long now, boolean forceSyncCommit) {}
 
-  private Way ask(LockInfo lock, Moment moment, Deadline deadline) {
-    var status = status(lock, moment, deadline);
+  private TxnStatus checkStatus(LockInfo lock, StatusQuery query, Deadline deadline) {
+    var status = sendCheckTxnStatus(lock, query, deadline);
     if (status.hasError()) {
-      boolean isLeftOver = status.getError().hasPrimaryMismatch() && isPessimistic(lock);
+      boolean isStale = status.getError().hasPrimaryMismatch() && isPessimistic(lock);
       // Otherwise the primary lock has not been written yet.
-      return isLeftOver ? new Way.Decided(0) : new Way.Alive(SHORTLY);
+      return isStale ? new TxnStatus.Decided(0) : new TxnStatus.Alive(RETRY_DELAY);
     }
     // Some clients write locks with TTL 0, so check the lock info too.
     if (status.getLockTtl() == 0 && !status.hasLockInfo()) {
-      return new Way.Decided(status.getCommitVersion());
+      return new TxnStatus.Decided(status.getCommitVersion());
     }
     var primary = status.getLockInfo();
-    var left = left(lock.getLockVersion(), status.getLockTtl(), moment.now());
-    if (primary.getUseAsyncCommit() && !moment.forcesPlain() && left.isZero()) {
-      return decide(primary, moment, deadline);
+    var remainingTtl = remainingTtl(lock.getLockVersion(), status.getLockTtl(), query.now());
+    if (primary.getUseAsyncCommit() && !query.forceSyncCommit() && remainingTtl.isZero()) {
+      return checkSecondaries(primary, query, deadline);
     }
     return status.getAction() == Action.MinCommitTSPushed
-        ? new Way.Passable()
-        : new Way.Alive(left);
+        ? new TxnStatus.Bypassable()
+        : new TxnStatus.Alive(remainingTtl);
   }
 
-  private CheckTxnStatusResponse status(LockInfo lock, Moment moment, Deadline deadline) {
-    boolean hasExpired = left(lock.getLockVersion(), lock.getLockTtl(), moment.now()).isZero();
-    return regions.askAt(
+  private CheckTxnStatusResponse sendCheckTxnStatus(
+      LockInfo lock, StatusQuery query, Deadline deadline) {
+    boolean hasExpired =
+        remainingTtl(lock.getLockVersion(), lock.getLockTtl(), query.now()).isZero();
+    return sender.sendWithRetry(
         lock.getPrimaryLock(),
-        Rpc.CHECK_STATUS,
+        Rpc.CHECK_TXN_STATUS,
         context ->
             CheckTxnStatusRequest.newBuilder()
                 .setContext(context)
                 .setPrimaryKey(lock.getPrimaryLock())
                 .setLockTs(lock.getLockVersion())
-                .setCallerStartTs(moment.readerTs())
-                .setCurrentTs(moment.now())
+                .setCallerStartTs(query.readerTs())
+                .setCurrentTs(query.now())
                 .setRollbackIfNotExist(hasExpired)
-                .setForceSyncCommit(moment.forcesPlain())
+                .setForceSyncCommit(query.forceSyncCommit())
                 .setResolvingPessimisticLock(isPessimistic(lock))
                 .setVerifyIsPrimary(true)
                 .build(),
@@ -122,21 +127,21 @@ final class LockResolver {
   }
 
   /// The remaining TTL by the physical time of PD timestamps; zero once expired.
-  private static Duration left(long startTs, long ttlMillis, long now) {
-    long until = (startTs >>> COUNTER_BITS) + ttlMillis + 1;
-    return Duration.ofMillis(Math.max(0, until - (now >>> COUNTER_BITS)));
+  private static Duration remainingTtl(long startTs, long ttlMillis, long now) {
+    long until = (startTs >>> LOGICAL_BITS) + ttlMillis + 1;
+    return Duration.ofMillis(Math.max(0, until - (now >>> LOGICAL_BITS)));
   }
 
   /// Decides an expired async commit transaction. A secondary lock that is missing at this check
   /// can never be written afterwards.
-  private Way decide(LockInfo primary, Moment moment, Deadline deadline) {
-    var found = new Secondaries(primary.getMinCommitTs());
-    regions.everywhere(
+  private TxnStatus checkSecondaries(LockInfo primary, StatusQuery query, Deadline deadline) {
+    var secondaries = new SecondaryStatus(primary.getMinCommitTs());
+    sender.forEachRegion(
         primary.getSecondariesList(),
         deadline,
-        (place, keys) ->
-            switch (regions.ask(
-                place,
+        (location, keys) ->
+            switch (sender.sendOnce(
+                location,
                 Rpc.CHECK_SECONDARIES,
                 context ->
                     CheckSecondaryLocksRequest.newBuilder()
@@ -145,44 +150,44 @@ final class LockResolver {
                         .setStartVersion(primary.getLockVersion())
                         .build(),
                 deadline)) {
-              case Attempt.Answered<CheckSecondaryLocksResponse>(var answer) -> {
-                found.add(answer, keys.size());
+              case Attempt.Served<CheckSecondaryLocksResponse>(var response) -> {
+                secondaries.add(response, keys.size());
                 yield Next.DONE;
               }
-              case Attempt.Refused<CheckSecondaryLocksResponse> _,
-                  Attempt.Open<CheckSecondaryLocksResponse> _ ->
-                  Next.AGAIN;
+              case Attempt.NotExecuted<CheckSecondaryLocksResponse> _,
+                  Attempt.Undetermined<CheckSecondaryLocksResponse> _ ->
+                  Next.RETRY;
             });
     // After a fallback to 2PC only the primary key decides.
-    return found.isPlain()
-        ? ask(primary, new Moment(moment.readerTs(), moment.now(), true), deadline)
-        : new Way.Decided(found.commitTs());
+    return secondaries.isTwoPhase()
+        ? checkStatus(primary, new StatusQuery(query.readerTs(), query.now(), true), deadline)
+        : new TxnStatus.Decided(secondaries.commitTs());
   }
 
   /// Accumulates the status of one transaction's secondary keys.
-  private static final class Secondaries {
+  private static final class SecondaryStatus {
     private long commitTs;
     private boolean decided;
-    private boolean plain;
+    private boolean fellBack;
 
-    Secondaries(long minCommitTs) {
+    SecondaryStatus(long minCommitTs) {
       commitTs = minCommitTs;
     }
 
-    synchronized void add(CheckSecondaryLocksResponse answer, int keys) {
-      if (answer.getLocksCount() < keys) {
-        commitTs = answer.getCommitTs();
+    synchronized void add(CheckSecondaryLocksResponse response, int keys) {
+      if (response.getLocksCount() < keys) {
+        commitTs = response.getCommitTs();
         decided = true;
       } else if (!decided) {
-        for (var lock : answer.getLocksList()) {
-          plain |= !lock.getUseAsyncCommit();
+        for (var lock : response.getLocksList()) {
+          fellBack |= !lock.getUseAsyncCommit();
           commitTs = Math.max(commitTs, lock.getMinCommitTs());
         }
       }
     }
 
-    synchronized boolean isPlain() {
-      return plain && !decided;
+    synchronized boolean isTwoPhase() {
+      return fellBack && !decided;
     }
 
     synchronized long commitTs() {
@@ -190,12 +195,12 @@ final class LockResolver {
     }
   }
 
-  private void carryOut(LockInfo lock, long commitTs, Deadline deadline) {
+  private void removeLock(LockInfo lock, long commitTs, Deadline deadline) {
     var key = lock.getKey();
     if (isPessimistic(lock)) {
-      regions.askAt(
+      sender.sendWithRetry(
           key,
-          Rpc.UNLOCK,
+          Rpc.PESSIMISTIC_ROLLBACK,
           context ->
               PessimisticRollbackRequest.newBuilder()
                   .setContext(context)
@@ -206,9 +211,9 @@ final class LockResolver {
           deadline);
       return;
     }
-    regions.askAt(
+    sender.sendWithRetry(
         key,
-        Rpc.RESOLVE,
+        Rpc.RESOLVE_LOCK,
         context ->
             ResolveLockRequest.newBuilder()
                 .setContext(context)

@@ -41,7 +41,7 @@ public final class Rpc<Q, R> {
   static final Rpc<GetRequest, GetResponse> GET =
       new Rpc<>(
           TikvGrpc.getKvGetMethod(), GetResponse::hasRegionError, GetResponse::getRegionError);
-  static final Rpc<BatchGetRequest, BatchGetResponse> GET_ALL =
+  static final Rpc<BatchGetRequest, BatchGetResponse> BATCH_GET =
       new Rpc<>(
           TikvGrpc.getKvBatchGetMethod(),
           BatchGetResponse::hasRegionError,
@@ -64,12 +64,12 @@ public final class Rpc<Q, R> {
           TikvGrpc.getKvBatchRollbackMethod(),
           BatchRollbackResponse::hasRegionError,
           BatchRollbackResponse::getRegionError);
-  static final Rpc<PessimisticLockRequest, PessimisticLockResponse> LOCK =
+  static final Rpc<PessimisticLockRequest, PessimisticLockResponse> PESSIMISTIC_LOCK =
       new Rpc<>(
           TikvGrpc.getKvPessimisticLockMethod(),
           PessimisticLockResponse::hasRegionError,
           PessimisticLockResponse::getRegionError);
-  static final Rpc<PessimisticRollbackRequest, PessimisticRollbackResponse> UNLOCK =
+  static final Rpc<PessimisticRollbackRequest, PessimisticRollbackResponse> PESSIMISTIC_ROLLBACK =
       new Rpc<>(
           TikvGrpc.getKVPessimisticRollbackMethod(),
           PessimisticRollbackResponse::hasRegionError,
@@ -79,7 +79,7 @@ public final class Rpc<Q, R> {
           TikvGrpc.getKvTxnHeartBeatMethod(),
           TxnHeartBeatResponse::hasRegionError,
           TxnHeartBeatResponse::getRegionError);
-  static final Rpc<CheckTxnStatusRequest, CheckTxnStatusResponse> CHECK_STATUS =
+  static final Rpc<CheckTxnStatusRequest, CheckTxnStatusResponse> CHECK_TXN_STATUS =
       new Rpc<>(
           TikvGrpc.getKvCheckTxnStatusMethod(),
           CheckTxnStatusResponse::hasRegionError,
@@ -89,7 +89,7 @@ public final class Rpc<Q, R> {
           TikvGrpc.getKvCheckSecondaryLocksMethod(),
           CheckSecondaryLocksResponse::hasRegionError,
           CheckSecondaryLocksResponse::getRegionError);
-  static final Rpc<ResolveLockRequest, ResolveLockResponse> RESOLVE =
+  static final Rpc<ResolveLockRequest, ResolveLockResponse> RESOLVE_LOCK =
       new Rpc<>(
           TikvGrpc.getKvResolveLockMethod(),
           ResolveLockResponse::hasRegionError,
@@ -101,13 +101,14 @@ public final class Rpc<Q, R> {
           DeleteRangeResponse::getRegionError);
 
   private final MethodDescriptor<Q, R> method;
-  private final Predicate<R> isRefused;
-  private final Function<R, Error> refusal;
+  private final Predicate<R> hasRegionError;
+  private final Function<R, Error> regionError;
 
-  private Rpc(MethodDescriptor<Q, R> method, Predicate<R> isRefused, Function<R, Error> refusal) {
+  private Rpc(
+      MethodDescriptor<Q, R> method, Predicate<R> hasRegionError, Function<R, Error> regionError) {
     this.method = method;
-    this.isRefused = isRefused;
-    this.refusal = refusal;
+    this.hasRegionError = hasRegionError;
+    this.regionError = regionError;
   }
 
   /// The method name, such as `KvPrewrite`.
@@ -121,7 +122,7 @@ public final class Rpc<Q, R> {
   }
 
   /// The response's Region error, or null.
-  @Nullable Error refusal(R answer) {
-    return isRefused.test(answer) ? refusal.apply(answer) : null;
+  @Nullable Error regionError(R response) {
+    return hasRegionError.test(response) ? regionError.apply(response) : null;
   }
 }

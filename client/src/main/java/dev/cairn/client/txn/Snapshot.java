@@ -4,9 +4,9 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.client.txn.LockResolver.Way;
-import dev.cairn.client.txn.Regions.Attempt;
-import dev.cairn.client.txn.Regions.Next;
+import dev.cairn.client.txn.LockResolver.TxnStatus;
+import dev.cairn.client.txn.RegionRequestSender.Attempt;
+import dev.cairn.client.txn.RegionRequestSender.Next;
 import dev.cairn.net.channel.Backoff;
 import dev.cairn.net.channel.Deadline;
 import java.time.Duration;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// [CairnException] if it times out or the timestamp is below the GC safe point. Not thread-safe.
 public final class Snapshot {
   /// The minimum GC life time; a younger snapshot needs no safe point check.
-  static final Duration YOUTH = Duration.ofSeconds(10);
+  static final Duration GC_LIFE_TIME_MIN = Duration.ofSeconds(10);
 
   /// The initial scan page size. It doubles after each response that is not yet large.
   private static final int PAGE_FIRST = 256;
@@ -44,25 +44,30 @@ public final class Snapshot {
   /// The factor by which the page shrinks when a store rejects it.
   private static final int PAGE_DIVISOR = 8;
 
-  private final Regions regions;
-  private final LockResolver locks;
-  private final Duration patience;
+  private final RegionRequestSender sender;
+  private final LockResolver resolver;
+  private final Duration timeout;
   private final long timestamp;
-  private final long youngUntilNanos;
+  private final long gcSafeUntilNanos;
 
   /// Start ts of transactions that commit after this snapshot, or never.
-  private final Set<Long> passed = new ConcurrentSkipListSet<>();
+  private final Set<Long> resolvedLocks = new ConcurrentSkipListSet<>();
 
   /// Start ts of transactions committed within this snapshot whose locks may remain.
-  private final Set<Long> done = new ConcurrentSkipListSet<>();
+  private final Set<Long> committedLocks = new ConcurrentSkipListSet<>();
 
   /// `gcSafeFor` is how long `timestamp` is known to stay above the GC safe point.
-  Snapshot(Regions regions, LockResolver locks, Duration patience, long timestamp, Duration youth) {
-    this.regions = regions;
-    this.locks = locks;
-    this.patience = patience;
+  Snapshot(
+      RegionRequestSender sender,
+      LockResolver resolver,
+      Duration timeout,
+      long timestamp,
+      Duration gcSafeFor) {
+    this.sender = sender;
+    this.resolver = resolver;
+    this.timeout = timeout;
     this.timestamp = timestamp;
-    this.youngUntilNanos = regions.nanos() + youth.toNanos();
+    this.gcSafeUntilNanos = sender.nanos() + gcSafeFor.toNanos();
   }
 
   /// The read timestamp.
@@ -72,66 +77,70 @@ public final class Snapshot {
 
   /// Returns the value of a key, or empty if it does not exist.
   public Optional<ByteString> get(ByteString key) {
-    var deadline = regions.within(patience);
-    var backoff = regions.backoff();
+    var deadline = sender.deadlineIn(timeout);
+    var backoff = sender.backoff();
     while (true) {
-      var answer =
-          regions.askAt(
+      var response =
+          sender.sendWithRetry(
               key,
               Rpc.GET,
               context ->
                   GetRequest.newBuilder()
-                      .setContext(knowing(context))
+                      .setContext(withKnownLocks(context))
                       .setKey(key)
                       .setVersion(timestamp)
                       .build(),
               deadline);
-      if (!answer.hasError()) {
-        checkWhole(deadline);
-        return answer.getNotFound() ? Optional.empty() : Optional.of(answer.getValue());
+      if (!response.hasError()) {
+        checkSafePoint(deadline);
+        return response.getNotFound() ? Optional.empty() : Optional.of(response.getValue());
       }
-      settle(List.of(answer.getError()), backoff, deadline);
+      resolveLocks(List.of(response.getError()), backoff, deadline);
     }
   }
 
   /// Returns the values of the keys that exist, using one request per Region.
   public Map<ByteString, ByteString> getAll(Collection<ByteString> keys) {
-    var deadline = regions.within(patience);
+    var deadline = sender.deadlineIn(timeout);
     var found = new ConcurrentHashMap<ByteString, ByteString>();
-    regions.everywhere(keys, deadline, (place, part) -> getAll(place, part, found, deadline));
-    checkWhole(deadline);
+    sender.forEachRegion(
+        keys, deadline, (location, part) -> getAll(location, part, found, deadline));
+    checkSafePoint(deadline);
     return found;
   }
 
   private Next getAll(
-      Place place, List<ByteString> keys, Map<ByteString, ByteString> found, Deadline deadline) {
+      RegionLocation location,
+      List<ByteString> keys,
+      Map<ByteString, ByteString> found,
+      Deadline deadline) {
     var attempt =
-        regions.ask(
-            place,
-            Rpc.GET_ALL,
+        sender.sendOnce(
+            location,
+            Rpc.BATCH_GET,
             context ->
                 BatchGetRequest.newBuilder()
-                    .setContext(knowing(context))
+                    .setContext(withKnownLocks(context))
                     .addAllKeys(keys)
                     .setVersion(timestamp)
                     .build(),
             deadline);
-    if (!(attempt instanceof Attempt.Answered<BatchGetResponse>(var answer))) {
-      return Next.AGAIN;
+    if (!(attempt instanceof Attempt.Served<BatchGetResponse>(var response))) {
+      return Next.RETRY;
     }
-    if (keys.size() > 1 && isRefused(answer.getError())) {
+    if (keys.size() > 1 && isAbort(response.getError())) {
       int half = keys.size() / 2;
-      var first = getAll(place, keys.subList(0, half), found, deadline);
+      var first = getAll(location, keys.subList(0, half), found, deadline);
       return first == Next.DONE
-          ? getAll(place, keys.subList(half, keys.size()), found, deadline)
+          ? getAll(location, keys.subList(half, keys.size()), found, deadline)
           : first;
     }
-    var errors = errors(answer.hasError() ? answer.getError() : null, answer.getPairsList());
+    var errors = errors(response.hasError() ? response.getError() : null, response.getPairsList());
     if (!errors.isEmpty()) {
-      settle(errors, regions.backoff(), deadline);
-      return Next.AGAIN;
+      resolveLocks(errors, sender.backoff(), deadline);
+      return Next.RETRY;
     }
-    answer.getPairsList().forEach(pair -> found.put(pair.getKey(), pair.getValue()));
+    response.getPairsList().forEach(pair -> found.put(pair.getKey(), pair.getValue()));
     return Next.DONE;
   }
 
@@ -139,47 +148,48 @@ public final class Snapshot {
   public List<KvPair> scan(ByteString from, ByteString to, int limit) {
     var pairs = new ArrayList<KvPair>();
     var next = from;
-    var deadline = regions.within(patience);
-    var backoff = regions.backoff();
+    var deadline = sender.deadlineIn(timeout);
+    var backoff = sender.backoff();
     int pageMax = PAGE_FIRST;
     while (pairs.size() < limit && (to.isEmpty() || isBefore(next, to))) {
       int page = Math.min(pageMax, limit - pairs.size());
-      var place = regions.locate(StoredKeys.of(next), deadline);
-      if (!(scan(place, next, to, page, deadline)
-          instanceof Attempt.Answered<ScanResponse>(var answer))) {
-        regions.pause(backoff.next(), deadline);
+      var location = sender.locate(StoredKeys.of(next), deadline);
+      if (!(scan(location, next, to, page, deadline)
+          instanceof Attempt.Served<ScanResponse>(var response))) {
+        sender.sleepBeforeRetry(backoff.next(), deadline);
         continue;
       }
-      if (page > 1 && isRefused(answer.getError())) {
+      if (page > 1 && isAbort(response.getError())) {
         pageMax = Math.max(1, page / PAGE_DIVISOR);
         continue;
       }
-      var errors = errors(answer.hasError() ? answer.getError() : null, answer.getPairsList());
+      var errors =
+          errors(response.hasError() ? response.getError() : null, response.getPairsList());
       if (!errors.isEmpty()) {
-        settle(errors, backoff, deadline);
+        resolveLocks(errors, backoff, deadline);
         continue;
       }
-      pairs.addAll(answer.getPairsList());
-      if (pageMax < PAGE_MAX && answer.getSerializedSize() < PAGE_BYTES) {
+      pairs.addAll(response.getPairsList());
+      if (pageMax < PAGE_MAX && response.getSerializedSize() < PAGE_BYTES) {
         pageMax *= 2;
       }
-      if (answer.getPairsCount() == page) {
-        next = answer.getPairs(page - 1).getKey().concat(ByteString.copyFrom(new byte[1]));
-      } else if (place.range().end().isEmpty()) {
+      if (response.getPairsCount() == page) {
+        next = response.getPairs(page - 1).getKey().concat(ByteString.copyFrom(new byte[1]));
+      } else if (location.range().end().isEmpty()) {
         break;
       } else {
-        next = StoredKeys.firstFrom(place.range().end());
+        next = StoredKeys.firstFrom(location.range().end());
       }
     }
-    checkWhole(deadline);
+    checkSafePoint(deadline);
     return pairs;
   }
 
   /// Throws if the timestamp is below the GC safe point. Call it after reading, since GC may run
   /// during the read.
-  void checkWhole(Deadline deadline) {
-    if (regions.nanos() - youngUntilNanos >= 0
-        && Long.compareUnsigned(timestamp, regions.safePoint(deadline)) < 0) {
+  void checkSafePoint(Deadline deadline) {
+    if (sender.nanos() - gcSafeUntilNanos >= 0
+        && Long.compareUnsigned(timestamp, sender.safePoint(deadline)) < 0) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED,
           "timestamp "
@@ -189,13 +199,13 @@ public final class Snapshot {
   }
 
   private Attempt<ScanResponse> scan(
-      Place place, ByteString from, ByteString to, int limit, Deadline deadline) {
-    return regions.ask(
-        place,
+      RegionLocation location, ByteString from, ByteString to, int limit, Deadline deadline) {
+    return sender.sendOnce(
+        location,
         Rpc.SCAN,
         context ->
             ScanRequest.newBuilder()
-                .setContext(knowing(context))
+                .setContext(withKnownLocks(context))
                 .setStartKey(from)
                 .setEndKey(to)
                 .setLimit(limit)
@@ -209,46 +219,47 @@ public final class Snapshot {
   }
 
   /// Whether the response may have been too large, for which there is no specific error.
-  private static boolean isRefused(KeyError error) {
+  private static boolean isAbort(KeyError error) {
     return !error.getAbort().isEmpty();
   }
 
-  private static List<KeyError> errors(@Nullable KeyError ofAll, List<KvPair> pairs) {
+  private static List<KeyError> errors(@Nullable KeyError requestError, List<KvPair> pairs) {
     var errors = new ArrayList<KeyError>();
-    if (ofAll != null) {
-      errors.add(ofAll);
+    if (requestError != null) {
+      errors.add(requestError);
     }
     pairs.stream().filter(KvPair::hasError).map(KvPair::getError).forEach(errors::add);
     return errors;
   }
 
-  private Context.Builder knowing(Context.Builder context) {
-    return passed.isEmpty() && done.isEmpty()
+  private Context.Builder withKnownLocks(Context.Builder context) {
+    return resolvedLocks.isEmpty() && committedLocks.isEmpty()
         ? context
-        : context.addAllResolvedLocks(passed).addAllCommittedLocks(done);
+        : context.addAllResolvedLocks(resolvedLocks).addAllCommittedLocks(committedLocks);
   }
 
-  private void settle(List<KeyError> errors, Backoff backoff, Deadline deadline) {
+  private void resolveLocks(List<KeyError> errors, Backoff backoff, Deadline deadline) {
     for (var error : errors) {
       if (!error.hasLocked()) {
         throw new CairnException(ErrorCode.REQUEST_FAILED, "cannot read: " + error);
       }
-      settle(error.getLocked(), backoff, deadline);
+      resolveLocks(error.getLocked(), backoff, deadline);
     }
   }
 
-  private void settle(LockInfo lock, Backoff backoff, Deadline deadline) {
+  private void resolveLocks(LockInfo lock, Backoff backoff, Deadline deadline) {
     long startTs = lock.getLockVersion();
-    if (passed.contains(startTs) || done.contains(startTs)) {
+    if (resolvedLocks.contains(startTs) || committedLocks.contains(startTs)) {
       return;
     }
-    switch (locks.settle(lock, timestamp, deadline)) {
-      case Way.Decided(var commitTs) -> {
-        boolean isSeen = commitTs != 0 && Long.compareUnsigned(commitTs, timestamp) <= 0;
-        (isSeen ? done : passed).add(startTs);
+    switch (resolver.resolve(lock, timestamp, deadline)) {
+      case TxnStatus.Decided(var commitTs) -> {
+        boolean isVisible = commitTs != 0 && Long.compareUnsigned(commitTs, timestamp) <= 0;
+        (isVisible ? committedLocks : resolvedLocks).add(startTs);
       }
-      case Way.Passable() -> passed.add(startTs);
-      case Way.Alive(var left) -> regions.pause(shorter(left, backoff.next()), deadline);
+      case TxnStatus.Bypassable() -> resolvedLocks.add(startTs);
+      case TxnStatus.Alive(var remainingTtl) ->
+          sender.sleepBeforeRetry(shorter(remainingTtl, backoff.next()), deadline);
     }
   }
 

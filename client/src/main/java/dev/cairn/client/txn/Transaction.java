@@ -29,90 +29,95 @@ import org.jspecify.annotations.Nullable;
 /// A read that times out throws [CairnException]. Not thread-safe; end it with [#commit] or
 /// [#rollback].
 public final class Transaction {
-  private static final int OPENING_KEYS_MAX = 64;
-  private static final long OPENING_BYTES_MAX = 64 << 10;
+  private static final int INLINE_PREWRITE_KEYS_MAX = 64;
+  private static final long INLINE_PREWRITE_BYTES_MAX = 64 << 10;
 
-  private final Regions regions;
+  private final RegionRequestSender sender;
   private final LockResolver resolver;
   private final TxnConfig config;
-  private final TreeMap<ByteString, Mutation> written =
+  private final TreeMap<ByteString, Mutation> writeBuffer =
       new TreeMap<>(ByteString.unsignedLexicographicalComparator());
-  private @Nullable Beginning beginning;
+  private @Nullable StartedState state;
   private boolean ended;
 
   /// The state of a transaction that has a start ts.
-  private record Beginning(Snapshot snapshot, Pulse pulse, PessimisticLocks locks) {}
+  private record StartedState(
+      Snapshot snapshot, TxnHeartbeater heartbeater, PessimisticLocker locks) {}
 
-  Transaction(Regions regions, LockResolver resolver, TxnConfig config) {
-    this.regions = regions;
+  Transaction(RegionRequestSender sender, LockResolver resolver, TxnConfig config) {
+    this.sender = sender;
     this.resolver = resolver;
     this.config = config;
   }
 
-  private Beginning begun() {
-    return begun(regions.within(config.patience()));
+  private StartedState ensureStarted() {
+    return ensureStarted(sender.deadlineIn(config.patience()));
   }
 
-  private Beginning begun(Deadline deadline) {
-    var known = beginning;
-    if (known != null) {
-      return known;
+  private StartedState ensureStarted(Deadline deadline) {
+    var current = state;
+    if (current != null) {
+      return current;
     }
-    return begin(regions.timestamp(deadline));
+    return begin(sender.timestamp(deadline));
   }
 
-  private Beginning begin(long startTs) {
-    var pulse = new Pulse(regions, config.lockTime(), startTs);
-    var begun =
-        new Beginning(
-            new Snapshot(regions, resolver, config.patience(), startTs, Snapshot.YOUTH),
-            pulse,
-            new PessimisticLocks(regions, resolver, pulse, startTs));
-    beginning = begun;
-    return begun;
+  private StartedState begin(long startTs) {
+    var heartbeater = new TxnHeartbeater(sender, config.lockTime(), startTs);
+    var started =
+        new StartedState(
+            new Snapshot(sender, resolver, config.patience(), startTs, Snapshot.GC_LIFE_TIME_MIN),
+            heartbeater,
+            new PessimisticLocker(sender, resolver, heartbeater, startTs));
+    state = started;
+    return started;
   }
 
   /// Returns the start ts, getting one from PD if necessary.
   public long startTs() {
-    return begun().snapshot().timestamp();
+    return ensureStarted().snapshot().timestamp();
   }
 
   /// Returns the value of a key, or empty if it does not exist.
   public Optional<ByteString> get(ByteString key) {
-    var own = written.get(key);
-    return own == null ? begun().snapshot().get(key) : value(own);
+    var buffered = writeBuffer.get(key);
+    return buffered == null ? ensureStarted().snapshot().get(key) : value(buffered);
   }
 
   /// Returns the values of the keys that exist; faster than separate gets.
   public Map<ByteString, ByteString> getAll(Collection<ByteString> keys) {
-    var others = keys.stream().filter(key -> !written.containsKey(key)).toList();
-    var found = new HashMap<>(begun().snapshot().getAll(others));
+    var others = keys.stream().filter(key -> !writeBuffer.containsKey(key)).toList();
+    var found = new HashMap<>(ensureStarted().snapshot().getAll(others));
     for (var key : keys) {
-      var own = written.get(key);
-      if (own != null) {
-        value(own).ifPresent(value -> found.put(key, value));
+      var buffered = writeBuffer.get(key);
+      if (buffered != null) {
+        value(buffered).ifPresent(value -> found.put(key, value));
       }
     }
     return found;
   }
 
-  private static Optional<ByteString> value(Mutation own) {
-    return own.getOp() == Op.Put ? Optional.of(own.getValue()) : Optional.empty();
+  private static Optional<ByteString> value(Mutation buffered) {
+    return buffered.getOp() == Op.Put ? Optional.of(buffered.getValue()) : Optional.empty();
   }
 
   /// The first `limit` pairs from `from` (inclusive) to `to` (exclusive, empty for no end).
   public List<KvPair> scan(ByteString from, ByteString to, int limit) {
-    var own = to.isEmpty() ? written.tailMap(from, true) : written.subMap(from, true, to, false);
-    if (own.isEmpty()) {
-      return begun().snapshot().scan(from, to, limit);
+    var buffered =
+        to.isEmpty() ? writeBuffer.tailMap(from, true) : writeBuffer.subMap(from, true, to, false);
+    if (buffered.isEmpty()) {
+      return ensureStarted().snapshot().scan(from, to, limit);
     }
     var found = new TreeMap<ByteString, KvPair>(ByteString.unsignedLexicographicalComparator());
     // Each buffered write hides at most one pair.
-    int wanted = (int) Math.min(Integer.MAX_VALUE, (long) limit + own.size());
-    begun().snapshot().scan(from, to, wanted).forEach(pair -> found.put(pair.getKey(), pair));
+    int fetchLimit = (int) Math.min(Integer.MAX_VALUE, (long) limit + buffered.size());
+    ensureStarted()
+        .snapshot()
+        .scan(from, to, fetchLimit)
+        .forEach(pair -> found.put(pair.getKey(), pair));
     // If the scan hit its limit, unread pairs may follow, so merge only up to its last key.
-    var seen = found.size() < wanted ? own : own.headMap(found.lastKey(), true);
-    seen.forEach((key, mutation) -> {
+    var merged = found.size() < fetchLimit ? buffered : buffered.headMap(found.lastKey(), true);
+    merged.forEach((key, mutation) -> {
       if (mutation.getOp() == Op.Put) {
         found.put(key, KvPair.newBuilder().setKey(key).setValue(mutation.getValue()).build());
       } else {
@@ -134,7 +139,7 @@ public final class Transaction {
 
   private void write(Mutation mutation) {
     checkOpen();
-    written.put(mutation.getKey(), mutation);
+    writeBuffer.put(mutation.getKey(), mutation);
   }
 
   private void checkOpen() {
@@ -149,112 +154,119 @@ public final class Transaction {
     checkOpen();
     return keys.isEmpty()
         ? new LockOutcome.Locked(Map.of())
-        : begun().locks().lock(List.copyOf(keys), regions.within(config.patience()));
+        : ensureStarted().locks().lock(List.copyOf(keys), sender.deadlineIn(config.patience()));
   }
 
   /// Commits all writes atomically. For a transaction that only locked keys, this verifies that no
   /// other transaction wrote them meanwhile.
   public CommitOutcome commit() {
     checkOpen();
-    boolean beginsNow = beginning == null;
-    var deadline = regions.within(config.patience());
-    var backoff = regions.backoff();
-    var attempt = attempt(beginsNow, deadline);
-    while (beginsNow && attempt.isOvertaken() && hasTime(backoff, deadline)) {
+    boolean startedAtCommit = state == null;
+    var deadline = sender.deadlineIn(config.patience());
+    var backoff = sender.backoff();
+    var attempt = tryCommit(startedAtCommit, deadline);
+    while (startedAtCommit && attempt.hasWriteConflict() && backOff(backoff, deadline)) {
       // It has read nothing, so it can restart with a new start ts.
-      beginning = null;
-      attempt = attempt(true, deadline);
+      state = null;
+      attempt = tryCommit(true, deadline);
     }
     return attempt.outcome();
   }
 
   /// Backs off, then returns whether there is time for another attempt.
-  private boolean hasTime(Backoff backoff, Deadline deadline) {
+  private boolean backOff(Backoff backoff, Deadline deadline) {
     try {
-      regions.pause(backoff.next(), deadline);
+      sender.sleepBeforeRetry(backoff.next(), deadline);
     } catch (CairnException _) {
       return false;
     }
     return !deadline.expired();
   }
 
-  /// @param isOvertaken whether it failed on a write conflict that a new start ts would avoid
-  private record Attempt(CommitOutcome outcome, boolean isOvertaken) {}
+  /// @param hasWriteConflict whether it failed on a write conflict that a new start ts would avoid
+  private record Attempt(CommitOutcome outcome, boolean hasWriteConflict) {}
 
-  private Attempt attempt(boolean beginsNow, Deadline deadline) {
+  private Attempt tryCommit(boolean startedAtCommit, Deadline deadline) {
     Committer committer;
     try {
-      if (beginsNow && isSmall()) {
+      if (startedAtCommit && isSmall()) {
         committer =
-            Committer.open(
-                regions, written.keySet(), startTs -> committer(begin(startTs), true), deadline);
+            Committer.beginAndPrewrite(
+                sender, writeBuffer.keySet(), startTs -> committer(begin(startTs), true), deadline);
       } else {
-        var begun = begun(deadline);
-        if (written.isEmpty() && begun.locks().held().isEmpty()) {
+        var started = ensureStarted(deadline);
+        if (writeBuffer.isEmpty() && started.locks().held().isEmpty()) {
           rollback();
           return new Attempt(new CommitOutcome.Committed(startTs()), false);
         }
         // Below the safe point, GC may have removed a conflicting delete.
-        begun.snapshot().checkWhole(deadline);
-        committer = committer(begun, beginsNow);
+        started.snapshot().checkSafePoint(deadline);
+        committer = committer(started, startedAtCommit);
       }
-    } catch (CairnException late) {
+    } catch (CairnException error) {
       rollback();
-      return new Attempt(new CommitOutcome.RolledBack(String.valueOf(late.getMessage())), false);
+      return new Attempt(new CommitOutcome.RolledBack(String.valueOf(error.getMessage())), false);
     }
     ended = true;
-    var begun = begun(deadline);
+    var started = ensureStarted(deadline);
     try {
       var outcome = committer.run(deadline);
       if (!(outcome instanceof CommitOutcome.RolledBack)) {
         return new Attempt(outcome, false);
       }
-      var doubt = committer.hasLostAnswers() ? doubt(begun.snapshot(), deadline) : null;
-      return doubt == null
-          ? new Attempt(outcome, committer.isOvertaken())
-          : new Attempt(doubt, false);
+      var unknown =
+          committer.hasUndeterminedRequests()
+              ? unknownIfBelowSafePoint(started.snapshot(), deadline)
+              : null;
+      return unknown == null
+          ? new Attempt(outcome, committer.hasWriteConflict())
+          : new Attempt(unknown, false);
     } finally {
-      begun.pulse().end();
+      started.heartbeater().stop();
     }
   }
 
   /// Whether it is small enough to prewrite on the thread that delivers timestamps to all callers.
   private boolean isSmall() {
-    return !written.isEmpty()
-        && written.size() <= OPENING_KEYS_MAX
-        && written.values().stream().mapToLong(Mutation::getSerializedSize).sum()
-            <= OPENING_BYTES_MAX;
+    return !writeBuffer.isEmpty()
+        && writeBuffer.size() <= INLINE_PREWRITE_KEYS_MAX
+        && writeBuffer.values().stream().mapToLong(Mutation::getSerializedSize).sum()
+            <= INLINE_PREWRITE_BYTES_MAX;
   }
 
-  private Committer committer(Beginning begun, boolean beginsNow) {
-    return new Committer(regions, resolver, config, begun.pulse(), draft(begun, beginsNow));
+  private Committer committer(StartedState started, boolean startedAtCommit) {
+    return new Committer(
+        sender, resolver, config, started.heartbeater(), buildPlan(started, startedAtCommit));
   }
 
   /// A store would report a commit whose response was lost, unless GC has removed it. Returns an
   /// unknown outcome in that case, otherwise null.
-  private static CommitOutcome.@Nullable Unknown doubt(Snapshot beginning, Deadline deadline) {
+  private static CommitOutcome.@Nullable Unknown unknownIfBelowSafePoint(
+      Snapshot startSnapshot, Deadline deadline) {
     try {
-      beginning.checkWhole(deadline);
+      startSnapshot.checkSafePoint(deadline);
       return null;
-    } catch (CairnException gone) {
-      return new CommitOutcome.Unknown(String.valueOf(gone.getMessage()));
+    } catch (CairnException error) {
+      return new CommitOutcome.Unknown(String.valueOf(error.getMessage()));
     }
   }
 
-  private Draft draft(Beginning begun, boolean beginsNow) {
-    var locks = begun.locks();
-    long startTs = begun.snapshot().timestamp();
+  private CommitPlan buildPlan(StartedState started, boolean startedAtCommit) {
+    var locks = started.locks();
+    long startTs = started.snapshot().timestamp();
     var primary = locks.primary();
     if (primary == null) {
-      return new Draft(startTs, beginsNow, written, written.firstKey(), Set.of(), 0);
+      return new CommitPlan(
+          startTs, startedAtCommit, writeBuffer, writeBuffer.firstKey(), Set.of(), 0);
     }
-    var mutations = new TreeMap<>(written);
+    var mutations = new TreeMap<>(writeBuffer);
     // Keys that were only locked stay locked until the commit.
     for (var key : locks.held()) {
       mutations.computeIfAbsent(key, Transaction::lockOnly);
     }
     mutations.computeIfAbsent(primary, Transaction::lockOnly);
-    return new Draft(startTs, beginsNow, mutations, primary, locks.held(), locks.forUpdateTs());
+    return new CommitPlan(
+        startTs, startedAtCommit, mutations, primary, locks.held(), locks.forUpdateTs());
   }
 
   private static Mutation lockOnly(ByteString key) {
@@ -265,9 +277,9 @@ public final class Transaction {
   public void rollback() {
     if (!ended) {
       ended = true;
-      if (beginning != null) {
-        beginning.pulse().end();
-        beginning.locks().release(regions.within(config.patience()));
+      if (state != null) {
+        state.heartbeater().stop();
+        state.locks().release(sender.deadlineIn(config.patience()));
       }
     }
   }

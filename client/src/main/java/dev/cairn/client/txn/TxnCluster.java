@@ -35,46 +35,46 @@ public interface TxnCluster {
   record Led(Region region, Peer leader) {}
 
   /// Sends a request to the store of `to` and waits up to the timeout for the response.
-  <Q, R> Reply<R> send(Peer to, Rpc<Q, R> rpc, Q request, Duration patience);
+  <Q, R> Reply<R> send(Peer to, Rpc<Q, R> rpc, Q request, Duration timeout);
 
   /// Gets a timestamp, sends one request to each peer in `to`, and waits up to the timeout for all
   /// replies. Returns an empty list, having sent nothing, if PD returns no timestamp.
   ///
   /// @param requests builds the requests from the timestamp; may run on any thread and must not
   ///   block
-  /// @param aside also receives the replies, while the caller wakes up; may run on any thread and
-  ///   must not block
+  /// @param onReplies also receives the replies, while the caller wakes up; may run on any thread
+  ///   and must not block
   default <Q, R> List<Reply<R>> open(
       List<Peer> to,
       Rpc<Q, R> rpc,
       Function<Long, List<Q>> requests,
-      Consumer<List<Reply<R>>> aside,
-      Duration patience) {
+      Consumer<List<Reply<R>>> onReplies,
+      Duration timeout) {
     var timestamp = timestamp();
     if (timestamp.isEmpty()) {
       return List.of();
     }
-    var whole = requests.apply(timestamp.getAsLong());
+    var built = requests.apply(timestamp.getAsLong());
     var replies = new ConcurrentHashMap<Integer, Reply<R>>();
-    var broken = new AtomicReference<@Nullable CairnException>();
+    var firstError = new AtomicReference<@Nullable CairnException>();
     var tasks = new ArrayList<Runnable>();
     for (int i = 0; i < to.size(); i++) {
-      int number = i;
+      int index = i;
       tasks.add(() -> {
         try {
-          replies.put(number, send(to.get(number), rpc, whole.get(number), patience));
+          replies.put(index, send(to.get(index), rpc, built.get(index), timeout));
         } catch (CairnException failed) {
-          broken.compareAndSet(null, failed);
+          firstError.compareAndSet(null, failed);
         }
       });
     }
     atOnce(tasks);
-    var failure = broken.get();
+    var failure = firstError.get();
     if (failure != null) {
       throw failure;
     }
     var all = IntStream.range(0, to.size()).mapToObj(replies::get).toList();
-    aside.accept(all);
+    onReplies.accept(all);
     return all;
   }
 

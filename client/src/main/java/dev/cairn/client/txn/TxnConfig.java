@@ -21,8 +21,8 @@ public record TxnConfig(
       new TxnConfig(Duration.ofSeconds(20), Duration.ofSeconds(3), 256, true, true);
 
   /// Returns a copy with another timeout.
-  public TxnConfig withPatience(Duration other) {
-    return new TxnConfig(other, lockTime, asyncCommitKeysMax, onePhase, inOrderOfTime);
+  public TxnConfig withPatience(Duration timeout) {
+    return new TxnConfig(timeout, lockTime, asyncCommitKeysMax, onePhase, inOrderOfTime);
   }
 
   /// Returns a copy that always uses 2PC.

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class PrefixRangeTest {
   @ParameterizedTest
   @CsvSource({"61, 62", "61ff, 62", "6162, 6163", "ff, ''", "'', ''", "00ffff, 01"})
-  void aPrefixEndsWhereNoKeyBeginsWithItAnyMore(String prefix, String end) {
+  void theEndIsTheFirstKeyAfterThePrefix(String prefix, String end) {
     var hex = HexFormat.of();
     assertThat(PrefixRange.end(ByteString.copyFrom(hex.parseHex(prefix))))
         .isEqualTo(ByteString.copyFrom(hex.parseHex(end)));

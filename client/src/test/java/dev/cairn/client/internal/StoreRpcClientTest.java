@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 final class StoreRpcClientTest {
   @Test
-  void aCallToAStoreThatDoesNotAnswerEnds() throws IOException {
+  void aCallToAnUnresponsiveStoreTimesOut() throws IOException {
     var eventLoops = EventLoops.open("test", 1);
     try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         var channels =

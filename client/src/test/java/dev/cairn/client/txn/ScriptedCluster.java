@@ -36,19 +36,19 @@ final class ScriptedCluster implements TxnCluster, Clock {
   boolean isInterrupted;
 
   /// The requests that the interrupted call would have sent.
-  Function<Long, ?> givenUp = _ -> List.of();
+  Function<Long, ?> abandonedRequests = _ -> List.of();
 
   private static ByteString stored(String key) {
     return ByteString.copyFrom(StoredKeys.of(ByteString.copyFromUtf8(key)).bytes());
   }
 
   /// Sets the reply to each later request.
-  void answers(Function<Object, Reply<?>> newScript) {
+  void respondWith(Function<Object, Reply<?>> newScript) {
     script = newScript;
   }
 
   /// All requests of that type so far.
-  <Q> List<Q> asked(Class<Q> kind) {
+  <Q> List<Q> requests(Class<Q> kind) {
     return requests.stream().filter(kind::isInstance).map(kind::cast).toList();
   }
 
@@ -109,21 +109,21 @@ final class ScriptedCluster implements TxnCluster, Clock {
       Rpc<Q, R> rpc,
       Function<Long, List<Q>> making,
       Consumer<List<Reply<R>>> aside,
-      Duration patience) {
+      Duration timeout) {
     if (isInterrupted) {
-      givenUp = making;
+      abandonedRequests = making;
       throw new CairnException(ErrorCode.REQUEST_FAILED, "interrupted");
     }
-    return TxnCluster.super.open(to, rpc, making, aside, patience);
+    return TxnCluster.super.open(to, rpc, making, aside, timeout);
   }
 
   @Override
   @SuppressWarnings("unchecked") // the script returns the request's response type
-  public <Q, R> Reply<R> send(Peer to, Rpc<Q, R> rpc, Q request, Duration patience) {
+  public <Q, R> Reply<R> send(Peer to, Rpc<Q, R> rpc, Q request, Duration timeout) {
     requests.add(request);
     var reply = (Reply<R>) script.apply(request);
     if (reply instanceof Reply.Lost<R>) {
-      pause(patience);
+      pause(timeout);
     }
     return reply;
   }

@@ -16,8 +16,8 @@ final class StoredKeysTest {
 
   private final Random random = new Random(7);
 
-  private byte[] some(int most) {
-    var bytes = new byte[random.nextInt(most + 1)];
+  private byte[] randomBytes(int maxLength) {
+    var bytes = new byte[random.nextInt(maxLength + 1)];
     for (int i = 0; i < bytes.length; i++) {
       bytes[i] = BYTES[random.nextInt(BYTES.length)];
     }
@@ -25,17 +25,17 @@ final class StoredKeysTest {
   }
 
   @Test
-  void aStoredKeyIsTheBoundOfItself() {
+  void firstKeyFromAStoredKeyIsThatKey() {
     for (int i = 0; i < 10_000; i++) {
-      var key = ByteString.copyFrom(some(BYTES_MAX));
+      var key = ByteString.copyFrom(randomBytes(BYTES_MAX));
       assertThat(StoredKeys.firstFrom(StoredKeys.of(key))).isEqualTo(key);
     }
   }
 
   @Test
-  void noKeyIsLeftOutAtABoundThatIsNoStoredKey() {
+  void noKeyIsSkippedAtAnUnencodedBound() {
     for (int i = 0; i < 50_000; i++) {
-      var bound = Key.of(some(BYTES_MAX));
+      var bound = Key.of(randomBytes(BYTES_MAX));
       var first = StoredKeys.firstFrom(bound);
       assertThat(StoredKeys.of(first)).as("first key from %s", bound).isGreaterThanOrEqualTo(bound);
       var other = ByteString.copyFrom(near(first));
@@ -50,7 +50,7 @@ final class StoredKeysTest {
   /// A key with a common prefix.
   private byte[] near(ByteString key) {
     byte[] head = Arrays.copyOf(key.toByteArray(), random.nextInt(key.size() + 1));
-    byte[] tail = some(3);
+    byte[] tail = randomBytes(3);
     byte[] whole = Arrays.copyOf(head, head.length + tail.length);
     System.arraycopy(tail, 0, whole, head.length, tail.length);
     return whole;

@@ -59,24 +59,24 @@ final class TransactionTest {
     return ByteString.copyFromUtf8(text);
   }
 
-  private static <R> Reply<R> answer(R message) {
+  private static <R> Reply<R> reply(R message) {
     return new Reply.Answered<>(message);
   }
 
-  private static Reply<?> good(Object request) {
+  private static Reply<?> successReply(Object request) {
     return switch (request) {
       case PrewriteRequest one when one.getTryOnePc() ->
-          answer(PrewriteResponse.newBuilder().setOnePcCommitTs(BOUND).build());
+          reply(PrewriteResponse.newBuilder().setOnePcCommitTs(BOUND).build());
       case PrewriteRequest one ->
-          answer(
+          reply(
               PrewriteResponse.newBuilder()
                   .setMinCommitTs(one.getUseAsyncCommit() ? BOUND + one.getMutationsCount() : 0)
                   .build());
-      case CommitRequest _ -> answer(CommitResponse.getDefaultInstance());
-      case BatchRollbackRequest _ -> answer(BatchRollbackResponse.getDefaultInstance());
-      case GetRequest _ -> answer(GetResponse.newBuilder().setNotFound(true).build());
-      case TxnHeartBeatRequest _ -> answer(TxnHeartBeatResponse.getDefaultInstance());
-      case PessimisticRollbackRequest _ -> answer(PessimisticRollbackResponse.getDefaultInstance());
+      case CommitRequest _ -> reply(CommitResponse.getDefaultInstance());
+      case BatchRollbackRequest _ -> reply(BatchRollbackResponse.getDefaultInstance());
+      case GetRequest _ -> reply(GetResponse.newBuilder().setNotFound(true).build());
+      case TxnHeartBeatRequest _ -> reply(TxnHeartBeatResponse.getDefaultInstance());
+      case PessimisticRollbackRequest _ -> reply(PessimisticRollbackResponse.getDefaultInstance());
       default -> throw new AssertionError("not expected: " + request);
     };
   }
@@ -91,19 +91,19 @@ final class TransactionTest {
 
   @Test
   void keysOfOneRegionAreCommittedByOneRequest() {
-    cluster.answers(TransactionTest::good);
+    cluster.respondWith(TransactionTest::successReply);
     assertThat(writing(CONFIG, "a", "b").commit()).isEqualTo(new CommitOutcome.Committed(BOUND));
-    assertThat(cluster.asked(PrewriteRequest.class)).hasSize(1);
-    assertThat(cluster.asked(CommitRequest.class)).isEmpty();
+    assertThat(cluster.requests(PrewriteRequest.class)).hasSize(1);
+    assertThat(cluster.requests(CommitRequest.class)).isEmpty();
   }
 
   @Test
-  void whatOnlyWritesBeginsWithItsCommit() {
-    cluster.answers(TransactionTest::good);
+  void writeOnlyTransactionStartsAtCommit() {
+    cluster.respondWith(TransactionTest::successReply);
     var transaction = writing(CONFIG, "a");
     long before = cluster.timestamp().orElseThrow();
     transaction.commit();
-    assertThat(cluster.asked(PrewriteRequest.class))
+    assertThat(cluster.requests(PrewriteRequest.class))
         .allSatisfy(one -> {
           assertThat(one.getStartVersion()).isGreaterThan(before);
           assertThat(one.getMinCommitTs()).isEqualTo(one.getStartVersion() + 1);
@@ -111,11 +111,11 @@ final class TransactionTest {
   }
 
   @Test
-  void anAsynchronousCommitTakesTheLatestOfAllBoundsAndItsPrimaryNamesTheOthers() {
-    cluster.answers(TransactionTest::good);
+  void asyncCommitUsesTheHighestMinCommitTsAndItsPrimaryListsSecondaries() {
+    cluster.respondWith(TransactionTest::successReply);
     assertThat(writing(CONFIG, "a", "x", "y").commit())
         .isEqualTo(new CommitOutcome.Committed(BOUND + 2));
-    assertThat(cluster.asked(PrewriteRequest.class))
+    assertThat(cluster.requests(PrewriteRequest.class))
         .extracting(PrewriteRequest::getSecondariesList)
         .satisfiesExactlyInAnyOrder(
             first -> assertThat(first).containsExactly(bytes("x"), bytes("y")),
@@ -126,28 +126,28 @@ final class TransactionTest {
   void aConflictRollsTheTransactionBack() {
     var conflict =
         KeyError.newBuilder().setConflict(WriteConflict.newBuilder().setKey(bytes("x"))).build();
-    cluster.answers(request ->
+    cluster.respondWith(request ->
         request instanceof PrewriteRequest one && one.getMutations(0).getKey().equals(bytes("x"))
-            ? answer(PrewriteResponse.newBuilder().addErrors(conflict).build())
-            : good(request));
+            ? reply(PrewriteResponse.newBuilder().addErrors(conflict).build())
+            : successReply(request));
     var transaction = writing(CONFIG, "a", "x");
     transaction.get(bytes("b"));
     assertThat(transaction.commit())
         .isEqualTo(new CommitOutcome.RolledBack("write conflict on key x with a newer commit"));
-    assertThat(cluster.asked(BatchRollbackRequest.class)).hasSize(2);
+    assertThat(cluster.requests(BatchRollbackRequest.class)).hasSize(2);
   }
 
   @Test
-  void whatOnlyWritesBeginsAnewWhereSomebodyHasOvertakenIt() {
+  void writeOnlyTransactionRestartsAfterAWriteConflict() {
     var conflict =
         KeyError.newBuilder().setConflict(WriteConflict.newBuilder().setKey(bytes("a"))).build();
-    cluster.answers(request ->
-        request instanceof PrewriteRequest && cluster.asked(PrewriteRequest.class).size() < 3
-            ? answer(PrewriteResponse.newBuilder().addErrors(conflict).build())
-            : good(request));
+    cluster.respondWith(request ->
+        request instanceof PrewriteRequest && cluster.requests(PrewriteRequest.class).size() < 3
+            ? reply(PrewriteResponse.newBuilder().addErrors(conflict).build())
+            : successReply(request));
     var transaction = writing(CONFIG, "a");
     assertThat(transaction.commit()).isEqualTo(new CommitOutcome.Committed(BOUND));
-    assertThat(cluster.asked(PrewriteRequest.class))
+    assertThat(cluster.requests(PrewriteRequest.class))
         .extracting(PrewriteRequest::getStartVersion)
         .doesNotHaveDuplicates()
         .isSorted()
@@ -156,72 +156,73 @@ final class TransactionTest {
 
   /// The first request may have committed, and GC may have removed that version since.
   @Test
-  void aConflictSaysNothingOnceTheVersionsOfThatTimeMayBeGone() {
+  void conflictBelowTheSafePointLeavesTheOutcomeUnknown() {
     var conflict =
         KeyError.newBuilder().setConflict(WriteConflict.newBuilder().setKey(bytes("a"))).build();
-    cluster.answers(request -> {
+    cluster.respondWith(request -> {
       if (!(request instanceof PrewriteRequest)) {
-        return good(request);
+        return successReply(request);
       }
-      if (cluster.asked(PrewriteRequest.class).size() < 5) {
+      if (cluster.requests(PrewriteRequest.class).size() < 5) {
         return new Reply.Lost<>();
       }
       cluster.safePoint = -1;
-      return answer(PrewriteResponse.newBuilder().addErrors(conflict).build());
+      return reply(PrewriteResponse.newBuilder().addErrors(conflict).build());
     });
     var patient = TxnConfig.DEFAULT.withPatience(Duration.ofMinutes(1));
     assertThat(writing(patient, "a").commit()).isInstanceOf(CommitOutcome.Unknown.class);
-    assertThat(cluster.asked(PrewriteRequest.class)).hasSize(5);
+    assertThat(cluster.requests(PrewriteRequest.class)).hasSize(5);
   }
 
   @Test
-  void whatIsAlwaysOvertakenIsRolledBackInTheEnd() {
+  void repeatedWriteConflictsEndInARollback() {
     var conflict =
         KeyError.newBuilder().setConflict(WriteConflict.newBuilder().setKey(bytes("a"))).build();
-    cluster.answers(request ->
+    cluster.respondWith(request ->
         request instanceof PrewriteRequest
-            ? answer(PrewriteResponse.newBuilder().addErrors(conflict).build())
-            : good(request));
+            ? reply(PrewriteResponse.newBuilder().addErrors(conflict).build())
+            : successReply(request));
     assertThat(writing(CONFIG, "a").commit())
         .isEqualTo(new CommitOutcome.RolledBack("write conflict on key a with a newer commit"));
   }
 
   @Test
-  void theOutcomeIsOpenIfNoAnswerComesToWhatDecides() {
-    cluster.answers(_ -> new Reply.Lost<>());
+  void outcomeIsUnknownIfTheDecidingResponseIsLost() {
+    cluster.respondWith(_ -> new Reply.Lost<>());
     assertThat(writing(CONFIG, "a").commit()).isInstanceOf(CommitOutcome.Unknown.class);
-    cluster.answers(
-        request -> request instanceof CommitRequest ? new Reply.Lost<>() : good(request));
+    cluster.respondWith(
+        request -> request instanceof CommitRequest ? new Reply.Lost<>() : successReply(request));
     assertThat(writing(CONFIG.inTwoPhases(), "a").commit())
         .isInstanceOf(CommitOutcome.Unknown.class);
   }
 
   @Test
-  void theOutcomeIsOpenIfAskingForWhatDecidesIsBrokenOff() {
+  void outcomeIsUnknownIfTheDecidingRequestIsInterrupted() {
     for (var decisive : List.of(PrewriteRequest.class, CommitRequest.class)) {
-      cluster.answers(request -> {
+      cluster.respondWith(request -> {
         if (decisive.isInstance(request)) {
           throw new CairnException(ErrorCode.REQUEST_FAILED, "interrupted");
         }
-        return good(request);
+        return successReply(request);
       });
       var config = decisive == PrewriteRequest.class ? CONFIG : CONFIG.inTwoPhases();
       assertThat(writing(config, "a").commit()).isInstanceOf(CommitOutcome.Unknown.class);
-      assertThat(cluster.asked(BatchRollbackRequest.class)).isEmpty();
+      assertThat(cluster.requests(BatchRollbackRequest.class)).isEmpty();
     }
   }
 
   @Test
-  void whatWasGivenUpBeforeItsTimestampCameDoesNotBeginAfterwards() {
+  void lateTimestampDoesNotStartAnAbortedTransaction() {
     cluster.isInterrupted = true;
     assertThat(writing(CONFIG, "a").commit()).isInstanceOf(CommitOutcome.RolledBack.class);
-    assertThatThrownBy(() -> cluster.givenUp.apply(BOUND)).isInstanceOf(CairnException.class);
+    assertThatThrownBy(() -> cluster.abandonedRequests.apply(BOUND))
+        .isInstanceOf(CairnException.class);
   }
 
   @Test
-  void whatNeverReachedAStoreIsRolledBackAndToldSo() {
-    cluster.answers(
-        request -> request instanceof CommitRequest ? new Reply.NotSent<>() : good(request));
+  void unsentTransactionIsReportedAsRolledBack() {
+    cluster.respondWith(request ->
+        request instanceof CommitRequest ? new Reply.NotSent<>() : successReply(request));
     assertThat(writing(CONFIG.inTwoPhases(), "a").commit())
         .isInstanceOfSatisfying(
             CommitOutcome.RolledBack.class,
@@ -229,35 +230,35 @@ final class TransactionTest {
   }
 
   @Test
-  void noStoreMayCommitInTheFutureAndThenAllStoresMustBeReadyForTheTimestamp() {
-    long future = cluster.timestamp().orElseThrow() + (500L << LockResolver.COUNTER_BITS);
-    cluster.answers(request ->
+  void maxCommitTsIsSetAndFallbackWaitsForEveryMinCommitTs() {
+    long future = cluster.timestamp().orElseThrow() + (500L << LockResolver.LOGICAL_BITS);
+    cluster.respondWith(request ->
         request instanceof PrewriteRequest one
-            ? answer(
+            ? reply(
                 PrewriteResponse.newBuilder()
                     .setMinCommitTs(one.getMutations(0).getKey().equals(bytes("a")) ? 0 : future)
                     .build())
-            : good(request));
+            : successReply(request));
     assertThat(writing(CONFIG, "a", "x").commit())
         .isInstanceOfSatisfying(
             CommitOutcome.Committed.class,
             outcome -> assertThat(outcome.commitTs()).isGreaterThanOrEqualTo(future));
-    assertThat(cluster.asked(PrewriteRequest.class))
+    assertThat(cluster.requests(PrewriteRequest.class))
         .allSatisfy(one ->
             assertThat(one.getMaxCommitTs() - one.getStartVersion())
-                .isEqualTo(one.getLockTtl() << LockResolver.COUNTER_BITS));
+                .isEqualTo(one.getLockTtl() << LockResolver.LOGICAL_BITS));
   }
 
   @Test
-  void aCommitThatComesTooEarlyTakesANewTimestamp() {
+  void expiredCommitTsIsRetriedWithANewTimestamp() {
     var expired =
         KeyError.newBuilder().setCommitTsExpired(CommitTsExpired.getDefaultInstance()).build();
-    cluster.answers(request ->
-        request instanceof CommitRequest && cluster.asked(CommitRequest.class).size() == 1
-            ? answer(CommitResponse.newBuilder().setError(expired).build())
-            : good(request));
+    cluster.respondWith(request ->
+        request instanceof CommitRequest && cluster.requests(CommitRequest.class).size() == 1
+            ? reply(CommitResponse.newBuilder().setError(expired).build())
+            : successReply(request));
     var outcome = writing(CONFIG.inTwoPhases(), "a").commit();
-    var commits = cluster.asked(CommitRequest.class);
+    var commits = cluster.requests(CommitRequest.class);
     assertThat(commits.get(1).getCommitVersion()).isGreaterThan(commits.get(0).getCommitVersion());
     assertThat(outcome).isEqualTo(new CommitOutcome.Committed(commits.get(1).getCommitVersion()));
   }
@@ -265,45 +266,45 @@ final class TransactionTest {
   @Test
   void aRequestFollowsARegionThatHasChanged() {
     var changed = Error.newBuilder().setEpochNotMatch(EpochNotMatch.getDefaultInstance()).build();
-    cluster.answers(request ->
-        cluster.asked(GetRequest.class).size() == 1
-            ? answer(GetResponse.newBuilder().setRegionError(changed).build())
-            : good(request));
+    cluster.respondWith(request ->
+        cluster.requests(GetRequest.class).size() == 1
+            ? reply(GetResponse.newBuilder().setRegionError(changed).build())
+            : successReply(request));
     assertThat(cluster.client(CONFIG).begin().get(bytes("a"))).isEmpty();
-    assertThat(cluster.asked(GetRequest.class)).hasSize(2);
+    assertThat(cluster.requests(GetRequest.class)).hasSize(2);
   }
 
   @Test
-  void aReaderPassesALockWhoseTransactionIsCommittedLater() {
+  void readBypassesALockThatCommitsLater() {
     var lock = LockInfo.newBuilder().setKey(bytes("a")).setPrimaryLock(bytes("x"));
     var locked = KeyError.newBuilder().setLocked(lock.setLockVersion(5).setLockTtl(1)).build();
-    cluster.answers(request ->
+    cluster.respondWith(request ->
         switch (request) {
           case GetRequest one when one.getContext().getResolvedLocksList().contains(5L) ->
-              answer(GetResponse.newBuilder().setValue(bytes("old")).build());
-          case GetRequest _ -> answer(GetResponse.newBuilder().setError(locked).build());
+              reply(GetResponse.newBuilder().setValue(bytes("old")).build());
+          case GetRequest _ -> reply(GetResponse.newBuilder().setError(locked).build());
           case CheckTxnStatusRequest _ ->
-              answer(
+              reply(
                   CheckTxnStatusResponse.newBuilder()
                       .setLockTtl(1)
                       .setAction(Action.MinCommitTSPushed)
                       .build());
-          default -> good(request);
+          default -> successReply(request);
         });
     assertThat(cluster.client(CONFIG).begin().get(bytes("a"))).contains(bytes("old"));
   }
 
   @Test
-  void aLockThatCannotBePassedIsNotTriedForEver() {
+  void readBlockedByALockTimesOut() {
     var lock = LockInfo.newBuilder().setPrimaryLock(bytes("a")).setKey(bytes("a"));
     var locked = KeyError.newBuilder().setLocked(lock.setLockVersion(5)).build();
-    cluster.answers(request -> {
+    cluster.respondWith(request -> {
       cluster.pause(Duration.ofMillis(10));
       return switch (request) {
-        case GetRequest _ -> answer(GetResponse.newBuilder().setError(locked).build());
-        case CheckTxnStatusRequest _ -> answer(CheckTxnStatusResponse.getDefaultInstance());
-        case ResolveLockRequest _ -> answer(ResolveLockResponse.getDefaultInstance());
-        default -> good(request);
+        case GetRequest _ -> reply(GetResponse.newBuilder().setError(locked).build());
+        case CheckTxnStatusRequest _ -> reply(CheckTxnStatusResponse.getDefaultInstance());
+        case ResolveLockRequest _ -> reply(ResolveLockResponse.getDefaultInstance());
+        default -> successReply(request);
       };
     });
     var transaction = cluster.client(CONFIG).begin();
@@ -311,50 +312,50 @@ final class TransactionTest {
   }
 
   @Test
-  void aLockWithoutTimeToLiveIsNoWordOfARollback() {
+  void lockWithZeroTtlIsNotTreatedAsRolledBack() {
     var primary = LockInfo.newBuilder().setPrimaryLock(bytes("a")).setKey(bytes("a"));
     primary.setLockVersion(5).setUseAsyncCommit(true).setMinCommitTs(BOUND);
     var locked = KeyError.newBuilder().setLocked(primary).build();
-    cluster.answers(request ->
+    cluster.respondWith(request ->
         switch (request) {
           case GetRequest one when one.getContext().getCommittedLocksList().contains(5L) ->
-              answer(GetResponse.newBuilder().setValue(bytes("new")).build());
-          case GetRequest _ -> answer(GetResponse.newBuilder().setError(locked).build());
+              reply(GetResponse.newBuilder().setValue(bytes("new")).build());
+          case GetRequest _ -> reply(GetResponse.newBuilder().setError(locked).build());
           case CheckTxnStatusRequest _ ->
-              answer(CheckTxnStatusResponse.newBuilder().setLockInfo(primary).build());
-          case ResolveLockRequest _ -> answer(ResolveLockResponse.getDefaultInstance());
-          default -> good(request);
+              reply(CheckTxnStatusResponse.newBuilder().setLockInfo(primary).build());
+          case ResolveLockRequest _ -> reply(ResolveLockResponse.getDefaultInstance());
+          default -> successReply(request);
         });
     assertThat(cluster.client(CONFIG).begin().get(bytes("a"))).contains(bytes("new"));
-    assertThat(cluster.asked(ResolveLockRequest.class))
+    assertThat(cluster.requests(ResolveLockRequest.class))
         .extracting(ResolveLockRequest::getCommitVersion)
         .containsExactly(BOUND);
   }
 
   @Test
-  void aPessimisticLockThatNamesAFormerPrimaryIsTakenAway() {
+  void pessimisticLockWithAFormerPrimaryIsReleased() {
     var left = LockInfo.newBuilder().setPrimaryLock(bytes("x")).setKey(bytes("a"));
     left.setLockVersion(5).setLockType(Op.PessimisticLock).setLockTtl(1_000_000);
     var mismatch = KeyError.newBuilder().setPrimaryMismatch(PrimaryMismatch.getDefaultInstance());
     var transaction = cluster.client(CONFIG).begin();
-    cluster.answers(request ->
+    cluster.respondWith(request ->
         switch (request) {
           case PessimisticLockRequest _
-              when cluster.asked(PessimisticRollbackRequest.class).isEmpty() ->
-              answer(
+              when cluster.requests(PessimisticRollbackRequest.class).isEmpty() ->
+              reply(
                   PessimisticLockResponse.newBuilder()
                       .addErrors(KeyError.newBuilder().setLocked(left))
                       .build());
           case PessimisticLockRequest _ -> locked();
           case CheckTxnStatusRequest _ ->
-              answer(CheckTxnStatusResponse.newBuilder().setError(mismatch).build());
-          default -> good(request);
+              reply(CheckTxnStatusResponse.newBuilder().setError(mismatch).build());
+          default -> successReply(request);
         });
     assertThat(transaction.lock(List.of(bytes("a")))).isInstanceOf(LockOutcome.Locked.class);
   }
 
   private static Reply<?> locked() {
-    return answer(
+    return reply(
         PessimisticLockResponse.newBuilder()
             .addValues(ByteString.EMPTY)
             .addNotFounds(true)
@@ -362,25 +363,27 @@ final class TransactionTest {
   }
 
   @Test
-  void locksAreKeptAliveAlsoAfterTheClusterWasAwayButNotForEver() {
+  void heartbeatsSurviveAnOutageAndStopAtTheMaximumAge() {
     var transaction = cluster.client(CONFIG).begin();
-    cluster.answers(request ->
+    cluster.respondWith(request ->
         switch (request) {
           case PessimisticLockRequest _ -> locked();
-          case TxnHeartBeatRequest _ when cluster.asked(TxnHeartBeatRequest.class).size() < 5 ->
+          case TxnHeartBeatRequest _ when cluster.requests(TxnHeartBeatRequest.class).size() < 5 ->
               new Reply.Lost<>();
-          default -> good(request);
+          default -> successReply(request);
         });
     transaction.lock(List.of(bytes("a")));
-    var beats = cluster.asked(TxnHeartBeatRequest.class);
+    var beats = cluster.requests(TxnHeartBeatRequest.class);
     assertThat(beats.getLast().getAdviseLockTtl())
         .isBetween(Duration.ofMinutes(59).toMillis(), Duration.ofMinutes(61).toMillis());
   }
 
   @Test
-  void whatMayHaveLostVersionsIsNoSnapshot() {
-    cluster.answers(request ->
-        request instanceof ScanRequest ? answer(ScanResponse.getDefaultInstance()) : good(request));
+  void snapshotBelowTheSafePointFails() {
+    cluster.respondWith(request ->
+        request instanceof ScanRequest
+            ? reply(ScanResponse.getDefaultInstance())
+            : successReply(request));
     var client = cluster.client(CONFIG);
     var transaction = client.begin();
     cluster.safePoint = transaction.startTs();
@@ -407,38 +410,38 @@ final class TransactionTest {
         KeyError.newBuilder()
             .setLocked(LockInfo.newBuilder().setKey(bytes("y")).setLockVersion(5).setLockTtl(1))
             .build();
-    cluster.answers(request ->
+    cluster.respondWith(request ->
         switch (request) {
           case BatchGetRequest one when one.getKeys(0).equals(bytes("a")) ->
-              answer(BatchGetResponse.newBuilder().addPairs(pair("b")).build());
+              reply(BatchGetResponse.newBuilder().addPairs(pair("b")).build());
           case BatchGetRequest one when one.getContext().getCommittedLocksList().contains(5L) ->
-              answer(BatchGetResponse.newBuilder().addPairs(pair("y")).build());
+              reply(BatchGetResponse.newBuilder().addPairs(pair("y")).build());
           case BatchGetRequest _ ->
-              answer(
+              reply(
                   BatchGetResponse.newBuilder()
                       .addPairs(KvPair.newBuilder().setError(locked))
                       .build());
           case CheckTxnStatusRequest _ ->
-              answer(CheckTxnStatusResponse.newBuilder().setCommitVersion(6).build());
-          case ResolveLockRequest _ -> answer(ResolveLockResponse.getDefaultInstance());
-          default -> good(request);
+              reply(CheckTxnStatusResponse.newBuilder().setCommitVersion(6).build());
+          case ResolveLockRequest _ -> reply(ResolveLockResponse.getDefaultInstance());
+          default -> successReply(request);
         });
     var transaction = writing(CONFIG, "c");
     assertThat(transaction.getAll(List.of(bytes("a"), bytes("b"), bytes("c"), bytes("y"))))
         .containsOnlyKeys(bytes("b"), bytes("c"), bytes("y"));
-    assertThat(cluster.asked(BatchGetRequest.class))
+    assertThat(cluster.requests(BatchGetRequest.class))
         .extracting(BatchGetRequest::getKeysCount)
         .containsExactly(2, 1, 1);
   }
 
   @Test
-  void whereAnAnswerWouldBeTooLargeFewerKeysAreReadAtOnce() {
-    cluster.answers(request -> {
+  void batchGetIsSplitWhenTheResponseIsTooLarge() {
+    cluster.respondWith(request -> {
       var keys = ((BatchGetRequest) request).getKeysList();
       var answer = BatchGetResponse.newBuilder();
       return keys.size() > 1
-          ? answer(answer.setError(TOO_LARGE).build())
-          : answer(answer.addPairs(pair(keys.getFirst().toStringUtf8())).build());
+          ? reply(answer.setError(TOO_LARGE).build())
+          : reply(answer.addPairs(pair(keys.getFirst().toStringUtf8())).build());
     });
     assertThat(cluster.client(CONFIG).begin().getAll(List.of(bytes("a"), bytes("b"), bytes("c"))))
         .containsOnlyKeys(bytes("a"), bytes("b"), bytes("c"));
@@ -446,42 +449,43 @@ final class TransactionTest {
 
   @Test
   void aRangeIsDeletedRegionAfterRegion() {
-    cluster.answers(_ -> answer(DeleteRangeResponse.getDefaultInstance()));
+    cluster.respondWith(_ -> reply(DeleteRangeResponse.getDefaultInstance()));
     cluster.client(CONFIG).deleteRange(bytes("b"), bytes("y"));
-    assertThat(cluster.asked(DeleteRangeRequest.class))
+    assertThat(cluster.requests(DeleteRangeRequest.class))
         .extracting(DeleteRangeRequest::getStartKey, DeleteRangeRequest::getEndKey)
         .containsExactly(tuple(bytes("b"), bytes("m")), tuple(bytes("m"), bytes("y")));
   }
 
   @Test
-  void aScanAsksForMoreEachTimeAndForLessWhereThatIsRefused() {
-    cluster.answers(request -> {
+  void scanPageGrowsOnSuccessAndShrinksOnRejection() {
+    cluster.respondWith(request -> {
       int limit = ((ScanRequest) request).getLimit();
       var answer = ScanResponse.newBuilder();
       return limit > 1024
-          ? answer(answer.setError(TOO_LARGE).build())
-          : answer(answer.addAllPairs(Collections.nCopies(limit, pair("b"))).build());
+          ? reply(answer.setError(TOO_LARGE).build())
+          : reply(answer.addAllPairs(Collections.nCopies(limit, pair("b"))).build());
     });
     cluster.client(CONFIG).begin().scan(ByteString.EMPTY, ByteString.EMPTY, 2500);
-    assertThat(cluster.asked(ScanRequest.class))
+    assertThat(cluster.requests(ScanRequest.class))
         .extracting(ScanRequest::getLimit)
         .containsExactly(256, 512, 1024, 708);
     cluster.client(CONFIG).begin().scan(ByteString.EMPTY, ByteString.EMPTY, 4200);
-    assertThat(cluster.asked(ScanRequest.class).stream().skip(4))
+    assertThat(cluster.requests(ScanRequest.class).stream().skip(4))
         .extracting(ScanRequest::getLimit)
         .containsExactly(256, 512, 1024, 2048, 256, 512, 1024, 616);
     assertThatThrownBy(
             () -> {
-              cluster.answers(_ -> answer(ScanResponse.newBuilder().setError(TOO_LARGE).build()));
+              cluster.respondWith(
+                  _ -> reply(ScanResponse.newBuilder().setError(TOO_LARGE).build()));
               cluster.client(CONFIG).begin().scan(ByteString.EMPTY, ByteString.EMPTY, 100);
             })
         .hasMessageContaining("the answer would be too large");
   }
 
   @Test
-  void aScanShowsWhatTheTransactionHasWrittenAndNoMoreThanWasAskedFor() {
-    cluster.answers(request ->
-        answer(
+  void scanMergesBufferedWritesWithinItsLimit() {
+    cluster.respondWith(request ->
+        reply(
             ((ScanRequest) request).getStartKey().isEmpty()
                 ? ScanResponse.newBuilder().addPairs(pair("b")).addPairs(pair("d")).build()
                 : ScanResponse.newBuilder().addPairs(pair("p")).addPairs(pair("q")).build()));
@@ -502,22 +506,22 @@ final class TransactionTest {
   @Test
   void anAbortAfterALostAttemptLeavesTheOutcomeUnknown() {
     var abort = KeyError.newBuilder().setAbort("below the GC safe point").build();
-    cluster.answers(_ ->
-        cluster.asked(PrewriteRequest.class).size() == 1
+    cluster.respondWith(_ ->
+        cluster.requests(PrewriteRequest.class).size() == 1
             ? new Reply.Lost<>()
-            : answer(PrewriteResponse.newBuilder().addErrors(abort).build()));
+            : reply(PrewriteResponse.newBuilder().addErrors(abort).build()));
     assertThat(writing(CONFIG, "a").commit()).isInstanceOf(CommitOutcome.Unknown.class);
 
-    cluster.answers(request -> {
+    cluster.respondWith(request -> {
       if (!(request instanceof CommitRequest)) {
-        return good(request);
+        return successReply(request);
       }
-      return cluster.asked(CommitRequest.class).size() == 1
+      return cluster.requests(CommitRequest.class).size() == 1
           ? new Reply.Lost<>()
-          : answer(CommitResponse.newBuilder().setError(abort).build());
+          : reply(CommitResponse.newBuilder().setError(abort).build());
     });
     assertThat(writing(CONFIG.inTwoPhases(), "a").commit())
         .isInstanceOf(CommitOutcome.Unknown.class);
-    assertThat(cluster.asked(BatchRollbackRequest.class)).isEmpty();
+    assertThat(cluster.requests(BatchRollbackRequest.class)).isEmpty();
   }
 }

@@ -8,44 +8,44 @@ import kvproto.kvrpcpb.TxnHeartBeatRequest;
 
 /// Sends heartbeats that extend the TTL of a transaction's primary lock, which covers all its
 /// locks. Thread-safe.
-final class Pulse {
+final class TxnHeartbeater {
   /// Heartbeats stop at this age, so that a leaked transaction cannot block others forever.
   private static final Duration AGE_MAX = Duration.ofHours(1);
 
-  private final Regions regions;
-  private final Duration lockTime;
+  private final RegionRequestSender sender;
+  private final Duration lockTtl;
   private final long startTs;
-  private final long begunNanos;
-  private volatile long seenNanos;
+  private final long startNanos;
+  private volatile long renewedNanos;
   private volatile boolean ended;
-  private boolean goesOn;
+  private boolean isRunning;
 
-  Pulse(Regions regions, Duration lockTime, long startTs) {
-    this.regions = regions;
-    this.lockTime = lockTime;
+  TxnHeartbeater(RegionRequestSender sender, Duration lockTtl, long startTs) {
+    this.sender = sender;
+    this.lockTtl = lockTtl;
     this.startTs = startTs;
-    this.begunNanos = regions.nanos();
-    this.seenNanos = begunNanos;
+    this.startNanos = sender.nanos();
+    this.renewedNanos = startNanos;
   }
 
   /// The TTL for a lock written now. TTLs count from the transaction's start.
-  long lockMillis() {
-    seenNanos = regions.nanos();
-    return Duration.ofNanos(seenNanos - begunNanos).plus(lockTime).toMillis();
+  long lockTtlMillis() {
+    renewedNanos = sender.nanos();
+    return Duration.ofNanos(renewedNanos - startNanos).plus(lockTtl).toMillis();
   }
 
-  /// Sends heartbeats in the background until [#end], for a long-running transaction.
-  synchronized void keepUp(ByteString primary) {
-    if (goesOn) {
+  /// Sends heartbeats in the background until [#stop], for a long-running transaction.
+  synchronized void start(ByteString primary) {
+    if (isRunning) {
       return;
     }
-    goesOn = true;
-    regions.later(() -> {
-      while (!ended && regions.nanos() - begunNanos < AGE_MAX.toNanos()) {
-        regions.rest(lockTime.dividedBy(3));
+    isRunning = true;
+    sender.runInBackground(() -> {
+      while (!ended && sender.nanos() - startNanos < AGE_MAX.toNanos()) {
+        sender.sleep(lockTtl.dividedBy(3));
         try {
           if (!ended) {
-            beat(primary, regions.within(lockTime));
+            heartbeat(primary, sender.deadlineIn(lockTtl));
           }
         } catch (CairnException _) {
           // Keep trying: the cluster may recover before the locks expire.
@@ -55,17 +55,17 @@ final class Pulse {
   }
 
   /// Sends one heartbeat if a third of the TTL has passed since the last.
-  void beatIfDue(ByteString primary, Deadline deadline) {
-    if (regions.nanos() - seenNanos > lockTime.toNanos() / 3) {
-      beat(primary, deadline);
+  void heartbeatIfDue(ByteString primary, Deadline deadline) {
+    if (sender.nanos() - renewedNanos > lockTtl.toNanos() / 3) {
+      heartbeat(primary, deadline);
     }
   }
 
   /// Ignores the response: the transaction detects a missing lock later.
-  private void beat(ByteString primary, Deadline deadline) {
-    long millis = lockMillis();
+  private void heartbeat(ByteString primary, Deadline deadline) {
+    long millis = lockTtlMillis();
     var _ =
-        regions.askAt(
+        sender.sendWithRetry(
             primary,
             Rpc.HEARTBEAT,
             context ->
@@ -79,7 +79,7 @@ final class Pulse {
   }
 
   /// Stops the heartbeats.
-  void end() {
+  void stop() {
     ended = true;
   }
 }

@@ -11,9 +11,9 @@ import kvproto.metapb.Region;
 ///
 /// @param range in stored keys
 /// @param leader has store id 0 if the leader is unknown
-record Place(Region region, KeyRange range, Peer leader) {
-  static Place of(Region region, Peer leader) {
-    return new Place(
+record RegionLocation(Region region, KeyRange range, Peer leader) {
+  static RegionLocation of(Region region, Peer leader) {
+    return new RegionLocation(
         region, new KeyRange(key(region.getStartKey()), key(region.getEndKey())), leader);
   }
 
@@ -25,8 +25,8 @@ record Place(Region region, KeyRange range, Peer leader) {
     return leader.getStoreId() != 0;
   }
 
-  Place ledBy(Peer other) {
-    return new Place(region, range, other);
+  RegionLocation withLeader(Peer other) {
+    return new RegionLocation(region, range, other);
   }
 
   /// The request context for `peer`.

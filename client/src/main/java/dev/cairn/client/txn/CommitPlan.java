@@ -7,12 +7,12 @@ import kvproto.kvrpcpb.Mutation;
 
 /// The mutations and timestamps that a transaction is about to commit.
 ///
-/// @param beginsNow whether `startTs` was obtained after commit was called
+/// @param startedAtCommit whether `startTs` was obtained after commit was called
 /// @param locked the keys that it has locked pessimistically
 /// @param forUpdateTs the highest ts of its pessimistic locks, or 0
-record Draft(
+record CommitPlan(
     long startTs,
-    boolean beginsNow,
+    boolean startedAtCommit,
     NavigableMap<ByteString, Mutation> mutations,
     ByteString primary,
     Set<ByteString> locked,

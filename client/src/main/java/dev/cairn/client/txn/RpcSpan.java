@@ -11,18 +11,18 @@ import kvproto.tracepb.TraceContext;
 
 /// The OpenTelemetry span of one RPC, a child of the calling thread's current span. The store adds
 /// its own spans below it.
-record Call(Span span) implements AutoCloseable {
-  static Call begin(Tracer tracer, String method) {
-    return new Call(tracer.spanBuilder(method).setSpanKind(SpanKind.CLIENT).startSpan());
+record RpcSpan(Span span) implements AutoCloseable {
+  static RpcSpan begin(Tracer tracer, String method) {
+    return new RpcSpan(tracer.spanBuilder(method).setSpanKind(SpanKind.CLIENT).startSpan());
   }
 
   /// Adds the trace context to a request if the span is sampled.
-  Context.Builder mark(Context.Builder context) {
-    var own = span.getSpanContext();
-    if (own.isSampled()) {
-      long id = HexFormat.fromHexDigitsToLong(own.getSpanId());
+  Context.Builder inject(Context.Builder context) {
+    var spanContext = span.getSpanContext();
+    if (spanContext.isSampled()) {
+      long id = HexFormat.fromHexDigitsToLong(spanContext.getSpanId());
       context
-          .setTraceId(ByteString.copyFrom(own.getTraceIdBytes()))
+          .setTraceId(ByteString.copyFrom(spanContext.getTraceIdBytes()))
           .setTraceContext(
               TraceContext.newBuilder()
                   .addRemoteParentSpans(RemoteParentSpan.newBuilder().setSpanId(id)));

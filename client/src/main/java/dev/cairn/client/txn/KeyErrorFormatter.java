@@ -5,23 +5,25 @@ import dev.cairn.base.bytes.Key;
 import kvproto.kvrpcpb.KeyError;
 
 /// Formats key errors as readable messages.
-final class Reasons {
-  private Reasons() {}
+final class KeyErrorFormatter {
+  private KeyErrorFormatter() {}
 
-  static String text(KeyError error) {
+  static String format(KeyError error) {
     if (error.hasConflict()) {
-      return "write conflict on key " + key(error.getConflict().getKey()) + " with a newer commit";
+      return "write conflict on key "
+          + formatKey(error.getConflict().getKey())
+          + " with a newer commit";
     }
     if (error.hasTxnLockNotFound()) {
       return "lock on key "
-          + key(error.getTxnLockNotFound().getKey())
+          + formatKey(error.getTxnLockNotFound().getKey())
           + " not found: it expired and the transaction was rolled back";
     }
     if (error.hasDeadlock()) {
-      return "deadlock on key " + key(error.getDeadlock().getDeadlockKey());
+      return "deadlock on key " + formatKey(error.getDeadlock().getDeadlockKey());
     }
     if (error.hasLocked()) {
-      return "another transaction holds the lock on key " + key(error.getLocked().getKey());
+      return "another transaction holds the lock on key " + formatKey(error.getLocked().getKey());
     }
     if (!error.getAbort().isEmpty()) {
       return error.getAbort();
@@ -29,7 +31,7 @@ final class Reasons {
     return error.getRetryable().isEmpty() ? error.toString() : error.getRetryable();
   }
 
-  static String key(ByteString key) {
+  static String formatKey(ByteString key) {
     return Key.of(key.toByteArray()).toString();
   }
 }
