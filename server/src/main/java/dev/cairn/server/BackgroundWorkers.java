@@ -44,7 +44,7 @@ final class BackgroundWorkers implements AutoCloseable {
     var loop = openLoop(context, store, "expiry");
     var checker =
         new ExpirySweep(
-            new ExpirySweep.Parts(store::led, store, context.env().clock(), loop),
+            new ExpirySweep.Parts(store::leaderRegions, store, context.env().clock(), loop),
             storage.rawFormat(),
             storage.ttlCheckPollInterval());
     opened.push("TTL checker", checker::close);
@@ -60,11 +60,11 @@ final class BackgroundWorkers implements AutoCloseable {
     var worker =
         new ResolvedTsAdvancer(
             new ResolvedTsAdvancer.Dependencies(
-                store::led,
+                store::leaderRegions,
                 txn.locks(),
                 txn.transactions().pessimisticLocks(),
                 txn.maxTsLimit()::refresh,
-                store::tellResolved,
+                store::publishResolvedTs,
                 timestamp -> {
                   var _ = dependencies.pd().reportResolved(store.id(), timestamp);
                 },
@@ -82,7 +82,7 @@ final class BackgroundWorkers implements AutoCloseable {
     var worker =
         new GcRunner(
             new GcRunner.Dependencies(
-                store::led,
+                store::leaderRegions,
                 store,
                 SAFE_POINT_POLL_INTERVAL,
                 () -> RaftstoreComponent.fetchSafePoints(dependencies.pd(), store),
@@ -100,7 +100,7 @@ final class BackgroundWorkers implements AutoCloseable {
 
   /// The timestamp up to which every Region on this store can serve stale reads; 0 if none.
   long safeTimestamp() {
-    return resolvedTs == null ? 0 : store.safeTimestamp(resolvedTs.resolvedTs());
+    return resolvedTs == null ? 0 : store.minSafeTs(resolvedTs.resolvedTs());
   }
 
   @Override

@@ -39,7 +39,7 @@ final class LeadershipHandover {
       return;
     }
     changedNanos = env.clock().monotonicNanos();
-    store.handOverLeaderships();
+    store.transferAllLeaders();
     try (var loop = env.loops().open("handover", _ -> over.countDown())) {
       loop.execute(() -> look(loop));
       over.await(most.toNanos(), TimeUnit.NANOSECONDS);

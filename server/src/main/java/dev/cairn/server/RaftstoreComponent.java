@@ -48,7 +48,7 @@ final class RaftstoreComponent implements AutoCloseable {
       opened.push("Raft transport", transport::close);
       store =
           new Store(
-              new Store.Parts(
+              new Store.Dependencies(
                   storeId,
                   env,
                   storage.engine(),
@@ -58,7 +58,7 @@ final class RaftstoreComponent implements AutoCloseable {
                   context.onFatal()),
               Derived.store(settings::get, context.memory()));
       opened.push("store", store::close);
-      store.guardReads(new ReplicaReadLockChecker(dependencies.txn().locks()));
+      store.setReadGuard(new ReplicaReadLockChecker(dependencies.txn().locks()));
       transport.attach(store.inbound());
       var receiveDir = context.config().storage().dataDir().resolve("snap").resolve("receive");
       var receiver =
@@ -70,7 +70,7 @@ final class RaftstoreComponent implements AutoCloseable {
       StoreMetrics.register(context.metrics(), store.health(), store.semiSync());
       store.start();
       context.gate().open(store, receiver);
-      store.beforeChanges(dependencies.txn().transactions()::persistLocksBefore);
+      store.setPreAdminHook(dependencies.txn().transactions()::persistLocksBefore);
       teardown = opened.transfer();
     }
   }

@@ -35,7 +35,7 @@ final class StorageComponent implements AutoCloseable {
               Derived.raftLogDirectory(config),
               Derived.raftLog(config, memory));
       opened.push("Raft log", log::close);
-      dataDir.checkRawFormat(config.storage().rawFormat(), () -> StoredData.isThere(rocks, log));
+      dataDir.checkRawFormat(config.storage().rawFormat(), () -> StoredData.exists(rocks, log));
       engine = rocks;
       raftLog = log;
       teardown = opened.transfer();

@@ -37,7 +37,7 @@ final class StoreMetrics {
         .help("Number of hibernated and awake peers on this store")
         .labelNames("state")
         .callback(gauge -> {
-          int resting = store.restingCount();
+          int resting = store.hibernatedCount();
           gauge.call(resting, "hibernated");
           gauge.call(Math.max(0, store.regionCount() - resting), "awaken");
         })

@@ -231,7 +231,7 @@ public final class StoreServer implements AutoCloseable {
 
     var metrics = context.metrics();
     RuntimeMetrics.register(metrics);
-    store.times().register(metrics);
+    store.metrics().register(metrics);
     StoreMetrics.register(metrics, store, storage.engine(), storage.raftLog(), admission);
     StoreMetrics.register(metrics, context.env().disk());
     StoreMetrics.register(metrics, txn.transactions());

@@ -4,14 +4,14 @@ import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.raftlog.HardStateRecord;
 import dev.cairn.engine.raftlog.RaftLog;
-import dev.cairn.store.inspect.Checksums;
 import dev.cairn.store.inspect.RegionChecksum;
+import dev.cairn.store.inspect.RegionChecksumCache;
+import dev.cairn.store.peer.ReadDelegate;
 import dev.cairn.store.peer.RegionMap;
-import dev.cairn.store.peer.Serving;
 import dev.cairn.store.region.ApplyState;
 import dev.cairn.store.region.DataKeys;
-import dev.cairn.store.region.LocalStates;
-import dev.cairn.store.region.PeerState;
+import dev.cairn.store.region.LocalPeerState;
+import dev.cairn.store.region.LocalStateStorage;
 import dev.cairn.store.report.PeerReport;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,9 +30,9 @@ public final class Inspection {
   private final Engine engine;
   private final RaftLog log;
   private final RegionMap regions;
-  private final Checksums checksums;
+  private final RegionChecksumCache checksums;
 
-  Inspection(Engine engine, RaftLog log, RegionMap regions, Checksums checksums) {
+  Inspection(Engine engine, RaftLog log, RegionMap regions, RegionChecksumCache checksums) {
     this.engine = engine;
     this.log = log;
     this.regions = regions;
@@ -42,22 +42,22 @@ public final class Inspection {
   /// The Regions with a peer on this store, initialized or not, excluding tombstones.
   public SortedSet<Long> regions() {
     var ids = new TreeSet<Long>();
-    for (var state : LocalStates.all(engine)) {
-      if (state.phase() != PeerState.Phase.TOMBSTONE) {
+    for (var state : LocalStateStorage.allPeers(engine)) {
+      if (state.phase() != LocalPeerState.Phase.TOMBSTONE) {
         ids.add(state.region().id());
       }
     }
-    regions.all().forEach(serving -> ids.add(serving.region().id()));
+    regions.all().forEach(delegate -> ids.add(delegate.region().id()));
     return ids;
   }
 
   /// The state of the local peers, for unsafe recovery.
   public List<PeerReport> peers() {
     var peers = new ArrayList<PeerReport>();
-    for (var state : LocalStates.all(engine)) {
+    for (var state : LocalStateStorage.allPeers(engine)) {
       long region = state.region().id();
-      if (state.phase() != PeerState.Phase.TOMBSTONE) {
-        var standing = standing(region);
+      if (state.phase() != LocalPeerState.Phase.TOMBSTONE) {
+        var role = role(region);
         peers.add(
             new PeerReport(
                 state.region(),
@@ -65,7 +65,7 @@ public final class Inspection {
                 log.lastIndex(region),
                 log.hardState(region).commit(),
                 applied(region).index(),
-                standing != null && standing.leads()));
+                role != null && role.isLeader()));
       }
     }
     return peers;
@@ -73,11 +73,11 @@ public final class Inspection {
 
   /// The Region's stored state, which may be a tombstone; empty for an uninitialized peer.
   public Optional<RegionLocalState> localState(long region) {
-    return LocalStates.stored(engine, region);
+    return LocalStateStorage.storedPeerState(engine, region);
   }
 
   public ApplyState applied(long region) {
-    return LocalStates.applied(engine, region);
+    return LocalStateStorage.applied(engine, region);
   }
 
   public HardStateRecord hardState(long region) {
@@ -95,23 +95,23 @@ public final class Inspection {
   }
 
   /// The published role of the Region's peer, or null if no peer is open.
-  public Serving.@Nullable Standing standing(long region) {
-    var serving = regions.get(region);
-    return serving == null ? null : serving.standing();
+  public ReadDelegate.@Nullable PeerRole role(long region) {
+    var delegate = regions.get(region);
+    return delegate == null ? null : delegate.role();
   }
 
   /// The Region's approximate size in bytes in a column family; empty if it has no data here.
   public OptionalLong size(long region, ColumnFamily family) {
-    var state = LocalStates.peer(engine, region);
-    if (state.isEmpty() || state.get().phase() == PeerState.Phase.TOMBSTONE) {
+    var state = LocalStateStorage.peer(engine, region);
+    if (state.isEmpty() || state.get().phase() == LocalPeerState.Phase.TOMBSTONE) {
       return OptionalLong.empty();
     }
     var range = DataKeys.encode(state.get().region().range());
     return OptionalLong.of(engine.approximateSize(family, range));
   }
 
-  /// The peer's most recent checksums, oldest first; see [Store#takeChecksum].
+  /// The peer's most recent checksums, oldest first; see [Store#computeChecksum].
   public List<RegionChecksum> checksums(long region) {
-    return checksums.of(region);
+    return checksums.get(region);
   }
 }

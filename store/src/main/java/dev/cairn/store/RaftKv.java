@@ -14,7 +14,7 @@ import dev.cairn.store.message.SplitMessage;
 import dev.cairn.store.message.SplitOutcome;
 import dev.cairn.store.message.WriteMessage;
 import dev.cairn.store.peer.PeerServices;
-import dev.cairn.store.peer.Serving;
+import dev.cairn.store.peer.ReadDelegate;
 import dev.cairn.store.read.LocalReader;
 import dev.cairn.store.transfer.LeaderEvictor;
 import dev.cairn.store.write.WriteSubmitter;
@@ -96,9 +96,9 @@ final class RaftKv {
     }
   }
 
-  boolean holdsLease(long region) {
+  boolean hasValidLease(long region) {
     var delegate = services.regions().get(region);
-    return !hasFailed.getAsBoolean() && delegate != null && reader.holdsLease(delegate);
+    return !hasFailed.getAsBoolean() && delegate != null && reader.hasValidLease(delegate);
   }
 
   @Nullable RegionError redirect(long region) {
@@ -115,7 +115,7 @@ final class RaftKv {
   }
 
   /// Returns why the request cannot be served here, or null.
-  private @Nullable RegionError validate(RegionContext context, @Nullable Serving delegate) {
+  private @Nullable RegionError validate(RegionContext context, @Nullable ReadDelegate delegate) {
     if (context.store() != 0 && context.store() != services.store()) {
       return new RegionError.StoreNotMatch(context.store(), services.store());
     }
@@ -127,16 +127,16 @@ final class RaftKv {
       return new RegionError.RegionNotFound(context.region());
     }
     var redirect = evictor.redirect(delegate);
-    var error = redirect == null ? delegate.refuse(context) : redirect;
+    var error = redirect == null ? delegate.validate(context) : redirect;
     if (error instanceof RegionError.EpochNotMatch) {
-      return new RegionError.EpochNotMatch(services.regions().around(delegate.region()));
+      return new RegionError.EpochNotMatch(services.regions().withNeighbors(delegate.region()));
     }
     boolean hasNoLeader = error instanceof RegionError.NotLeader(_, var leader) && leader == null;
     var noQuorum = hasNoLeader ? liveness.checkQuorum(delegate.region()) : null;
     return noQuorum == null ? error : noQuorum;
   }
 
-  private static Serving validated(@Nullable Serving delegate) {
+  private static ReadDelegate validated(@Nullable ReadDelegate delegate) {
     return Invariant.present(delegate, "read delegate of a valid request");
   }
 }

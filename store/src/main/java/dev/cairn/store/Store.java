@@ -20,14 +20,14 @@ import dev.cairn.multiraft.MultiRaft;
 import dev.cairn.multiraft.measure.RaftstoreMetrics;
 import dev.cairn.multiraft.transport.Transport;
 import dev.cairn.multiraft.transport.TransportListener;
-import dev.cairn.store.disk.DiskRoom;
+import dev.cairn.store.disk.DiskUsageTracker;
 import dev.cairn.store.flow.FlowControl;
 import dev.cairn.store.fsm.RaftMessageRouter;
 import dev.cairn.store.fsm.StoreOperations;
-import dev.cairn.store.health.RemoteStores;
+import dev.cairn.store.health.RemoteStoreTracker;
 import dev.cairn.store.health.StoreHealth;
-import dev.cairn.store.heartbeat.StoreHeartbeats;
-import dev.cairn.store.inspect.Checksums;
+import dev.cairn.store.heartbeat.StoreHeartbeatReporter;
+import dev.cairn.store.inspect.RegionChecksumCache;
 import dev.cairn.store.lifecycle.PeerLoader;
 import dev.cairn.store.liveness.StoreLiveness;
 import dev.cairn.store.maintenance.EngineMaintenance;
@@ -35,19 +35,19 @@ import dev.cairn.store.message.ApplyResult;
 import dev.cairn.store.message.PeerMessage;
 import dev.cairn.store.message.SplitOutcome;
 import dev.cairn.store.message.TransferMessage;
-import dev.cairn.store.peer.BeforeChange;
 import dev.cairn.store.peer.PeerServices;
+import dev.cairn.store.peer.PreAdminHook;
 import dev.cairn.store.peer.RegionMap;
 import dev.cairn.store.read.ReplicaReads;
 import dev.cairn.store.region.StoreSafePoints;
 import dev.cairn.store.replication.SemiSync;
-import dev.cairn.store.report.Placement;
-import dev.cairn.store.report.RescueOrder;
-import dev.cairn.store.report.StoreCondition;
+import dev.cairn.store.report.LocalRecoveryPlan;
+import dev.cairn.store.report.PdGateway;
+import dev.cairn.store.report.StoreReadinessState;
 import dev.cairn.store.snapshot.SnapshotBuilder;
 import dev.cairn.store.snapshot.SnapshotInstaller;
-import dev.cairn.store.snapshot.SnapshotTraffic;
-import dev.cairn.store.split.LoadSplits;
+import dev.cairn.store.snapshot.SnapshotManager;
+import dev.cairn.store.split.LoadSplitter;
 import dev.cairn.store.transfer.LeaderEvictor;
 import dev.cairn.store.write.WriteSubmitter;
 import java.io.IOException;
@@ -68,13 +68,13 @@ import org.slf4j.LoggerFactory;
 /// Thread-safe, except [#start] and [#close].
 public final class Store implements ReplicatedKv, AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(Store.class);
-  private static final String SNAPSHOTS = "snap";
+  private static final String SNAPSHOT_DIR = "snap";
   private static final int SNAPSHOT_THREADS = 2;
   private static final int SNAPSHOT_QUEUE_MAX = 4096;
   private static final int ABSENT_PEER_QUEUE_MAX = 4096;
 
   /// The lag at which TiKV, too, refuses to transfer leadership to a peer.
-  private static final int BEHIND_ENTRIES = 128;
+  private static final int LAGGING_ENTRIES = 128;
 
   private final long id;
   private final Consumer<Throwable> onFatal;
@@ -83,7 +83,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   private final StoreHealth health;
   private final FlowControl flow;
   private final MultiRaft<PeerMessage, ApplyResult> multiRaft;
-  private final SnapshotTraffic snapshots;
+  private final SnapshotManager snapshots;
   private final Loops.Pool flusher;
   private final Loops.Pool absentPeerPool;
   private final PeerServices services;
@@ -95,8 +95,8 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   private final RaftMessageRouter router;
   private final RaftKv kv;
   private final Inspection inspection;
-  private final Duties duties;
-  private volatile BeforeChange beforeChange = BeforeChange.NOTHING;
+  private final StoreTicker ticker;
+  private volatile PreAdminHook preAdminHook = PreAdminHook.NONE;
 
   /// The dependencies of a store.
   ///
@@ -104,38 +104,38 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   /// @param engine used by this store only
   /// @param log used by this store only
   /// @param onFatal called once, with the error that stops the store
-  public record Parts(
+  public record Dependencies(
       long id,
       Env env,
       Engine engine,
       RaftLog log,
       Transport transport,
-      Placement placement,
+      PdGateway pd,
       Consumer<Throwable> onFatal) {
-    private Parts monitoredBy(StoreHealth health) {
-      return new Parts(
-          id, env, health.monitor(engine), health.monitor(log), transport, placement, onFatal);
+    private Dependencies monitoredBy(StoreHealth health) {
+      return new Dependencies(
+          id, env, health.monitor(engine), health.monitor(log), transport, pd, onFatal);
     }
   }
 
   /// Creates the components; no peer is open until [#start].
-  public Store(Parts given, StoreConfig config) throws IOException {
-    this.id = given.id();
-    this.onFatal = given.onFatal();
-    var env = given.env();
+  public Store(Dependencies unmonitored, StoreConfig config) throws IOException {
+    this.id = unmonitored.id();
+    this.onFatal = unmonitored.onFatal();
+    var env = unmonitored.env();
     var remotes =
-        new RemoteStores(env.clock(), StoreLiveness.timeout(config.multiRaft()).dividedBy(2));
+        new RemoteStoreTracker(env.clock(), StoreLiveness.timeout(config.multiRaft()).dividedBy(2));
     this.health = new StoreHealth(id, env, config.disks(), remotes, this::fail);
-    var parts = given.monitoredBy(health);
-    var engine = parts.engine();
+    var deps = unmonitored.monitoredBy(health);
+    var engine = deps.engine();
     String name = "store-" + id;
     this.flow = new FlowControl(config.flow(), env.dice());
     this.multiRaft =
         new MultiRaft<>(
-            name, env, config.multiRaft(), engine, parts.log(), parts.transport(), this::fail);
-    this.snapshots = openSnapshots(parts, config);
+            name, env, config.multiRaft(), engine, deps.log(), deps.transport(), this::fail);
+    this.snapshots = openSnapshots(deps, config);
     this.flusher = env.loops().pool(name + "-flush", 1, SNAPSHOT_QUEUE_MAX, this::fail);
-    this.services = createServices(parts, config);
+    this.services = createServices(deps, config);
     this.absentPeerPool =
         env.loops().pool(name + "-peer-create", 1, ABSENT_PEER_QUEUE_MAX, this::fail);
     this.maintenance = new EngineMaintenance(services, flusher, snapshots::tryRun);
@@ -143,76 +143,75 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     this.liveness =
         new StoreLiveness(
             services, config.multiRaft(), livenessLoop, config.flush(), maintenance::requestFlush);
-    var checksums = new Checksums(engine);
+    var checksums = new RegionChecksumCache(engine);
     this.operations =
         new StoreOperations(services, snapshots, maintenance, liveness, checksums, flusher);
     this.evictor = new LeaderEvictor(health, regions, multiRaft);
-    var groups = new ReplicaReads.Groups(multiRaft::isHibernated, multiRaft::committed);
+    var groups = new ReplicaReads.RaftState(multiRaft::isHibernated, multiRaft::committed);
     this.replicaReads =
-        new ReplicaReads(id, regions, parts.transport(), services.disk(), env.clock(), groups);
+        new ReplicaReads(id, regions, deps.transport(), services.disk(), env.clock(), groups);
     long backlogMax = config.backlogBytesMax();
     this.router =
         new RaftMessageRouter(
             operations, liveness, replicaReads, evictor, absentPeerPool, backlogMax);
     var writer = new WriteSubmitter(services, flow, backlogMax);
     this.kv = new RaftKv(services, writer, evictor, liveness, () -> failure.get() != null);
-    this.inspection = new Inspection(engine, parts.log(), regions, checksums);
-    this.duties = createDuties(parts, config);
+    this.inspection = new Inspection(engine, deps.log(), regions, checksums);
+    this.ticker = createTicker(deps, config);
   }
 
-  private SnapshotTraffic openSnapshots(Parts parts, StoreConfig config) throws IOException {
-    var disk = parts.env().disk();
-    var root = config.dataDir().resolve(SNAPSHOTS);
-    return new SnapshotTraffic(
-        new SnapshotBuilder(parts.engine(), disk),
-        new SnapshotInstaller(parts.engine(), disk, root.resolve("apply")),
-        parts.transport(),
+  private SnapshotManager openSnapshots(Dependencies deps, StoreConfig config) throws IOException {
+    var disk = deps.env().disk();
+    var root = config.dataDir().resolve(SNAPSHOT_DIR);
+    return new SnapshotManager(
+        new SnapshotBuilder(deps.engine(), disk),
+        new SnapshotInstaller(deps.engine(), disk, root.resolve("apply")),
+        deps.transport(),
         disk,
         root,
         config.snapshotSendsMax(),
-        parts
-            .env()
+        deps.env()
             .loops()
             .pool("store-" + id + "-snap", SNAPSHOT_THREADS, SNAPSHOT_QUEUE_MAX, this::fail));
   }
 
-  private PeerServices createServices(Parts parts, StoreConfig config) {
-    var loops = parts.env().loops();
+  private PeerServices createServices(Dependencies deps, StoreConfig config) {
+    var loops = deps.env().loops();
     return new PeerServices(
         id,
         config.peer(),
-        parts.env().clock(),
-        parts.engine(),
-        parts.log(),
-        parts.transport(),
-        parts.placement(),
+        deps.env().clock(),
+        deps.engine(),
+        deps.log(),
+        deps.transport(),
+        deps.pd(),
         multiRaft,
         regions,
-        new DiskRoom(id, config.reserveBytes()),
+        new DiskUsageTracker(id, config.reserveBytes()),
         loops.pool(
             "store-" + id + "-read", config.readThreads(), config.readQueueMax(), this::fail),
-        this::prepareChange,
-        new StoreSafePoints(parts.engine()),
+        this::runPreAdminHook,
+        new StoreSafePoints(deps.engine()),
         health,
         new SemiSync(id, config.semiSync(), health.remotes()));
   }
 
-  private Duties createDuties(Parts parts, StoreConfig config) {
+  private StoreTicker createTicker(Dependencies deps, StoreConfig config) {
     var heartbeats =
-        new StoreHeartbeats(
+        new StoreHeartbeatReporter(
             services, config.storeHeartbeat(), snapshots::sending, snapshots::installing);
     health.onSample(heartbeats::onSample);
-    var loads = new LoadSplits(parts.env(), regions, multiRaft, config.load());
+    var loadSplitter = new LoadSplitter(deps.env(), regions, multiRaft, config.load());
     var tasks =
-        new Duties.Rooms(
+        new StoreTicker.Dependencies(
             heartbeats,
             services.disk(),
             flow,
-            loads,
+            loadSplitter,
             maintenance::reclaimSpace,
             maintenance::compactLogs);
-    return new Duties(
-        parts, config, tasks, parts.env().loops().open("store-" + id + "-ticker", this::fail));
+    return new StoreTicker(
+        deps, config, tasks, deps.env().loops().open("store-" + id + "-ticker", this::fail));
   }
 
   public long id() {
@@ -225,8 +224,8 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   }
 
   /// Sets the hook that runs before a split, a merge or a planned leader transfer.
-  public void beforeChanges(BeforeChange settler) {
-    beforeChange = settler;
+  public void setPreAdminHook(PreAdminHook hook) {
+    preAdminHook = hook;
   }
 
   /// Opens the stored peers and starts ticking them.
@@ -235,24 +234,24 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     PeerLoader.loadAll(services.engine(), services.log(), operations.registry());
     services
         .pd()
-        .onOrder(
-            new PdOrderHandler(
-                id, regions, multiRaft, this::prepareChange, this::onRescue, this::fail));
+        .setCommandListener(
+            new PdCommandHandler(
+                id, regions, multiRaft, this::runPreAdminHook, this::onRecoveryPlan, this::fail));
     multiRaft.start();
-    duties.start();
+    ticker.start();
     health.onSample(evictor::onSample);
     liveness.start();
     health.start();
   }
 
   /// Skipped on a hung disk, where writing out the in-memory locks would never finish.
-  private void prepareChange(long region, Runnable change) {
-    (health.state().hung() ? BeforeChange.NOTHING : beforeChange).prepare(region, change);
+  private void runPreAdminHook(long region, Runnable change) {
+    (health.state().hung() ? PreAdminHook.NONE : preAdminHook).prepare(region, change);
   }
 
-  private void onRescue(RescueOrder order) {
-    operations.unsafeRecovery().execute(order);
-    duties.reportPeersSoon(inspection::peers);
+  private void onRecoveryPlan(LocalRecoveryPlan plan) {
+    operations.unsafeRecovery().execute(plan);
+    ticker.schedulePeerReport(inspection::peers);
   }
 
   private void fail(Throwable cause) {
@@ -272,8 +271,8 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   }
 
   @Override
-  public void write(RegionContext context, WriteCommand command, WriteListener done) {
-    kv.write(context, command, done);
+  public void write(RegionContext context, WriteCommand command, WriteListener callback) {
+    kv.write(context, command, callback);
   }
 
   @Override
@@ -281,17 +280,17 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     kv.read(context, callback);
   }
 
-  /// Splits a Region at ascending keys inside it. `done` is called once: on the caller's thread if
-  /// validation fails, otherwise on a store thread.
-  public void split(RegionContext context, List<Key> keys, Consumer<SplitOutcome> done) {
-    kv.split(context, keys, done);
+  /// Splits a Region at ascending keys inside it. `callback` is called once: on the caller's thread
+  /// if validation fails, otherwise on a store thread.
+  public void split(RegionContext context, List<Key> keys, Consumer<SplitOutcome> callback) {
+    kv.split(context, keys, callback);
   }
 
   /// Makes all peers of a Region led here compute a checksum of their data at the same log index.
-  /// Each store reports its result through [Inspection#checksums]. `done` is called when that entry
-  /// is applied here or has failed.
-  public void takeChecksum(long region, WriteListener done) {
-    kv.computeChecksum(region, done);
+  /// Each store reports its result through [Inspection#checksums]. `callback` is called when that
+  /// entry is applied here or has failed.
+  public void computeChecksum(long region, WriteListener callback) {
+    kv.computeChecksum(region, callback);
   }
 
   /// The GC safe points, below which transactional requests are refused.
@@ -305,22 +304,22 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   }
 
   /// Deletes this store's data in a range, across Regions and bypassing Raft. The keys must never
-  /// be used again. `done` receives null on a store thread once the deletion is durable, or an
+  /// be used again. `callback` receives null on a store thread once the deletion is durable, or an
   /// error on the caller's thread if nothing was done.
-  public void destroyRange(KeyRange range, Consumer<@Nullable RegionError> done) {
+  public void destroyRange(KeyRange range, Consumer<@Nullable RegionError> callback) {
     var stopped = kv.checkRunning();
     if (stopped != null) {
-      done.accept(stopped);
-    } else if (!maintenance.destroyRange(range, () -> done.accept(null))) {
-      done.accept(
+      callback.accept(stopped);
+    } else if (!maintenance.destroyRange(range, () -> callback.accept(null))) {
+      callback.accept(
           new RegionError.ServerBusy(
               "snapshot worker queue is full", PeerServices.BUSY_BACKOFF_MILLIS));
     }
   }
 
   /// Whether this store holds a valid leader lease for the Region.
-  public boolean holdsLease(long region) {
-    return kv.holdsLease(region);
+  public boolean hasValidLease(long region) {
+    return kv.hasValidLease(region);
   }
 
   @Override
@@ -340,71 +339,72 @@ public final class Store implements ReplicatedKv, AutoCloseable {
 
   /// The Regions that this store leads, for local scans. Their data may be stale, and only
   /// [RegionView#confirm] tells whether it is still present.
-  public List<RegionView> led() {
-    return List.copyOf(regions.led());
+  public List<RegionView> leaderRegions() {
+    return List.copyOf(regions.leaders());
   }
 
   /// Sets the lock check that follower reads of the Regions led here must pass.
-  public void guardReads(ReadGuard guard) {
-    replicaReads.guard(guard);
+  public void setReadGuard(ReadGuard guard) {
+    replicaReads.setGuard(guard);
   }
 
-  /// Publishes the resolved ts of Regions returned by [#led]: nothing more commits at or below it,
-  /// so all replicas can serve stale reads ([ReadFrom.Past]) up to it. Call it periodically, from
-  /// one thread.
-  public void tellResolved(Map<RegionView, Long> resolved) {
-    replicaReads.tell(resolved);
+  /// Publishes the resolved ts of Regions returned by [#leaderRegions]: nothing more commits at or
+  /// below it, so all replicas can serve stale reads ([ReadFrom.Past]) up to it. Call it
+  /// periodically, from one thread.
+  public void publishResolvedTs(Map<RegionView, Long> resolved) {
+    replicaReads.publishResolvedTs(resolved);
   }
 
-  /// The minimum of `led` and the safe ts of the Regions led elsewhere. Values of 0 (unknown) are
-  /// ignored.
-  public long safeTimestamp(long led) {
-    return replicaReads.safeTimestamp(led);
+  /// The minimum of `leaderResolvedTs` and the safe ts of the Regions led elsewhere. Values of 0
+  /// (unknown) are ignored.
+  public long minSafeTs(long leaderResolvedTs) {
+    return replicaReads.minSafeTs(leaderResolvedTs);
   }
 
   /// The term in which this store leads the first Region of the key space, or 0 if it does not.
   public long termOfFirstRegion() {
     var first = regions.first();
-    return first != null && first.standing().leads() ? first.term() : 0;
+    return first != null && first.role().isLeader() ? first.term() : 0;
   }
 
   /// Summarizes the store's health. Scans all Regions.
-  public StoreCondition condition() {
+  public StoreReadinessState condition() {
     var leaderless = new ArrayList<Long>();
-    var behind = new ArrayList<Long>();
-    for (var serving : regions.all()) {
-      long region = serving.region().id();
-      if (serving.standing().leader() == null) {
+    var lagging = new ArrayList<Long>();
+    for (var delegate : regions.all()) {
+      long region = delegate.region().id();
+      if (delegate.role().leader() == null) {
         leaderless.add(region);
-      } else if (multiRaft.applyLag(region) >= BEHIND_ENTRIES) {
-        behind.add(region);
+      } else if (multiRaft.applyLag(region) >= LAGGING_ENTRIES) {
+        lagging.add(region);
       }
     }
-    return new StoreCondition(multiRaft.size(), leaderless, behind, diskUsage(), flow.trouble());
+    return new StoreReadinessState(
+        multiRaft.size(), leaderless, lagging, diskUsage(), flow.throttleReason());
   }
 
   /// Waits for a round trip through the Raft log writer. Returns false on timeout.
-  public boolean awaitLog(Duration atMost) {
-    return multiRaft.awaitLog(atMost);
+  public boolean awaitLog(Duration timeout) {
+    return multiRaft.awaitLog(timeout);
   }
 
   public DiskUsage diskUsage() {
-    return services.disk().own();
+    return services.disk().localUsage();
   }
 
   /// The latency metrics of the write path.
-  public RaftstoreMetrics times() {
+  public RaftstoreMetrics metrics() {
     return multiRaft.metrics();
   }
 
   /// The number of hibernated peers.
-  public int restingCount() {
+  public int hibernatedCount() {
     return multiRaft.hibernatedCount();
   }
 
   /// The number of Regions that this store leads.
   public int leaderCount() {
-    return regions.led().size();
+    return regions.leaders().size();
   }
 
   /// The number of Regions with a peer on this store.
@@ -413,10 +413,11 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   }
 
   /// Starts transferring every leadership to another voter; [#leaderCount] shows the progress.
-  public void handOverLeaderships() {
-    for (var serving : regions.led()) {
-      long region = serving.region().id();
-      prepareChange(region, () -> multiRaft.trySend(region, new TransferMessage.BeforeShutdown()));
+  public void transferAllLeaders() {
+    for (var delegate : regions.leaders()) {
+      long region = delegate.region().id();
+      runPreAdminHook(
+          region, () -> multiRaft.trySend(region, new TransferMessage.BeforeShutdown()));
     }
   }
 
@@ -425,7 +426,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   @Override
   public void close() {
     health.close();
-    duties.close();
+    ticker.close();
     liveness.close();
     absentPeerPool.close();
     multiRaft.close();

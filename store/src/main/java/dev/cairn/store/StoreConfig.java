@@ -3,7 +3,7 @@ package dev.cairn.store;
 import dev.cairn.multiraft.MultiRaftConfig;
 import dev.cairn.store.flow.FlowLimits;
 import dev.cairn.store.health.DiskMonitorConfig;
-import dev.cairn.store.load.LoadLimits;
+import dev.cairn.store.load.LoadSplitLimits;
 import dev.cairn.store.peer.PeerConfig;
 import dev.cairn.store.replication.SemiSyncConfig;
 import java.nio.file.Path;
@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 /// @param snapshotSendsMax how many snapshots are built and sent concurrently
 /// @param backlogBytesMax writes are rejected while more than this waits to be persisted or applied
 /// @param flow the thresholds of write flow control
-/// @param reserveBytes see [dev.cairn.store.disk.DiskRoom]
+/// @param reserveBytes see [dev.cairn.store.disk.DiskUsageTracker]
 /// @param raftLogBytesMax above this Raft log size, the Regions with the oldest entries are
 ///   compacted
 /// @param load the thresholds of load-based splits
@@ -41,6 +41,6 @@ public record StoreConfig(
     Supplier<FlowLimits> flow,
     LongSupplier reserveBytes,
     long raftLogBytesMax,
-    Supplier<LoadLimits> load,
+    Supplier<LoadSplitLimits> load,
     DiskMonitorConfig disks,
     Supplier<SemiSyncConfig> semiSync) {}

@@ -19,7 +19,7 @@ import dev.cairn.server.txn.TxnRules;
 import dev.cairn.store.StoreConfig;
 import dev.cairn.store.flow.FlowLimits;
 import dev.cairn.store.health.DiskMonitorConfig;
-import dev.cairn.store.load.LoadLimits;
+import dev.cairn.store.load.LoadSplitLimits;
 import dev.cairn.store.peer.PeerConfig;
 import dev.cairn.store.peer.SplitLimits;
 import java.nio.file.Path;
@@ -202,8 +202,8 @@ public final class Derived {
     return value > Long.MAX_VALUE / 2 ? Long.MAX_VALUE : value + value / 2;
   }
 
-  private static LoadLimits loadLimits(StoreServerConfig.Split split) {
-    return new LoadLimits(
+  private static LoadSplitLimits loadLimits(StoreServerConfig.Split split) {
+    return new LoadSplitLimits(
         split.qpsThreshold(),
         split.byteThreshold().bytes(),
         split.detectTimes(),

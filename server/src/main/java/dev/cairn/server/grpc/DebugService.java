@@ -121,7 +121,7 @@ public final class DebugService extends DebugGrpc.DebugImplBase {
 
   private static RegionInfoResponse describe(Inspection inspection, long region) {
     var local = inspection.localState(region);
-    if (local.isEmpty() && inspection.standing(region) == null) {
+    if (local.isEmpty() && inspection.role(region) == null) {
       throw new NotHere(region);
     }
     var hard = inspection.hardState(region);
@@ -190,7 +190,7 @@ public final class DebugService extends DebugGrpc.DebugImplBase {
       fail(observer, Status.UNAVAILABLE, "the store is starting");
       return;
     }
-    open.takeChecksum(
+    open.computeChecksum(
         request.getRegionId(),
         outcome -> {
           if (outcome instanceof WriteOutcome.Refused(var error)) {

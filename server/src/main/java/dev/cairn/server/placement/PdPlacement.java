@@ -13,12 +13,12 @@ import dev.cairn.net.placement.PdRefusedException;
 import dev.cairn.net.placement.RegionHeartbeats;
 import dev.cairn.store.command.ChangePeers;
 import dev.cairn.store.region.RegionCodec;
-import dev.cairn.store.report.NewIds;
+import dev.cairn.store.report.PdGateway;
 import dev.cairn.store.report.PeerReport;
-import dev.cairn.store.report.Placement;
 import dev.cairn.store.report.RegionBuckets;
-import dev.cairn.store.report.RegionOrder;
 import dev.cairn.store.report.RegionReport;
+import dev.cairn.store.report.RegionScheduleCommand;
+import dev.cairn.store.report.SplitRegionIds;
 import dev.cairn.store.report.StoreReport;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -42,10 +42,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Implements the store's [Placement] interface with a [PdClient].
+/// Implements the store's [PdGateway] interface with a [PdClient].
 ///
 /// Thread-safe.
-public final class PdPlacement implements Placement {
+public final class PdPlacement implements PdGateway {
   private static final Logger log = LoggerFactory.getLogger(PdPlacement.class);
 
   private static final long NANOS_PER_MICRO = 1_000;
@@ -57,7 +57,7 @@ public final class PdPlacement implements Placement {
   private final StoreFormat format;
   private final AtomicBoolean heartbeatFails = new AtomicBoolean();
   private volatile @Nullable RegionHeartbeats heartbeats;
-  private volatile @Nullable OrderListener orders;
+  private volatile @Nullable CommandListener orders;
   private volatile SystemLoad machine = new SystemLoad(0, 0, 0);
   private @Nullable BucketReports bucketReports;
 
@@ -107,13 +107,13 @@ public final class PdPlacement implements Placement {
             .whenComplete((answer, failure) -> {
               var told = orders;
               if (heartbeatEnded(failure) && told != null) {
-                told.removed();
+                told.onStoreRemoved();
               }
               if (answer != null) {
                 format.onHeartbeat(FormatFields.cluster(answer));
               }
               if (answer != null && answer.hasRecoveryPlan() && told != null) {
-                told.rescue(RescueCodec.fromProto(answer.getRecoveryPlan()));
+                told.onRecoveryPlan(RescueCodec.fromProto(answer.getRecoveryPlan()));
               }
             });
   }
@@ -215,7 +215,7 @@ public final class PdPlacement implements Placement {
   }
 
   @Override
-  public void onOrder(OrderListener listener) {
+  public void setCommandListener(CommandListener listener) {
     orders = listener;
     heartbeats =
         pd.regionHeartbeats(
@@ -224,26 +224,26 @@ public final class PdPlacement implements Placement {
               public void order(RegionHeartbeatResponse order) {
                 var decoded = decode(order);
                 if (decoded != null) {
-                  listener.order(decoded);
+                  listener.onCommand(decoded);
                 }
               }
 
               @Override
               public void opened() {
-                listener.reportAll();
+                listener.onHeartbeatsRequested();
               }
             });
   }
 
-  private static @Nullable RegionOrder decode(RegionHeartbeatResponse order) {
+  private static @Nullable RegionScheduleCommand decode(RegionHeartbeatResponse order) {
     long region = order.getRegionId();
     Epoch epoch = RegionCodec.fromProto(order.getRegionEpoch());
     if (order.hasTransferLeader()) {
-      return new RegionOrder.Transfer(
+      return new RegionScheduleCommand.TransferLeader(
           region, epoch, RegionCodec.fromProto(order.getTransferLeader().getPeer()));
     }
     if (order.hasMerge()) {
-      return new RegionOrder.Merge(
+      return new RegionScheduleCommand.Merge(
           region, epoch, RegionCodec.fromProto(order.getMerge().getTarget()));
     }
     List<kvproto.pdpb.ChangePeer> changes =
@@ -269,10 +269,11 @@ public final class PdPlacement implements Placement {
       }
       decoded.add(new ChangePeers.PeerChange(kind, peer.getId(), peer.getStoreId()));
     }
-    return new RegionOrder.ChangeMembers(region, epoch, decoded);
+    return new RegionScheduleCommand.ConfChange(region, epoch, decoded);
   }
 
-  private static @Nullable RegionOrder split(long region, Epoch epoch, SplitRegion order) {
+  private static @Nullable RegionScheduleCommand split(
+      long region, Epoch epoch, SplitRegion order) {
     boolean useKeys = order.getPolicy() == CheckPolicy.USEKEY;
     if (useKeys && order.getKeysList().isEmpty()) {
       return null;
@@ -282,11 +283,11 @@ public final class PdPlacement implements Placement {
         useKeys
             ? order.getKeysList().stream().map(key -> Key.of(key.toByteArray())).toList()
             : List.<Key>of();
-    return new RegionOrder.Split(region, epoch, keys);
+    return new RegionScheduleCommand.Split(region, epoch, keys);
   }
 
   @Override
-  public void askRegion(long id, Consumer<Optional<Region>> answer) {
+  public void getRegionAsync(long id, Consumer<Optional<Region>> answer) {
     var _ =
         pd.region(id)
             .thenAccept(
@@ -294,7 +295,7 @@ public final class PdPlacement implements Placement {
   }
 
   @Override
-  public void askSplit(Region region, int count, Consumer<List<NewIds>> answer) {
+  public void askSplit(Region region, int count, Consumer<List<SplitRegionIds>> answer) {
     var _ =
         pd.askSplit(RegionCodec.toProto(region), count)
             .handle((ids, failure) -> {
@@ -307,7 +308,8 @@ public final class PdPlacement implements Placement {
               } else {
                 answer.accept(
                     ids.stream()
-                        .map(one -> new NewIds(one.getNewRegionId(), one.getNewPeerIdsList()))
+                        .map(one ->
+                            new SplitRegionIds(one.getNewRegionId(), one.getNewPeerIdsList()))
                         .toList());
               }
               return null;

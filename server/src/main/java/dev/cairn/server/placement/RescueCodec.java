@@ -1,8 +1,8 @@
 package dev.cairn.server.placement;
 
 import dev.cairn.store.region.RegionCodec;
+import dev.cairn.store.report.LocalRecoveryPlan;
 import dev.cairn.store.report.PeerReport;
-import dev.cairn.store.report.RescueOrder;
 import java.util.List;
 import java.util.Set;
 import kvproto.eraftpb.HardState;
@@ -30,14 +30,14 @@ final class RescueCodec {
                       .setLastIndex(peer.lastIndex()))
               .setRegionState(
                   RegionLocalState.newBuilder().setRegion(RegionCodec.toProto(peer.region())))
-              .setIsForceLeader(peer.leads())
+              .setIsForceLeader(peer.isLeader())
               .setAppliedIndex(peer.applied()));
     }
     return out.build();
   }
 
-  static RescueOrder fromProto(RecoveryPlan plan) {
-    return new RescueOrder(
+  static LocalRecoveryPlan fromProto(RecoveryPlan plan) {
+    return new LocalRecoveryPlan(
         Set.copyOf(plan.getForceLeader().getFailedStoresList()),
         plan.getForceLeader().getEnterForceLeadersList(),
         plan.getCreatesList().stream().map(RegionCodec::fromProto).toList());

@@ -2,7 +2,7 @@ package dev.cairn.server.ready;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.net.ready.Finding;
-import dev.cairn.store.report.StoreCondition;
+import dev.cairn.store.report.StoreReadinessState;
 import java.time.Duration;
 import java.util.Map;
 
@@ -25,9 +25,9 @@ final class CatchingUp {
     this.startedNanos = clock.monotonicNanos();
   }
 
-  Finding look(StoreCondition store) {
+  Finding look(StoreReadinessState store) {
     int regions = store.regions();
-    int late = store.leaderless().size() + store.behind().size();
+    int late = store.leaderless().size() + store.applyLagging().size();
     int wanted = Math.max(1, regions * WANTED_PERCENT / 100);
     int lateMax = Math.min(LATE_MAX, regions - wanted);
     boolean isOver = clock.monotonicNanos() - startedNanos > PATIENCE.toNanos();

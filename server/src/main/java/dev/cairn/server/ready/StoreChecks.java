@@ -20,7 +20,7 @@ import dev.cairn.server.placement.PdContact;
 import dev.cairn.server.placement.StoreFormat;
 import dev.cairn.store.Store;
 import dev.cairn.store.region.EngineProbe;
-import dev.cairn.store.report.StoreCondition;
+import dev.cairn.store.report.StoreReadinessState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,7 +115,7 @@ public final class StoreChecks {
         new NamedCheck("versions", VERSIONS, FULL, this::versions).every(SELDOM));
   }
 
-  private Supplier<Finding> ofStore(Function<StoreCondition, Finding> look) {
+  private Supplier<Finding> ofStore(Function<StoreReadinessState, Finding> look) {
     return () -> {
       var store = parts.store.get();
       return store == null
@@ -146,16 +146,16 @@ public final class StoreChecks {
         Map.of());
   }
 
-  private static Finding compaction(StoreCondition store) {
-    return Finding.unless(store.engineBehind(), Map.of());
+  private static Finding compaction(StoreReadinessState store) {
+    return Finding.unless(store.throttleReason(), Map.of());
   }
 
-  private static Finding leaders(StoreCondition store) {
+  private static Finding leaders(StoreReadinessState store) {
     return regions("have no known leader", store.leaderless(), store.regions());
   }
 
-  private static Finding apply(StoreCondition store) {
-    return regions("lag in applying committed entries", store.behind(), store.regions());
+  private static Finding apply(StoreReadinessState store) {
+    return regions("lag in applying committed entries", store.applyLagging(), store.regions());
   }
 
   private static Finding regions(String trouble, List<Long> some, int all) {
@@ -168,7 +168,7 @@ public final class StoreChecks {
         Map.of("regions", all, "late", some.size()));
   }
 
-  private static Finding disk(StoreCondition store) {
+  private static Finding disk(StoreReadinessState store) {
     return Finding.unless(
         switch (store.disk()) {
           case NORMAL -> "";

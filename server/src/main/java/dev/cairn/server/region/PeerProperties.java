@@ -38,7 +38,7 @@ public record PeerProperties(
 
   public static PeerProperties of(Inspection inspection, long region) {
     var checksums = inspection.checksums(region);
-    var standing = inspection.standing(region);
+    var standing = inspection.role(region);
     if (standing == null) {
       return new PeerProperties(0, false, 0, 0, checksums);
     }

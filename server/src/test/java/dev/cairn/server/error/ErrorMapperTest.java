@@ -14,7 +14,7 @@ import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.multiraft.group.Lease;
-import dev.cairn.store.peer.Serving;
+import dev.cairn.store.peer.ReadDelegate;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -119,11 +119,11 @@ final class ErrorMapperTest {
   void aRequestDuringAMergeGetsAnErrorThatEveryClientRetries() {
     try (var engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.UNWALLED)) {
       var merging =
-          new Serving(
+          new ReadDelegate(
               REGION,
-              new Serving.Standing(PEER, 1, PEER, true, 9),
-              new Serving.Data(engine, new Lease(1), () -> 0, () -> GcSafePoints.NONE));
-      var error = ErrorMapper.regionError(Objects.requireNonNull(merging.refuseInMerge()));
+              new ReadDelegate.PeerRole(PEER, 1, PEER, true, 9),
+              new ReadDelegate.DataHandle(engine, new Lease(1), () -> 0, () -> GcSafePoints.NONE));
+      var error = ErrorMapper.regionError(Objects.requireNonNull(merging.checkNotMerging()));
       assertThat(error.hasServerIsBusy()).isFalse();
       assertThat(error.getProposalInMergingMode().getRegionId()).isEqualTo(REGION.id());
       assertThat(error.getMessage()).contains("Raft ProposalDropped");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.engine.replicated.DiskUsage;
-import dev.cairn.store.report.StoreCondition;
+import dev.cairn.store.report.StoreReadinessState;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -27,7 +27,8 @@ final class CatchingUpTest {
           });
 
   private boolean isReady(int regions, int leaderless, int behind) {
-    var store = new StoreCondition(regions, ids(leaderless), ids(behind), DiskUsage.NORMAL, "");
+    var store =
+        new StoreReadinessState(regions, ids(leaderless), ids(behind), DiskUsage.NORMAL, "");
     return catchingUp.look(store).isReady();
   }
 

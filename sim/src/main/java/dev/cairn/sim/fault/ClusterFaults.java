@@ -11,8 +11,8 @@ import dev.cairn.sim.node.Cover;
 import dev.cairn.sim.node.StoreNode;
 import dev.cairn.store.command.ChangePeers;
 import dev.cairn.store.command.ChangePeers.PeerChange;
-import dev.cairn.store.region.LocalStates;
-import dev.cairn.store.report.RegionOrder;
+import dev.cairn.store.region.LocalStateStorage;
+import dev.cairn.store.report.RegionScheduleCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +46,7 @@ final class ClusterFaults {
     return led.isEmpty() ? null : scene.chance().pick(led);
   }
 
-  private void order(RegionInfo info, RegionOrder order) {
+  private void order(RegionInfo info, RegionScheduleCommand order) {
     scene.cluster().order(order, Objects.requireNonNull(info.leader()).store());
   }
 
@@ -55,7 +55,9 @@ final class ClusterFaults {
     if (info != null) {
       var target = scene.chance().pick(info.region().peers());
       if (!target.isLearner()) {
-        order(info, new RegionOrder.Transfer(info.id(), info.region().epoch(), target));
+        order(
+            info,
+            new RegionScheduleCommand.TransferLeader(info.id(), info.region().epoch(), target));
       }
     }
   }
@@ -98,7 +100,9 @@ final class ClusterFaults {
             ? room.driver().regionBefore(range.start())
             : room.driver().regionOf(range.end());
     if (target != null) {
-      order(source, new RegionOrder.Merge(source.id(), source.region().epoch(), target.region()));
+      order(
+          source,
+          new RegionScheduleCommand.Merge(source.id(), source.region().epoch(), target.region()));
     }
     return target != null;
   }
@@ -180,7 +184,7 @@ final class ClusterFaults {
     }
     var changes = changes(info, newPeer);
     if (!changes.isEmpty()) {
-      order(info, new RegionOrder.ChangeMembers(info.id(), info.region().epoch(), changes));
+      order(info, new RegionScheduleCommand.ConfChange(info.id(), info.region().epoch(), changes));
     }
   }
 
@@ -190,7 +194,7 @@ final class ClusterFaults {
     if (info != null) {
       var removable = info.voters().stream().filter(peer -> !info.isLeader(peer)).toList();
       var changes = List.of(change(ChangePeers.Kind.REMOVE, removable));
-      order(info, new RegionOrder.ChangeMembers(info.id(), info.region().epoch(), changes));
+      order(info, new RegionScheduleCommand.ConfChange(info.id(), info.region().epoch(), changes));
     }
     return info != null;
   }
@@ -350,7 +354,7 @@ final class ClusterFaults {
     for (var node : scene.stores()) {
       var store = node.store();
       if (store != null && store.id() == id) {
-        return LocalStates.peer(node.memory(), info.id())
+        return LocalStateStorage.peer(node.memory(), info.id())
             .filter(state -> state.region().equals(info.region()))
             .isPresent();
       }

@@ -93,7 +93,7 @@ public final class CrashDrill {
 
   private static boolean hasResting(StoreNode node) {
     var store = node.store();
-    return store != null && store.restingCount() > 0;
+    return store != null && store.hibernatedCount() > 0;
   }
 
   /// Waits for PD to add a replacement for the removed peer.

@@ -11,8 +11,8 @@ import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.sim.node.SimulatedCluster;
 import dev.cairn.sim.node.StoreNode;
-import dev.cairn.store.region.LocalStates;
-import dev.cairn.store.region.PeerState;
+import dev.cairn.store.region.LocalPeerState;
+import dev.cairn.store.region.LocalStateStorage;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -72,18 +72,18 @@ final class HangLiveness {
     cluster.world().after(INTERVAL_NANOS, this::check);
   }
 
-  private List<PeerState> replicas() {
+  private List<LocalPeerState> replicas() {
     return cluster.stores().stream()
-        .flatMap(node -> LocalStates.all(node.memory()).stream())
+        .flatMap(node -> LocalStateStorage.allPeers(node.memory()).stream())
         .filter(state -> !state.isTombstone())
         .toList();
   }
 
   /// In every configuration that some replica has applied, counting only peers that have data.
-  private boolean hasHealthyQuorum(List<PeerState> replicas) {
-    var initialized = replicas.stream().map(PeerState::peerId).toList();
+  private boolean hasHealthyQuorum(List<LocalPeerState> replicas) {
+    var initialized = replicas.stream().map(LocalPeerState::peerId).toList();
     return replicas.stream()
-        .map(PeerState::region)
+        .map(LocalPeerState::region)
         .allMatch(region ->
             region.hasQuorumWithout(store -> {
               var peer = region.peerOn(store);
@@ -94,7 +94,7 @@ final class HangLiveness {
   private void probe(Key key) {
     for (var node : cluster.stores()) {
       var store = node.store();
-      for (var view : store == null ? List.<RegionView>of() : store.led()) {
+      for (var view : store == null ? List.<RegionView>of() : store.leaderRegions()) {
         if (view.region().range().contains(key)) {
           probe(node, view.region(), key);
         }

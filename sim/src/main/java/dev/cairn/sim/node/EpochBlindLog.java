@@ -5,7 +5,7 @@ import dev.cairn.engine.raftlog.ForwardingRaftLog;
 import dev.cairn.engine.raftlog.LogEntry;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.store.command.LogEntryCodec;
-import dev.cairn.store.region.LocalStates;
+import dev.cairn.store.region.LocalStateStorage;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -29,7 +29,7 @@ final class EpochBlindLog extends ForwardingRaftLog {
   }
 
   private LogEntry underPresentVersion(long group, LogEntry entry) {
-    var state = LocalStates.peer(memory, group);
+    var state = LocalStateStorage.peer(memory, group);
     if (state.isEmpty() || !LogEntryCodec.isWrites(entry.data())) {
       return entry;
     }

@@ -11,8 +11,8 @@ import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.store.region.ApplyState;
-import dev.cairn.store.region.LocalStates;
-import dev.cairn.store.region.PeerState;
+import dev.cairn.store.region.LocalPeerState;
+import dev.cairn.store.region.LocalStateStorage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -38,20 +38,20 @@ final class Founding {
       throw new IllegalArgumentException(
           "the Region count must be 1 to " + REGIONS_MAX + ", got " + regions);
     }
-    var states = LocalStates.all(engine);
+    var states = LocalStateStorage.allPeers(engine);
     if (regions == 1 || states.size() != 1 || states.getFirst().region().epoch().version() > 1) {
       return;
     }
     var first = states.getFirst();
-    var parts = new ArrayList<PeerState>();
+    var parts = new ArrayList<LocalPeerState>();
     for (int i = 0; i < regions; i++) {
       parts.add(part(first, store, i, regions, ids));
     }
     write(engine, log, parts, first.region().id());
   }
 
-  private static PeerState part(
-      PeerState whole, long store, int place, int regions, LongSupplier ids) {
+  private static LocalPeerState part(
+      LocalPeerState whole, long store, int place, int regions, LongSupplier ids) {
     var range =
         new KeyRange(
             place == 0 ? Key.EMPTY : Key.of(firstKey(place).getBytes(UTF_8)),
@@ -61,10 +61,10 @@ final class Founding {
     var region =
         new Region(
             id, range, new Epoch(1, regions), List.of(new Peer(peer, store, Peer.Role.VOTER)));
-    return new PeerState(PeerState.Phase.NORMAL, region, peer);
+    return new LocalPeerState(LocalPeerState.Phase.NORMAL, region, peer);
   }
 
-  private static void write(Engine engine, RaftLog log, List<PeerState> parts, long first) {
+  private static void write(Engine engine, RaftLog log, List<LocalPeerState> parts, long first) {
     var initial = ApplyState.INITIAL;
     var logBatch = log.batch();
     for (var part : parts) {
@@ -79,8 +79,8 @@ final class Founding {
     }
     try (var batch = engine.batch()) {
       for (var part : parts) {
-        LocalStates.putPeer(batch, part);
-        LocalStates.putApplied(batch, part.region().id(), initial);
+        LocalStateStorage.putPeer(batch, part);
+        LocalStateStorage.putApplied(batch, part.region().id(), initial);
       }
       engine.write(batch);
     }

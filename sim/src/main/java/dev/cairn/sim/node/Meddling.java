@@ -3,8 +3,8 @@ package dev.cairn.sim.node;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.memory.MemoryEngine;
 import dev.cairn.store.region.DataKeys;
-import dev.cairn.store.region.LocalStates;
-import dev.cairn.store.region.PeerState;
+import dev.cairn.store.region.LocalPeerState;
+import dev.cairn.store.region.LocalStateStorage;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -24,8 +24,8 @@ final class Meddling {
     if (mutation != Mutation.TOMBSTONE_FORGOTTEN && mutation != Mutation.MERGE_WITHOUT_TAIL) {
       return;
     }
-    for (var state : LocalStates.all(memory)) {
-      if (state.phase() != PeerState.Phase.TOMBSTONE) {
+    for (var state : LocalStateStorage.allPeers(memory)) {
+      if (state.phase() != LocalPeerState.Phase.TOMBSTONE) {
         continue;
       }
       if (mutation == Mutation.TOMBSTONE_FORGOTTEN) {
@@ -38,12 +38,12 @@ final class Meddling {
 
   private void forget(long region) {
     try (var batch = memory.batch()) {
-      LocalStates.deletePeer(batch, region);
+      LocalStateStorage.deletePeer(batch, region);
       memory.write(batch);
     }
   }
 
-  private void loseLast(PeerState source) {
+  private void loseLast(LocalPeerState source) {
     try (var cursor =
             memory.cursor(ColumnFamily.DEFAULT, DataKeys.encode(source.region().range()));
         var batch = memory.batch()) {

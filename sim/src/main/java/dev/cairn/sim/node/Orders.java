@@ -5,14 +5,14 @@ import dev.cairn.engine.replicated.Peer;
 import dev.cairn.pd.operator.Order;
 import dev.cairn.pd.operator.SplitPolicy;
 import dev.cairn.store.command.ChangePeers;
-import dev.cairn.store.report.RegionOrder;
+import dev.cairn.store.report.RegionScheduleCommand;
 import java.util.List;
 
 /// Converts PD's operator steps to the commands that stores receive, in place of the gRPC encoding.
 final class Orders {
   private Orders() {}
 
-  static RegionOrder fromPd(Order order) {
+  static RegionScheduleCommand fromPd(Order order) {
     long region = order.regionId();
     var epoch = order.epoch();
     return switch (order.command()) {
@@ -21,7 +21,7 @@ final class Orders {
       case Order.Command.AddVoter(var peer) ->
           change(region, epoch, ChangePeers.Kind.ADD_VOTER, peer);
       case Order.Command.Swap(var voter, var learner) ->
-          new RegionOrder.ChangeMembers(
+          new RegionScheduleCommand.ConfChange(
               region,
               epoch,
               List.of(
@@ -29,15 +29,19 @@ final class Orders {
                   new ChangePeers.PeerChange(
                       ChangePeers.Kind.ADD_LEARNER, learner.id(), learner.store())));
       case Order.Command.Remove(var peer) -> change(region, epoch, ChangePeers.Kind.REMOVE, peer);
-      case Order.Command.Merge(var target) -> new RegionOrder.Merge(region, epoch, target);
-      case Order.Command.Transfer(var peer) -> new RegionOrder.Transfer(region, epoch, peer);
+      case Order.Command.Merge(var target) ->
+          new RegionScheduleCommand.Merge(region, epoch, target);
+      case Order.Command.Transfer(var peer) ->
+          new RegionScheduleCommand.TransferLeader(region, epoch, peer);
       case Order.Command.Split(var policy, var keys) ->
-          new RegionOrder.Split(region, epoch, policy == SplitPolicy.USE_KEYS ? keys : List.of());
+          new RegionScheduleCommand.Split(
+              region, epoch, policy == SplitPolicy.USE_KEYS ? keys : List.of());
     };
   }
 
-  private static RegionOrder change(long region, Epoch epoch, ChangePeers.Kind kind, Peer peer) {
-    return new RegionOrder.ChangeMembers(
+  private static RegionScheduleCommand change(
+      long region, Epoch epoch, ChangePeers.Kind kind, Peer peer) {
+    return new RegionScheduleCommand.ConfChange(
         region, epoch, List.of(new ChangePeers.PeerChange(kind, peer.id(), peer.store())));
   }
 }

@@ -15,12 +15,12 @@ import dev.cairn.pd.cluster.StorePut;
 import dev.cairn.pd.cluster.StoreStats;
 import dev.cairn.pd.driver.SplitIds;
 import dev.cairn.sim.runtime.SimProcess;
-import dev.cairn.store.report.NewIds;
+import dev.cairn.store.report.PdGateway;
 import dev.cairn.store.report.PeerReport;
-import dev.cairn.store.report.Placement;
 import dev.cairn.store.report.RegionBuckets;
-import dev.cairn.store.report.RegionOrder;
 import dev.cairn.store.report.RegionReport;
+import dev.cairn.store.report.RegionScheduleCommand;
+import dev.cairn.store.report.SplitRegionIds;
 import dev.cairn.store.report.StoreReport;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +31,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A store's PD client over the simulated network.
-final class PdLink implements Placement {
+final class PdLink implements PdGateway {
   private static final long PATIENCE_NANOS = 3_000_000_000L;
   private static final long PAUSE_NANOS = 1_000_000_000L;
   private static final int ANNOUNCEMENTS_MAX = 60;
@@ -41,7 +41,7 @@ final class PdLink implements Placement {
   private final SimProcess process;
   private final Consumer<Runnable> loop;
   private final boolean hidesPending;
-  private @Nullable OrderListener listener;
+  private @Nullable CommandListener listener;
   private int lifeSeen;
 
   /// @param loop runs the callbacks for PD's responses
@@ -112,7 +112,7 @@ final class PdLink implements Placement {
     var told = listener;
     if (life != lifeSeen && told != null) {
       lifeSeen = life;
-      told.reportAll();
+      told.onHeartbeatsRequested();
     }
   }
 
@@ -156,31 +156,31 @@ final class PdLink implements Placement {
   }
 
   /// Delivers a command from PD.
-  void order(RegionOrder order) {
+  void order(RegionScheduleCommand order) {
     var told = listener;
     if (told != null) {
-      told.order(order);
+      told.onCommand(order);
     }
   }
 
   @Override
-  public void onOrder(OrderListener newListener) {
+  public void setCommandListener(CommandListener newListener) {
     listener = newListener;
   }
 
   @Override
-  public void askRegion(long id, Consumer<Optional<Region>> answer) {
+  public void getRegionAsync(long id, Consumer<Optional<Region>> answer) {
     tell(room -> known(room, id), answer);
   }
 
   @Override
-  public void askSplit(Region region, int count, Consumer<List<NewIds>> answer) {
+  public void askSplit(Region region, int count, Consumer<List<SplitRegionIds>> answer) {
     tell(
         room ->
             switch (room.driver().askSplit(region, count)) {
               case SplitIds.Given(var regions) ->
-                  regions.stream().map(one -> new NewIds(one.id(), one.peers())).toList();
-              case SplitIds.Refused _ -> List.<NewIds>of();
+                  regions.stream().map(one -> new SplitRegionIds(one.id(), one.peers())).toList();
+              case SplitIds.Refused _ -> List.<SplitRegionIds>of();
             },
         answer);
   }

@@ -9,8 +9,8 @@ import dev.cairn.pd.operator.OperatorStatus;
 import dev.cairn.pd.operator.Order;
 import dev.cairn.pd.operator.Step;
 import dev.cairn.sim.trace.TraceEvent.Kind;
-import dev.cairn.store.region.LocalStates;
-import dev.cairn.store.region.PeerState;
+import dev.cairn.store.region.LocalPeerState;
+import dev.cairn.store.region.LocalStateStorage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -44,7 +44,9 @@ final class PdWatch {
   void ordered(Order order) {
     var leader = cluster.nodeOf(order.leader().store());
     var state =
-        leader == null ? null : LocalStates.peer(leader.memory(), order.regionId()).orElse(null);
+        leader == null
+            ? null
+            : LocalStateStorage.peer(leader.memory(), order.regionId()).orElse(null);
     if (state == null || !state.region().epoch().equals(order.epoch()) || state.merge() != null) {
       // The leader will reject it. During a merge, each store destroys its source peer as soon as
       // it applies the merge.
@@ -88,19 +90,19 @@ final class PdWatch {
     return node != null
         && !cluster.isLost(peer.store())
         && (complete.contains(peer.id())
-            || LocalStates.peer(node.memory(), region)
+            || LocalStateStorage.peer(node.memory(), region)
                 .filter(state -> isComplete(state) && state.peerId() == peer.id())
                 .isPresent());
   }
 
-  private static boolean isComplete(PeerState state) {
-    return state.phase() != PeerState.Phase.TOMBSTONE;
+  private static boolean isComplete(LocalPeerState state) {
+    return state.phase() != LocalPeerState.Phase.TOMBSTONE;
   }
 
   /// Records the initialized peers of a store whose process ended. They still count as having data,
   /// because the Raft log holds whatever the engine loses.
   void ended(StoreNode node) {
-    LocalStates.all(node.memory()).stream()
+    LocalStateStorage.allPeers(node.memory()).stream()
         .filter(PdWatch::isComplete)
         .forEach(state -> complete.add(state.peerId()));
   }

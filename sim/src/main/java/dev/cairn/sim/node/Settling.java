@@ -3,8 +3,8 @@ package dev.cairn.sim.node;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.pd.cluster.RegionInfo;
-import dev.cairn.store.region.LocalStates;
-import dev.cairn.store.region.PeerState;
+import dev.cairn.store.region.LocalPeerState;
+import dev.cairn.store.region.LocalStateStorage;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -83,14 +83,14 @@ final class Settling {
       if (node == null || store == null || store.id() != peer.store()) {
         return peer + " is on a store that is down or lost";
       }
-      var state = LocalStates.peer(node.memory(), info.id());
-      if (state.isEmpty() || state.get().phase() != PeerState.Phase.NORMAL) {
+      var state = LocalStateStorage.peer(node.memory(), info.id());
+      if (state.isEmpty() || state.get().phase() != LocalPeerState.Phase.NORMAL) {
         return peer + " has no data; its state is " + state;
       }
       if (!state.get().region().equals(info.region())) {
         return peer + " disagrees with PD about the Region: " + state.get().region();
       }
-      long here = LocalStates.applied(node.memory(), info.id()).index();
+      long here = LocalStateStorage.applied(node.memory(), info.id()).index();
       if (applied != 0 && here != applied) {
         return "applied indexes differ: " + applied + " and " + here;
       }
@@ -101,10 +101,10 @@ final class Settling {
 
   private String leftOver(PdRoom room) {
     for (var node : cluster.stores()) {
-      for (var state : LocalStates.all(node.memory())) {
+      for (var state : LocalStateStorage.allPeers(node.memory())) {
         var info = room.driver().region(state.region().id());
         boolean belongs = info != null && info.region().peer(state.peerId()) != null;
-        if (state.phase() != PeerState.Phase.TOMBSTONE && !belongs) {
+        if (state.phase() != LocalPeerState.Phase.TOMBSTONE && !belongs) {
           return node.machine().name() + " still has the stale peer " + state;
         }
       }

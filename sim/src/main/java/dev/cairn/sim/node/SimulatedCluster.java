@@ -15,11 +15,11 @@ import dev.cairn.store.StoreConfig;
 import dev.cairn.store.flow.FlowLimits;
 import dev.cairn.store.health.DiskMonitorConfig;
 import dev.cairn.store.health.DiskThresholds;
-import dev.cairn.store.load.LoadLimits;
+import dev.cairn.store.load.LoadSplitLimits;
 import dev.cairn.store.peer.PeerConfig;
 import dev.cairn.store.peer.SplitLimits;
 import dev.cairn.store.replication.SemiSyncConfig;
-import dev.cairn.store.report.RegionOrder;
+import dev.cairn.store.report.RegionScheduleCommand;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -146,7 +146,7 @@ public final class SimulatedCluster {
         () -> FlowLimits.OFF,
         () -> 1 << 20,
         shape.raftLogBytesMax(),
-        () -> LoadLimits.DEFAULT,
+        () -> LoadSplitLimits.DEFAULT,
         new DiskMonitorConfig(home.resolve("raft"), home, () -> DiskThresholds.DEFAULT),
         () -> replication);
   }
@@ -248,11 +248,11 @@ public final class SimulatedCluster {
   }
 
   /// Sends a command to a store as if from PD. Callable from any fiber.
-  public void order(RegionOrder order, long store) {
+  public void order(RegionScheduleCommand order, long store) {
     order(pd.members().getFirst().machine(), order, store);
   }
 
-  void order(Machine from, RegionOrder order, long store) {
+  void order(Machine from, RegionScheduleCommand order, long store) {
     var node = byStoreId.get(store);
     if (node != null) {
       trace.event(from.name(), Kind.ORDER, order.region(), 0, text(order));
@@ -260,12 +260,13 @@ public final class SimulatedCluster {
     }
   }
 
-  private static String text(RegionOrder order) {
+  private static String text(RegionScheduleCommand order) {
     return switch (order) {
-      case RegionOrder.Merge(_, _, var target) -> "merge into region " + target.id();
-      case RegionOrder.Transfer(_, _, var target) -> "transfer to peer " + target.id();
-      case RegionOrder.ChangeMembers(_, _, var changes) -> changes.toString();
-      case RegionOrder.Split(_, _, var keys) -> "split at " + keys;
+      case RegionScheduleCommand.Merge(_, _, var target) -> "merge into region " + target.id();
+      case RegionScheduleCommand.TransferLeader(_, _, var target) ->
+          "transfer to peer " + target.id();
+      case RegionScheduleCommand.ConfChange(_, _, var changes) -> changes.toString();
+      case RegionScheduleCommand.Split(_, _, var keys) -> "split at " + keys;
     };
   }
 

@@ -26,8 +26,8 @@ import dev.cairn.sim.trace.TraceEvent.Kind;
 import dev.cairn.store.Store;
 import dev.cairn.store.lifecycle.Bootstrap;
 import dev.cairn.store.region.DataReads;
-import dev.cairn.store.region.LocalStates;
-import dev.cairn.store.report.RegionOrder;
+import dev.cairn.store.region.LocalStateStorage;
+import dev.cairn.store.report.RegionScheduleCommand;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -163,7 +163,7 @@ public final class StoreNode implements Addressee {
       link.putStore(id);
       var carrier = new SimTransport(cluster, this, cluster::nodeOf, started.process);
       var transport = new StoreTransport(cluster, this, link, carrier);
-      var parts = new Store.Parts(id, env, engine, log, transport, link, this::failed);
+      var parts = new Store.Dependencies(id, env, engine, log, transport, link, this::failed);
       var store = new Store(parts, cluster.storeConfig(HOME, machine.number()));
       store.start();
       started.log = log;
@@ -252,7 +252,7 @@ public final class StoreNode implements Addressee {
         var env = now.process.env();
         now.txnDoor =
             new TxnDoor(door, store, now.indexes, env, net, link, cluster.mutation(), this::failed);
-        store.beforeChanges(now.txnDoor::beforeChange);
+        store.setPreAdminHook(now.txnDoor::beforeChange);
         startGc(store, env);
       }
       work.accept(now.txnDoor);
@@ -265,7 +265,7 @@ public final class StoreNode implements Addressee {
   private void startGc(Store store, Env env) {
     new GcRunner(
             new GcRunner.Dependencies(
-                store::led,
+                store::leaderRegions,
                 store,
                 Duration.ofMillis(500L + env.dice().nextInt(5_000)),
                 () ->
@@ -341,7 +341,7 @@ public final class StoreNode implements Addressee {
   }
 
   /// Delivers a command from PD.
-  void order(RegionOrder order) {
+  void order(RegionScheduleCommand order) {
     var now = life;
     if (now != null && now.process.isAlive() && now.net != null && now.link != null) {
       var link = now.link;
@@ -397,7 +397,7 @@ public final class StoreNode implements Addressee {
   /// Requests a checksum from every peer of a Region that this store leads.
   public void takeChecksum(long region) {
     onNet(store ->
-        store.takeChecksum(
+        store.computeChecksum(
             region,
             outcome ->
                 cluster
@@ -417,7 +417,7 @@ public final class StoreNode implements Addressee {
     now.process.spawn(
         "stop",
         () -> {
-          store.handOverLeaderships();
+          store.transferAllLeaders();
           machine.world().fiber().await(() -> store.leaderCount() == 0, HAND_OVER_NANOS);
           store.close();
           memory.flush();
@@ -461,10 +461,10 @@ public final class StoreNode implements Addressee {
     memory = memory.crash();
     if (cluster.mutation() == Mutation.APPLIED_AHEAD_OF_DATA) {
       try (var batch = memory.batch()) {
-        for (var state : LocalStates.all(newest)) {
+        for (var state : LocalStateStorage.allPeers(newest)) {
           long region = state.region().id();
-          if (LocalStates.peer(memory, region).isPresent()) {
-            LocalStates.putApplied(batch, region, LocalStates.applied(newest, region));
+          if (LocalStateStorage.peer(memory, region).isPresent()) {
+            LocalStateStorage.putApplied(batch, region, LocalStateStorage.applied(newest, region));
           }
         }
         memory.write(batch);

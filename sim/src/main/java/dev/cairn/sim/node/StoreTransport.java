@@ -5,7 +5,7 @@ import dev.cairn.multiraft.transport.OutgoingSnapshot;
 import dev.cairn.multiraft.transport.Transport;
 import dev.cairn.raft.Message;
 import dev.cairn.raft.log.EntryKind;
-import dev.cairn.store.region.LocalStates;
+import dev.cairn.store.region.LocalStateStorage;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -58,7 +58,7 @@ final class StoreTransport implements Transport {
     }
     return raft.message() instanceof Message.TimeoutNow
         && lastConfChange.getOrDefault(raft.group(), 0L)
-            > LocalStates.applied(self.memory(), raft.group()).index();
+            > LocalStateStorage.applied(self.memory(), raft.group()).index();
   }
 
   /// False where a real connection would break: the store is down or the link is cut.

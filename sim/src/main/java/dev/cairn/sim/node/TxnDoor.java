@@ -107,11 +107,11 @@ public final class TxnDoor {
             new TxnOperations.Parts(transactions, ofReaders, pool, maxTsLimit),
             new TxnRules(RawFormat.V1, KEY_BYTES_MAX, ANSWER_BYTES_MAX));
     if (mutation != Mutation.GUARD_NOT_ASKED) {
-      store.guardReads(new ReplicaReadLockChecker(ofReaders));
+      store.setReadGuard(new ReplicaReadLockChecker(ofReaders));
     }
     new ResolvedTsAdvancer(
             new ResolvedTsAdvancer.Dependencies(
-                store::led,
+                store::leaderRegions,
                 ofReaders,
                 transactions.pessimisticLocks(),
                 maxTsLimit::refresh,
@@ -126,7 +126,7 @@ public final class TxnDoor {
     if (mutation == Mutation.PAST_NOT_OVER) {
       resolved.replaceAll((_, _) -> newestRead + TOO_SOON);
     }
-    store.tellResolved(resolved);
+    store.publishResolvedTs(resolved);
   }
 
   /// Called before a planned change of a Region.

@@ -12,8 +12,8 @@ import dev.cairn.sim.trace.TraceEvent.Kind;
 import dev.cairn.store.inspect.RegionChecksum;
 import dev.cairn.store.region.ApplyState;
 import dev.cairn.store.region.DataKeys;
-import dev.cairn.store.region.LocalStates;
-import dev.cairn.store.region.PeerState;
+import dev.cairn.store.region.LocalPeerState;
+import dev.cairn.store.region.LocalStateStorage;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -90,7 +90,7 @@ public final class Watch {
 
   private static boolean holdsLease(StoreNode node, long region) {
     var store = node.store();
-    return node.runs() && store != null && store.holdsLease(region);
+    return node.runs() && store != null && store.hasValidLease(region);
   }
 
   /// The number of Region terms that had a leader.
@@ -101,8 +101,8 @@ public final class Watch {
   /// Checks every store's engine and Raft log, and PD's operators.
   public void inspect() {
     for (var node : cluster.stores()) {
-      for (var state : LocalStates.all(node.memory())) {
-        if (state.phase() == PeerState.Phase.NORMAL) {
+      for (var state : LocalStateStorage.allPeers(node.memory())) {
+        if (state.phase() == LocalPeerState.Phase.NORMAL) {
           inspect(node, state);
         }
         compareChecksums(node, state.region().id());
@@ -112,9 +112,9 @@ public final class Watch {
     decisions.inspect();
   }
 
-  private void inspect(StoreNode node, PeerState state) {
+  private void inspect(StoreNode node, LocalPeerState state) {
     long region = state.region().id();
-    var at = LocalStates.applied(node.memory(), region);
+    var at = LocalStateStorage.applied(node.memory(), region);
     if (at.equals(ApplyState.NONE)) {
       return;
     }
@@ -166,7 +166,7 @@ public final class Watch {
     for (var node : cluster.stores()) {
       var store = node.store();
       if (store != null) {
-        for (var view : store.led()) {
+        for (var view : store.leaderRegions()) {
           if (!isCompared(view.region())) {
             node.takeChecksum(view.region().id());
           }
@@ -211,7 +211,7 @@ public final class Watch {
     return true;
   }
 
-  private static long digest(MemoryEngine engine, PeerState state) {
+  private static long digest(MemoryEngine engine, LocalPeerState state) {
     long digest = state.region().hashCode();
     var range = DataKeys.encode(state.region().range());
     for (var family : List.of(ColumnFamily.DEFAULT, ColumnFamily.LOCK, ColumnFamily.WRITE)) {
@@ -278,10 +278,10 @@ public final class Watch {
       room.driver().scan(KeyRange.ALL, 0).forEach(info -> ranges.add(info.region().range()));
       checkCover("PD", ranges);
     }
-    var newest = new TreeMap<Long, PeerState>();
+    var newest = new TreeMap<Long, LocalPeerState>();
     for (var node : cluster.stores()) {
-      for (var state : LocalStates.all(node.memory())) {
-        if (state.phase() == PeerState.Phase.NORMAL) {
+      for (var state : LocalStateStorage.allPeers(node.memory())) {
+        if (state.phase() == LocalPeerState.Phase.NORMAL) {
           newest.merge(
               state.region().id(),
               state,

@@ -86,7 +86,7 @@ final class DegradedDiskTest {
   @CsvSource({"syncs hang, 2", "reads hang, 2", "200, 5"})
   void leadersLeaveWithoutPdAndTheStoreRejoins(String fault, int seconds) {
     cluster.pd().members().forEach(PdNode::kill);
-    long region = store(busiest).led().getFirst().region().id();
+    long region = store(busiest).leaderRegions().getFirst().region().id();
     degrade(busiest, fault);
     run(seconds);
     assertThat(others.stream().mapToInt(node -> store(node).leaderCount()).sum())

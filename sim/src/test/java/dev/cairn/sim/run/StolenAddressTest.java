@@ -15,7 +15,7 @@ import dev.cairn.sim.node.StoreNode;
 import dev.cairn.sim.runtime.Chance;
 import dev.cairn.sim.runtime.World;
 import dev.cairn.sim.trace.Trace;
-import dev.cairn.store.report.RegionOrder;
+import dev.cairn.store.report.RegionScheduleCommand;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
@@ -125,7 +125,7 @@ final class StolenAddressTest {
     long id = id(victim);
     assertThat(steal(victim)).isInstanceOf(StorePut.Accepted.class);
     cluster.order(
-        new RegionOrder.Transfer(
+        new RegionScheduleCommand.TransferLeader(
             region.id(), region.epoch(), Objects.requireNonNull(region.peerOn(id))),
         id(leader()));
     await(() -> leads(victim), 10);

@@ -3,7 +3,7 @@ package dev.cairn.store.command;
 import dev.cairn.base.error.Invariant;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.multiraft.apply.ApplyContext;
-import dev.cairn.store.command.WriteCodec.Decision;
+import dev.cairn.store.command.WriteCodec.ConditionalWrite;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -14,32 +14,32 @@ public final class ApplyWrites {
   /// Stages one encoded write and returns its outcome, which holds once the batch is written. A
   /// conditional write needs an empty batch, because it must see all earlier writes.
   public static WriteOutcome apply(ByteBuffer write, ApplyContext context) {
-    if (!WriteCodec.isDecision(write)) {
+    if (!WriteCodec.isConditional(write)) {
       WriteCodec.applyMutations(write, context.batch());
       return WriteOutcome.Applied.INSTANCE;
     }
     Invariant.check(
         context.batch().count() == 0, "conditional write applied with a non-empty batch");
-    return switch (WriteCodec.decodeDecision(write)) {
-      case Decision.Swap swap -> swap(swap, context);
-      case Decision.Expire expire -> expire(expire, context);
+    return switch (WriteCodec.decodeConditional(write)) {
+      case ConditionalWrite.Swap swap -> compareAndSwap(swap, context);
+      case ConditionalWrite.Expire expire -> expire(expire, context);
     };
   }
 
-  private static WriteOutcome swap(Decision.Swap swap, ApplyContext context) {
+  private static WriteOutcome compareAndSwap(ConditionalWrite.Swap swap, ApplyContext context) {
     byte[] stored = context.engine().get(swap.family(), swap.key());
     byte[] previous =
         stored != null && swap.format().isLive(stored, swap.nowSeconds())
             ? swap.format().value(stored)
             : null;
-    boolean swaps = Arrays.equals(previous, swap.expected());
-    if (swaps) {
+    boolean matches = Arrays.equals(previous, swap.expected());
+    if (matches) {
       context.batch().put(swap.family(), swap.key(), swap.value());
     }
-    return new WriteOutcome.Swapped(swaps, previous);
+    return new WriteOutcome.Swapped(matches, previous);
   }
 
-  private static WriteOutcome expire(Decision.Expire expire, ApplyContext context) {
+  private static WriteOutcome expire(ConditionalWrite.Expire expire, ApplyContext context) {
     var stored = context.engine().getAll(expire.family(), expire.keys());
     for (int i = 0; i < stored.length; i++) {
       byte[] value = stored[i];

@@ -100,7 +100,7 @@ public record ChangePeers(long confVer, List<PeerChange> changes) {
   }
 
   /// Returns why the change is invalid for the Region, or null if it is valid.
-  public @Nullable String refuse(Region region) {
+  public @Nullable String validate(Region region) {
     if (confVer != region.epoch().confVer()) {
       return "proposed for conf_ver "
           + confVer
@@ -111,10 +111,10 @@ public record ChangePeers(long confVer, List<PeerChange> changes) {
       return "region is in a joint configuration; retry when it has left it";
     }
     for (int i = 0; i < changes.size(); i++) {
-      var refusal = refuse(changes.get(i), region);
-      refusal = refusal == null ? refuseAgain(changes.get(i), changes.subList(0, i)) : refusal;
-      if (refusal != null) {
-        return refusal;
+      var error = validate(changes.get(i), region);
+      error = error == null ? checkDuplicate(changes.get(i), changes.subList(0, i)) : error;
+      if (error != null) {
+        return error;
       }
     }
     var after = apply(region);
@@ -134,26 +134,26 @@ public record ChangePeers(long confVer, List<PeerChange> changes) {
             peer.role() == Peer.Role.INCOMING_VOTER || peer.role() == Peer.Role.DEMOTING_VOTER);
   }
 
-  private @Nullable String refuse(PeerChange change, Region region) {
-    var present = region.peer(change.peer());
+  private @Nullable String validate(PeerChange change, Region region) {
+    var existing = region.peer(change.peer());
     var onStore = region.peerOn(change.store());
     if (onStore != null && onStore.id() != change.peer()) {
       return "store " + change.store() + " already has peer " + onStore.id();
     }
     return switch (change.kind()) {
       case ADD_VOTER, ADD_LEARNER ->
-          present == null || present.store() == change.store()
+          existing == null || existing.store() == change.store()
               ? null
-              : "peer " + present.id() + " is on store " + present.store();
+              : "peer " + existing.id() + " is on store " + existing.store();
       case REMOVE ->
-          changes.size() == 1 || (present != null && present.isLearner())
+          changes.size() == 1 || (existing != null && existing.isLearner())
               ? null
               : "cannot remove a voter in a joint conf change; demote it first, then remove it";
     };
   }
 
-  private static @Nullable String refuseAgain(PeerChange change, List<PeerChange> before) {
-    for (var other : before) {
+  private static @Nullable String checkDuplicate(PeerChange change, List<PeerChange> earlier) {
+    for (var other : earlier) {
       if (other.peer() == change.peer()) {
         return "duplicate change for peer " + change.peer();
       }
@@ -170,19 +170,20 @@ public record ChangePeers(long confVer, List<PeerChange> changes) {
     var peers = new ArrayList<>(region.peers());
     for (var change : changes) {
       switch (change.kind()) {
-        case ADD_VOTER -> set(peers, change, joint ? Peer.Role.INCOMING_VOTER : Peer.Role.VOTER);
+        case ADD_VOTER ->
+            setRole(peers, change, joint ? Peer.Role.INCOMING_VOTER : Peer.Role.VOTER);
         case ADD_LEARNER -> {
-          var present = region.peer(change.peer());
-          boolean demotes = joint && present != null && present.role() == Peer.Role.VOTER;
-          set(peers, change, demotes ? Peer.Role.DEMOTING_VOTER : Peer.Role.LEARNER);
+          var existing = region.peer(change.peer());
+          boolean demotes = joint && existing != null && existing.role() == Peer.Role.VOTER;
+          setRole(peers, change, demotes ? Peer.Role.DEMOTING_VOTER : Peer.Role.LEARNER);
         }
         case REMOVE -> peers.removeIf(peer -> peer.id() == change.peer());
       }
     }
-    return with(region, peers, changes.size());
+    return withPeers(region, peers, changes.size());
   }
 
-  private static void set(List<Peer> peers, PeerChange change, Peer.Role role) {
+  private static void setRole(List<Peer> peers, PeerChange change, Peer.Role role) {
     for (int i = 0; i < peers.size(); i++) {
       if (peers.get(i).id() == change.peer()) {
         // Adding an existing voter keeps its role.
@@ -212,10 +213,10 @@ public record ChangePeers(long confVer, List<PeerChange> changes) {
         }
       }
     }
-    return with(region, peers, resolved);
+    return withPeers(region, peers, resolved);
   }
 
-  private static Region with(Region region, List<Peer> peers, int confVerStep) {
+  private static Region withPeers(Region region, List<Peer> peers, int confVerStep) {
     var epoch = region.epoch();
     return new Region(
         region.id(),

@@ -5,7 +5,7 @@ import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.EntryKind;
-import dev.cairn.store.region.PeerState;
+import dev.cairn.store.region.LocalPeerState;
 import dev.cairn.store.region.RegionCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -74,25 +74,28 @@ public record CommitMerge(
   }
 
   /// Whether the target still has the expected epoch and is not itself merging.
-  public boolean fits(PeerState target) {
+  public boolean isApplicable(LocalPeerState target) {
     return target.merge() == null && epoch.equals(target.region().epoch());
   }
 
-  /// Returns the target's state after the merge. `gone` is the source's state.
-  public PeerState apply(PeerState target, PeerState gone) {
+  /// Returns the target's state after the merge. `sourceState` is the source's state.
+  public LocalPeerState apply(LocalPeerState target, LocalPeerState sourceState) {
     var region = target.region();
-    var mine = region.range();
-    var theirs = source.range();
-    boolean before = !theirs.end().isEmpty() && theirs.end().equals(mine.start());
+    var targetRange = region.range();
+    var sourceRange = source.range();
+    boolean sourceIsLeft =
+        !sourceRange.end().isEmpty() && sourceRange.end().equals(targetRange.start());
     var range =
-        before
-            ? new KeyRange(theirs.start(), mine.end())
-            : new KeyRange(mine.start(), theirs.end());
+        sourceIsLeft
+            ? new KeyRange(sourceRange.start(), targetRange.end())
+            : new KeyRange(targetRange.start(), sourceRange.end());
     long version = Math.max(epoch.version(), source.epoch().version()) + 1;
-    var absorbed = new ArrayList<>(target.absorbed());
-    absorbed.addAll(gone.absorbed());
-    absorbed.add(source.id());
-    var grown = new Region(region.id(), range, new Epoch(epoch.confVer(), version), region.peers());
-    return new PeerState(PeerState.Phase.NORMAL, grown, target.peerId(), null, absorbed);
+    var mergedSources = new ArrayList<>(target.mergedSources());
+    mergedSources.addAll(sourceState.mergedSources());
+    mergedSources.add(source.id());
+    var merged =
+        new Region(region.id(), range, new Epoch(epoch.confVer(), version), region.peers());
+    return new LocalPeerState(
+        LocalPeerState.Phase.NORMAL, merged, target.peerId(), null, mergedSources);
   }
 }

@@ -86,7 +86,7 @@ public final class LogEntryCodec {
   }
 
   /// Whether the entry may be in the log tail of a merge source: it changes at most the data.
-  public static boolean isHarmlessInMerge(byte[] data) {
+  public static boolean isAllowedInMergeTail(byte[] data) {
     return data.length == 0 || data[0] == WRITES || data[0] == CHECKSUM;
   }
 

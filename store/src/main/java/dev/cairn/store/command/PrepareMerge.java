@@ -4,8 +4,8 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
+import dev.cairn.store.region.LocalPeerState;
 import dev.cairn.store.region.MergeState;
-import dev.cairn.store.region.PeerState;
 import dev.cairn.store.region.RegionCodec;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -47,11 +47,11 @@ public record PrepareMerge(Epoch epoch, long minIndex, Region target) {
 
   /// Returns why the Regions cannot merge, or null. They must be adjacent, have peers on the same
   /// stores, and be in neither a joint configuration nor a flashback.
-  public static @Nullable String refuse(Region source, Region target) {
+  public static @Nullable String validate(Region source, Region target) {
     if (source.id() == target.id()) {
       return "region " + source.id() + " cannot be merged into itself";
     }
-    if (!areNeighbours(source.range(), target.range())) {
+    if (!areAdjacent(source.range(), target.range())) {
       return "regions %d %s and %d %s are not adjacent"
           .formatted(source.id(), source.range(), target.id(), target.range());
     }
@@ -67,7 +67,7 @@ public record PrepareMerge(Epoch epoch, long minIndex, Region target) {
         : null;
   }
 
-  private static boolean areNeighbours(KeyRange one, KeyRange other) {
+  private static boolean areAdjacent(KeyRange one, KeyRange other) {
     return (!one.end().isEmpty() && one.end().equals(other.start()))
         || (!other.end().isEmpty() && other.end().equals(one.start()));
   }
@@ -83,19 +83,19 @@ public record PrepareMerge(Epoch epoch, long minIndex, Region target) {
   }
 
   /// Whether the source still has the expected epoch and is not already merging.
-  public boolean fits(PeerState source) {
+  public boolean isApplicable(LocalPeerState source) {
     return source.merge() == null && epoch.equals(source.region().epoch());
   }
 
   /// Returns the source's state after this command is applied at `index`.
-  public PeerState apply(PeerState source, long index) {
+  public LocalPeerState apply(LocalPeerState source, long index) {
     var region = source.region();
     var next = new Epoch(epoch.confVer() + 1, epoch.version() + 1);
-    return new PeerState(
-        PeerState.Phase.MERGING,
+    return new LocalPeerState(
+        LocalPeerState.Phase.MERGING,
         new Region(region.id(), region.range(), next, region.peers()),
         source.peerId(),
         new MergeState(target, minIndex, index),
-        source.absorbed());
+        source.mergedSources());
   }
 }

@@ -2,7 +2,7 @@ package dev.cairn.store.command;
 
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Region;
-import dev.cairn.store.region.PeerState;
+import dev.cairn.store.region.LocalPeerState;
 import java.nio.ByteBuffer;
 
 /// The command that cancels a merge, in the source's log. It is proposed when the target has
@@ -27,15 +27,15 @@ public record RollbackMerge(long commit) {
   }
 
   /// Whether the peer is in the merge that this command cancels.
-  public boolean fits(PeerState state) {
+  public boolean isApplicable(LocalPeerState state) {
     var merge = state.merge();
     return merge != null && merge.commit() == commit;
   }
 
   /// Returns the peer's state after the rollback.
-  public PeerState apply(PeerState state) {
+  public LocalPeerState apply(LocalPeerState state) {
     var region = state.region();
     var next = new Epoch(region.epoch().confVer(), region.epoch().version() + 1);
-    return state.serving(new Region(region.id(), region.range(), next, region.peers()));
+    return state.toNormal(new Region(region.id(), region.range(), next, region.peers()));
   }
 }

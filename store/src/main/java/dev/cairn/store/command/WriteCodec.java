@@ -40,12 +40,12 @@ import org.jspecify.annotations.Nullable;
 public final class WriteCodec {
   private static final byte MUTATE = 1;
   private static final byte SWAP = 2;
-  private static final byte SWAP_TIMED = 3;
+  private static final byte SWAP_WITH_TTL = 3;
   private static final byte DELETE_EXPIRED = 4;
   private static final byte MUTATE_IN_FLASHBACK = 5;
   private static final byte FLASHBACK = 6;
   private static final byte COLLECT_GARBAGE = 7;
-  private static final int TIMED_BYTES = 1 + 8;
+  private static final int TTL_HEADER_BYTES = 1 + 8;
   private static final byte PUT = 1;
   private static final byte DELETE = 2;
   private static final byte DELETE_RANGE = 3;
@@ -61,7 +61,7 @@ public final class WriteCodec {
     return switch (command) {
       case WriteCommand.Mutate(var mutations, _) -> {
         for (var mutation : mutations) {
-          byte[] outside = outside(mutation, region);
+          byte[] outside = keyOutside(mutation, region);
           if (outside != null) {
             yield outside;
           }
@@ -83,7 +83,7 @@ public final class WriteCodec {
     };
   }
 
-  private static byte @Nullable [] outside(Mutation mutation, Region region) {
+  private static byte @Nullable [] keyOutside(Mutation mutation, Region region) {
     return switch (mutation) {
       case Mutation.Put(_, var key, _) -> region.range().contains(Key.of(key)) ? null : key;
       case Mutation.Delete(_, var key) -> region.range().contains(Key.of(key)) ? null : key;
@@ -125,9 +125,9 @@ public final class WriteCodec {
     for (var mutation : mutate.mutations()) {
       size += size(mutation, region);
     }
-    boolean isOfNone = mutate.flashback() == 0;
-    var buffer = ByteBuffer.allocate(isOfNone ? size - 8 : size);
-    if (isOfNone) {
+    boolean outsideFlashback = mutate.flashback() == 0;
+    var buffer = ByteBuffer.allocate(outsideFlashback ? size - 8 : size);
+    if (outsideFlashback) {
       buffer.put(MUTATE);
     } else {
       buffer.put(MUTATE_IN_FLASHBACK).putLong(mutate.flashback());
@@ -165,10 +165,10 @@ public final class WriteCodec {
 
   private static byte[] encode(WriteCommand.CompareAndSwap swap) {
     byte[] expected = swap.expected();
-    boolean timed = swap.format().hasExpiry();
+    boolean hasTtl = swap.format().hasExpiry();
     int size =
         1
-            + (timed ? TIMED_BYTES : 0)
+            + (hasTtl ? TTL_HEADER_BYTES : 0)
             + 1
             + 4
             + 1
@@ -178,8 +178,8 @@ public final class WriteCodec {
             + swap.value().length
             + (expected == null ? 0 : 4 + expected.length);
     var buffer = ByteBuffer.allocate(size);
-    if (timed) {
-      putTimed(buffer.put(SWAP_TIMED), swap.format(), swap.nowSeconds());
+    if (hasTtl) {
+      putTtlHeader(buffer.put(SWAP_WITH_TTL), swap.format(), swap.nowSeconds());
     } else {
       buffer.put(SWAP);
     }
@@ -194,12 +194,12 @@ public final class WriteCodec {
   }
 
   private static byte[] encode(WriteCommand.DeleteExpired delete) {
-    int size = 1 + TIMED_BYTES + 1 + 4;
+    int size = 1 + TTL_HEADER_BYTES + 1 + 4;
     for (byte[] key : delete.keys()) {
       size += 4 + 1 + key.length;
     }
     var buffer = ByteBuffer.allocate(size).put(DELETE_EXPIRED);
-    putTimed(buffer, delete.format(), delete.nowSeconds());
+    putTtlHeader(buffer, delete.format(), delete.nowSeconds());
     buffer.put(code(delete.family())).putInt(delete.keys().size());
     for (byte[] key : delete.keys()) {
       putKey(buffer, key);
@@ -207,7 +207,7 @@ public final class WriteCodec {
     return buffer.array();
   }
 
-  private static void putTimed(ByteBuffer buffer, RawFormat format, long nowSeconds) {
+  private static void putTtlHeader(ByteBuffer buffer, RawFormat format, long nowSeconds) {
     buffer.put(format.code()).putLong(nowSeconds);
   }
 
@@ -230,7 +230,7 @@ public final class WriteCodec {
   }
 
   /// A conditional write, evaluated at apply time. Its keys are engine keys.
-  sealed interface Decision {
+  sealed interface ConditionalWrite {
     /// Sets the value if the current client-visible value equals the expected one.
     @SuppressWarnings("ArrayRecordComponent") // read once, while applying
     record Swap(
@@ -240,11 +240,11 @@ public final class WriteCodec {
         byte[] value,
         RawFormat format,
         long nowSeconds)
-        implements Decision {}
+        implements ConditionalWrite {}
 
     /// Deletes the keys whose values have expired.
     record Expire(ColumnFamily family, List<byte[]> keys, RawFormat format, long nowSeconds)
-        implements Decision {}
+        implements ConditionalWrite {}
   }
 
   /// Whether the encoded write needs its own log entry. A flashback write does, because an entry is
@@ -257,7 +257,7 @@ public final class WriteCodec {
   }
 
   /// Whether the encoded write is conditional, that is, evaluated at apply time.
-  public static boolean isDecision(ByteBuffer write) {
+  public static boolean isConditional(ByteBuffer write) {
     return switch (write.get(write.position())) {
       case MUTATE, MUTATE_IN_FLASHBACK, FLASHBACK, COLLECT_GARBAGE -> false;
       default -> true;
@@ -273,7 +273,7 @@ public final class WriteCodec {
   }
 
   /// The start timestamp of the flashback that the encoded write belongs to, or 0 if none.
-  public static long flashbackOf(ByteBuffer write) {
+  public static long flashbackStartTs(ByteBuffer write) {
     var buffer = write.duplicate();
     return buffer.get() == MUTATE_IN_FLASHBACK ? buffer.getLong() : 0;
   }
@@ -285,32 +285,33 @@ public final class WriteCodec {
   }
 
   /// Decodes a conditional write.
-  static Decision decodeDecision(ByteBuffer write) {
+  static ConditionalWrite decodeConditional(ByteBuffer write) {
     var buffer = write.duplicate();
     byte kind = buffer.get();
     return switch (kind) {
       case SWAP -> decodeSwap(buffer, RawFormat.V1, 0);
-      case SWAP_TIMED -> decodeSwap(buffer, RawFormat.ofCode(buffer.get()), buffer.getLong());
+      case SWAP_WITH_TTL -> decodeSwap(buffer, RawFormat.ofCode(buffer.get()), buffer.getLong());
       case DELETE_EXPIRED -> decodeExpire(buffer, RawFormat.ofCode(buffer.get()), buffer.getLong());
       default -> throw new UnknownFormatException("write of unknown kind " + kind);
     };
   }
 
-  private static Decision decodeSwap(ByteBuffer buffer, RawFormat format, long nowSeconds) {
+  private static ConditionalWrite decodeSwap(ByteBuffer buffer, RawFormat format, long nowSeconds) {
     var family = FAMILIES[buffer.get()];
     byte[] key = bytes(buffer);
     byte[] expected = buffer.get() == 0 ? null : bytes(buffer);
-    return new Decision.Swap(family, key, expected, bytes(buffer), format, nowSeconds);
+    return new ConditionalWrite.Swap(family, key, expected, bytes(buffer), format, nowSeconds);
   }
 
-  private static Decision decodeExpire(ByteBuffer buffer, RawFormat format, long nowSeconds) {
+  private static ConditionalWrite decodeExpire(
+      ByteBuffer buffer, RawFormat format, long nowSeconds) {
     var family = FAMILIES[buffer.get()];
     int count = buffer.getInt();
     var keys = new ArrayList<byte[]>(count);
     for (int i = 0; i < count; i++) {
       keys.add(bytes(buffer));
     }
-    return new Decision.Expire(family, keys, format, nowSeconds);
+    return new ConditionalWrite.Expire(family, keys, format, nowSeconds);
   }
 
   /// Puts the mutations of an encoded write into a batch.

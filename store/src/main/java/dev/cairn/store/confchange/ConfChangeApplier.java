@@ -16,12 +16,12 @@ public final class ConfChangeApplier {
   public static void apply(RegionApplier applier, Entry entry, ApplyContext context) {
     var change = ChangePeers.decode(entry.data());
     var region = applier.region();
-    if (applier.state().merge() != null || (change != null && change.refuse(region) != null)) {
+    if (applier.state().merge() != null || (change != null && change.validate(region) != null)) {
       applier.report(entry, new ApplyResult.ConfChangeRejected(), context);
       return;
     }
     var changed = change == null ? ChangePeers.leaveJoint(region) : change.apply(region);
-    applier.stageState(applier.state().serving(changed), context);
+    applier.stageState(applier.state().toNormal(changed), context);
     applier.report(entry, new ApplyResult.ConfChanged(change, applier.region()), context);
   }
 }

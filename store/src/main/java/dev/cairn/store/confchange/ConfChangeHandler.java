@@ -6,7 +6,7 @@ import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.raft.membership.MembershipChange;
 import dev.cairn.store.message.ApplyResult;
 import dev.cairn.store.peer.LocalPeer;
-import dev.cairn.store.report.RegionOrder;
+import dev.cairn.store.report.RegionScheduleCommand;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,19 +19,19 @@ public final class ConfChangeHandler {
 
   private final LocalPeer peer;
   private final Group group;
-  private final ChangeInProgress unconfirmed = new ChangeInProgress();
+  private final UnconfirmedConfChange unconfirmed = new UnconfirmedConfChange();
 
   public ConfChangeHandler(LocalPeer peer) {
     this.peer = peer;
     this.group = peer.group();
   }
 
-  public void propose(RegionOrder.ChangeMembers command) {
+  public void propose(RegionScheduleCommand.ConfChange command) {
     if (peer.isMergeSource()) {
       return;
     }
     var region = peer.region();
-    var rejection = MembershipCheck.refuse(command, region, group.status());
+    var rejection = ConfChangeValidator.validate(command, region, group.status());
     if (rejection.isPresent()) {
       log.atInfo()
           .addKeyValue("region", region.id())
@@ -40,7 +40,7 @@ public final class ConfChangeHandler {
           .log("conf change rejected");
       return;
     }
-    var change = MembershipCheck.command(command, region);
+    var change = ConfChangeValidator.toCommand(command, region);
     group.proposeConfChange(change.encode(), change.toRaft());
   }
 
@@ -56,7 +56,7 @@ public final class ConfChangeHandler {
         .log("conf change applied");
     peer.publish();
     if (group.isLeader()) {
-      unconfirmed.applied(before, peer.region(), group.self().id());
+      unconfirmed.onApplied(before, peer.region(), group.self().id());
     }
   }
 
@@ -66,20 +66,20 @@ public final class ConfChangeHandler {
 
   /// Whether there may be a conf change that no quorum knows of, and that must not be acted on.
   public boolean isUnconfirmed() {
-    return unconfirmed.isOpen();
+    return unconfirmed.isUnconfirmed();
   }
 
   public void onLeaderChange() {
-    unconfirmed.forget();
+    unconfirmed.reset();
   }
 
   /// Returns true if a quorum has just learned of the last conf change, and tells the removed
   /// peers.
   public boolean tryConfirm() {
-    if (!unconfirmed.isOpen() || !group.isConfChangeConfirmed()) {
+    if (!unconfirmed.isUnconfirmed() || !group.isConfChangeConfirmed()) {
       return false;
     }
-    for (var removed : unconfirmed.settle()) {
+    for (var removed : unconfirmed.confirm()) {
       var to = new PeerRef(removed.id(), removed.store(), removed.isLearner());
       group.send(new GroupMessage.Removed(group.id(), group.self(), to, peer.stamp()));
     }

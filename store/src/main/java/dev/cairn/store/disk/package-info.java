@@ -1,5 +1,5 @@
-/// Protects against a full disk: [dev.cairn.store.disk.DiskRoom] decides which writes are still
-/// accepted.
+/// Protects against a full disk: [dev.cairn.store.disk.DiskUsageTracker] decides which writes are
+/// still accepted.
 @NullMarked
 package dev.cairn.store.disk;
 

@@ -13,63 +13,64 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class FlowControl {
   private static final String L0_FILES = "level0_files.";
-  private static final String PENDING = "pending_compaction_bytes";
+  private static final String PENDING_COMPACTION_BYTES = "pending_compaction_bytes";
   private static final int PER_MILLE = 1_000;
   private static final long BACKOFF_MILLIS = 500;
 
-  private record Verdict(int refusedPerMille, String reason) {}
+  private record Throttle(int rejectedPerMille, String reason) {}
 
-  private static final Verdict FINE = new Verdict(0, "");
+  private static final Throttle UNTHROTTLED = new Throttle(0, "");
 
   private final Supplier<FlowLimits> limits;
-  private final Dice dice;
-  private volatile Verdict verdict = FINE;
+  private final Dice random;
+  private volatile Throttle throttle = UNTHROTTLED;
 
   /// Starts by accepting all writes. `limits` may change at any time.
-  public FlowControl(Supplier<FlowLimits> limits, Dice dice) {
+  public FlowControl(Supplier<FlowLimits> limits, Dice random) {
     this.limits = limits;
-    this.dice = dice;
+    this.random = random;
   }
 
   /// Whether flow control is enabled and needs engine statistics.
-  public boolean isOn() {
+  public boolean isEnabled() {
     return !limits.get().equals(FlowLimits.OFF);
   }
 
   /// Updates the rejection rate from [dev.cairn.engine.Engine#statistics].
-  public void seen(Map<String, Long> engine) {
-    var allowed = limits.get();
-    for (var number : engine.entrySet()) {
-      if (number.getKey().startsWith(L0_FILES) && number.getValue() >= allowed.l0FilesMax()) {
-        verdict =
-            new Verdict(
-                PER_MILLE, "engine has " + number.getValue() + " L0 files awaiting compaction");
+  public void update(Map<String, Long> statistics) {
+    var currentLimits = limits.get();
+    for (var statistic : statistics.entrySet()) {
+      if (statistic.getKey().startsWith(L0_FILES)
+          && statistic.getValue() >= currentLimits.l0FilesMax()) {
+        throttle =
+            new Throttle(
+                PER_MILLE, "engine has " + statistic.getValue() + " L0 files awaiting compaction");
         return;
       }
     }
-    long pending = engine.getOrDefault(PENDING, 0L);
-    long soft = allowed.pendingSoftBytes();
+    long pending = statistics.getOrDefault(PENDING_COMPACTION_BYTES, 0L);
+    long soft = currentLimits.pendingSoftBytes();
     if (pending < soft) {
-      verdict = FINE;
+      throttle = UNTHROTTLED;
       return;
     }
-    long span = allowed.pendingHardBytes() - soft;
+    long span = currentLimits.pendingHardBytes() - soft;
     double share = span == 0 ? 1 : Math.min(1, (double) (pending - soft) / span);
-    verdict =
-        new Verdict(
+    throttle =
+        new Throttle(
             (int) (share * PER_MILLE), "engine has " + pending + " pending compaction bytes");
   }
 
   /// Why writes are currently throttled; empty if they are not.
-  public String trouble() {
-    return verdict.reason;
+  public String throttleReason() {
+    return throttle.reason;
   }
 
   /// Returns the error for a rejected write, or null to accept it.
-  public @Nullable RegionError refuse() {
-    var now = verdict;
-    return now.refusedPerMille > 0 && dice.nextInt(PER_MILLE) < now.refusedPerMille
-        ? new RegionError.ServerBusy(now.reason, BACKOFF_MILLIS)
+  public @Nullable RegionError checkWrite() {
+    var current = throttle;
+    return current.rejectedPerMille > 0 && random.nextInt(PER_MILLE) < current.rejectedPerMille
+        ? new RegionError.ServerBusy(current.reason, BACKOFF_MILLIS)
         : null;
   }
 }

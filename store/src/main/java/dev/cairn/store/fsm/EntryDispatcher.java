@@ -5,12 +5,12 @@ import dev.cairn.multiraft.apply.ApplyContext;
 import dev.cairn.store.command.LogEntryCodec;
 import dev.cairn.store.command.LogEntryCodec.Decoded;
 import dev.cairn.store.confchange.ConfChangeApplier;
-import dev.cairn.store.inspect.Checksums;
-import dev.cairn.store.maintenance.LogTrimmer;
+import dev.cairn.store.inspect.RegionChecksumCache;
+import dev.cairn.store.maintenance.RaftLogCompactor;
 import dev.cairn.store.merge.MergeApplier;
 import dev.cairn.store.peer.RegionApplier;
-import dev.cairn.store.split.Split;
 import dev.cairn.store.split.SplitApplier;
+import dev.cairn.store.split.SplitCommand;
 import dev.cairn.store.write.WriteApplier;
 import java.util.function.Predicate;
 
@@ -20,7 +20,10 @@ import java.util.function.Predicate;
 ///
 /// @param background computes checksums, or returns false if its queue is full
 record EntryDispatcher(
-    WriteApplier writes, SplitApplier splits, Checksums checksums, Predicate<Runnable> background)
+    WriteApplier writes,
+    SplitApplier splits,
+    RegionChecksumCache checksums,
+    Predicate<Runnable> background)
     implements RegionApplier.Dispatcher {
   @Override
   public void apply(RegionApplier applier, RegionApplier.Work work, ApplyContext context) {
@@ -37,20 +40,21 @@ record EntryDispatcher(
       case Decoded.Writes decoded -> writes.apply(applier, decoded, work, context);
       case Decoded.Checksum _ -> applyChecksum(applier, work, context);
       case Decoded.Splits(var payload) ->
-          splits.apply(applier, Split.decode(payload), entry, context);
+          splits.apply(applier, SplitCommand.decode(payload), entry, context);
       case Decoded.PreparesMerge(var prepare) ->
           MergeApplier.prepare(applier, prepare, entry, context);
       case Decoded.CommitsMerge(var commit) ->
           MergeApplier.beginCommit(applier, commit, entry, context);
       case Decoded.RollsBackMerge(var rollback) ->
           MergeApplier.rollback(applier, rollback, entry, context);
-      case Decoded.Compact(var index, _) -> LogTrimmer.applyCompact(applier, index, entry, context);
+      case Decoded.Compact(var index, _) ->
+          RaftLogCompactor.applyCompact(applier, index, entry, context);
     }
   }
 
   private void applyChecksum(RegionApplier applier, RegionApplier.Work work, ApplyContext context) {
     applier.writePrevious(context);
-    checksums.take(applier.region(), RegionApplier.position(work.entry()), background);
+    checksums.compute(applier.region(), RegionApplier.position(work.entry()), background);
     work.callbacks().forEach(callback -> callback.accept(WriteOutcome.Applied.INSTANCE));
   }
 }

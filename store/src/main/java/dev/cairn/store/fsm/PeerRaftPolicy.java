@@ -10,7 +10,7 @@ import java.util.function.LongUnaryOperator;
 record PeerRaftPolicy(LocalPeer peer, ZoneCommitRule zones) implements RaftPolicy {
   @Override
   public boolean avoidsLeadership() {
-    return peer.services().health().shouldYield(peer.region());
+    return peer.services().health().shouldEvictLeader(peer.region());
   }
 
   @Override

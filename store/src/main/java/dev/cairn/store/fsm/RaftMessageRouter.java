@@ -59,13 +59,13 @@ public final class RaftMessageRouter implements TransportListener {
     }
     liveness.onMessage(sender);
     if (message.group() != 0) {
-      services.disk().heard(sender, message.epoch().disk());
+      services.disk().updateRemoteUsage(sender, message.epoch().disk());
     }
     switch (message) {
       case GroupMessage.OfRaft raft -> onRaftMessage(raft);
       case GroupMessage.Hibernate hibernation -> onHibernationMessage(hibernation);
       case GroupMessage.StoreAlive alive -> liveness.onStatus(sender, alive.status());
-      case GroupMessage.ResolvedTs resolved -> replicaReads.hear(resolved);
+      case GroupMessage.ResolvedTs resolved -> replicaReads.onResolvedTs(resolved);
       case GroupMessage.ReadIndexRejected held ->
           multiRaft.trySend(held.group(), new ReadMessage.Blocked(held.requestId(), held.reason()));
       case GroupMessage.Removed removed ->
@@ -83,7 +83,7 @@ public final class RaftMessageRouter implements TransportListener {
     if (hasEntries(message) && !acceptsEntries()) {
       // To Raft this is a lost message.
       discard(message);
-    } else if (!replicaReads.holds(message) && !multiRaft.deliver(message)) {
+    } else if (!replicaReads.interceptReadIndex(message) && !multiRaft.deliver(message)) {
       boolean queued =
           absentPeerPool.tryExecute(() -> {
             if (!operations.absentPeers.onRaftMessage(message)) {
@@ -113,7 +113,7 @@ public final class RaftMessageRouter implements TransportListener {
   }
 
   private boolean acceptsEntries() {
-    return services.disk().takesEntries() && multiRaft.backlogBytes() <= backlogBytesMax;
+    return services.disk().acceptsEntries() && multiRaft.backlogBytes() <= backlogBytesMax;
   }
 
   private static boolean hasEntries(GroupMessage.OfRaft message) {
@@ -128,7 +128,7 @@ public final class RaftMessageRouter implements TransportListener {
 
   @Override
   public boolean acceptsSnapshots() {
-    return services.disk().own() == DiskUsage.NORMAL;
+    return services.disk().localUsage() == DiskUsage.NORMAL;
   }
 
   @Override

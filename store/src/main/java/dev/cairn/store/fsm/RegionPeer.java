@@ -15,11 +15,11 @@ import dev.cairn.raft.Transition;
 import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.SnapshotMeta;
 import dev.cairn.store.confchange.ConfChangeHandler;
-import dev.cairn.store.heartbeat.PeerReporter;
-import dev.cairn.store.lifecycle.Belonging;
+import dev.cairn.store.heartbeat.RegionHeartbeatReporter;
 import dev.cairn.store.lifecycle.LifecycleHandler;
 import dev.cairn.store.lifecycle.PeerRegistry;
-import dev.cairn.store.maintenance.LogTrimmer;
+import dev.cairn.store.lifecycle.StalePeerChecker;
+import dev.cairn.store.maintenance.RaftLogCompactor;
 import dev.cairn.store.merge.MergeHandler;
 import dev.cairn.store.merge.MergeTarget;
 import dev.cairn.store.message.ApplyResult;
@@ -37,9 +37,9 @@ import dev.cairn.store.peer.RegionApplier;
 import dev.cairn.store.read.LeaseKeeper;
 import dev.cairn.store.read.ReadQueue;
 import dev.cairn.store.recovery.ForceLeader;
-import dev.cairn.store.region.PeerState;
+import dev.cairn.store.region.LocalPeerState;
 import dev.cairn.store.replication.ZoneCommitRule;
-import dev.cairn.store.report.RegionOrder;
+import dev.cairn.store.report.RegionScheduleCommand;
 import dev.cairn.store.snapshot.SnapshotHandler;
 import dev.cairn.store.split.SplitChecker;
 import dev.cairn.store.split.SplitHandler;
@@ -68,20 +68,20 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
   private final LeaseKeeper lease;
   private final ConfChangeHandler confChange;
   private final LeaderTransfer transfer;
-  private final Belonging staleCheck;
+  private final StalePeerChecker stalePeerChecker;
   private final LifecycleHandler lifecycle;
-  private final PeerReporter heartbeat;
+  private final RegionHeartbeatReporter heartbeat;
   private final SplitChecker splitChecker;
   private final SplitHandler split;
   private final MergeHandler merge;
   private final SnapshotHandler snapshot;
-  private final LogTrimmer logCompactor;
+  private final RaftLogCompactor logCompactor;
   private final ForceLeader forceLeader;
 
   RegionPeer(
       Group group,
       GroupInbox<PeerMessage, ApplyResult> inbox,
-      PeerState state,
+      LocalPeerState state,
       boolean initialized,
       StoreOperations store) {
     var applier = new RegionApplier(group, inbox, state, store.dispatcher);
@@ -94,11 +94,12 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
     this.lease = new LeaseKeeper(peer);
     this.confChange = new ConfChangeHandler(peer);
     this.transfer = new LeaderTransfer(peer, writeQueue, reads);
-    this.staleCheck = new Belonging(peer);
+    this.stalePeerChecker = new StalePeerChecker(peer);
     var mergeTarget = new MergeTarget(peer);
-    this.lifecycle = new LifecycleHandler(peer, staleCheck, mergeTarget, store.destroyer);
+    this.lifecycle = new LifecycleHandler(peer, stalePeerChecker, mergeTarget, store.destroyer);
     this.splitChecker = new SplitChecker(peer, store.splitCheckWorker);
-    this.heartbeat = new PeerReporter(peer, writeQueue, confChange, splitChecker::checkIfDue);
+    this.heartbeat =
+        new RegionHeartbeatReporter(peer, writeQueue, confChange, splitChecker::checkIfDue);
     this.split =
         new SplitHandler(
             peer, splitChecker, store.splitPeerCreator, writeQueue, heartbeat, lifecycle);
@@ -116,7 +117,7 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
             merge,
             mergeTarget);
     this.snapshot = new SnapshotHandler(peer, forSnapshot);
-    this.logCompactor = new LogTrimmer(peer, store.maintenance);
+    this.logCompactor = new RaftLogCompactor(peer, store.maintenance);
     this.forceLeader = new ForceLeader(peer);
     group.setPolicy(new PeerRaftPolicy(peer, zones));
     peer.publish();
@@ -141,16 +142,16 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
     }
   }
 
-  private void onPdCommand(RegionOrder command) {
+  private void onPdCommand(RegionScheduleCommand command) {
     if (peer.isStopped() || !group.isLeader() || peer.region().flashback() != 0) {
       return;
     }
     writeQueue.propose();
     switch (command) {
-      case RegionOrder.Transfer c -> transfer.transfer(c.target());
-      case RegionOrder.ChangeMembers c -> confChange.propose(c);
-      case RegionOrder.Merge c -> merge.onPdCommand(c);
-      case RegionOrder.Split c -> split.onPdCommand(c);
+      case RegionScheduleCommand.TransferLeader c -> transfer.transfer(c.target());
+      case RegionScheduleCommand.ConfChange c -> confChange.propose(c);
+      case RegionScheduleCommand.Merge c -> merge.onPdCommand(c);
+      case RegionScheduleCommand.Split c -> split.onPdCommand(c);
     }
   }
 
@@ -175,7 +176,7 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
       return;
     }
     snapshot.tick();
-    reads.expire();
+    reads.failTimedOut();
     merge.tick();
     if (group.isLeader()) {
       zones.tick(peer.region(), peer.services().config().tick());
@@ -186,7 +187,7 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
       forceLeader.demoteFailedVoters();
       splitChecker.tick();
     }
-    staleCheck.tick();
+    stalePeerChecker.tick();
   }
 
   // Raft
@@ -197,9 +198,9 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
       return false;
     }
     if (peer.region().peer(message.from().id()) != null) {
-      heartbeat.heard(message.from().id());
+      heartbeat.onPeerMessage(message.from().id());
     }
-    return staleCheck.admits(message, confChange.isUnconfirmed());
+    return stalePeerChecker.checkMessage(message, confChange.isUnconfirmed());
   }
 
   @Override
@@ -235,7 +236,7 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
       peer.invalidateReads();
     }
     split.failPending(new RegionError.StaleCommand());
-    writeQueue.ledNoMore(cause);
+    writeQueue.onNotLeader(cause);
     confChange.onLeaderChange();
   }
 
@@ -279,7 +280,7 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
     splitChecker.onCommitted(entries);
     var works = new ArrayList<RegionApplier.Work>(entries.size());
     for (var entry : entries) {
-      works.add(new RegionApplier.Work(entry, writeQueue.committed(entry.index(), entry.term())));
+      works.add(new RegionApplier.Work(entry, writeQueue.onCommitted(entry.index(), entry.term())));
     }
     return peer.applyTask(works);
   }
@@ -299,7 +300,7 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
       case ApplyResult.MergeRolledBack(var state) -> merge.onRolledBack(state);
       case ApplyResult.Compacted(var index) -> {
         merge.onLogCompacted(index);
-        logCompactor.allow(index);
+        logCompactor.onCompactApplied(index);
       }
     }
   }
@@ -324,12 +325,12 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
 
   @Override
   public void onReadIndexReady(long id, long index) {
-    reads.ready(id, index);
+    reads.onReadIndex(id, index);
   }
 
   @Override
   public void onReadIndexDropped(long id) {
-    reads.dropped(id, new RegionError.NotLeader(group.id(), peer.region().peer(group.leader())));
+    reads.onDropped(id, new RegionError.NotLeader(group.id(), peer.region().peer(group.leader())));
   }
 
   // Snapshots
@@ -402,7 +403,7 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
     zones.reset();
     writeQueue.abandon("the peer was removed or merged");
     split.failPending(new RegionError.StaleCommand());
-    reads.abandon(readError);
+    reads.failAll(readError);
   }
 
   /// Reads end first: one that missed an undetermined write would imply that it did not commit.
@@ -411,6 +412,6 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
     peer.disableReads();
     writeQueue.abandon("the store is stopping");
     split.failPending(new RegionError.Undetermined("the store is stopping"));
-    reads.abandon(new RegionError.NotLeader(group.id(), null));
+    reads.failAll(new RegionError.NotLeader(group.id(), null));
   }
 }

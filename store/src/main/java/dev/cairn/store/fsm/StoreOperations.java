@@ -3,23 +3,23 @@ package dev.cairn.store.fsm;
 import dev.cairn.base.env.Loops;
 import dev.cairn.multiraft.group.Group;
 import dev.cairn.multiraft.group.GroupInbox;
-import dev.cairn.store.inspect.Checksums;
+import dev.cairn.store.inspect.RegionChecksumCache;
 import dev.cairn.store.lifecycle.AbsentPeerHandler;
-import dev.cairn.store.lifecycle.Cradle;
 import dev.cairn.store.lifecycle.PeerDestroyer;
 import dev.cairn.store.lifecycle.PeerRegistry;
+import dev.cairn.store.lifecycle.PendingPeerCreations;
 import dev.cairn.store.liveness.StoreLiveness;
 import dev.cairn.store.maintenance.EngineMaintenance;
 import dev.cairn.store.merge.MergedSourceCleaner;
 import dev.cairn.store.message.ApplyResult;
 import dev.cairn.store.message.PeerMessage;
 import dev.cairn.store.peer.PeerServices;
-import dev.cairn.store.recovery.Rescue;
-import dev.cairn.store.region.PeerState;
-import dev.cairn.store.snapshot.RoomMaker;
-import dev.cairn.store.snapshot.SnapshotTraffic;
-import dev.cairn.store.split.Measurements;
+import dev.cairn.store.recovery.UnsafeRecoveryExecutor;
+import dev.cairn.store.region.LocalPeerState;
+import dev.cairn.store.snapshot.SnapshotManager;
+import dev.cairn.store.snapshot.SnapshotOverlapResolver;
 import dev.cairn.store.split.SplitApplier;
+import dev.cairn.store.split.SplitCheckWorker;
 import dev.cairn.store.split.SplitPeerCreator;
 import dev.cairn.store.write.WriteApplier;
 
@@ -27,46 +27,47 @@ import dev.cairn.store.write.WriteApplier;
 
 public final class StoreOperations {
   final PeerServices services;
-  final SnapshotTraffic snapshots;
+  final SnapshotManager snapshots;
   final EngineMaintenance maintenance;
-  final RoomMaker snapshotOverlaps;
-  final Cradle pendingPeers;
+  final SnapshotOverlapResolver snapshotOverlaps;
+  final PendingPeerCreations pendingPeers;
   final PeerDestroyer destroyer;
-  final Measurements splitCheckWorker;
+  final SplitCheckWorker splitCheckWorker;
   final SplitPeerCreator splitPeerCreator;
   final MergedSourceCleaner mergedSourceCleaner;
   final EntryDispatcher dispatcher;
   final AbsentPeerHandler absentPeers;
   private final PeerRegistry registry;
-  private final Rescue unsafeRecovery;
+  private final UnsafeRecoveryExecutor unsafeRecovery;
 
   /// @param flusher flushes the engine; nothing long may delay it
   public StoreOperations(
       PeerServices services,
-      SnapshotTraffic snapshots,
+      SnapshotManager snapshots,
       EngineMaintenance maintenance,
       StoreLiveness liveness,
-      Checksums checksums,
+      RegionChecksumCache checksums,
       Loops.Pool flusher) {
     this.services = services;
     this.snapshots = snapshots;
     this.maintenance = maintenance;
     this.snapshotOverlaps =
-        new RoomMaker(
+        new SnapshotOverlapResolver(
             services.regions(),
             region -> services.multiRaft().send(region, new PeerMessage.YieldToSnapshot()));
-    services.regions().onPublish(_ -> snapshotOverlaps.changed());
-    services.regions().onRelease(snapshotOverlaps::changed);
-    this.pendingPeers = new Cradle(services.clock(), services.config().lease());
+    services.regions().onPublish(_ -> snapshotOverlaps.onRangesChanged());
+    services.regions().onRelease(snapshotOverlaps::onRangesChanged);
+    this.pendingPeers = new PendingPeerCreations(services.clock(), services.config().lease());
     this.registry = new PeerRegistry(services, checksums, this::createPeer);
     this.absentPeers = new AbsentPeerHandler(services, registry, pendingPeers);
     this.destroyer = new PeerDestroyer(services, registry, pendingPeers, flusher);
     this.splitCheckWorker =
-        new Measurements(services.engine(), services.config(), snapshots::tryRun);
+        new SplitCheckWorker(services.engine(), services.config(), snapshots::tryRun);
     this.splitPeerCreator =
         new SplitPeerCreator(services, registry, pendingPeers, destroyer, flusher);
     this.mergedSourceCleaner = new MergedSourceCleaner(services, flusher);
-    this.unsafeRecovery = new Rescue(services, liveness, pendingPeers, splitPeerCreator, flusher);
+    this.unsafeRecovery =
+        new UnsafeRecoveryExecutor(services, liveness, pendingPeers, splitPeerCreator, flusher);
     this.dispatcher =
         new EntryDispatcher(
             new WriteApplier(services),
@@ -78,7 +79,7 @@ public final class StoreOperations {
   private RegionPeer createPeer(
       Group group,
       GroupInbox<PeerMessage, ApplyResult> inbox,
-      PeerState state,
+      LocalPeerState state,
       boolean initialized) {
     return new RegionPeer(group, inbox, state, initialized, this);
   }
@@ -87,7 +88,7 @@ public final class StoreOperations {
     return registry;
   }
 
-  public Rescue unsafeRecovery() {
+  public UnsafeRecoveryExecutor unsafeRecovery() {
     return unsafeRecovery;
   }
 }

@@ -24,7 +24,7 @@ public final class StoreHealth implements AutoCloseable {
 
   private final long store;
   private final Supplier<DiskThresholds> thresholds;
-  private final RemoteStores remotes;
+  private final RemoteStoreTracker remotes;
   private final Loop loop;
   private final DiskMonitor logDisk;
   private final DiskMonitor dataDisk;
@@ -38,7 +38,7 @@ public final class StoreHealth implements AutoCloseable {
       long store,
       Env env,
       DiskMonitorConfig config,
-      RemoteStores remotes,
+      RemoteStoreTracker remotes,
       Consumer<Throwable> onFatal) {
     this.store = store;
     this.thresholds = config.thresholds();
@@ -95,23 +95,23 @@ public final class StoreHealth implements AutoCloseable {
   }
 
   /// The statuses that other stores report.
-  public RemoteStores remotes() {
+  public RemoteStoreTracker remotes() {
     return remotes;
   }
 
   /// Whether this store is degraded and should transfer the Region's leadership to a faster store.
-  public boolean shouldYield(Region region) {
+  public boolean shouldEvictLeader(Region region) {
     if (!state.isDegraded() || !thresholds.get().evictLeaders()) {
       return false;
     }
     // With only the data disk hung, this store still votes and acknowledges entries.
     boolean countsInQuorum = dataDisk().hung() && logDisk().score() < DiskState.SUSPECT_SCORE;
     return region.hasQuorumWithout(other -> other == store ? !countsInQuorum : !isFaster(other))
-        && region.peers().stream().anyMatch(this::canTakeOver);
+        && region.peers().stream().anyMatch(this::isTransferTarget);
   }
 
   /// Whether the peer is a voter that could lead in place of this degraded store.
-  public boolean canTakeOver(Peer peer) {
+  public boolean isTransferTarget(Peer peer) {
     boolean staysVoter = peer.role() == Peer.Role.VOTER || peer.role() == Peer.Role.INCOMING_VOTER;
     return staysVoter && peer.store() != store && isFaster(peer.store());
   }

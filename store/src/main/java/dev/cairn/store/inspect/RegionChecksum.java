@@ -18,7 +18,7 @@ import dev.cairn.store.region.RegionCursors;
 /// @param bytes the total size of keys and values
 public record RegionChecksum(ApplyState at, Epoch epoch, long crc64, long pairs, long bytes) {
   /// Scans all of the Region's data, which is applied up to `at`.
-  static RegionChecksum of(RegionCursors cursors, Region region, ApplyState at) {
+  static RegionChecksum compute(RegionCursors cursors, Region region, ApplyState at) {
     long crc64 = 0;
     long pairs = 0;
     long bytes = 0;

@@ -10,7 +10,7 @@ import dev.cairn.store.message.ApplyResult;
 import dev.cairn.store.message.LifecycleMessage;
 import dev.cairn.store.message.PeerMessage;
 import dev.cairn.store.peer.PeerServices;
-import dev.cairn.store.region.PeerState;
+import dev.cairn.store.region.LocalPeerState;
 import java.util.Optional;
 
 /// Handles messages for peers that are not open on this store: creates the peer, waits for the
@@ -22,9 +22,10 @@ public final class AbsentPeerHandler {
   private final PeerServices services;
   private final MultiRaft<PeerMessage, ApplyResult> multiRaft;
   private final PeerRegistry registry;
-  private final Cradle pendingPeers;
+  private final PendingPeerCreations pendingPeers;
 
-  public AbsentPeerHandler(PeerServices services, PeerRegistry registry, Cradle pendingPeers) {
+  public AbsentPeerHandler(
+      PeerServices services, PeerRegistry registry, PendingPeerCreations pendingPeers) {
     this.services = services;
     this.multiRaft = services.multiRaft();
     this.registry = registry;
@@ -56,7 +57,8 @@ public final class AbsentPeerHandler {
       return false;
     }
     return awaitSplit(message)
-        || (pendingPeers.ifFree(region, () -> registry.openUninitialized(region, message.to()))
+        || (pendingPeers.runIfNotPending(
+                region, () -> registry.openUninitialized(region, message.to()))
             && multiRaft.deliver(message));
   }
 
@@ -69,7 +71,7 @@ public final class AbsentPeerHandler {
   /// store knows of the split.
   private boolean awaitSplit(GroupMessage.OfRaft message) {
     return message.message() instanceof Message.VoteRequest
-        && pendingPeers.whenBorn(
+        && pendingPeers.runAfterCreate(
             message.group(),
             () -> multiRaft.peerOf(message.group()) == 0 && isInOlderRegion(message),
             () -> multiRaft.deliver(message));
@@ -77,17 +79,17 @@ public final class AbsentPeerHandler {
 
   private boolean isInOlderRegion(GroupMessage.OfRaft message) {
     return message.keys() != null
-        && services.regions().isHeldByOlder(message.keys(), message.epoch().version());
+        && services.regions().isCoveredByOlderRegion(message.keys(), message.epoch().version());
   }
 
-  private Optional<PeerState> tombstoneOf(GroupMessage message) {
+  private Optional<LocalPeerState> tombstoneOf(GroupMessage message) {
     return services
         .localState(message.group())
         .filter(known -> known.isTombstone() && message.to().id() <= known.peerId());
   }
 
   /// Tells a stale sender that it was removed, or that its Region was merged into another.
-  private void replyFromTombstone(GroupMessage message, PeerState tombstone) {
+  private void replyFromTombstone(GroupMessage message, LocalPeerState tombstone) {
     var last = tombstone.region();
     var senderEpoch = new Epoch(message.epoch().confVer(), message.epoch().version());
     var transport = services.transport();
@@ -113,8 +115,8 @@ public final class AbsentPeerHandler {
     var merge =
         services
             .localState(target.id())
-            .filter(PeerState::isTombstone)
-            .map(PeerState::merge)
+            .filter(LocalPeerState::isTombstone)
+            .map(LocalPeerState::merge)
             .orElse(null);
     return merge == null ? target : finalTarget(merge.target());
   }

@@ -10,9 +10,9 @@ import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.store.region.ApplyState;
-import dev.cairn.store.region.LocalStates;
-import dev.cairn.store.region.PeerState;
-import dev.cairn.store.report.Placement;
+import dev.cairn.store.region.LocalPeerState;
+import dev.cairn.store.region.LocalStateStorage;
+import dev.cairn.store.report.PdGateway;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,23 +26,23 @@ import org.slf4j.LoggerFactory;
 public final class Bootstrap {
   private static final Logger log = LoggerFactory.getLogger(Bootstrap.class);
 
-  private static final Epoch FIRST = new Epoch(1, 1);
+  private static final Epoch INITIAL_EPOCH = new Epoch(1, 1);
 
   private final Engine engine;
   private final RaftLog raftLog;
-  private final Placement placement;
+  private final PdGateway pd;
 
-  public Bootstrap(Engine engine, RaftLog raftLog, Placement placement) {
+  public Bootstrap(Engine engine, RaftLog raftLog, PdGateway pd) {
     this.engine = engine;
     this.raftLog = raftLog;
-    this.placement = placement;
+    this.pd = pd;
   }
 
   /// Returns the store's new or stored id, once the cluster is bootstrapped. Throws
   /// [CairnException] if the data belongs to another cluster.
   public long run() {
-    long cluster = placement.clusterId();
-    var ident = LocalStates.ident(engine);
+    long cluster = pd.clusterId();
+    var ident = LocalStateStorage.ident(engine);
     if (ident.isPresent() && ident.get().cluster() != cluster) {
       throw new CairnException(
           ErrorCode.CLUSTER_MISMATCH,
@@ -51,19 +51,19 @@ public final class Bootstrap {
               + ", PD serves cluster "
               + cluster);
     }
-    long store = ident.isPresent() ? ident.get().store() : newStore(cluster);
-    if (!placement.isBootstrapped()) {
+    long store = ident.isPresent() ? ident.get().store() : bootstrapStore(cluster);
+    if (!pd.isBootstrapped()) {
       bootstrapCluster(store);
     } else {
-      forgetUnknownFirstRegion();
+      deleteUnusedFirstRegion();
     }
     return store;
   }
 
-  private long newStore(long cluster) {
-    long store = placement.allocateId();
+  private long bootstrapStore(long cluster) {
+    long store = pd.allocateId();
     try (var batch = engine.batch()) {
-      LocalStates.putIdent(batch, new LocalStates.Ident(cluster, store));
+      LocalStateStorage.putIdent(batch, new LocalStateStorage.Ident(cluster, store));
       engine.write(batch);
     }
     engine.flush();
@@ -76,32 +76,34 @@ public final class Bootstrap {
 
   private void bootstrapCluster(long store) {
     var prepared =
-        LocalStates.all(engine).stream()
-            .filter(state -> state.phase() == PeerState.Phase.NORMAL)
-            .map(PeerState::region)
+        LocalStateStorage.allPeers(engine).stream()
+            .filter(state -> state.phase() == LocalPeerState.Phase.NORMAL)
+            .map(LocalPeerState::region)
             .findFirst();
-    var first = prepared.orElseGet(() -> prepare(store));
-    if (placement.bootstrap(store, first)) {
+    var first = prepared.orElseGet(() -> prepareFirstRegion(store));
+    if (pd.bootstrap(store, first)) {
       log.atInfo().addKeyValue("region", first.id()).log("cluster bootstrapped");
-    } else if (placement.region(first.id()).isEmpty()) {
+    } else if (pd.region(first.id()).isEmpty()) {
       // Another store won. A retry after a lost response fails too, but then PD knows the Region.
-      forget(first.id());
+      deleteRegion(first.id());
     }
   }
 
-  private Region prepare(long store) {
-    long region = placement.allocateId();
-    long peer = placement.allocateId();
+  private Region prepareFirstRegion(long store) {
+    long region = pd.allocateId();
+    long peer = pd.allocateId();
     var first =
-        new Region(region, KeyRange.ALL, FIRST, List.of(new Peer(peer, store, Peer.Role.VOTER)));
+        new Region(
+            region, KeyRange.ALL, INITIAL_EPOCH, List.of(new Peer(peer, store, Peer.Role.VOTER)));
     var initial = ApplyState.INITIAL;
     var logBatch = raftLog.batch();
     logBatch.truncate(region, initial.index(), initial.term());
     logBatch.hardState(region, new HardStateRecord(initial.term(), 0, initial.index()));
     raftLog.write(logBatch);
     try (var batch = engine.batch()) {
-      LocalStates.putPeer(batch, new PeerState(PeerState.Phase.NORMAL, first, peer));
-      LocalStates.putApplied(batch, region, initial);
+      LocalStateStorage.putPeer(
+          batch, new LocalPeerState(LocalPeerState.Phase.NORMAL, first, peer));
+      LocalStateStorage.putApplied(batch, region, initial);
       engine.write(batch);
     }
     engine.flush();
@@ -110,22 +112,22 @@ public final class Bootstrap {
 
   /// Deletes a first Region that was prepared before a crash, if the cluster was bootstrapped
   /// without it.
-  private void forgetUnknownFirstRegion() {
-    for (var state : LocalStates.all(engine)) {
-      var applied = LocalStates.applied(engine, state.region().id());
+  private void deleteUnusedFirstRegion() {
+    for (var state : LocalStateStorage.allPeers(engine)) {
+      var applied = LocalStateStorage.applied(engine, state.region().id());
       boolean untouched =
-          state.region().epoch().equals(FIRST)
+          state.region().epoch().equals(INITIAL_EPOCH)
               && applied.equals(ApplyState.INITIAL)
               && raftLog.lastIndex(state.region().id()) == ApplyState.INITIAL.index();
-      if (untouched && placement.region(state.region().id()).isEmpty()) {
-        forget(state.region().id());
+      if (untouched && pd.region(state.region().id()).isEmpty()) {
+        deleteRegion(state.region().id());
       }
     }
   }
 
-  private void forget(long region) {
+  private void deleteRegion(long region) {
     try (var batch = engine.batch()) {
-      LocalStates.deletePeer(batch, region);
+      LocalStateStorage.deletePeer(batch, region);
       engine.write(batch);
     }
     engine.flush();

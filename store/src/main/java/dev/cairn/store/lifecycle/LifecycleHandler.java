@@ -17,14 +17,17 @@ public final class LifecycleHandler {
   private static final Logger log = LoggerFactory.getLogger(LifecycleHandler.class);
 
   private final LocalPeer peer;
-  private final Belonging staleCheck;
+  private final StalePeerChecker stalePeerChecker;
   private final ApplyBarrier barrier;
   private final PeerDestroyer destroyer;
 
   public LifecycleHandler(
-      LocalPeer peer, Belonging staleCheck, ApplyBarrier barrier, PeerDestroyer destroyer) {
+      LocalPeer peer,
+      StalePeerChecker stalePeerChecker,
+      ApplyBarrier barrier,
+      PeerDestroyer destroyer) {
     this.peer = peer;
-    this.staleCheck = staleCheck;
+    this.stalePeerChecker = stalePeerChecker;
     this.barrier = barrier;
     this.destroyer = destroyer;
   }
@@ -34,9 +37,10 @@ public final class LifecycleHandler {
       case LifecycleMessage.Campaign _ -> peer.group().campaign();
       case LifecycleMessage.CheckStale _ -> peer.group().checkWithLeader();
       case LifecycleMessage.RemovedSelf _ -> destroy(peer.region());
-      case LifecycleMessage.Removed(var stamp) -> destroyIfStale(staleCheck.lastAccordingTo(stamp));
+      case LifecycleMessage.Removed(var stamp) ->
+          destroyIfStale(stalePeerChecker.tombstoneIfStale(stamp));
       case LifecycleMessage.RegionFromPd(var region) ->
-          destroyIfStale(staleCheck.lastAccordingTo(region));
+          destroyIfStale(stalePeerChecker.tombstoneIfStale(region));
       case LifecycleMessage.DataReleased _ -> destroyer.deleteLog(peer.group());
     }
   }

@@ -14,23 +14,26 @@ import java.util.List;
 public final class PeerDestroyer {
   private final PeerServices services;
   private final PeerRegistry registry;
-  private final Cradle pendingPeers;
-  private final Together<Task> tasks;
+  private final PendingPeerCreations pendingPeers;
+  private final BatchingExecutor<Task> tasks;
 
-  private record Task(PeerRemoval.Ending peer, Runnable callback) {}
+  private record Task(PeerRemoval.Target peer, Runnable callback) {}
 
   public PeerDestroyer(
-      PeerServices services, PeerRegistry registry, Cradle pendingPeers, Loops.Pool flusher) {
+      PeerServices services,
+      PeerRegistry registry,
+      PendingPeerCreations pendingPeers,
+      Loops.Pool flusher) {
     this.services = services;
     this.registry = registry;
     this.pendingPeers = pendingPeers;
-    this.tasks = new Together<>(flusher, Together.FLUSH_BATCH_MAX, this::run);
+    this.tasks = new BatchingExecutor<>(flusher, BatchingExecutor.FLUSH_BATCH_MAX, this::run);
   }
 
   /// Writes `tombstone` and deletes the peer's data. Does nothing if that has begun already, or if
   /// a split is about to create the Region; [#destroySplitPeer] follows in that case.
   void destroy(LocalPeer peer, Region tombstone) {
-    if (!pendingPeers.beginEnd(tombstone.id())) {
+    if (!pendingPeers.beginDestroy(tombstone.id())) {
       return;
     }
     if (peer.isInitialized()) {
@@ -43,12 +46,12 @@ public final class PeerDestroyer {
 
   /// Destroys a peer that was removed before a split gave it data, together with that data.
   public void destroySplitPeer(LocalPeer peer, Region tombstone) {
-    pendingPeers.stillborn(tombstone.id());
+    pendingPeers.cancelCreateAndBeginDestroy(tombstone.id());
     deleteData(peer, tombstone, true);
   }
 
   private void deleteData(LocalPeer peer, Region tombstone, boolean hasData) {
-    var ending = new PeerRemoval.Ending(tombstone, peer.group().self().id(), hasData);
+    var target = new PeerRemoval.Target(tombstone, peer.group().self().id(), hasData);
     Runnable callback =
         () -> {
           if (hasData) {
@@ -60,7 +63,7 @@ public final class PeerDestroyer {
     peer.group()
         .submitApply(context -> {
           context.writeBatch();
-          tasks.add(new Task(ending, callback));
+          tasks.add(new Task(target, callback));
         });
   }
 
@@ -71,6 +74,6 @@ public final class PeerDestroyer {
 
   /// The last step: deletes the Raft log and closes the peer.
   void deleteLog(Group group) {
-    group.deleteLog(() -> pendingPeers.ended(group.id(), () -> registry.close(group.id())));
+    group.deleteLog(() -> pendingPeers.finishDestroy(group.id(), () -> registry.close(group.id())));
   }
 }

@@ -3,8 +3,8 @@ package dev.cairn.store.lifecycle;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.store.region.ApplyState;
-import dev.cairn.store.region.LocalStates;
-import dev.cairn.store.region.PeerState;
+import dev.cairn.store.region.LocalPeerState;
+import dev.cairn.store.region.LocalStateStorage;
 import java.util.List;
 
 /// Opens the stored peers at startup, and finishes destructions that a crash interrupted.
@@ -14,7 +14,7 @@ public final class PeerLoader {
 
   /// Interrupted snapshots must have been installed before.
   public static void loadAll(Engine engine, RaftLog log, PeerRegistry registry) {
-    for (var state : LocalStates.all(engine)) {
+    for (var state : LocalStateStorage.allPeers(engine)) {
       switch (state.phase()) {
         case NORMAL, MERGING -> registry.openInitialized(state);
         case APPLYING -> throw new IllegalStateException("snapshot not recovered: " + state);
@@ -23,11 +23,11 @@ public final class PeerLoader {
     }
   }
 
-  private static void cleanUp(Engine engine, RaftLog log, PeerState tombstone) {
+  private static void cleanUp(Engine engine, RaftLog log, LocalPeerState tombstone) {
     long region = tombstone.region().id();
-    if (!LocalStates.applied(engine, region).equals(ApplyState.NONE)) {
+    if (!LocalStateStorage.applied(engine, region).equals(ApplyState.NONE)) {
       PeerRemoval.remove(
-          engine, List.of(new PeerRemoval.Ending(tombstone.region(), tombstone.peerId(), true)));
+          engine, List.of(new PeerRemoval.Target(tombstone.region(), tombstone.peerId(), true)));
     }
     // A hard state without entries may belong to a later, uninitialized peer that has voted.
     if (log.lastIndex(region) > 0) {

@@ -9,15 +9,15 @@ import dev.cairn.multiraft.group.Group;
 import dev.cairn.multiraft.group.GroupInbox;
 import dev.cairn.multiraft.group.RaftStateMachine;
 import dev.cairn.multiraft.transport.PeerRef;
-import dev.cairn.store.inspect.Checksums;
+import dev.cairn.store.inspect.RegionChecksumCache;
 import dev.cairn.store.message.ApplyResult;
 import dev.cairn.store.message.LifecycleMessage;
 import dev.cairn.store.message.PeerMessage;
 import dev.cairn.store.peer.PeerServices;
 import dev.cairn.store.region.ApplyState;
-import dev.cairn.store.region.Configurations;
-import dev.cairn.store.region.LocalStates;
-import dev.cairn.store.region.PeerState;
+import dev.cairn.store.region.LocalPeerState;
+import dev.cairn.store.region.LocalStateStorage;
+import dev.cairn.store.region.RaftConfigurationMapper;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -25,7 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 public final class PeerRegistry {
   private final PeerServices services;
-  private final Checksums checksums;
+  private final RegionChecksumCache checksums;
   private final Factory factory;
   private final ConcurrentHashMap<Long, OpenPeer> peers = new ConcurrentHashMap<>();
 
@@ -40,27 +40,29 @@ public final class PeerRegistry {
     OpenPeer create(
         Group group,
         GroupInbox<PeerMessage, ApplyResult> inbox,
-        PeerState state,
+        LocalPeerState state,
         boolean initialized);
   }
 
-  public PeerRegistry(PeerServices services, Checksums checksums, Factory factory) {
+  public PeerRegistry(PeerServices services, RegionChecksumCache checksums, Factory factory) {
     this.services = services;
     this.checksums = checksums;
     this.factory = factory;
   }
 
   /// Opens a peer whose state and data are in the engine.
-  public void openInitialized(PeerState state) {
+  public void openInitialized(LocalPeerState state) {
     var region = state.region();
-    var applied = LocalStates.applied(services.engine(), region.id());
+    var applied = LocalStateStorage.applied(services.engine(), region.id());
     alignLog(region.id(), applied);
     var self = region.peer(state.peerId());
     // A removed peer is opened too: the others may need it until they learn of the removal.
     boolean learner = self == null || self.isLearner();
     var ref = new PeerRef(state.peerId(), services.store(), learner);
     open(
-        new Group.Start(region.id(), ref, Configurations.of(region), applied.index()), state, true);
+        new Group.Start(region.id(), ref, RaftConfigurationMapper.of(region), applied.index()),
+        state,
+        true);
     if (region.peers().size() == 1) {
       services.multiRaft().trySend(region.id(), new LifecycleMessage.Campaign());
     }
@@ -78,13 +80,13 @@ public final class PeerRegistry {
     if (hasApplied) {
       return;
     }
-    if (!LocalStates.restoredAt(services.engine(), region).equals(applied)) {
+    if (!LocalStateStorage.restoredAt(services.engine(), region).equals(applied)) {
       throw new CairnException(
           ErrorCode.FILE_CORRUPT,
           "the Raft log of region %d has lost entries: %s was applied, but the log starts after %d and ends at %d"
               .formatted(region, applied, log.truncatedIndex(region), log.lastIndex(region)));
     }
-    Birth.beginLog(log, region, applied);
+    InitialPeerState.initLog(log, region, applied);
   }
 
   /// Opens a peer without data, unless the engine knows it or a later one. Returns whether the
@@ -98,12 +100,12 @@ public final class PeerRegistry {
       return false;
     }
     var empty = new Region(region, KeyRange.ALL, new Epoch(0, 0), List.of());
-    var start = new Group.Start(region, self, Configurations.of(empty), 0);
-    open(start, new PeerState(PeerState.Phase.NORMAL, empty, self.id()), false);
+    var start = new Group.Start(region, self, RaftConfigurationMapper.of(empty), 0);
+    open(start, new LocalPeerState(LocalPeerState.Phase.NORMAL, empty, self.id()), false);
     return true;
   }
 
-  private void open(Group.Start start, PeerState state, boolean initialized) {
+  private void open(Group.Start start, LocalPeerState state, boolean initialized) {
     services
         .multiRaft()
         .open(
@@ -119,7 +121,7 @@ public final class PeerRegistry {
   public void close(long region) {
     services.multiRaft().closeGroup(region);
     peers.remove(region);
-    checksums.forget(region);
+    checksums.remove(region);
   }
 
   /// Fails the pending requests of all peers. Call it after the pollers have stopped.

@@ -6,9 +6,9 @@ import dev.cairn.engine.Engine;
 import dev.cairn.engine.WriteBatch;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.store.region.DataKeys;
-import dev.cairn.store.region.LocalStates;
+import dev.cairn.store.region.LocalPeerState;
+import dev.cairn.store.region.LocalStateStorage;
 import dev.cairn.store.region.MergeState;
-import dev.cairn.store.region.PeerState;
 import java.util.List;
 
 /// Deletes peers and their data. Blocks on the disk, so it runs on a pool.
@@ -24,27 +24,28 @@ public final class PeerRemoval {
   /// A peer to destroy.
   ///
   /// @param region its Region at the newest known epoch
-  public record Ending(Region region, long peerId, boolean hasData) {}
+  public record Target(Region region, long peerId, boolean hasData) {}
 
   /// Destroys the peers. Their tombstones are durable when this returns.
-  public static void remove(Engine engine, List<Ending> endings) {
+  public static void remove(Engine engine, List<Target> targets) {
     try (var batch = engine.batch()) {
-      for (var one : endings) {
-        var tombstone = new PeerState(PeerState.Phase.TOMBSTONE, one.region(), one.peerId());
-        LocalStates.putPeer(batch, tombstone);
+      for (var peer : targets) {
+        var tombstone =
+            new LocalPeerState(LocalPeerState.Phase.TOMBSTONE, peer.region(), peer.peerId());
+        LocalStateStorage.putPeer(batch, tombstone);
       }
       engine.write(batch);
     }
     engine.flush();
     try (var batch = engine.batch()) {
-      for (var one : endings) {
-        if (one.hasData()) {
+      for (var peer : targets) {
+        if (peer.hasData()) {
           for (var family : FAMILIES) {
-            engine.deleteFilesIn(family, DataKeys.encode(one.region().range()));
+            engine.deleteFilesIn(family, DataKeys.encode(peer.region().range()));
           }
-          deleteRange(batch, one.region().range());
+          deleteRange(batch, peer.region().range());
         }
-        LocalStates.deleteApplied(batch, one.region().id());
+        LocalStateStorage.deleteApplied(batch, peer.region().id());
       }
       engine.write(batch);
     }
@@ -52,12 +53,13 @@ public final class PeerRemoval {
 
   /// Stages the tombstone of a peer whose Region was merged into `target`. Its data is left alone,
   /// since it now belongs to the target.
-  public static void putMerged(WriteBatch batch, PeerState gone, Region target) {
+  public static void stageMergedTombstone(WriteBatch batch, LocalPeerState source, Region target) {
     var merge = new MergeState(target, 0, 0);
-    LocalStates.putPeer(
+    LocalStateStorage.putPeer(
         batch,
-        new PeerState(PeerState.Phase.TOMBSTONE, gone.region(), gone.peerId(), merge, List.of()));
-    LocalStates.deleteApplied(batch, gone.region().id());
+        new LocalPeerState(
+            LocalPeerState.Phase.TOMBSTONE, source.region(), source.peerId(), merge, List.of()));
+    LocalStateStorage.deleteApplied(batch, source.region().id());
   }
 
   /// Stages the deletion of all data in `range`.

@@ -6,17 +6,17 @@ import dev.cairn.engine.Engine;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.store.command.LogEntryCodec;
 import dev.cairn.store.region.DataReads;
-import dev.cairn.store.region.LocalStates;
+import dev.cairn.store.region.LocalStateStorage;
 import java.util.List;
 
 /// Checks whether a store that has not started yet holds any client data.
 public final class StoredData {
-  private static final long BYTES_AT_ONCE = 1L << 20;
+  private static final long READ_BATCH_BYTES = 1L << 20;
 
   private StoredData() {}
 
   /// Whether there is data in the engine, in an unapplied log entry, or in an interrupted snapshot.
-  public static boolean isThere(Engine engine, RaftLog log) {
+  public static boolean exists(Engine engine, RaftLog log) {
     var reads = new DataReads(engine);
     for (var family : List.of(ColumnFamily.DEFAULT, ColumnFamily.LOCK, ColumnFamily.WRITE)) {
       try (var cursor = reads.cursor(family, KeyRange.ALL)) {
@@ -25,7 +25,7 @@ public final class StoredData {
         }
       }
     }
-    for (var state : LocalStates.all(engine)) {
+    for (var state : LocalStateStorage.allPeers(engine)) {
       boolean pending =
           switch (state.phase()) {
             case APPLYING -> true;
@@ -40,11 +40,11 @@ public final class StoredData {
   }
 
   private static boolean hasUnappliedWrites(Engine engine, RaftLog log, long region) {
-    long applied = LocalStates.applied(engine, region).index();
+    long applied = LocalStateStorage.applied(engine, region).index();
     long next = Math.max(applied, log.truncatedIndex(region)) + 1;
     long end = log.lastIndex(region) + 1;
     while (next < end) {
-      for (var entry : log.entries(region, next, end, BYTES_AT_ONCE)) {
+      for (var entry : log.entries(region, next, end, READ_BATCH_BYTES)) {
         if (LogEntryCodec.isWrites(entry.data())) {
           return true;
         }

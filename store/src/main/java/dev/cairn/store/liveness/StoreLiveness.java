@@ -22,9 +22,9 @@ public final class StoreLiveness implements AutoCloseable {
   private final PeerServices services;
   private final Runnable requestFlush;
   private final Duration timeout;
-  private final Silence quorumLoss;
-  private final Vigil monitor;
-  private final Departures removedStores;
+  private final QuorumLossTracker quorumLoss;
+  private final StoreLivenessMonitor monitor;
+  private final RemovedStoreTracker removedStores;
 
   /// @param loop runs the timers; nothing slow may share it
   /// @param requestFlush is called every `flushInterval`
@@ -37,15 +37,15 @@ public final class StoreLiveness implements AutoCloseable {
     this.services = services;
     this.requestFlush = requestFlush;
     this.timeout = timeout(config);
-    this.quorumLoss = new Silence(services.store());
+    this.quorumLoss = new QuorumLossTracker(services.store());
     var intervals =
-        new Vigil.Pace(
+        new StoreLivenessMonitor.Intervals(
             config.tick().multipliedBy(PING_TICKS),
             timeout,
             services.config().regionHeartbeat(),
             flushInterval);
     this.monitor =
-        new Vigil(
+        new StoreLivenessMonitor(
             services.store(),
             services.clock(),
             loop,
@@ -53,8 +53,8 @@ public final class StoreLiveness implements AutoCloseable {
             services.transport(),
             intervals,
             new Listener());
-    this.removedStores = new Departures(services.regions(), services.multiRaft(), monitor);
-    services.regions().onPublish(removedStores::published);
+    this.removedStores = new RemovedStoreTracker(services.regions(), services.multiRaft(), monitor);
+    services.regions().onPublish(removedStores::onPublish);
   }
 
   /// How long a store may send nothing before it counts as down.
@@ -71,7 +71,7 @@ public final class StoreLiveness implements AutoCloseable {
 
   /// Records that a message has arrived from `store`.
   public void onMessage(long store) {
-    monitor.heard(store);
+    monitor.onMessage(store);
   }
 
   /// Records the disk health and zone that `store` has sent. A hung store may be unable to transfer
@@ -90,20 +90,20 @@ public final class StoreLiveness implements AutoCloseable {
   /// Records that unsafe recovery has declared `store` failed; its messages are dropped from now
   /// on.
   public void onStoreFailed(long store) {
-    removedStores.lose(store);
+    removedStores.addFailed(store);
   }
 
   public boolean isFailed(long store) {
-    return removedStores.isLost(store);
+    return removedStores.isFailed(store);
   }
 
   /// An error that names the missing replicas if the Region has no live quorum, otherwise null.
   public @Nullable RegionError checkQuorum(Region region) {
-    return quorumLoss.explain(region);
+    return quorumLoss.checkQuorum(region);
   }
 
   private void wakeRegionsOn(long store) {
-    var event = new GroupEvent.StoreUnresponsive(store, () -> monitor.isSilent(store));
+    var event = new GroupEvent.StoreUnresponsive(store, () -> monitor.isTimedOut(store));
     for (var delegate : services.regions().all()) {
       if (delegate.region().peerOn(store) != null) {
         services.multiRaft().post(delegate.region().id(), event);
@@ -116,7 +116,7 @@ public final class StoreLiveness implements AutoCloseable {
     monitor.close();
   }
 
-  private final class Listener implements Vigil.Sleepers {
+  private final class Listener implements StoreLivenessMonitor.Callbacks {
     @Override
     public StoreStatus ownStatus() {
       var disk = services.health().state();
@@ -125,26 +125,27 @@ public final class StoreLiveness implements AutoCloseable {
     }
 
     @Override
-    public void wakeOn(long store) {
+    public void onStoreDown(long store) {
       wakeRegionsOn(store);
-      quorumLoss.begins(store, Instant.ofEpochMilli(services.clock().wallMillis()).minus(timeout));
-      services.transport().locate(store, address -> quorumLoss.found(store, address));
-      quorumLoss.tell(services.regions().all());
+      quorumLoss.onStoreDown(
+          store, Instant.ofEpochMilli(services.clock().wallMillis()).minus(timeout));
+      services.transport().locate(store, address -> quorumLoss.setAddress(store, address));
+      quorumLoss.logChanges(services.regions().all());
     }
 
     @Override
-    public void back(long store) {
-      quorumLoss.ends(store);
-      quorumLoss.tell(services.regions().all());
+    public void onStoreUp(long store) {
+      quorumLoss.onStoreUp(store);
+      quorumLoss.logChanges(services.regions().all());
     }
 
     @Override
-    public void report(long region) {
+    public void sendRegionHeartbeat(long region) {
       services.multiRaft().trySend(region, new PeerMessage.SendHeartbeat());
     }
 
     @Override
-    public void check(long region) {
+    public void checkStalePeer(long region) {
       services.multiRaft().trySend(region, new LifecycleMessage.CheckStale());
     }
 

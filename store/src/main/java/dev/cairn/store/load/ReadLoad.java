@@ -11,15 +11,15 @@ import org.jspecify.annotations.Nullable;
 public final class ReadLoad {
   private final LongAdder reads = new LongAdder();
   private final LongAdder bytes = new LongAdder();
-  private volatile @Nullable Reservoir reservoir;
-  private volatile Counted total = new Counted(0, 0);
+  private volatile @Nullable ReadSampler reservoir;
+  private volatile Counts total = new Counts(0, 0);
 
   /// Records a point read that returned `byteCount` bytes.
   public void count(byte[] key, long byteCount) {
     add(byteCount);
-    var open = reservoir;
-    if (open != null) {
-      open.offer(key);
+    var sampler = reservoir;
+    if (sampler != null) {
+      sampler.offer(key);
     }
   }
 
@@ -27,9 +27,9 @@ public final class ReadLoad {
   /// bytes.
   public void count(Key from, Key to, long byteCount) {
     add(byteCount);
-    var open = reservoir;
-    if (open != null) {
-      open.offer(from, to);
+    var sampler = reservoir;
+    if (sampler != null) {
+      sampler.offer(from, to);
     }
   }
 
@@ -39,32 +39,32 @@ public final class ReadLoad {
   }
 
   /// The number of point and range reads, and the bytes that they returned.
-  public record Counted(long reads, long bytes) {}
+  public record Counts(long reads, long bytes) {}
 
   /// Returns and resets the counts. Call from one thread only.
-  Counted take() {
-    var taken = new Counted(reads.sumThenReset(), bytes.sumThenReset());
-    if (taken.reads > 0) {
+  Counts takeCounts() {
+    var counts = new Counts(reads.sumThenReset(), bytes.sumThenReset());
+    if (counts.reads > 0) {
       var before = total;
-      total = new Counted(before.reads + taken.reads, before.bytes + taken.bytes);
+      total = new Counts(before.reads + counts.reads, before.bytes + counts.bytes);
     }
-    return taken;
+    return counts;
   }
 
   /// The cumulative counts as of the last reset.
-  public Counted total() {
+  public Counts total() {
     return total;
   }
 
   /// Stops sampling, if active, and returns the samples.
-  List<Span> takeSamples() {
-    var ended = reservoir;
+  List<ReadRange> takeSamples() {
+    var sampler = reservoir;
     reservoir = null;
-    return ended == null ? List.of() : ended.taken();
+    return sampler == null ? List.of() : sampler.samples();
   }
 
   /// Starts sampling up to `capacity` reads.
-  void sample(int capacity, Dice dice) {
-    reservoir = new Reservoir(capacity, dice);
+  void startSampling(int capacity, Dice random) {
+    reservoir = new ReadSampler(capacity, random);
   }
 }

@@ -31,7 +31,7 @@ public final class EngineMaintenance {
   public boolean destroyRange(KeyRange range, Runnable callback) {
     return background.test(() -> {
       RangeDestruction.run(services.engine(), range);
-      for (var delegate : services.regions().led()) {
+      for (var delegate : services.regions().leaders()) {
         if (delegate.region().range().overlaps(range)) {
           services.multiRaft().trySend(delegate.region().id(), new SplitMessage.SizeChanged());
         }

@@ -9,7 +9,7 @@ import dev.cairn.store.lifecycle.PeerRemoval;
 import dev.cairn.store.message.ApplyResult;
 import dev.cairn.store.message.MergeMessage;
 import dev.cairn.store.peer.RegionApplier;
-import dev.cairn.store.region.PeerState;
+import dev.cairn.store.region.LocalPeerState;
 
 /// Applies merge entries. An entry that does not match the peer's state has no effect.
 ///
@@ -21,7 +21,7 @@ public final class MergeApplier {
   /// Pauses, so that no other peer learns of the commit before this one has stopped serving.
   public static void prepare(
       RegionApplier applier, PrepareMerge prepare, Entry entry, ApplyContext context) {
-    if (!prepare.fits(applier.state())) {
+    if (!prepare.isApplicable(applier.state())) {
       return;
     }
     applier.writePrevious(context);
@@ -33,7 +33,7 @@ public final class MergeApplier {
 
   public static void rollback(
       RegionApplier applier, RollbackMerge rollback, Entry entry, ApplyContext context) {
-    if (rollback.fits(applier.state())) {
+    if (rollback.isApplicable(applier.state())) {
       applier.stageState(rollback.apply(applier.state()), context);
       applier.report(entry, new ApplyResult.MergeRolledBack(applier.state()), context);
     }
@@ -42,7 +42,7 @@ public final class MergeApplier {
   /// Pauses until the local source has caught up and stopped; [#finishCommit] follows.
   public static void beginCommit(
       RegionApplier applier, CommitMerge commit, Entry entry, ApplyContext context) {
-    if (commit.fits(applier.state())) {
+    if (commit.isApplicable(applier.state())) {
       applier.writePrevious(context);
       applier.pause();
       applier.send(new MergeMessage.AwaitSource(commit, RegionApplier.position(entry)));
@@ -54,11 +54,11 @@ public final class MergeApplier {
   static void finishCommit(
       RegionApplier applier,
       MergeMessage.AwaitSource awaited,
-      PeerState source,
+      LocalPeerState source,
       ApplyContext context) {
     context.writeBatch();
     var merged = awaited.commit().apply(applier.state(), source);
-    PeerRemoval.putMerged(context.batch(), source, merged.region());
+    PeerRemoval.stageMergedTombstone(context.batch(), source, merged.region());
     applier.stageState(merged, context);
     applier.writeThrough(awaited.position(), context);
     applier.send(new MergeMessage.Committed(awaited.position().index(), merged, source.region()));

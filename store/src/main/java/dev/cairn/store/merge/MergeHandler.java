@@ -5,15 +5,15 @@ import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.multiraft.group.Group;
 import dev.cairn.multiraft.transport.MessageEpoch;
-import dev.cairn.store.heartbeat.PeerReporter;
+import dev.cairn.store.heartbeat.RegionHeartbeatReporter;
 import dev.cairn.store.lifecycle.LifecycleHandler;
 import dev.cairn.store.message.MergeMessage;
 import dev.cairn.store.peer.LocalPeer;
 import dev.cairn.store.peer.PeerLifecycle;
 import dev.cairn.store.peer.PeerServices;
+import dev.cairn.store.region.LocalPeerState;
 import dev.cairn.store.region.MergeState;
-import dev.cairn.store.region.PeerState;
-import dev.cairn.store.report.RegionOrder;
+import dev.cairn.store.report.RegionScheduleCommand;
 import dev.cairn.store.split.SplitChecker;
 import dev.cairn.store.transfer.LeaderTransfer;
 import java.util.List;
@@ -44,7 +44,7 @@ public final class MergeHandler {
 
   /// The other operations that a merge involves.
   public record Dependencies(
-      PeerReporter heartbeat,
+      RegionHeartbeatReporter heartbeat,
       SplitChecker splitChecker,
       LeaderTransfer transfer,
       LifecycleHandler lifecycle,
@@ -59,7 +59,7 @@ public final class MergeHandler {
     this.source = new MergeSource(peer, merge);
     this.target = target;
     this.deps = deps;
-    peer.setMergeTarget(source.mergedInto());
+    peer.setMergeTarget(source.targetId());
   }
 
   public void handle(MergeMessage message) {
@@ -76,7 +76,7 @@ public final class MergeHandler {
     }
   }
 
-  public void onPdCommand(RegionOrder.Merge command) {
+  public void onPdCommand(RegionScheduleCommand.Merge command) {
     if (!peer.isMergeSource()) {
       source.propose(command, peer.region());
     }
@@ -89,28 +89,28 @@ public final class MergeHandler {
 
   /// Records that some peer's log may lack the entries up to `index`.
   public void onLogCompacted(long index) {
-    source.droppable(index);
+    source.onLogCompacted(index);
   }
 
   /// Retries the current step of a pending merge.
   public void tick() {
-    source.push(peer.region());
+    source.advance(peer.region());
     target.notifySource();
     stopIfCaughtUp();
   }
 
   private void onPrepared(MergeMessage.Prepared prepared) {
     peer.setRegion(prepared.state().region());
-    source.prepared(Invariant.present(prepared.state().merge(), "state of the prepared merge"));
-    peer.setMergeTarget(source.mergedInto());
+    source.onPrepared(Invariant.present(prepared.state().merge(), "state of the prepared merge"));
+    peer.setMergeTarget(source.targetId());
     peer.invalidateReads();
     log.atInfo()
         .addKeyValue("region", group.id())
-        .addKeyValue("into", source.mergedInto())
+        .addKeyValue("into", source.targetId())
         .log("region merge prepared");
     publishAndResume(prepared.index());
     if (!peer.isStopped()) {
-      source.push(peer.region());
+      source.advance(peer.region());
       stopIfCaughtUp();
     }
   }
@@ -125,10 +125,10 @@ public final class MergeHandler {
     deps.lifecycle().onApplyProgress();
   }
 
-  public void onRolledBack(PeerState state) {
+  public void onRolledBack(LocalPeerState state) {
     Invariant.check(!caughtUp, "merge rolled back after its source was handed to the target");
     peer.setRegion(state.region());
-    source.rolledBack();
+    source.onRolledBack();
     peer.setMergeTarget(0);
     catchUp = null;
     log.atInfo().addKeyValue("region", group.id()).log("region merge rolled back");
@@ -137,7 +137,7 @@ public final class MergeHandler {
   }
 
   private void onPendingTargetFromPd(Optional<Region> region) {
-    var nextLeader = source.targetInPlacement(peer.region(), region);
+    var nextLeader = source.onTargetFromPd(peer.region(), region);
     if (nextLeader != null) {
       deps.transfer().transfer(nextLeader);
     }
@@ -184,7 +184,7 @@ public final class MergeHandler {
   private void onCommitted(MergeMessage.Committed committed) {
     peer.setRegion(committed.state().region());
     deps.splitChecker().invalidate();
-    deps.heartbeat().forgetSize();
+    deps.heartbeat().invalidateSize();
     log.atInfo()
         .addKeyValue("region", group.id())
         .addKeyValue("source", committed.source().id())
@@ -204,10 +204,10 @@ public final class MergeHandler {
     if (local.isEmpty()) {
       services
           .pd()
-          .askRegion(
+          .getRegionAsync(
               merged.target(),
               region -> peer.send(new MergeMessage.MergedTargetFromPd(merged.stamp(), region)));
-    } else if (local.get().isTombstone() || local.get().absorbed().contains(group.id())) {
+    } else if (local.get().isTombstone() || local.get().mergedSources().contains(group.id())) {
       deps.lifecycle().destroy(peer.region());
     }
   }

@@ -16,9 +16,9 @@ import dev.cairn.store.command.RollbackMerge;
 import dev.cairn.store.message.MergeMessage;
 import dev.cairn.store.peer.LocalPeer;
 import dev.cairn.store.peer.PeerServices;
+import dev.cairn.store.region.LocalPeerState;
 import dev.cairn.store.region.MergeState;
-import dev.cairn.store.region.PeerState;
-import dev.cairn.store.report.RegionOrder;
+import dev.cairn.store.report.RegionScheduleCommand;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -45,9 +45,9 @@ final class MergeSource {
   private final PeerServices services;
   private final RaftLog raftLog;
   private final long tailBytesMax;
-  private long floor;
+  private long compactedIndex;
   private @Nullable MergeState merge;
-  private long rollbackAt;
+  private long rollbackIndex;
   private int ticks;
 
   MergeSource(LocalPeer local, @Nullable MergeState merge) {
@@ -58,75 +58,75 @@ final class MergeSource {
     this.merge = merge;
     this.tailBytesMax = services.config().entryBytesMax() / 2;
     // The compact index from before a restart is unknown, so assume the highest possible.
-    this.floor = group.applied();
+    this.compactedIndex = group.applied();
   }
 
   /// The id of the merge target, or 0 if no merge is pending.
-  long mergedInto() {
+  long targetId() {
     return merge == null ? 0 : merge.target().id();
   }
 
   /// Records that some peer's log may lack the entries up to `index`.
-  void droppable(long index) {
-    floor = Math.max(floor, index);
+  void onLogCompacted(long index) {
+    compactedIndex = Math.max(compactedIndex, index);
   }
 
   /// Proposes the merge that PD requests, if both Regions allow it.
-  void propose(RegionOrder.Merge order, Region region) {
-    var here = services.localState(order.target().id());
-    var refusal = refuse(order, region, here);
-    if (refusal == null) {
-      long minIndex = matchOfTheLast();
-      refusal = refuseTail(minIndex);
-      if (refusal == null) {
-        var prepare = new PrepareMerge(region.epoch(), minIndex, order.target());
+  void propose(RegionScheduleCommand.Merge command, Region region) {
+    var localTarget = services.localState(command.target().id());
+    var rejection = validate(command, region, localTarget);
+    if (rejection == null) {
+      long minIndex = minMatchIndex();
+      rejection = validateTail(minIndex);
+      if (rejection == null) {
+        var prepare = new PrepareMerge(region.epoch(), minIndex, command.target());
         group.propose(LogEntryCodec.prepareMerge(prepare));
       }
     }
     log.atInfo()
         .addKeyValue("region", region.id())
-        .addKeyValue("target", order.target().id())
-        .addKeyValue("refused", refusal)
+        .addKeyValue("target", command.target().id())
+        .addKeyValue("refused", rejection)
         .log("merge requested by PD; proposed unless a refusal reason is given");
   }
 
-  private static @Nullable String refuse(
-      RegionOrder.Merge order, Region region, Optional<PeerState> here) {
-    if (!order.epoch().equals(region.epoch())) {
-      return "stale epoch %s, the region is at %s".formatted(order.epoch(), region.epoch());
+  private static @Nullable String validate(
+      RegionScheduleCommand.Merge command, Region region, Optional<LocalPeerState> localTarget) {
+    if (!command.epoch().equals(region.epoch())) {
+      return "stale epoch %s, the region is at %s".formatted(command.epoch(), region.epoch());
     }
-    if (here.isEmpty()
-        || here.get().phase() != PeerState.Phase.NORMAL
-        || !here.get().region().equals(order.target())) {
-      return "the target's local state does not match: " + here;
+    if (localTarget.isEmpty()
+        || localTarget.get().phase() != LocalPeerState.Phase.NORMAL
+        || !localTarget.get().region().equals(command.target())) {
+      return "the target's local state does not match: " + localTarget;
     }
-    return PrepareMerge.refuse(region, order.target());
+    return PrepareMerge.validate(region, command.target());
   }
 
-  private long matchOfTheLast() {
+  private long minMatchIndex() {
     return group.status().peers().stream().mapToLong(PeerStatus::match).min().orElse(0);
   }
 
   /// The entries that the slowest peer lacks reach it through the target's log, so they must be few
   /// and contain no admin command.
-  private @Nullable String refuseTail(long minIndex) {
-    long dropped = Math.max(floor, raftLog.truncatedIndex(group.id()));
-    if (minIndex < dropped) {
+  private @Nullable String validateTail(long minIndex) {
+    long compacted = Math.max(compactedIndex, raftLog.truncatedIndex(group.id()));
+    if (minIndex < compacted) {
       return "a peer's log ends at %d, but others may be compacted up to %d"
-          .formatted(minIndex, dropped);
+          .formatted(minIndex, compacted);
     }
     long applied = group.applied();
     long next = Math.min(minIndex, applied) + 1;
     long bytes = 0;
-    for (var page = page(next); !page.isEmpty(); page = page(next)) {
+    for (var page = readEntries(next); !page.isEmpty(); page = readEntries(next)) {
       for (var entry : page) {
         bytes += entry.data().length;
-        boolean harmless =
-            entry.kind() == EntryKind.NORMAL && LogEntryCodec.isHarmlessInMerge(entry.data());
-        if (!harmless && entry.index() > minIndex) {
+        boolean allowed =
+            entry.kind() == EntryKind.NORMAL && LogEntryCodec.isAllowedInMergeTail(entry.data());
+        if (!allowed && entry.index() > minIndex) {
           return "entry %d is an admin command".formatted(entry.index());
         }
-        if (!harmless && entry.index() > applied) {
+        if (!allowed && entry.index() > applied) {
           return "entry %d is not applied yet".formatted(entry.index());
         }
       }
@@ -138,16 +138,16 @@ final class MergeSource {
     return null;
   }
 
-  private List<Entry> page(long from) {
+  private List<Entry> readEntries(long from) {
     return group.entries(from, tailBytesMax);
   }
 
-  void prepared(MergeState state) {
+  void onPrepared(MergeState state) {
     merge = state;
-    rollbackAt = 0;
+    rollbackIndex = 0;
   }
 
-  void rolledBack() {
+  void onRolledBack() {
     merge = null;
   }
 
@@ -157,89 +157,93 @@ final class MergeSource {
   }
 
   /// Takes the next possible step of a pending merge.
-  void push(Region region) {
-    var now = merge;
-    if (now == null) {
+  void advance(Region region) {
+    var pending = merge;
+    if (pending == null) {
       return;
     }
     ticks++;
-    long target = now.target().id();
-    var here = services.localState(target);
-    if (here.isEmpty() || here.get().phase() == PeerState.Phase.TOMBSTONE) {
-      targetIsGone(region, now);
-    } else if (here.get().region().epoch().equals(now.target().epoch())) {
-      offer(region, now);
-    } else if (here.get().region().epoch().isOlderThan(now.target().epoch())
-        || here.get().phase() == PeerState.Phase.APPLYING) {
+    long target = pending.target().id();
+    var localTarget = services.localState(target);
+    if (localTarget.isEmpty() || localTarget.get().phase() == LocalPeerState.Phase.TOMBSTONE) {
+      onTargetMissing(region, pending);
+    } else if (localTarget.get().region().epoch().equals(pending.target().epoch())) {
+      sendCommitToTarget(region, pending);
+    } else if (localTarget.get().region().epoch().isOlderThan(pending.target().epoch())
+        || localTarget.get().phase() == LocalPeerState.Phase.APPLYING) {
       log.atDebug()
           .addKeyValue("region", region.id())
           .log("merge waits for the lagging local target peer");
-    } else if (here.get().absorbed().contains(region.id())) {
+    } else if (localTarget.get().mergedSources().contains(region.id())) {
       local.send(new MergeMessage.MergedElsewhere(target, MessageEpoch.ZERO));
     } else {
-      rollBack(now);
+      rollBack(pending);
     }
   }
 
   /// The target may itself have been merged away, before or after it committed this merge.
-  private void targetIsGone(Region region, MergeState now) {
-    long target = now.target().id();
-    var heir = followMerges(target);
-    var absorbed = heir.map(PeerState::absorbed).orElse(List.of());
+  private void onTargetMissing(Region region, MergeState pending) {
+    long target = pending.target().id();
+    var finalTarget = followMerges(target);
+    var absorbed = finalTarget.map(LocalPeerState::mergedSources).orElse(List.of());
     if (absorbed.contains(region.id())) {
-      long id = heir.orElseThrow().region().id();
+      long id = finalTarget.orElseThrow().region().id();
       local.send(new MergeMessage.MergedElsewhere(id, MessageEpoch.ZERO));
-    } else if (absorbed.contains(target) && absorbed.size() < PeerState.ABSORBED_MAX) {
-      rollBack(now);
+    } else if (absorbed.contains(target) && absorbed.size() < LocalPeerState.MERGED_SOURCES_MAX) {
+      rollBack(pending);
     } else {
-      askPlacement(region, target);
+      askPdForTarget(region, target);
     }
   }
 
   /// The local state of the Region that `region` has become part of, through any number of merges.
-  private Optional<PeerState> followMerges(long region) {
+  private Optional<LocalPeerState> followMerges(long region) {
     var state = services.localState(region);
-    var merged = state.filter(PeerState::isTombstone).map(PeerState::merge).orElse(null);
+    var merged = state.filter(LocalPeerState::isTombstone).map(LocalPeerState::merge).orElse(null);
     return merged == null ? state : followMerges(merged.target().id());
   }
 
-  private void offer(Region region, MergeState now) {
+  private void sendCommitToTarget(Region region, MergeState pending) {
     long id = region.id();
-    var delegate = services.regions().get(now.target().id());
+    var delegate = services.regions().get(pending.target().id());
     if (delegate == null
-        || !delegate.standing().leads()
-        || raftLog.truncatedIndex(id) > now.minIndex()) {
+        || !delegate.role().isLeader()
+        || raftLog.truncatedIndex(id) > pending.minIndex()) {
       return;
     }
     var tail = new ArrayList<Entry>();
-    for (long next = now.minIndex() + 1; next <= now.commit(); ) {
-      for (var entry : raftLog.entries(id, next, now.commit() + 1, tailBytesMax)) {
+    for (long next = pending.minIndex() + 1; next <= pending.commit(); ) {
+      for (var entry : raftLog.entries(id, next, pending.commit() + 1, tailBytesMax)) {
         tail.add(new Entry(entry.term(), entry.index(), EntryKind.NORMAL, entry.data()));
         next = entry.index() + 1;
       }
     }
     var commit =
         new CommitMerge(
-            now.target().epoch(), region, now.minIndex(), raftLog.term(id, now.minIndex()), tail);
-    long target = now.target().id();
+            pending.target().epoch(),
+            region,
+            pending.minIndex(),
+            raftLog.term(id, pending.minIndex()),
+            tail);
+    long target = pending.target().id();
     services
-        .beforeChange()
+        .preAdminHook()
         .prepare(
             target,
             () -> services.multiRaft().send(target, new MergeMessage.ProposeCommit(commit)));
   }
 
-  private void rollBack(MergeState now) {
-    if (group.isLeader() && rollbackAt <= group.applied()) {
-      var result = group.propose(LogEntryCodec.rollbackMerge(new RollbackMerge(now.commit())));
+  private void rollBack(MergeState pending) {
+    if (group.isLeader() && rollbackIndex <= group.applied()) {
+      var result = group.propose(LogEntryCodec.rollbackMerge(new RollbackMerge(pending.commit())));
       if (result instanceof ProposeResult.Accepted(var index, _)) {
-        rollbackAt = index;
+        rollbackIndex = index;
       }
     }
   }
 
   /// The target has no peer on this store, so PD is asked periodically.
-  private void askPlacement(Region region, long target) {
+  private void askPdForTarget(Region region, long target) {
     if (ticks % services.config().ticks(services.config().maxLeaderMissing()) == 0) {
       log.atWarn()
           .addKeyValue("region", region.id())
@@ -247,37 +251,37 @@ final class MergeSource {
           .log("merge target has no peer on this store; asking PD for its state");
       services
           .pd()
-          .askRegion(target, known -> local.send(new MergeMessage.PendingTargetFromPd(known)));
+          .getRegionAsync(target, known -> local.send(new MergeMessage.PendingTargetFromPd(known)));
     }
   }
 
   /// Acts on PD's view of the target. Only a conf change without a version change proves that the
   /// merge was not committed. Otherwise a target peer or its tombstone must decide, so this returns
   /// a source peer that may share a store with one and should become the leader, or null.
-  @Nullable Peer targetInPlacement(Region region, Optional<Region> target) {
-    var now = merge;
-    if (now == null || !group.isLeader()) {
+  @Nullable Peer onTargetFromPd(Region region, Optional<Region> target) {
+    var pending = merge;
+    if (pending == null || !group.isLeader()) {
       return null;
     }
-    var then = now.target().epoch();
-    var epoch = target.map(Region::epoch).orElse(then);
-    if (epoch.version() == then.version() && epoch.confVer() > then.confVer()) {
-      rollBack(now);
+    var preparedEpoch = pending.target().epoch();
+    var epoch = target.map(Region::epoch).orElse(preparedEpoch);
+    if (epoch.version() == preparedEpoch.version() && epoch.confVer() > preparedEpoch.confVer()) {
+      rollBack(pending);
       return null;
     }
     var others =
         region.peers().stream()
             .filter(peer -> peer.role() == Peer.Role.VOTER && peer.id() != group.self().id())
             .toList();
-    var beside =
+    var colocated =
         others.stream()
             .filter(peer -> target.map(known -> known.peerOn(peer.store())).isPresent())
             .toList();
-    return next(beside.isEmpty() ? others : beside);
+    return nextCandidate(colocated.isEmpty() ? others : colocated);
   }
 
   /// Picks round-robin by peer id, so that each peer gets to lead.
-  private @Nullable Peer next(List<Peer> peers) {
+  private @Nullable Peer nextCandidate(List<Peer> peers) {
     return peers.stream()
         .min(
             Comparator.comparing((Peer peer) -> peer.id() < group.self().id())

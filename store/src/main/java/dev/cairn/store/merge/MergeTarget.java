@@ -7,7 +7,7 @@ import dev.cairn.store.command.LogEntryCodec;
 import dev.cairn.store.lifecycle.ApplyBarrier;
 import dev.cairn.store.message.MergeMessage;
 import dev.cairn.store.peer.LocalPeer;
-import dev.cairn.store.region.PeerState;
+import dev.cairn.store.region.LocalPeerState;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,7 +67,7 @@ public final class MergeTarget implements ApplyBarrier {
     }
   }
 
-  void onSourceStopped(PeerState source) {
+  void onSourceStopped(LocalPeerState source) {
     var pending = awaited;
     if (pending != null && pending.commit().source().id() == source.region().id()) {
       awaited = null;

@@ -1,7 +1,7 @@
 package dev.cairn.store.merge;
 
 import dev.cairn.base.env.Loops;
-import dev.cairn.store.lifecycle.Together;
+import dev.cairn.store.lifecycle.BatchingExecutor;
 import dev.cairn.store.message.LifecycleMessage;
 import dev.cairn.store.peer.PeerServices;
 import java.util.List;
@@ -10,11 +10,12 @@ import java.util.List;
 
 public final class MergedSourceCleaner {
   private final PeerServices services;
-  private final Together<Long> sources;
+  private final BatchingExecutor<Long> sources;
 
   public MergedSourceCleaner(PeerServices services, Loops.Pool flusher) {
     this.services = services;
-    this.sources = new Together<>(flusher, Together.FLUSH_BATCH_MAX, this::flushAndRelease);
+    this.sources =
+        new BatchingExecutor<>(flusher, BatchingExecutor.FLUSH_BATCH_MAX, this::flushAndRelease);
   }
 
   void onMerged(long source) {

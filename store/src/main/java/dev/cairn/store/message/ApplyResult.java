@@ -2,7 +2,7 @@ package dev.cairn.store.message;
 
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.store.command.ChangePeers;
-import dev.cairn.store.region.PeerState;
+import dev.cairn.store.region.LocalPeerState;
 import org.jspecify.annotations.Nullable;
 
 /// The result of an entry that the peer's poller must act on. Apply does not wait for that.
@@ -20,7 +20,7 @@ public sealed interface ApplyResult {
   record SplitRejected(long index, long term) implements ApplyResult {}
 
   /// The merge of this Region into another was rolled back.
-  record MergeRolledBack(PeerState state) implements ApplyResult {}
+  record MergeRolledBack(LocalPeerState state) implements ApplyResult {}
 
   /// The log may be truncated up to `index`, once that is durable in the engine.
   record Compacted(long index) implements ApplyResult {}

@@ -4,14 +4,14 @@ import dev.cairn.engine.replicated.Region;
 import dev.cairn.multiraft.transport.MessageEpoch;
 import dev.cairn.store.command.CommitMerge;
 import dev.cairn.store.region.ApplyState;
-import dev.cairn.store.region.PeerState;
+import dev.cairn.store.region.LocalPeerState;
 import java.util.Optional;
 
 /// The messages of a merge. Those between source and target stay within one store.
 
 public sealed interface MergeMessage extends PeerMessage {
   /// For the source: its PrepareMerge at `index` is applied.
-  record Prepared(long index, PeerState state) implements MergeMessage {}
+  record Prepared(long index, LocalPeerState state) implements MergeMessage {}
 
   /// From source to target: propose `commit`, if this peer is the leader.
   record ProposeCommit(CommitMerge commit) implements MergeMessage {}
@@ -23,10 +23,10 @@ public sealed interface MergeMessage extends PeerMessage {
   record CatchUpLogs(CommitMerge commit, long target) implements MergeMessage {}
 
   /// From source to target: the source has stopped in this state, and its data is complete.
-  record SourceStopped(PeerState source) implements MergeMessage {}
+  record SourceStopped(LocalPeerState source) implements MergeMessage {}
 
   /// For the target: its CommitMerge at `index` is applied.
-  record Committed(long index, PeerState state, Region source) implements MergeMessage {}
+  record Committed(long index, LocalPeerState state, Region source) implements MergeMessage {}
 
   /// For the source: the merge into `target`, then at epoch `stamp`, was committed without this
   /// peer.

@@ -1,6 +1,6 @@
 package dev.cairn.store.message;
 
-import dev.cairn.store.report.RegionOrder;
+import dev.cairn.store.report.RegionScheduleCommand;
 import java.util.Set;
 
 /// A message for a peer, other than a Raft message.
@@ -18,7 +18,7 @@ public sealed interface PeerMessage
         PeerMessage.EnterForceLeader,
         PeerMessage.YieldToSnapshot {
   /// An operator step from PD, for the leader.
-  record Schedule(RegionOrder command) implements PeerMessage {}
+  record Schedule(RegionScheduleCommand command) implements PeerMessage {}
 
   /// Sends a Region heartbeat to PD, if this peer is the leader.
   record SendHeartbeat() implements PeerMessage {}

@@ -3,7 +3,7 @@ package dev.cairn.store.message;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.store.region.RegionSize;
-import dev.cairn.store.report.NewIds;
+import dev.cairn.store.report.SplitRegionIds;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -25,7 +25,7 @@ public sealed interface SplitMessage extends PeerMessage {
       implements SplitMessage {}
 
   /// PD has allocated ids for the new Regions of `request`.
-  record IdsAllocated(Request request, List<NewIds> ids) implements SplitMessage {}
+  record IdsAllocated(Request request, List<SplitRegionIds> ids) implements SplitMessage {}
 
   /// The split at `index` is applied and durable.
   ///

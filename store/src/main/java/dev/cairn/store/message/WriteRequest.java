@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// @param readTerm see [dev.cairn.engine.replicated.RegionContext]
 /// @param encoded see [dev.cairn.store.command.WriteCodec]
 /// @param stages see [dev.cairn.engine.replicated.RegionContext]
-/// @param done receives the outcome
+/// @param callback receives the outcome
 @SuppressWarnings("ArrayRecordComponent") // copied once, into a log entry
 public record WriteRequest(
-    long version, long readTerm, byte[] encoded, @Nullable Stages stages, WriteListener done) {}
+    long version, long readTerm, byte[] encoded, @Nullable Stages stages, WriteListener callback) {}

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The state of this store's peer of a Region, which the operation handlers share. Request threads
-/// see it as a [Serving], which is replaced by [#publish].
+/// see it as a [ReadDelegate], which is replaced by [#publish].
 ///
 /// Thread: the peer's poller, except where a method says otherwise.
 
@@ -32,8 +32,8 @@ public final class LocalPeer {
   private boolean initialized;
   private long mergeTarget;
   private long submittedIndex;
-  private Serving.Data data;
-  private Serving delegate;
+  private ReadDelegate.DataHandle data;
+  private ReadDelegate delegate;
 
   /// An uninitialized peer has an empty Region and waits for a snapshot.
   ///
@@ -54,7 +54,7 @@ public final class LocalPeer {
     this.region = applier.region();
     this.initialized = initialized;
     this.data = newData();
-    this.delegate = new Serving(region, standing(0, null), data);
+    this.delegate = new ReadDelegate(region, currentRole(0, null), data);
   }
 
   /// Any thread.
@@ -96,7 +96,7 @@ public final class LocalPeer {
   /// The Region's epoch and the store's disk usage, for outgoing messages.
   public MessageEpoch stamp() {
     var epoch = region.epoch();
-    return new MessageEpoch(epoch.confVer(), epoch.version(), services.disk().own());
+    return new MessageEpoch(epoch.confVer(), epoch.version(), services.disk().localUsage());
   }
 
   /// Whether the peer has data; otherwise it waits for a snapshot or a split.
@@ -186,46 +186,48 @@ public final class LocalPeer {
       return new RegionError.RegionNotFound(region.id());
     }
     if (!group.isLeader()) {
-      return new RegionError.NotLeader(region.id(), delegate.standing().leader());
+      return new RegionError.NotLeader(region.id(), delegate.role().leader());
     }
     return version == region.epoch().version()
-        ? delegate.refuseInMerge()
-        : new RegionError.EpochNotMatch(services.regions().around(region));
+        ? delegate.checkNotMerging()
+        : new RegionError.EpochNotMatch(services.regions().withNeighbors(region));
   }
 
   /// The read delegate that was published last.
-  public Serving delegate() {
+  public ReadDelegate delegate() {
     return delegate;
   }
 
   /// Makes the current state visible to request threads.
   public void publish() {
     if (!isStopped()) {
-      delegate = new Serving(region, standing(group.term(), region.peer(group.leader())), data);
+      delegate =
+          new ReadDelegate(region, currentRole(group.term(), region.peer(group.leader())), data);
       services.regions().put(delegate);
     }
   }
 
   /// Fails the reads in progress. Reads that start after the next [#publish] are served.
   public void invalidateReads() {
-    data.takeAway();
+    data.invalidate();
     data = newData();
   }
 
   /// Fails the reads in progress and all later ones, until [#initialize].
   public void disableReads() {
-    data.takeAway();
+    data.invalidate();
     lease.expire();
   }
 
-  private Serving.Standing standing(long term, @Nullable Peer leader) {
+  private ReadDelegate.PeerRole currentRole(long term, @Nullable Peer leader) {
     var self = region.peer(group.self().id());
     var known =
         self != null ? self : new Peer(group.self().id(), group.self().store(), Peer.Role.LEARNER);
-    return new Serving.Standing(known, term, leader, initialized, mergeTarget);
+    return new ReadDelegate.PeerRole(known, term, leader, initialized, mergeTarget);
   }
 
-  private Serving.Data newData() {
-    return new Serving.Data(services.engine(), lease, group::applied, services.safePoints()::get);
+  private ReadDelegate.DataHandle newData() {
+    return new ReadDelegate.DataHandle(
+        services.engine(), lease, group::applied, services.safePoints()::get);
   }
 }

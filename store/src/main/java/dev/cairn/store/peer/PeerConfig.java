@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 ///   removed peer asks PD whether it may be destroyed
 /// @param maxLeaderMissing the time without a leader after which a peer asks PD whether it is stale
 /// @param maxPeerDown the time without a message after which a peer is reported as down
-/// @param logTrim the interval between Raft log compaction checks
-/// @param logTrimEntries the minimum number of entries worth compacting
+/// @param logCompactInterval the interval between Raft log compaction checks
+/// @param logCompactThreshold the minimum number of entries worth compacting
 /// @param logBytesMax above this log size, the engine is flushed and entries are compacted even if
 ///   a lagging peer then needs a snapshot
 /// @param entryBytesMax the maximum size of a log entry
@@ -29,8 +29,8 @@ public record PeerConfig(
     Duration regionHeartbeat,
     Duration maxLeaderMissing,
     Duration maxPeerDown,
-    Duration logTrim,
-    long logTrimEntries,
+    Duration logCompactInterval,
+    long logCompactThreshold,
     long logBytesMax,
     long entryBytesMax,
     boolean rightDerive,

@@ -2,7 +2,7 @@ package dev.cairn.store.peer;
 
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.multiraft.transport.ReceivedSnapshot;
-import dev.cairn.store.region.PeerState;
+import dev.cairn.store.region.LocalPeerState;
 import org.jspecify.annotations.Nullable;
 
 /// The lifecycle state of an open peer.
@@ -29,7 +29,8 @@ public sealed interface PeerLifecycle {
   /// @param incoming the peer's state afterwards
   /// @param destroyAfter if not null, the peer is then destroyed with this Region as its tombstone
   /// @param yieldAfter whether the peer then yields to the snapshot of a merge target
-  record ApplyingSnapshot(PeerState incoming, @Nullable Region destroyAfter, boolean yieldAfter)
+  record ApplyingSnapshot(
+      LocalPeerState incoming, @Nullable Region destroyAfter, boolean yieldAfter)
       implements PeerLifecycle {}
 
   /// The peer serves nothing and has left Raft. Another peer takes over its range.

@@ -7,15 +7,15 @@ import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.multiraft.MultiRaft;
 import dev.cairn.multiraft.transport.Transport;
-import dev.cairn.store.disk.DiskRoom;
+import dev.cairn.store.disk.DiskUsageTracker;
 import dev.cairn.store.health.StoreHealth;
 import dev.cairn.store.message.ApplyResult;
 import dev.cairn.store.message.PeerMessage;
-import dev.cairn.store.region.LocalStates;
-import dev.cairn.store.region.PeerState;
+import dev.cairn.store.region.LocalPeerState;
+import dev.cairn.store.region.LocalStateStorage;
 import dev.cairn.store.region.StoreSafePoints;
 import dev.cairn.store.replication.SemiSync;
-import dev.cairn.store.report.Placement;
+import dev.cairn.store.report.PdGateway;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @param multiRaft delivers messages to the peers of this store
 /// @param regions the published state of those peers
 /// @param readPool serves reads that had to wait
-/// @param beforeChange persists in-memory state before a split or a merge
+/// @param preAdminHook persists in-memory state before a split or a merge
 /// @param health the disk health of this store and the others
 
 public record PeerServices(
@@ -35,12 +35,12 @@ public record PeerServices(
     Engine engine,
     RaftLog log,
     Transport transport,
-    Placement pd,
+    PdGateway pd,
     MultiRaft<PeerMessage, ApplyResult> multiRaft,
     RegionMap regions,
-    DiskRoom disk,
+    DiskUsageTracker disk,
     Loops.Pool readPool,
-    BeforeChange beforeChange,
+    PreAdminHook preAdminHook,
     StoreSafePoints safePoints,
     StoreHealth health,
     SemiSync semiSync) {
@@ -56,7 +56,7 @@ public record PeerServices(
 
   /// The applied state of a Region's peer on this store, which may be a tombstone. Reads the
   /// engine.
-  public Optional<PeerState> localState(long region) {
-    return LocalStates.peer(engine, region);
+  public Optional<LocalPeerState> localState(long region) {
+    return LocalStateStorage.peer(engine, region);
   }
 }

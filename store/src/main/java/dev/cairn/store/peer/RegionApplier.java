@@ -9,8 +9,8 @@ import dev.cairn.raft.log.Entry;
 import dev.cairn.store.message.ApplyResult;
 import dev.cairn.store.message.PeerMessage;
 import dev.cairn.store.region.ApplyState;
-import dev.cairn.store.region.LocalStates;
-import dev.cairn.store.region.PeerState;
+import dev.cairn.store.region.LocalPeerState;
+import dev.cairn.store.region.LocalStateStorage;
 import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,7 @@ public final class RegionApplier {
   private final GroupInbox<PeerMessage, ApplyResult> inbox;
   private final Dispatcher dispatcher;
   private final ArrayDeque<List<Work>> pending = new ArrayDeque<>();
-  private PeerState state;
+  private LocalPeerState state;
   private boolean paused;
 
   /// The entry before the current one, if it belongs to the same task.
@@ -44,7 +44,7 @@ public final class RegionApplier {
   public RegionApplier(
       Group group,
       GroupInbox<PeerMessage, ApplyResult> inbox,
-      PeerState state,
+      LocalPeerState state,
       Dispatcher dispatcher) {
     this.group = group;
     this.inbox = inbox;
@@ -52,7 +52,7 @@ public final class RegionApplier {
     this.dispatcher = dispatcher;
   }
 
-  public PeerState state() {
+  public LocalPeerState state() {
     return state;
   }
 
@@ -61,13 +61,13 @@ public final class RegionApplier {
   }
 
   /// Changes the peer's state and adds it to the write batch.
-  public void stageState(PeerState changed, ApplyContext context) {
+  public void stageState(LocalPeerState changed, ApplyContext context) {
     state = changed;
-    LocalStates.putPeer(context.batch(), changed);
+    LocalStateStorage.putPeer(context.batch(), changed);
   }
 
   /// Takes the state that a snapshot has already written.
-  public void reset(PeerState installed) {
+  public void reset(LocalPeerState installed) {
     state = installed;
   }
 
@@ -107,7 +107,7 @@ public final class RegionApplier {
   }
 
   private void stageApplied(ApplyState position, ApplyContext context) {
-    LocalStates.putApplied(context.batch(), group.id(), position);
+    LocalStateStorage.putApplied(context.batch(), group.id(), position);
   }
 
   public static ApplyState position(Entry entry) {

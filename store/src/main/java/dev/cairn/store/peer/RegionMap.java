@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe.
 public final class RegionMap {
-  private final ConcurrentHashMap<Long, Serving> servings = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<Long, ReadDelegate> delegates = new ConcurrentHashMap<>();
   private final TreeMap<Key, Region> byStart = new TreeMap<>();
   private final Map<Long, KeyRange> claims = new HashMap<>();
-  private final List<Consumer<Serving>> publishListeners = new CopyOnWriteArrayList<>();
+  private final List<Consumer<ReadDelegate>> publishListeners = new CopyOnWriteArrayList<>();
   private final List<Runnable> releaseListeners = new CopyOnWriteArrayList<>();
 
   /// Calls `listener` after each [#put], outside the lock.
-  public void onPublish(Consumer<Serving> listener) {
+  public void onPublish(Consumer<ReadDelegate> listener) {
     publishListeners.add(listener);
   }
 
@@ -39,42 +39,42 @@ public final class RegionMap {
     releaseListeners.add(listener);
   }
 
-  public @Nullable Serving get(long region) {
-    return servings.get(region);
+  public @Nullable ReadDelegate get(long region) {
+    return delegates.get(region);
   }
 
   /// Publishes a read delegate. For an initialized peer it replaces the Region's claim.
-  public void put(Serving serving) {
-    link(serving);
-    publishListeners.forEach(listener -> listener.accept(serving));
+  public void put(ReadDelegate delegate) {
+    link(delegate);
+    publishListeners.forEach(listener -> listener.accept(delegate));
   }
 
-  private synchronized void link(Serving serving) {
-    unlink(servings.put(serving.region().id(), serving));
-    if (serving.standing().initialized()) {
-      byStart.put(serving.region().range().start(), serving.region());
-      claims.remove(serving.region().id());
+  private synchronized void link(ReadDelegate delegate) {
+    unlink(delegates.put(delegate.region().id(), delegate));
+    if (delegate.role().initialized()) {
+      byStart.put(delegate.region().range().start(), delegate.region());
+      claims.remove(delegate.region().id());
     }
   }
 
   public synchronized void remove(long region) {
-    unlink(servings.remove(region));
+    unlink(delegates.remove(region));
   }
 
-  private void unlink(@Nullable Serving serving) {
-    if (serving != null) {
-      byStart.remove(serving.region().range().start(), serving.region());
+  private void unlink(@Nullable ReadDelegate delegate) {
+    if (delegate != null) {
+      byStart.remove(delegate.region().range().start(), delegate.region());
     }
   }
 
   /// The delegate of the Region that starts at the empty key, or null.
-  public synchronized @Nullable Serving first() {
+  public synchronized @Nullable ReadDelegate first() {
     var region = byStart.get(Key.EMPTY);
-    return region == null ? null : servings.get(region.id());
+    return region == null ? null : delegates.get(region.id());
   }
 
-  public Collection<Serving> all() {
-    return servings.values();
+  public Collection<ReadDelegate> all() {
+    return delegates.values();
   }
 
   /// Reserves the Region's range until it is published or the claim is released.
@@ -86,7 +86,7 @@ public final class RegionMap {
   ///
   /// @param absorbed the Regions merged into this one, which may overlap
   public synchronized boolean tryClaim(Region region, List<Long> absorbed) {
-    boolean free = absorbed.containsAll(others(region));
+    boolean free = absorbed.containsAll(overlapping(region));
     if (free) {
       claim(region);
     }
@@ -94,8 +94,8 @@ public final class RegionMap {
   }
 
   /// The other local Regions whose range or claim overlaps this one.
-  public synchronized Set<Long> others(Region region) {
-    var others = new TreeSet<Long>();
+  public synchronized Set<Long> overlapping(Region region) {
+    var overlapping = new TreeSet<Long>();
     var range = region.range();
     var from = byStart.floorKey(range.start());
     for (var other : byStart.tailMap(from == null ? range.start() : from, true).values()) {
@@ -103,20 +103,20 @@ public final class RegionMap {
         break;
       }
       if (other.range().overlaps(range)) {
-        others.add(other.id());
+        overlapping.add(other.id());
       }
     }
     for (var claim : claims.entrySet()) {
       if (claim.getValue().overlaps(range)) {
-        others.add(claim.getKey());
+        overlapping.add(claim.getKey());
       }
     }
-    others.remove(region.id());
-    return others;
+    overlapping.remove(region.id());
+    return overlapping;
   }
 
   /// Whether one local Region with an epoch version below `version` contains all of `keys`.
-  public synchronized boolean isHeldByOlder(KeyRange keys, long version) {
+  public synchronized boolean isCoveredByOlderRegion(KeyRange keys, long version) {
     var holder = byStart.floorEntry(keys.start());
     return holder != null
         && holder.getValue().range().contains(keys)
@@ -133,28 +133,28 @@ public final class RegionMap {
 
   /// The Region and its local neighbors of the same or a newer version, for an EpochNotMatch error:
   /// a client with an older epoch may expect their keys in this Region.
-  public synchronized List<Region> around(Region region) {
-    var around = new ArrayList<Region>();
-    around.add(region);
+  public synchronized List<Region> withNeighbors(Region region) {
+    var result = new ArrayList<Region>();
+    result.add(region);
     var before = byStart.lowerEntry(region.range().start());
     if (before != null && before.getValue().range().end().equals(region.range().start())) {
-      addIfNewer(before.getValue(), region, around);
+      addIfNewer(before.getValue(), region, result);
     }
     var after = byStart.get(region.range().end());
     if (after != null && !region.range().end().isEmpty()) {
-      addIfNewer(after, region, around);
+      addIfNewer(after, region, result);
     }
-    return around;
+    return result;
   }
 
-  private static void addIfNewer(Region beside, Region region, List<Region> around) {
-    if (beside.epoch().version() >= region.epoch().version()) {
-      around.add(beside);
+  private static void addIfNewer(Region neighbor, Region region, List<Region> result) {
+    if (neighbor.epoch().version() >= region.epoch().version()) {
+      result.add(neighbor);
     }
   }
 
   /// The Regions that this store leads.
-  public List<Serving> led() {
-    return all().stream().filter(serving -> serving.standing().leads()).toList();
+  public List<ReadDelegate> leaders() {
+    return all().stream().filter(delegate -> delegate.role().isLeader()).toList();
   }
 }

@@ -12,7 +12,7 @@ import java.time.Duration;
 /// @param maxBytes the size at which a Region is split
 /// @param splitKeys the target number of keys in each part
 /// @param maxKeys the number of keys at which a Region is split
-/// @param cutsMax the maximum number of split keys in one split
+/// @param batchSplitLimit the maximum number of split keys in one split
 public record SplitLimits(
     Duration interval,
     Duration refresh,
@@ -20,7 +20,7 @@ public record SplitLimits(
     long maxBytes,
     long splitKeys,
     long maxKeys,
-    int cutsMax) {
+    int batchSplitLimit) {
   /// TiKV's defaults.
   public static final SplitLimits DEFAULT =
       new SplitLimits(
@@ -39,6 +39,6 @@ public record SplitLimits(
     }
     long wanted =
         Math.max(Math.ceilDiv(size.bytes(), splitBytes), Math.ceilDiv(size.keys(), splitKeys));
-    return (int) Math.min(Math.max(2, wanted), cutsMax + 1L);
+    return (int) Math.min(Math.max(2, wanted), batchSplitLimit + 1L);
   }
 }

@@ -7,7 +7,7 @@ import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.store.message.ReadMessage;
 import dev.cairn.store.peer.PeerServices;
-import dev.cairn.store.peer.Serving;
+import dev.cairn.store.peer.ReadDelegate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,12 +22,14 @@ public final class LocalReader {
   }
 
   /// Starts a read whose `context` matches `delegate`.
-  public void read(Serving delegate, RegionContext context, Consumer<ReadOutcome> callback) {
+  public void read(ReadDelegate delegate, RegionContext context, Consumer<ReadOutcome> callback) {
     // The peer's role or Region may change while the read waits, so it is validated again.
     Consumer<ReadOutcome> revalidating =
         outcome ->
             callback.accept(
-                outcome instanceof ReadOutcome.Granted(Serving now) ? now.grant(context) : outcome);
+                outcome instanceof ReadOutcome.Granted(ReadDelegate now)
+                    ? now.grant(context)
+                    : outcome);
     var error =
         switch (context.from()) {
           case ReadFrom.Leader _ -> readLatest(delegate, null, revalidating);
@@ -39,13 +41,13 @@ public final class LocalReader {
     }
   }
 
-  public boolean holdsLease(Serving delegate) {
-    return delegate.standing().leads() && delegate.leaseHolds(services.clock().monotonicNanos());
+  public boolean hasValidLease(ReadDelegate delegate) {
+    return delegate.role().isLeader() && delegate.hasValidLease(services.clock().monotonicNanos());
   }
 
   private @Nullable RegionError readLatest(
-      Serving delegate, @Nullable ReadIntent intent, Consumer<ReadOutcome> callback) {
-    if (holdsLease(delegate)) {
+      ReadDelegate delegate, @Nullable ReadIntent intent, Consumer<ReadOutcome> callback) {
+    if (hasValidLease(delegate)) {
       callback.accept(new ReadOutcome.Granted(delegate));
       return null;
     }
@@ -55,8 +57,8 @@ public final class LocalReader {
   }
 
   private static @Nullable RegionError readStale(
-      Serving delegate, long timestamp, Consumer<ReadOutcome> callback) {
-    var notReady = delegate.refusePast(timestamp);
+      ReadDelegate delegate, long timestamp, Consumer<ReadOutcome> callback) {
+    var notReady = delegate.checkStaleRead(timestamp);
     if (notReady == null) {
       callback.accept(new ReadOutcome.Granted(delegate));
     }

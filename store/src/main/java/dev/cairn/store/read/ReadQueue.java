@@ -8,7 +8,7 @@ import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.multiraft.group.Group;
 import dev.cairn.store.message.ReadMessage;
 import dev.cairn.store.peer.LocalPeer;
-import dev.cairn.store.peer.Serving;
+import dev.cairn.store.peer.ReadDelegate;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,16 +19,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: the peer's poller.
 public final class ReadQueue {
-  private static final class Round {
+  private static final class Batch {
     final long id;
     final long startedNanos;
-    final List<ReadMessage.ReadIndex> askers;
+    final List<ReadMessage.ReadIndex> reads;
     long index = -1;
 
-    Round(long id, long startedNanos, List<ReadMessage.ReadIndex> askers) {
+    Batch(long id, long startedNanos, List<ReadMessage.ReadIndex> reads) {
       this.id = id;
       this.startedNanos = startedNanos;
-      this.askers = askers;
+      this.reads = reads;
     }
   }
 
@@ -37,8 +37,8 @@ public final class ReadQueue {
   private final long timeoutNanos;
   private final Clock clock;
   private final Loops.Pool pool;
-  private final ArrayDeque<Round> rounds = new ArrayDeque<>();
-  private List<ReadMessage.ReadIndex> gathered = new ArrayList<>();
+  private final ArrayDeque<Batch> batches = new ArrayDeque<>();
+  private List<ReadMessage.ReadIndex> unsent = new ArrayList<>();
   private long nextId = 1;
 
   public ReadQueue(LocalPeer peer) {
@@ -54,123 +54,125 @@ public final class ReadQueue {
     switch (message) {
       case ReadMessage.ReadIndex read -> add(read);
       case ReadMessage.Blocked(var id, var lock) ->
-          dropped(id, new RegionError.ReadHeld(group.id(), lock));
+          onDropped(id, new RegionError.ReadHeld(group.id(), lock));
     }
   }
 
   private void add(ReadMessage.ReadIndex read) {
-    var refusal =
+    var error =
         peer.isStopped()
             ? new RegionError.RegionNotFound(group.id())
-            : peer.delegate().refuseInMerge();
-    if (refusal == null) {
-      gathered.add(read);
+            : peer.delegate().checkNotMerging();
+    if (error == null) {
+      unsent.add(read);
     } else {
-      refuse(read, refusal);
+      reject(read, error);
     }
   }
 
   /// Sends one read index request for this turn's reads, and a separate one for each read whose
   /// locks the leader must check. The leader batches concurrent follower requests anyway.
   public void endTurn() {
-    if (gathered.isEmpty()) {
+    if (unsent.isEmpty()) {
       return;
     }
-    var all = gathered;
-    gathered = new ArrayList<>();
+    var all = unsent;
+    unsent = new ArrayList<>();
     var plain = all.stream().filter(read -> read.intent() == null).toList();
     if (!plain.isEmpty()) {
-      ask(plain);
+      requestReadIndex(plain);
     }
-    all.stream().filter(read -> read.intent() != null).forEach(read -> ask(List.of(read)));
+    all.stream()
+        .filter(read -> read.intent() != null)
+        .forEach(read -> requestReadIndex(List.of(read)));
   }
 
-  private void ask(List<ReadMessage.ReadIndex> reads) {
-    var round = new Round(nextId++, clock.monotonicNanos(), reads);
-    rounds.addLast(round);
-    group.readIndex(round.id);
+  private void requestReadIndex(List<ReadMessage.ReadIndex> reads) {
+    var batch = new Batch(nextId++, clock.monotonicNanos(), reads);
+    batches.addLast(batch);
+    group.readIndex(batch.id);
   }
 
   /// What the leader must check for locks for request `id`, or null.
   public @Nullable ReadIntent intent(long id) {
-    for (var round : rounds) {
-      if (round.id == id) {
-        return round.askers.getFirst().intent();
+    for (var batch : batches) {
+      if (batch.id == id) {
+        return batch.reads.getFirst().intent();
       }
     }
     return null;
   }
 
   /// Records the read index of request `id`; its reads are served once that is applied.
-  public void ready(long id, long index) {
-    for (var round : rounds) {
-      if (round.id == id) {
-        round.index = index;
+  public void onReadIndex(long id, long index) {
+    for (var batch : batches) {
+      if (batch.id == id) {
+        batch.index = index;
       }
     }
     serve(group.applied());
-    if (!rounds.isEmpty()) {
+    if (!batches.isEmpty()) {
       group.watchApplied();
     }
   }
 
   /// Serves the reads whose read index is at most `applied`.
   public void serve(long applied) {
-    var serving = peer.delegate();
-    rounds.removeIf(round -> {
-      if (round.index < 0 || round.index > applied) {
+    var delegate = peer.delegate();
+    batches.removeIf(batch -> {
+      if (batch.index < 0 || batch.index > applied) {
         return false;
       }
-      round.askers.forEach(asker -> serve(asker, serving));
+      batch.reads.forEach(read -> serve(read, delegate));
       return true;
     });
   }
 
-  private void serve(ReadMessage.ReadIndex asker, Serving serving) {
-    if (asker.version() != serving.region().epoch().version()) {
-      refuse(asker, new RegionError.EpochNotMatch(List.of(serving.region())));
+  private void serve(ReadMessage.ReadIndex read, ReadDelegate delegate) {
+    if (read.version() != delegate.region().epoch().version()) {
+      reject(read, new RegionError.EpochNotMatch(List.of(delegate.region())));
       return;
     }
-    var granted = new ReadOutcome.Granted(serving);
-    if (!pool.tryExecute(() -> asker.callback().accept(granted))) {
-      refuse(asker, new RegionError.ServerBusy("read pool is full", 20));
+    var granted = new ReadOutcome.Granted(delegate);
+    if (!pool.tryExecute(() -> read.callback().accept(granted))) {
+      reject(read, new RegionError.ServerBusy("read pool is full", 20));
     }
   }
 
   /// Fails the reads of request `id`.
-  public void dropped(long id, RegionError error) {
-    rounds.removeIf(round -> {
-      if (round.id != id) {
+  public void onDropped(long id, RegionError error) {
+    batches.removeIf(batch -> {
+      if (batch.id != id) {
         return false;
       }
-      round.askers.forEach(asker -> refuse(asker, error));
+      batch.reads.forEach(read -> reject(read, error));
       return true;
     });
   }
 
   /// Fails the requests that have timed out.
-  public void expire() {
+  public void failTimedOut() {
     long now = clock.monotonicNanos();
-    while (!rounds.isEmpty() && now - rounds.getFirst().startedNanos > timeoutNanos) {
-      var round = rounds.removeFirst();
+    while (!batches.isEmpty() && now - batches.getFirst().startedNanos > timeoutNanos) {
+      var batch = batches.removeFirst();
       var error = new RegionError.ReadIndexNotReady(group.id(), "timed out waiting for a quorum");
-      round.askers.forEach(asker -> refuse(asker, error));
+      batch.reads.forEach(read -> reject(read, error));
     }
   }
 
   /// Fails all pending reads.
-  public void abandon(RegionError error) {
-    gathered.forEach(asker -> refuse(asker, error));
-    gathered.clear();
-    rounds.forEach(round -> round.askers.forEach(asker -> refuse(asker, error)));
-    rounds.clear();
+  public void failAll(RegionError error) {
+    unsent.forEach(read -> reject(read, error));
+    unsent.clear();
+    batches.forEach(batch -> batch.reads.forEach(read -> reject(read, error)));
+    batches.clear();
   }
 
-  private static void refuse(ReadMessage.ReadIndex asker, RegionError error) {
-    asker.callback().accept(new ReadOutcome.Refused(error));
+  private static void reject(ReadMessage.ReadIndex read, RegionError error) {
+    read.callback().accept(new ReadOutcome.Refused(error));
   }
 
   public boolean isEmpty() {
-    return rounds.isEmpty() && gathered.isEmpty();
+    return batches.isEmpty() && unsent.isEmpty();
   }
 }

@@ -9,9 +9,9 @@ import dev.cairn.multiraft.transport.MessageEpoch;
 import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.multiraft.transport.Transport;
 import dev.cairn.raft.Message;
-import dev.cairn.store.disk.DiskRoom;
+import dev.cairn.store.disk.DiskUsageTracker;
+import dev.cairn.store.peer.ReadDelegate;
 import dev.cairn.store.peer.RegionMap;
-import dev.cairn.store.peer.Serving;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -38,34 +38,35 @@ import org.jspecify.annotations.Nullable;
 /// - had applied all entries of earlier leaders before the scan;
 /// - led until the scan ended, so that no abandoned write can still be applied.
 ///
-/// Thread-safe, except [#tell].
+/// Thread-safe, except [#publishResolvedTs].
 public final class ReplicaReads {
   private static final int GROUPS_MAX = 2_000;
 
   private final long store;
   private final RegionMap regions;
   private final Transport transport;
-  private final DiskRoom disk;
+  private final DiskUsageTracker disk;
   private final Clock clock;
-  private final Groups groups;
+  private final RaftState groups;
   private volatile ReadGuard guard = ReadGuard.OPEN;
 
   /// The term of each Region that has been led here continuously since before the last scan.
-  private Map<Long, Long> settled = Map.of();
+  private Map<Long, Long> leaderTerms = Map.of();
 
   /// The Raft state that is needed of a Region.
   ///
-  /// @param rests whether the local peer is hibernated, so that its published state is current
-  /// @param committed the commit index, which covers everything visible in the engine
-  public record Groups(LongPredicate rests, LongUnaryOperator committed) {}
+  /// @param isHibernated whether the local peer is hibernated, so that its published state is
+  ///   current
+  /// @param commitIndex the commit index, which covers everything visible in the engine
+  public record RaftState(LongPredicate isHibernated, LongUnaryOperator commitIndex) {}
 
   public ReplicaReads(
       long store,
       RegionMap regions,
       Transport transport,
-      DiskRoom disk,
+      DiskUsageTracker disk,
       Clock clock,
-      Groups groups) {
+      RaftState groups) {
     this.store = store;
     this.regions = regions;
     this.transport = transport;
@@ -74,89 +75,91 @@ public final class ReplicaReads {
     this.groups = groups;
   }
 
-  public void guard(ReadGuard by) {
-    guard = by;
+  public void setGuard(ReadGuard readGuard) {
+    guard = readGuard;
   }
 
   /// Returns true if the message is a read index request that Raft must not see. One that the guard
   /// blocks is answered with the lock.
-  public boolean holds(GroupMessage.OfRaft message) {
+  public boolean interceptReadIndex(GroupMessage.OfRaft message) {
     var intent = message.intent();
     if (intent == null || !(message.message() instanceof Message.ReadIndexRequest request)) {
       return false;
     }
-    var serving = regions.get(message.group());
-    byte[] why = serving == null ? null : guard.obstacle(serving.region(), intent);
-    if (serving != null && why != null) {
-      var epoch = serving.region().epoch();
-      var stamp = new MessageEpoch(epoch.confVer(), epoch.version(), disk.own());
+    var delegate = regions.get(message.group());
+    byte[] lock = delegate == null ? null : guard.obstacle(delegate.region(), intent);
+    if (delegate != null && lock != null) {
+      var epoch = delegate.region().epoch();
+      var stamp = new MessageEpoch(epoch.confVer(), epoch.version(), disk.localUsage());
       transport.send(
           new GroupMessage.ReadIndexRejected(
-              message.group(), message.to(), message.from(), stamp, request.id(), why));
+              message.group(), message.to(), message.from(), stamp, request.id(), lock));
       transport.flush();
     }
-    return serving == null || why != null;
+    return delegate == null || lock != null;
   }
 
   /// Publishes the resolved ts of Regions, given as they were when the scan began. Call it from one
   /// thread.
-  public void tell(Map<RegionView, Long> resolved) {
-    var before = settled;
+  public void publishResolvedTs(Map<RegionView, Long> resolved) {
+    var before = leaderTerms;
     var now = new HashMap<Long, Long>();
-    var news = new TreeMap<Long, List<GroupResolvedTs>>();
-    resolved.forEach((view, timestamp) -> {
-      var serving = stillLed(view);
-      if (serving != null) {
+    var updatesByStore = new TreeMap<Long, List<GroupResolvedTs>>();
+    resolved.forEach((view, resolvedTs) -> {
+      var delegate = currentIfStillLeader(view);
+      if (delegate != null) {
         long region = view.region().id();
         now.put(region, view.term());
         if (before.getOrDefault(region, 0L) == view.term()) {
-          tell(serving, timestamp, news);
+          publishResolvedTs(delegate, resolvedTs, updatesByStore);
         }
       }
     });
-    settled = now;
-    news.forEach(this::send);
+    leaderTerms = now;
+    updatesByStore.forEach(this::send);
     transport.flush();
   }
 
   /// The current delegate, if this peer has led the Region throughout, in the same term and epoch
   /// version.
-  private @Nullable Serving stillLed(RegionView then) {
-    var serving = regions.get(then.region().id());
-    if (serving == null || !serving.hasHeldLease()) {
+  private @Nullable ReadDelegate currentIfStillLeader(RegionView scanned) {
+    var delegate = regions.get(scanned.region().id());
+    if (delegate == null || !delegate.hasHeldLease()) {
       return null;
     }
     // Read again: the lease may belong to a later term, which is published before it has a lease.
-    var now = regions.get(then.region().id());
+    var now = regions.get(scanned.region().id());
     boolean same =
         now != null
-            && now.standing().leads()
-            && now.term() == then.term()
-            && now.region().epoch().version() == then.region().epoch().version();
+            && now.role().isLeader()
+            && now.term() == scanned.term()
+            && now.region().epoch().version() == scanned.region().epoch().version();
     return same ? now : null;
   }
 
-  private void tell(Serving serving, long timestamp, Map<Long, List<GroupResolvedTs>> news) {
-    var region = serving.region();
+  private void publishResolvedTs(
+      ReadDelegate delegate, long resolvedTs, Map<Long, List<GroupResolvedTs>> updatesByStore) {
+    var region = delegate.region();
     long version = region.epoch().version();
     // Not the applied index, which may lag the engine: the scan may have seen a lock released by a
     // commit above it.
-    long index = groups.committed().applyAsLong(region.id());
-    boolean certain = serving.leaseHolds(clock.monotonicNanos());
-    if (certain) {
-      serving.learnPast(version, index, timestamp);
+    long index = groups.commitIndex().applyAsLong(region.id());
+    boolean hasLease = delegate.hasValidLease(clock.monotonicNanos());
+    if (hasLease) {
+      delegate.updateSafeTs(version, index, resolvedTs);
     }
-    if (!certain && !groups.rests().test(region.id())) {
+    if (!hasLease && !groups.isHibernated().test(region.id())) {
       return;
     }
-    long term = certain ? 0 : serving.term();
+    long term = hasLease ? 0 : delegate.term();
     for (var peer : region.peers()) {
       long other = peer.store();
-      boolean isEnough =
-          certain || region.hasQuorumWithout(third -> third != store && third != other);
-      if (other != store && isEnough) {
-        news.computeIfAbsent(other, _ -> new ArrayList<>())
-            .add(new GroupResolvedTs(region.id(), version, index, timestamp, term));
+      boolean isLeaderProven =
+          hasLease || region.hasQuorumWithout(third -> third != store && third != other);
+      if (other != store && isLeaderProven) {
+        updatesByStore
+            .computeIfAbsent(other, _ -> new ArrayList<>())
+            .add(new GroupResolvedTs(region.id(), version, index, resolvedTs, term));
       }
     }
   }
@@ -170,28 +173,28 @@ public final class ReplicaReads {
   }
 
   /// Handles the resolved ts of the Regions that another store leads.
-  public void hear(GroupMessage.ResolvedTs message) {
+  public void onResolvedTs(GroupMessage.ResolvedTs message) {
     for (var group : message.groups()) {
-      var serving = regions.get(group.group());
-      if (serving != null && (group.term() == 0 || follows(serving, group, message.from()))) {
-        serving.learnPast(group.version(), group.index(), group.timestamp());
+      var delegate = regions.get(group.group());
+      if (delegate != null && (group.term() == 0 || follows(delegate, group, message.from()))) {
+        delegate.updateSafeTs(group.version(), group.index(), group.timestamp());
       }
     }
   }
 
-  private static boolean follows(Serving serving, GroupResolvedTs group, PeerRef sender) {
-    var leader = serving.standing().leader();
-    return serving.term() == group.term() && leader != null && leader.store() == sender.store();
+  private static boolean follows(ReadDelegate delegate, GroupResolvedTs group, PeerRef sender) {
+    var leader = delegate.role().leader();
+    return delegate.term() == group.term() && leader != null && leader.store() == sender.store();
   }
 
-  /// The minimum of `led` and the safe ts of the Regions led elsewhere. Values of 0 (unknown) are
-  /// ignored.
-  public long safeTimestamp(long led) {
-    long earliest = led;
-    for (var serving : regions.all()) {
-      long past = serving.standing().leads() ? 0 : serving.past();
-      if (past != 0 && (earliest == 0 || Long.compareUnsigned(past, earliest) < 0)) {
-        earliest = past;
+  /// The minimum of `leaderResolvedTs` and the safe ts of the Regions led elsewhere. Values of 0
+  /// (unknown) are ignored.
+  public long minSafeTs(long leaderResolvedTs) {
+    long earliest = leaderResolvedTs;
+    for (var delegate : regions.all()) {
+      long safeTs = delegate.role().isLeader() ? 0 : delegate.safeTs();
+      if (safeTs != 0 && (earliest == 0 || Long.compareUnsigned(safeTs, earliest) < 0)) {
+        earliest = safeTs;
       }
     }
     return earliest;

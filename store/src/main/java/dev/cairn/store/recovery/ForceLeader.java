@@ -60,7 +60,7 @@ public final class ForceLeader {
     }
     var change = new ChangePeers(region.epoch().confVer(), changes);
     // A joint configuration rejects the change; Raft leaves it first, by itself.
-    if (change.refuse(region) == null) {
+    if (change.validate(region) == null) {
       group.proposeConfChange(change.encode(), change.toRaft());
     }
   }

@@ -78,39 +78,39 @@ public final class DataReads implements Reads {
       this.cursor = cursor;
     }
 
-    private boolean moved(boolean stands) {
+    private boolean onMove(boolean isValid) {
       key = null;
-      return stands;
+      return isValid;
     }
 
     @Override
     public boolean seekToFirst() {
-      return moved(cursor.seekToFirst());
+      return onMove(cursor.seekToFirst());
     }
 
     @Override
     public boolean seekToLast() {
-      return moved(cursor.seekToLast());
+      return onMove(cursor.seekToLast());
     }
 
     @Override
     public boolean seek(byte[] to) {
-      return moved(cursor.seek(DataKeys.encode(to)));
+      return onMove(cursor.seek(DataKeys.encode(to)));
     }
 
     @Override
     public boolean seekForPrevious(byte[] to) {
-      return moved(cursor.seekForPrevious(DataKeys.encode(to)));
+      return onMove(cursor.seekForPrevious(DataKeys.encode(to)));
     }
 
     @Override
     public boolean next() {
-      return moved(cursor.next());
+      return onMove(cursor.next());
     }
 
     @Override
     public boolean previous() {
-      return moved(cursor.previous());
+      return onMove(cursor.previous());
     }
 
     @Override
@@ -120,12 +120,12 @@ public final class DataReads implements Reads {
 
     @Override
     public byte[] key() {
-      byte[] known = key;
-      if (known == null) {
-        known = DataKeys.decode(cursor.key());
-        key = known;
+      byte[] cached = key;
+      if (cached == null) {
+        cached = DataKeys.decode(cursor.key());
+        key = cached;
       }
-      return known;
+      return cached;
     }
 
     @Override

@@ -18,7 +18,7 @@ public final class LocalKeys {
   private static final byte LOCAL = 0x01;
   private static final byte IDENT = 0x01;
   private static final byte REGION = 0x03;
-  private static final byte NOTHING = 0x04;
+  private static final byte PROBE_TAG = 0x04;
   private static final byte REGION_STATE = 0x01;
   private static final byte APPLY_STATE = 0x02;
   private static final byte RESTORED_AT = 0x03;
@@ -27,7 +27,7 @@ public final class LocalKeys {
   static final byte[] STORE_IDENT = {LOCAL, IDENT};
 
   /// The dummy key that [EngineProbe] writes.
-  static final byte[] PROBE = {LOCAL, NOTHING};
+  static final byte[] PROBE = {LOCAL, PROBE_TAG};
 
   /// See [StoreSafePoints].
   static final byte[] GC_SAFE_POINTS = {LOCAL, 0x05};
@@ -54,7 +54,7 @@ public final class LocalKeys {
     return key.length == 11 && key[10] == REGION_STATE;
   }
 
-  private static byte[] key(long region, byte what) {
-    return ByteBuffer.allocate(11).put(LOCAL).put(REGION).putLong(region).put(what).array();
+  private static byte[] key(long region, byte suffix) {
+    return ByteBuffer.allocate(11).put(LOCAL).put(REGION).putLong(region).put(suffix).array();
   }
 }

@@ -55,12 +55,12 @@ public final class RegionCodec {
   }
 
   /// Encodes the id of a merged source Region.
-  public static MergedRecord absorbed(long region) {
+  public static MergedRecord convertMergedSources(long region) {
     return MergedRecord.newBuilder().setSourceRegionId(region).build();
   }
 
   /// Decodes the ids of merged source Regions.
-  public static List<Long> absorbed(List<MergedRecord> records) {
+  public static List<Long> convertMergedSources(List<MergedRecord> records) {
     return records.stream().map(MergedRecord::getSourceRegionId).toList();
   }
 

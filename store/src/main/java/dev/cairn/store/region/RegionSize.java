@@ -15,7 +15,7 @@ import java.util.List;
 /// @param keys the number of key-value pairs
 public record RegionSize(long bytes, long keys) {
   private static final int SAMPLED_PAIRS = 128;
-  private static final int SAMPLED_PLACES = 4;
+  private static final int SAMPLED_POSITIONS = 4;
   private static final int BUCKETS_MAX = 1024;
 
   /// Estimates a range's size with a few seeks, however large it is. The key count is the size
@@ -25,34 +25,34 @@ public record RegionSize(long bytes, long keys) {
     long bytes =
         engine.approximateSize(ColumnFamily.DEFAULT, data)
             + engine.approximateSize(ColumnFamily.WRITE, data);
-    return new RegionSize(bytes, keys(engine, data, bytes));
+    return new RegionSize(bytes, estimateKeys(engine, data, bytes));
   }
 
-  private static long keys(Engine engine, KeyRange data, long bytes) {
+  private static long estimateKeys(Engine engine, KeyRange data, long bytes) {
     long pairs = 0;
-    long sampled = 0;
-    var family = largest(engine, data);
-    var places = engine.splitKeys(family, data, SAMPLED_PLACES);
+    long sampledBytes = 0;
+    var family = largestFamily(engine, data);
+    var positions = engine.splitKeys(family, data, SAMPLED_POSITIONS);
     try (var cursor = engine.cursor(family, data)) {
       boolean more = cursor.seekToFirst();
-      for (int place = 0; place <= places.size(); place++) {
+      for (int position = 0; position <= positions.size(); position++) {
         for (int i = 0; i < SAMPLED_PAIRS && more; i++) {
           pairs++;
-          sampled += cursor.key().length + cursor.valueLength();
+          sampledBytes += cursor.key().length + cursor.valueLength();
           more = cursor.next();
         }
-        if (!more && place == 0) {
+        if (!more && position == 0) {
           return pairs;
         }
-        more = place < places.size() && cursor.seek(places.get(place));
+        more = position < positions.size() && cursor.seek(positions.get(position));
       }
     }
-    return sampled == 0 ? 0 : Math.max(pairs, bytes * pairs / sampled);
+    return sampledBytes == 0 ? 0 : Math.max(pairs, bytes * pairs / sampledBytes);
   }
 
   /// The larger data column family. Short transactional values are inlined in write records, which
   /// can leave `default` empty.
-  private static ColumnFamily largest(Engine engine, KeyRange data) {
+  private static ColumnFamily largestFamily(Engine engine, KeyRange data) {
     return engine.approximateSize(ColumnFamily.WRITE, data)
             > engine.approximateSize(ColumnFamily.DEFAULT, data)
         ? ColumnFamily.WRITE
@@ -61,26 +61,26 @@ public record RegionSize(long bytes, long keys) {
 
   /// Keys that split a range into up to `parts` parts of roughly the same size, never between two
   /// versions of a transactional key. Each is decodable or comes with its guards ([RegionBounds]).
-  public static List<Key> cuts(Engine engine, KeyRange range, int parts) {
+  public static List<Key> splitKeys(Engine engine, KeyRange range, int parts) {
     var exact = quantiles(engine, range, parts);
     if (exact.stream().allMatch(RegionBounds::isDecodable)) {
       return exact;
     }
     var steps = quantiles(engine, range, parts * RegionBounds.STEPS_PER_PART);
     var first = firstKey(engine, range);
-    var cuts = new ArrayList<Key>();
+    var splitKeys = new ArrayList<Key>();
     for (int part = 1; part < parts && !steps.isEmpty(); part++) {
       int at = Math.max(0, part * (steps.size() + 1) / parts - 1);
       var low = at == 0 ? first : steps.get(at - 1);
       var high = steps.get(Math.min(at + 1, steps.size() - 1));
-      cuts.add(RegionBounds.near(steps.get(at), low, high));
+      splitKeys.add(RegionBounds.near(steps.get(at), low, high));
     }
-    return RegionBounds.withGuards(cuts, range);
+    return RegionBounds.withGuards(splitKeys, range);
   }
 
   private static List<Key> quantiles(Engine engine, KeyRange range, int parts) {
     var data = DataKeys.encode(range);
-    return engine.splitKeys(largest(engine, data), data, parts).stream()
+    return engine.splitKeys(largestFamily(engine, data), data, parts).stream()
         .map(key -> Key.of(MemComparable.withoutWhatFollows(DataKeys.decode(key))))
         .filter(key -> key.compareTo(range.start()) > 0)
         .distinct()
@@ -89,7 +89,7 @@ public record RegionSize(long bytes, long keys) {
 
   private static Key firstKey(Engine engine, KeyRange range) {
     var data = DataKeys.encode(range);
-    try (var cursor = engine.cursor(largest(engine, data), data)) {
+    try (var cursor = engine.cursor(largestFamily(engine, data), data)) {
       return cursor.seekToFirst() ? Key.of(DataKeys.decode(cursor.key())) : range.start();
     }
   }

@@ -11,15 +11,15 @@ import java.util.concurrent.locks.ReentrantLock;
 /// Thread-safe.
 public final class StoreSafePoints {
   private final Engine engine;
-  private final AtomicReference<GcSafePoints> known;
-  private final ReentrantLock writing = new ReentrantLock();
+  private final AtomicReference<GcSafePoints> current;
+  private final ReentrantLock writeLock = new ReentrantLock();
   private GcSafePoints stored;
 
   /// Starts from the points stored in `engine`.
   public StoreSafePoints(Engine engine) {
     this.engine = engine;
     this.stored = read(engine);
-    this.known = new AtomicReference<>(stored);
+    this.current = new AtomicReference<>(stored);
   }
 
   /// The points that [#persist] has stored.
@@ -30,19 +30,19 @@ public final class StoreSafePoints {
 
   /// The current points.
   public GcSafePoints get() {
-    return known.get();
+    return current.get();
   }
 
   /// Advances the points in memory and returns them. Does not block.
   public GcSafePoints advance(GcSafePoints points) {
-    return known.accumulateAndGet(points, GcSafePoints::merge);
+    return current.accumulateAndGet(points, GcSafePoints::merge);
   }
 
   /// Advances and stores the points. Call before writing data that was garbage-collected up to
   /// them: flushes are atomic, so the points then survive every crash that the data survives.
   public void persist(GcSafePoints points) {
     advance(points);
-    writing.lock();
+    writeLock.lock();
     try {
       var merged = stored.merge(points);
       if (!merged.equals(stored)) {
@@ -53,7 +53,7 @@ public final class StoreSafePoints {
         stored = merged;
       }
     } finally {
-      writing.unlock();
+      writeLock.unlock();
     }
   }
 }

@@ -1,7 +1,7 @@
 package dev.cairn.store.replication;
 
 import dev.cairn.engine.replicated.Region;
-import dev.cairn.store.health.RemoteStores;
+import dev.cairn.store.health.RemoteStoreTracker;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -16,11 +16,11 @@ public final class SemiSync {
 
   private final long store;
   private final Supplier<SemiSyncConfig> config;
-  private final RemoteStores remotes;
+  private final RemoteStoreTracker remotes;
   private final Set<Long> fallbacks = new TreeSet<>();
 
   /// @param config may change at any time
-  public SemiSync(long store, Supplier<SemiSyncConfig> config, RemoteStores remotes) {
+  public SemiSync(long store, Supplier<SemiSyncConfig> config, RemoteStoreTracker remotes) {
     this.store = store;
     this.config = config;
     this.remotes = remotes;
@@ -37,9 +37,9 @@ public final class SemiSync {
   }
 
   /// The store's zone; empty if unknown.
-  String zone(long of) {
-    var status = remotes.last(of);
-    return of == store ? config().zone() : status == null ? "" : status.zone();
+  String zone(long storeId) {
+    var status = remotes.last(storeId);
+    return storeId == store ? config().zone() : status == null ? "" : status.zone();
   }
 
   /// False if waiting is pointless: the Region has no replica in another zone, or all of them have

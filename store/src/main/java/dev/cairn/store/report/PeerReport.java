@@ -9,6 +9,6 @@ import dev.cairn.engine.replicated.Region;
 /// @param lastIndex the index of that entry
 /// @param commit its commit index
 /// @param applied its applied index
-/// @param leads whether it considers itself the leader
+/// @param isLeader whether it considers itself the leader
 public record PeerReport(
-    Region region, long lastTerm, long lastIndex, long commit, long applied, boolean leads) {}
+    Region region, long lastTerm, long lastIndex, long commit, long applied, boolean isLeader) {}

@@ -1,5 +1,5 @@
 /// Defines the messages between a store and PD. The server implements
-/// [dev.cairn.store.report.Placement] over the PD client.
+/// [dev.cairn.store.report.PdGateway] over the PD client.
 @NullMarked
 package dev.cairn.store.report;
 

@@ -11,9 +11,9 @@ import dev.cairn.multiraft.transport.OutgoingSnapshot;
 import dev.cairn.multiraft.transport.ReceivedSnapshot;
 import dev.cairn.raft.log.SnapshotMeta;
 import dev.cairn.store.region.ApplyState;
-import dev.cairn.store.region.Configurations;
-import dev.cairn.store.region.LocalStates;
-import dev.cairn.store.region.PeerState;
+import dev.cairn.store.region.LocalPeerState;
+import dev.cairn.store.region.LocalStateStorage;
+import dev.cairn.store.region.RaftConfigurationMapper;
 import dev.cairn.store.region.RegionCursors;
 import dev.cairn.store.region.StoreSafePoints;
 import java.io.IOException;
@@ -47,11 +47,11 @@ public final class SnapshotBuilder {
   /// or is installing a snapshot.
   public Optional<Built> build(long region, Path directory) throws IOException {
     try (var snapshot = engine.snapshot()) {
-      var state = LocalStates.peer(snapshot, region);
-      if (state.isEmpty() || state.get().phase() != PeerState.Phase.NORMAL) {
+      var state = LocalStateStorage.peer(snapshot, region);
+      if (state.isEmpty() || state.get().phase() != LocalPeerState.Phase.NORMAL) {
         return Optional.empty();
       }
-      var applied = LocalStates.applied(snapshot, region);
+      var applied = LocalStateStorage.applied(snapshot, region);
       // Deleting a peer's data may drop whole files, which an engine snapshot loses but an open
       // cursor keeps. The peer's state changes first, so if it is unchanged now, the cursors see
       // all the data.
@@ -68,23 +68,26 @@ public final class SnapshotBuilder {
   /// A split counts too: the new Region can be destroyed without a change to this one's state.
   private boolean hasChangedSince(Snapshot snapshot, Region before) {
     long region = before.id();
-    var now = LocalStates.peer(engine, region);
+    var now = LocalStateStorage.peer(engine, region);
     return now.isEmpty()
-        || now.get().phase() != PeerState.Phase.NORMAL
+        || now.get().phase() != LocalPeerState.Phase.NORMAL
         || now.get().region().epoch().version() != before.epoch().version()
-        || !LocalStates.restoredAt(engine, region).equals(LocalStates.restoredAt(snapshot, region));
+        || !LocalStateStorage.restoredAt(engine, region)
+            .equals(LocalStateStorage.restoredAt(snapshot, region));
   }
 
-  private Built build(PeerState state, ApplyState applied, RegionCursors cursors, Path directory)
+  private Built build(
+      LocalPeerState state, ApplyState applied, RegionCursors cursors, Path directory)
       throws IOException {
     var region = state.region();
     var files = new ArrayList<SnapshotHeader.FileInfo>();
     for (var family : RegionCursors.FAMILIES) {
       writeFamily(family, cursors.of(family), directory, files);
     }
-    var header = new SnapshotHeader(region, state.absorbed(), files, StoreSafePoints.read(engine));
+    var header =
+        new SnapshotHeader(region, state.mergedSources(), files, StoreSafePoints.read(engine));
     return new Built(
-        new SnapshotMeta(applied.index(), applied.term(), Configurations.of(region)),
+        new SnapshotMeta(applied.index(), applied.term(), RaftConfigurationMapper.of(region)),
         new OutgoingSnapshot(directory, files.size(), header.encode()));
   }
 

@@ -8,15 +8,15 @@ import dev.cairn.multiraft.transport.ReceivedSnapshot;
 import dev.cairn.raft.SnapshotStatus;
 import dev.cairn.raft.log.SnapshotMeta;
 import dev.cairn.store.lifecycle.ApplyBarrier;
-import dev.cairn.store.lifecycle.Cradle;
 import dev.cairn.store.lifecycle.LifecycleHandler;
+import dev.cairn.store.lifecycle.PendingPeerCreations;
 import dev.cairn.store.merge.MergeHandler;
 import dev.cairn.store.message.LifecycleMessage;
 import dev.cairn.store.peer.LocalPeer;
 import dev.cairn.store.peer.PeerLifecycle;
 import dev.cairn.store.peer.PeerServices;
 import dev.cairn.store.region.ApplyState;
-import dev.cairn.store.region.PeerState;
+import dev.cairn.store.region.LocalPeerState;
 import dev.cairn.store.write.WriteQueue;
 import java.util.List;
 import java.util.function.Consumer;
@@ -44,9 +44,9 @@ public final class SnapshotHandler {
 
   /// The store's snapshot services, and the other operations that a snapshot involves.
   public record Dependencies(
-      SnapshotTraffic traffic,
-      RoomMaker overlaps,
-      Cradle pendingPeers,
+      SnapshotManager manager,
+      SnapshotOverlapResolver overlaps,
+      PendingPeerCreations pendingPeers,
       WriteQueue writes,
       LifecycleHandler lifecycle,
       MergeHandler merge,
@@ -73,7 +73,7 @@ public final class SnapshotHandler {
       group.refuseSnapshot(to.id());
       return;
     }
-    deps.traffic()
+    deps.manager()
         .send(
             group,
             group.term(),
@@ -94,7 +94,8 @@ public final class SnapshotHandler {
         region.id() == group.id()
             && !peer.isApplying()
             && deps.pendingPeers()
-                .ifFree(region.id(), () -> services.regions().tryClaim(region, header.absorbed()));
+                .runIfNotPending(
+                    region.id(), () -> services.regions().tryClaim(region, header.absorbed()));
     if (accepted) {
       peer.transitionTo(new PeerLifecycle.SnapshotAccepted(files));
     }
@@ -108,34 +109,38 @@ public final class SnapshotHandler {
       peer.transitionTo(new PeerLifecycle.Running());
       services.regions().release(group.id());
     }
-    deps.traffic().discard(files.directory());
+    deps.manager().discard(files.directory());
   }
 
   /// Returns the task that starts the installation, after everything that is yet to be applied.
   public ApplyTask install(SnapshotMeta meta, ReceivedSnapshot files) {
     var header = SnapshotHeader.decode(files.header());
     var incoming =
-        new PeerState(
-            PeerState.Phase.NORMAL, header.region(), group.self().id(), null, header.absorbed());
+        new LocalPeerState(
+            LocalPeerState.Phase.NORMAL,
+            header.region(),
+            group.self().id(),
+            null,
+            header.absorbed());
     peer.transitionTo(new PeerLifecycle.ApplyingSnapshot(incoming, null, false));
     peer.disableReads();
     var old = peer.isInitialized() ? peer.region() : null;
-    Consumer<List<PeerState>> replaceData =
+    Consumer<List<LocalPeerState>> replaceData =
         sources -> {
           var replaced = new SnapshotInstaller.Replaced(old, sources);
-          deps.traffic()
+          deps.manager()
               .install(
                   meta, header, group.self().id(), replaced, files, () -> onDurable(meta, sources));
         };
     return context -> {
       context.writeBatch();
       services.safePoints().persist(header.gcSafePoints());
-      deps.overlaps().make(header.region(), header.absorbed(), replaceData);
+      deps.overlaps().resolve(header.region(), header.absorbed(), replaceData);
     };
   }
 
   /// Thread: the snapshot pool.
-  private void onDurable(SnapshotMeta meta, List<PeerState> replacedSources) {
+  private void onDurable(SnapshotMeta meta, List<LocalPeerState> replacedSources) {
     group.reportInstalled(meta);
     for (var source : replacedSources) {
       services.multiRaft().send(source.region().id(), new LifecycleMessage.DataReleased());
@@ -163,7 +168,7 @@ public final class SnapshotHandler {
     } else if (applying.yieldAfter()) {
       yieldToSnapshot();
     }
-    deps.merge().onSnapshotCovered(state.absorbed());
+    deps.merge().onSnapshotCovered(state.mergedSources());
   }
 
   /// Stops this peer, because a snapshot of the Region that it was merged into replaces its data.
@@ -198,6 +203,6 @@ public final class SnapshotHandler {
     }
     yielding = false;
     deps.barrier().cancel();
-    deps.overlaps().gone(services.localState(group.id()).orElseThrow());
+    deps.overlaps().onPeerStopped(services.localState(group.id()).orElseThrow());
   }
 }

@@ -19,7 +19,7 @@ import kvproto.raft_serverpb.SnapshotMeta;
 /// Describes a snapshot. It is sent before the files, as `raft_serverpb.RaftSnapshotData`.
 ///
 /// @param region the Region as of the snapshot
-/// @param absorbed the Regions merged into it, see [dev.cairn.store.region.PeerState]
+/// @param absorbed the Regions merged into it, see [dev.cairn.store.region.LocalPeerState]
 /// @param files in the order in which they are sent
 /// @param gcSafePoints how far GC may have run on its data; any but `NONE` needs format level 2
 public record SnapshotHeader(
@@ -52,7 +52,8 @@ public record SnapshotHeader(
           .setKey(GC_SAFE_POINTS)
           .setValue(ByteString.copyFrom(gcSafePoints.encode()));
     }
-    return data.addAllMergedRecords(absorbed.stream().map(RegionCodec::absorbed).toList())
+    return data.addAllMergedRecords(
+            absorbed.stream().map(RegionCodec::convertMergedSources).toList())
         .setRegion(RegionCodec.toProto(region))
         .setFileSize(size)
         .setMeta(meta)
@@ -84,7 +85,7 @@ public record SnapshotHeader(
       }
       return new SnapshotHeader(
           RegionCodec.fromProto(proto.getRegion()),
-          RegionCodec.absorbed(proto.getMergedRecordsList()),
+          RegionCodec.convertMergedSources(proto.getMergedRecordsList()),
           files,
           safePoints);
     } catch (InvalidProtocolBufferException e) {

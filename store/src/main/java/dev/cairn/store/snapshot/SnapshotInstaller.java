@@ -13,8 +13,8 @@ import dev.cairn.multiraft.transport.ReceivedSnapshot;
 import dev.cairn.store.lifecycle.PeerRemoval;
 import dev.cairn.store.region.ApplyState;
 import dev.cairn.store.region.DataKeys;
-import dev.cairn.store.region.LocalStates;
-import dev.cairn.store.region.PeerState;
+import dev.cairn.store.region.LocalPeerState;
+import dev.cairn.store.region.LocalStateStorage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -49,53 +49,54 @@ public final class SnapshotInstaller {
   ///
   /// @param old the Region's previous local state; null for an uninitialized peer
   /// @param absorbed the stopped local peers of Regions that were merged into it
-  public record Replaced(@Nullable Region old, List<PeerState> absorbed) {}
+  public record Replaced(@Nullable Region old, List<LocalPeerState> absorbed) {}
 
   /// Installs the files in `received`, and takes ownership of that directory.
   public void install(
-      SnapshotHeader header, ApplyState at, long peerId, Replaced replaced, Path received)
+      SnapshotHeader header, ApplyState position, long peerId, Replaced replaced, Path received)
       throws IOException {
     verify(header, received);
-    var home = home(header.region().id());
-    disk.deleteRecursively(home);
-    writePlan(received.resolve(PLAN), header, at);
+    var regionDir = regionDir(header.region().id());
+    disk.deleteRecursively(regionDir);
+    writePlan(received.resolve(PLAN), header, position);
     disk.createDirectories(root);
     disk.syncDirectory(
         Invariant.present(root.toAbsolutePath().getParent(), "parent directory of " + root));
     disk.syncDirectory(received);
-    disk.rename(received, home);
+    disk.rename(received, regionDir);
     disk.syncDirectory(root);
     try (var batch = engine.batch()) {
       // No files are dropped yet: until the applying state is durable, the peer needs its old data.
       if (replaced.old() != null) {
         deleteRange(batch, replaced.old());
       }
-      for (var gone : replaced.absorbed()) {
-        deleteRange(batch, gone.region());
-        PeerRemoval.putMerged(batch, gone, header.region());
+      for (var source : replaced.absorbed()) {
+        deleteRange(batch, source.region());
+        PeerRemoval.stageMergedTombstone(batch, source, header.region());
       }
-      LocalStates.putPeer(batch, new PeerState(PeerState.Phase.APPLYING, header.region(), peerId));
-      LocalStates.deleteApplied(batch, header.region().id());
+      LocalStateStorage.putPeer(
+          batch, new LocalPeerState(LocalPeerState.Phase.APPLYING, header.region(), peerId));
+      LocalStateStorage.deleteApplied(batch, header.region().id());
       engine.write(batch);
     }
     engine.flush();
-    finish(header, at, peerId, home);
+    finish(header, position, peerId, regionDir);
   }
 
   /// Finishes all interrupted installations and deletes leftover files.
   void recover() throws IOException {
-    for (var state : LocalStates.all(engine)) {
-      if (state.phase() == PeerState.Phase.APPLYING) {
+    for (var state : LocalStateStorage.allPeers(engine)) {
+      if (state.phase() == LocalPeerState.Phase.APPLYING) {
         resume(state);
       }
     }
-    deleteRemains();
+    deleteLeftovers();
   }
 
   /// Finishes an installation that a crash interrupted.
-  public void resume(PeerState applying) throws IOException {
-    var home = home(applying.region().id());
-    var plan = home.resolve(PLAN);
+  public void resume(LocalPeerState applying) throws IOException {
+    var regionDir = regionDir(applying.region().id());
+    var plan = regionDir.resolve(PLAN);
     if (!disk.exists(plan)) {
       throw new CorruptionException(
           plan,
@@ -108,21 +109,21 @@ public final class SnapshotInstaller {
       file.read(content, 0);
     }
     content.flip();
-    var at = new ApplyState(content.getLong(), content.getLong());
+    var position = new ApplyState(content.getLong(), content.getLong());
     byte[] header = new byte[content.remaining()];
     content.get(header);
     var decoded = SnapshotHeader.decode(header);
-    verify(decoded, home);
-    finish(decoded, at, applying.peerId(), home);
+    verify(decoded, regionDir);
+    finish(decoded, position, applying.peerId(), regionDir);
   }
 
   /// Deletes the files of installations that never began or have finished. Call it at startup,
   /// after the interrupted ones are resumed.
-  public void deleteRemains() throws IOException {
+  public void deleteLeftovers() throws IOException {
     disk.deleteRecursively(root);
   }
 
-  private void finish(SnapshotHeader header, ApplyState at, long peerId, Path home)
+  private void finish(SnapshotHeader header, ApplyState position, long peerId, Path regionDir)
       throws IOException {
     var region = header.region();
     try (var batch = engine.batch()) {
@@ -132,15 +133,15 @@ public final class SnapshotInstaller {
       engine.write(batch);
     }
     // Ingesting moves files: copies are ingested, so that a crash finds the originals.
-    var work = root.resolve("ingest-" + region.id());
-    disk.deleteRecursively(work);
-    disk.createDirectories(work);
+    var ingestDir = root.resolve("ingest-" + region.id());
+    disk.deleteRecursively(ingestDir);
+    disk.createDirectories(ingestDir);
     for (var family : FAMILIES) {
       var files = new ArrayList<Path>();
-      for (int place = 0; place < header.files().size(); place++) {
-        if (header.files().get(place).family() == family) {
-          var copy = ReceivedSnapshot.fileIn(work, place);
-          copy(ReceivedSnapshot.fileIn(home, place), copy);
+      for (int fileIndex = 0; fileIndex < header.files().size(); fileIndex++) {
+        if (header.files().get(fileIndex).family() == family) {
+          var copy = ReceivedSnapshot.fileIn(ingestDir, fileIndex);
+          copy(ReceivedSnapshot.fileIn(regionDir, fileIndex), copy);
           files.add(copy);
         }
       }
@@ -149,14 +150,15 @@ public final class SnapshotInstaller {
       }
     }
     try (var batch = engine.batch()) {
-      LocalStates.putPeer(
-          batch, new PeerState(PeerState.Phase.NORMAL, region, peerId, null, header.absorbed()));
-      LocalStates.putRestored(batch, region.id(), at);
+      LocalStateStorage.putPeer(
+          batch,
+          new LocalPeerState(LocalPeerState.Phase.NORMAL, region, peerId, null, header.absorbed()));
+      LocalStateStorage.putRestored(batch, region.id(), position);
       engine.write(batch);
     }
     engine.flush();
-    disk.deleteRecursively(work);
-    disk.deleteRecursively(home);
+    disk.deleteRecursively(ingestDir);
+    disk.deleteRecursively(regionDir);
   }
 
   private static void deleteRange(WriteBatch batch, Region region) {
@@ -165,9 +167,9 @@ public final class SnapshotInstaller {
   }
 
   private void verify(SnapshotHeader header, Path directory) throws IOException {
-    for (int place = 0; place < header.files().size(); place++) {
-      var expected = header.files().get(place);
-      var path = ReceivedSnapshot.fileIn(directory, place);
+    for (int fileIndex = 0; fileIndex < header.files().size(); fileIndex++) {
+      var expected = header.files().get(fileIndex);
+      var path = ReceivedSnapshot.fileIn(directory, fileIndex);
       try (var file = disk.openForRead(path)) {
         if (file.size() != expected.sizeBytes()
             || SnapshotBuilder.checksum(file) != expected.crc32c()) {
@@ -179,10 +181,10 @@ public final class SnapshotInstaller {
     }
   }
 
-  private void writePlan(Path path, SnapshotHeader header, ApplyState at) throws IOException {
+  private void writePlan(Path path, SnapshotHeader header, ApplyState position) throws IOException {
     byte[] encoded = header.encode();
     var buffer = ByteBuffer.allocate(16 + encoded.length);
-    buffer.putLong(at.index()).putLong(at.term()).put(encoded).flip();
+    buffer.putLong(position.index()).putLong(position.term()).put(encoded).flip();
     try (var file = disk.openForWrite(path)) {
       file.truncate(0);
       file.write(buffer, 0);
@@ -205,7 +207,7 @@ public final class SnapshotInstaller {
     }
   }
 
-  private Path home(long region) {
+  private Path regionDir(long region) {
     return root.resolve("region-" + region);
   }
 }

@@ -2,9 +2,9 @@
 ///
 /// 1. The leader's store writes the Region to SST files
 ///    ([dev.cairn.store.snapshot.SnapshotBuilder]) and sends them
-///    ([dev.cairn.store.snapshot.SnapshotTraffic]).
+///    ([dev.cairn.store.snapshot.SnapshotManager]).
 /// 2. The receiving peer claims the range ([dev.cairn.store.snapshot.SnapshotHandler]). Peers of
-///    Regions that were merged into it stop ([dev.cairn.store.snapshot.RoomMaker]).
+///    Regions that were merged into it stop ([dev.cairn.store.snapshot.SnapshotOverlapResolver]).
 /// 3. [dev.cairn.store.snapshot.SnapshotInstaller] replaces the data durably; then the Raft log is
 ///    reset.
 @NullMarked

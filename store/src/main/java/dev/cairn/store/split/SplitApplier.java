@@ -4,13 +4,13 @@ import dev.cairn.base.error.Invariant;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.multiraft.apply.ApplyContext;
 import dev.cairn.raft.log.Entry;
-import dev.cairn.store.lifecycle.Birth;
+import dev.cairn.store.lifecycle.InitialPeerState;
 import dev.cairn.store.lifecycle.PeerRemoval;
 import dev.cairn.store.message.ApplyResult;
 import dev.cairn.store.message.SplitMessage;
 import dev.cairn.store.peer.PeerServices;
 import dev.cairn.store.peer.RegionApplier;
-import dev.cairn.store.region.PeerState;
+import dev.cairn.store.region.LocalPeerState;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -29,10 +29,10 @@ public final class SplitApplier {
 
   /// Writes the new Regions, the parent's new range and the applied index in one batch. Nothing
   /// acts on it until it is durable, so no replay after a crash crosses a split.
-  public void apply(RegionApplier applier, Split split, Entry entry, ApplyContext context) {
+  public void apply(RegionApplier applier, SplitCommand split, Entry entry, ApplyContext context) {
     applier.writePrevious(context);
     var parent = applier.region();
-    if (applier.state().merge() != null || split.refuse(parent) != null) {
+    if (applier.state().merge() != null || split.validate(parent) != null) {
       applier.report(entry, new ApplyResult.SplitRejected(entry.index(), entry.term()), context);
       return;
     }
@@ -41,7 +41,7 @@ public final class SplitApplier {
     var created = new ArrayList<Region>();
     for (var part : regions) {
       if (part.id() == parent.id()) {
-        applier.stageState(applier.state().serving(part), context);
+        applier.stageState(applier.state().toNormal(part), context);
       } else if (creator.reserve(part)) {
         stageChild(part, context);
         created.add(part);
@@ -59,8 +59,9 @@ public final class SplitApplier {
   /// parent lags still needs their peers, and a snapshot of the child must not replace them.
   private void stageChild(Region child, ApplyContext context) {
     var self = Invariant.present(child.peerOn(services.store()), "peer of a new region");
-    Birth.stage(
-        context.batch(), new PeerState(PeerState.Phase.NORMAL, child, self.id(), null, List.of()));
+    InitialPeerState.stage(
+        context.batch(),
+        new LocalPeerState(LocalPeerState.Phase.NORMAL, child, self.id(), null, List.of()));
   }
 
   /// Fails the Region's reads until its peer publishes the smaller range.

@@ -15,28 +15,28 @@ public final class SplitChecker {
 
   private final LocalPeer peer;
   private final PeerConfig config;
-  private final Measurements worker;
-  private final SizeWatch trigger;
+  private final SplitCheckWorker worker;
+  private final SplitCheckTrigger trigger;
   private long ticks;
 
-  public SplitChecker(LocalPeer peer, Measurements worker) {
+  public SplitChecker(LocalPeer peer, SplitCheckWorker worker) {
     this.peer = peer;
     this.config = peer.services().config();
     this.worker = worker;
-    this.trigger = new SizeWatch(config.split(), peer.services().clock());
+    this.trigger = new SplitCheckTrigger(config.split(), peer.services().clock());
   }
 
   public void onCommitted(List<Entry> entries) {
-    trigger.wrote(entries);
+    trigger.onCommitted(entries);
   }
 
   /// Marks the size as unknown, because the range or its data has changed.
   public void invalidate() {
-    trigger.forget();
+    trigger.invalidate();
   }
 
   public boolean isSizeKnown() {
-    return trigger.isKnown();
+    return trigger.isSizeKnown();
   }
 
   /// Checks periodically. The Region id staggers the checks of different Regions.
@@ -48,22 +48,22 @@ public final class SplitChecker {
   }
 
   public void checkIfDue() {
-    if (trigger.begin() && !worker.begin(peer, WHOLE)) {
-      trigger.failed();
+    if (trigger.tryBegin() && !worker.trySubmit(peer, WHOLE)) {
+      trigger.onFailed();
     }
   }
 
   /// Looks for the middle key, whatever the size. If the worker is busy, PD repeats its command.
   void checkForHalves() {
-    var _ = worker.begin(peer, HALVES);
+    var _ = worker.trySubmit(peer, HALVES);
   }
 
   void onChecked() {
-    trigger.measured();
+    trigger.onChecked();
   }
 
   /// The result could not be used, so the check is repeated.
   void onFailed() {
-    trigger.failed();
+    trigger.onFailed();
   }
 }

@@ -3,15 +3,15 @@ package dev.cairn.store.split;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.multiraft.group.Group;
 import dev.cairn.store.command.LogEntryCodec;
-import dev.cairn.store.heartbeat.PeerReporter;
+import dev.cairn.store.heartbeat.RegionHeartbeatReporter;
 import dev.cairn.store.lifecycle.LifecycleHandler;
 import dev.cairn.store.message.ApplyResult;
 import dev.cairn.store.message.SplitMessage;
 import dev.cairn.store.message.SplitOutcome;
 import dev.cairn.store.peer.LocalPeer;
 import dev.cairn.store.peer.PeerServices;
-import dev.cairn.store.report.NewIds;
-import dev.cairn.store.report.RegionOrder;
+import dev.cairn.store.report.RegionScheduleCommand;
+import dev.cairn.store.report.SplitRegionIds;
 import dev.cairn.store.write.WriteQueue;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +34,7 @@ public final class SplitHandler {
   private final SplitChecker checker;
   private final SplitPeerCreator creator;
   private final WriteQueue writes;
-  private final PeerReporter heartbeat;
+  private final RegionHeartbeatReporter heartbeat;
   private final LifecycleHandler lifecycle;
   private final SplitQueue pending;
 
@@ -43,7 +43,7 @@ public final class SplitHandler {
       SplitChecker checker,
       SplitPeerCreator creator,
       WriteQueue writes,
-      PeerReporter heartbeat,
+      RegionHeartbeatReporter heartbeat,
       LifecycleHandler lifecycle) {
     this.peer = peer;
     this.group = peer.group();
@@ -69,7 +69,7 @@ public final class SplitHandler {
   }
 
   /// Starts the split that PD requests. PD repeats its command until it sees the result.
-  public void onPdCommand(RegionOrder.Split command) {
+  public void onPdCommand(RegionScheduleCommand.Split command) {
     if (!pending.isEmpty()) {
       return;
     }
@@ -117,17 +117,17 @@ public final class SplitHandler {
   private void onRequest(SplitMessage.Request request) {
     var error = peer.checkProposal(request.version());
     if (error != null) {
-      SplitQueue.refuse(request.callback(), error);
+      SplitQueue.reject(request.callback(), error);
       return;
     }
     var region = peer.region();
-    var keys = request.keys().stream().map(Split::placeFor).toList();
+    var keys = request.keys().stream().map(SplitCommand::adjustSplitKey).toList();
     var invalid =
         keys.size() > KEYS_MAX
             ? "a region is split at up to %d keys at once".formatted(KEYS_MAX)
-            : Split.refuseKeys(keys, region, services.config().encodedKeys());
+            : SplitCommand.validateKeys(keys, region, services.config().encodedKeys());
     if (invalid != null) {
-      SplitQueue.refuse(request.callback(), new RegionError.BadSplit(invalid));
+      SplitQueue.reject(request.callback(), new RegionError.BadSplit(invalid));
       return;
     }
     var adjusted = new SplitMessage.Request(request.version(), keys, request.callback());
@@ -139,12 +139,12 @@ public final class SplitHandler {
             keys.size(),
             ids -> {
               var allocated = new SplitMessage.IdsAllocated(adjusted, ids);
-              services.beforeChange().prepare(region.id(), () -> peer.send(allocated));
+              services.preAdminHook().prepare(region.id(), () -> peer.send(allocated));
             });
   }
 
-  private void onIdsAllocated(SplitMessage.Request request, List<NewIds> ids) {
-    if (!pending.hasIds(request.callback())) {
+  private void onIdsAllocated(SplitMessage.Request request, List<SplitRegionIds> ids) {
+    if (!pending.onIdsAllocated(request.callback())) {
       return;
     }
     var error = peer.checkProposal(request.version());
@@ -153,28 +153,29 @@ public final class SplitHandler {
       error = propose(request, ids);
     }
     if (error != null) {
-      SplitQueue.refuse(request.callback(), error);
+      SplitQueue.reject(request.callback(), error);
     }
   }
 
   /// Returns why the split was not passed to Raft, or null.
-  private @Nullable RegionError propose(SplitMessage.Request request, List<NewIds> ids) {
+  private @Nullable RegionError propose(SplitMessage.Request request, List<SplitRegionIds> ids) {
     if (ids.size() != request.keys().size()) {
       return new RegionError.ServerBusy(
           "PD did not allocate ids for the new regions", BACKOFF_MILLIS);
     }
-    var parts = new ArrayList<Split.Part>();
+    var parts = new ArrayList<SplitCommand.Part>();
     for (int i = 0; i < ids.size(); i++) {
-      parts.add(new Split.Part(request.keys().get(i), ids.get(i).region(), ids.get(i).peers()));
+      parts.add(
+          new SplitCommand.Part(request.keys().get(i), ids.get(i).region(), ids.get(i).peers()));
     }
     var region = peer.region();
-    var split = new Split(region.epoch(), services.config().rightDerive(), parts);
+    var split = new SplitCommand(region.epoch(), services.config().rightDerive(), parts);
     byte[] entry = LogEntryCodec.split(split.encode());
     long limit = services.config().entryBytesMax();
     if (entry.length > limit) {
       return new RegionError.EntryTooLarge(region.id(), entry.length, limit);
     }
-    var invalid = split.refuse(region);
+    var invalid = split.validate(region);
     if (invalid != null) {
       logFailure("region split failed", invalid);
       return new RegionError.ServerBusy(invalid, BACKOFF_MILLIS);
@@ -193,7 +194,7 @@ public final class SplitHandler {
     }
     peer.invalidateReads();
     checker.invalidate();
-    heartbeat.forgetSize();
+    heartbeat.invalidateSize();
     log.atInfo()
         .addKeyValue("region", group.id())
         .addKeyValue("parts", applied.regions())
@@ -212,18 +213,18 @@ public final class SplitHandler {
       services.pd().reportSplit(applied.regions());
       heartbeat.send();
     }
-    pending.ended(applied.index(), applied.term(), new SplitOutcome.Done(applied.regions()));
+    pending.complete(applied.index(), applied.term(), new SplitOutcome.Done(applied.regions()));
     lifecycle.onApplyProgress();
   }
 
   public void onRejected(ApplyResult.SplitRejected result) {
     var error = new RegionError.EpochNotMatch(List.of(peer.region()));
-    pending.ended(result.index(), result.term(), new SplitOutcome.Refused(error));
+    pending.complete(result.index(), result.term(), new SplitOutcome.Refused(error));
   }
 
   /// Fails all pending splits, whose results this peer will not deliver.
   public void failPending(RegionError error) {
-    pending.abandon(error);
+    pending.failAll(error);
   }
 
   private void logFailure(String message, String reason) {

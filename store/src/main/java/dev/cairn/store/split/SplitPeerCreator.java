@@ -4,11 +4,11 @@ import dev.cairn.base.env.Loops;
 import dev.cairn.base.error.Invariant;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.multiraft.MultiRaft;
-import dev.cairn.store.lifecycle.Birth;
-import dev.cairn.store.lifecycle.Cradle;
+import dev.cairn.store.lifecycle.BatchingExecutor;
+import dev.cairn.store.lifecycle.InitialPeerState;
 import dev.cairn.store.lifecycle.PeerDestroyer;
 import dev.cairn.store.lifecycle.PeerRegistry;
-import dev.cairn.store.lifecycle.Together;
+import dev.cairn.store.lifecycle.PendingPeerCreations;
 import dev.cairn.store.message.ApplyResult;
 import dev.cairn.store.message.LifecycleMessage;
 import dev.cairn.store.message.PeerMessage;
@@ -17,7 +17,7 @@ import dev.cairn.store.peer.LocalPeer;
 import dev.cairn.store.peer.PeerLifecycle;
 import dev.cairn.store.peer.PeerServices;
 import dev.cairn.store.region.ApplyState;
-import dev.cairn.store.region.PeerState;
+import dev.cairn.store.region.LocalPeerState;
 import java.util.List;
 
 /// Creates the peers of new Regions whose data is already on this store: [#reserve], then
@@ -27,16 +27,16 @@ public final class SplitPeerCreator {
   private final PeerServices services;
   private final MultiRaft<PeerMessage, ApplyResult> multiRaft;
   private final PeerRegistry registry;
-  private final Cradle pendingPeers;
+  private final PendingPeerCreations pendingPeers;
   private final PeerDestroyer destroyer;
-  private final Together<PersistTask> persistTasks;
+  private final BatchingExecutor<PersistTask> persistTasks;
 
   private record PersistTask(List<Region> regions, Runnable callback) {}
 
   public SplitPeerCreator(
       PeerServices services,
       PeerRegistry registry,
-      Cradle pendingPeers,
+      PendingPeerCreations pendingPeers,
       PeerDestroyer destroyer,
       Loops.Pool flusher) {
     this.services = services;
@@ -44,14 +44,16 @@ public final class SplitPeerCreator {
     this.registry = registry;
     this.pendingPeers = pendingPeers;
     this.destroyer = destroyer;
-    this.persistTasks = new Together<>(flusher, Together.FLUSH_BATCH_MAX, this::persistAll);
+    this.persistTasks =
+        new BatchingExecutor<>(flusher, BatchingExecutor.FLUSH_BATCH_MAX, this::persistAll);
   }
 
   /// Returns whether this store is to have a peer of the new Region. If so, nothing else creates or
   /// destroys one until [#create].
   public boolean reserve(Region region) {
     var self = region.peerOn(services.store());
-    return self != null && pendingPeers.expect(region.id(), () -> isNew(region.id(), self.id()));
+    return self != null
+        && pendingPeers.reserveForSplit(region.id(), () -> isNew(region.id(), self.id()));
   }
 
   /// A peer that already has data got it from a snapshot taken after a merge, and so is ahead of
@@ -79,7 +81,7 @@ public final class SplitPeerCreator {
             .map(Region::id)
             .filter(region -> multiRaft.peerOf(region) == 0)
             .toList();
-    Birth.beginLogs(services.log(), unopened, ApplyState.INITIAL);
+    InitialPeerState.initLogs(services.log(), unopened, ApplyState.INITIAL);
     tasks.forEach(task -> task.callback().run());
   }
 
@@ -105,18 +107,18 @@ public final class SplitPeerCreator {
     peer.group()
         .afterWrites(() -> {
           registry.close(region.id());
-          Birth.beginLog(services.log(), region.id(), ApplyState.INITIAL);
+          InitialPeerState.initLog(services.log(), region.id(), ApplyState.INITIAL);
           open(region.id(), campaign);
         });
   }
 
   private void open(long region, boolean campaign) {
-    pendingPeers.born(
+    pendingPeers.finishCreate(
         region,
         () -> {
           var state = services.localState(region).orElseThrow();
           Invariant.check(
-              state.phase() == PeerState.Phase.NORMAL,
+              state.phase() == LocalPeerState.Phase.NORMAL,
               () -> "unexpected state of a split peer: " + state);
           registry.openInitialized(state);
         });

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 ///
 /// Thread: the peer's poller.
 final class SplitQueue {
-  private record Proposal(long index, long term, Consumer<SplitOutcome> done) {}
+  private record Proposal(long index, long term, Consumer<SplitOutcome> callback) {}
 
   private final long region;
   private final List<Consumer<SplitOutcome>> awaitingIds = new ArrayList<>();
@@ -29,47 +29,47 @@ final class SplitQueue {
   }
 
   /// Records a split that waits for ids from PD.
-  void awaitIds(Consumer<SplitOutcome> done) {
-    awaitingIds.add(done);
+  void awaitIds(Consumer<SplitOutcome> callback) {
+    awaitingIds.add(callback);
   }
 
   /// Records PD's response. Returns false if the split has failed in the meantime.
-  boolean hasIds(Consumer<SplitOutcome> done) {
-    return awaitingIds.remove(done);
+  boolean onIdsAllocated(Consumer<SplitOutcome> callback) {
+    return awaitingIds.remove(callback);
   }
 
-  void propose(Group group, byte[] entry, Consumer<SplitOutcome> done) {
+  void propose(Group group, byte[] entry, Consumer<SplitOutcome> callback) {
     switch (group.propose(entry)) {
       case ProposeResult.Accepted(var index, var term) ->
-          proposed.addLast(new Proposal(index, term, done));
-      case ProposeResult.NotLeader _ -> refuse(done, new RegionError.NotLeader(region, null));
+          proposed.addLast(new Proposal(index, term, callback));
+      case ProposeResult.NotLeader _ -> reject(callback, new RegionError.NotLeader(region, null));
       case ProposeResult.Dropped(_, var detail) ->
-          refuse(done, new RegionError.ProposalDropped(detail));
+          reject(callback, new RegionError.ProposalDropped(detail));
     }
   }
 
   /// Completes the split at `index` in `term`. Other proposals up to that index were overwritten,
   /// and fail with StaleCommand.
-  void ended(long index, long term, SplitOutcome outcome) {
+  void complete(long index, long term, SplitOutcome outcome) {
     while (!proposed.isEmpty() && proposed.getFirst().index() <= index) {
       var first = proposed.removeFirst();
       if (first.index() == index && first.term() == term) {
-        first.done().accept(outcome);
+        first.callback().accept(outcome);
       } else {
-        refuse(first.done(), new RegionError.StaleCommand());
+        reject(first.callback(), new RegionError.StaleCommand());
       }
     }
   }
 
   /// Fails all pending splits.
-  void abandon(RegionError error) {
-    awaitingIds.forEach(done -> refuse(done, error));
+  void failAll(RegionError error) {
+    awaitingIds.forEach(callback -> reject(callback, error));
     awaitingIds.clear();
-    proposed.forEach(proposal -> refuse(proposal.done(), error));
+    proposed.forEach(proposal -> reject(proposal.callback(), error));
     proposed.clear();
   }
 
-  static void refuse(Consumer<SplitOutcome> done, RegionError error) {
-    done.accept(new SplitOutcome.Refused(error));
+  static void reject(Consumer<SplitOutcome> callback, RegionError error) {
+    callback.accept(new SplitOutcome.Refused(error));
   }
 }

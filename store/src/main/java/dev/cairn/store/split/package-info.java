@@ -1,9 +1,9 @@
 /// Region splits. See docs/design/splits.md.
 ///
 /// 1. A client, PD, the size check ([dev.cairn.store.split.SplitChecker]) or the read load
-///    ([dev.cairn.store.split.LoadSplits]) requests a split.
+///    ([dev.cairn.store.split.LoadSplitter]) requests a split.
 /// 2. The leader ([dev.cairn.store.split.SplitHandler]) gets new ids from PD and proposes a
-///    [dev.cairn.store.split.Split].
+///    [dev.cairn.store.split.SplitCommand].
 /// 3. [dev.cairn.store.split.SplitApplier] writes all resulting Regions in one batch and pauses
 ///    apply until that is durable.
 /// 4. The handler publishes the smaller range, [dev.cairn.store.split.SplitPeerCreator] opens the

@@ -9,8 +9,8 @@ import dev.cairn.store.health.StoreHealth;
 import dev.cairn.store.message.ApplyResult;
 import dev.cairn.store.message.PeerMessage;
 import dev.cairn.store.message.TransferMessage;
+import dev.cairn.store.peer.ReadDelegate;
 import dev.cairn.store.peer.RegionMap;
-import dev.cairn.store.peer.Serving;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -47,13 +47,13 @@ public final class LeaderEvictor {
       heartbeats.clear();
       return;
     }
-    for (var serving : regions.all()) {
-      long region = serving.region().id();
-      if (otherLeader(serving) != null) {
+    for (var delegate : regions.all()) {
+      long region = delegate.region().id();
+      if (otherLeader(delegate) != null) {
         evictions.remove(region);
-      } else if (health.shouldYield(serving.region())) {
+      } else if (health.shouldEvictLeader(delegate.region())) {
         long age = evictions.merge(region, 1L, Long::sum);
-        if (serving.standing().leads() && age % SAMPLES_PER_ATTEMPT == 1) {
+        if (delegate.role().isLeader() && age % SAMPLES_PER_ATTEMPT == 1) {
           multiRaft.trySend(region, new TransferMessage.EvictLeader());
         }
       }
@@ -64,12 +64,12 @@ public final class LeaderEvictor {
   ///
   /// During the handover it is StaleCommand, which the Java and Go clients retry in place.
   /// NotLeader without a leader would make them ask PD, which may be down.
-  public @Nullable RegionError redirect(Serving serving) {
-    var region = serving.region();
-    if (!health.shouldYield(region)) {
+  public @Nullable RegionError redirect(ReadDelegate delegate) {
+    var region = delegate.region();
+    if (!health.shouldEvictLeader(region)) {
       return null;
     }
-    var leader = otherLeader(serving);
+    var leader = otherLeader(delegate);
     if (leader != null) {
       return new RegionError.NotLeader(region.id(), leader);
     }
@@ -85,11 +85,11 @@ public final class LeaderEvictor {
     }
   }
 
-  private @Nullable Peer otherLeader(Serving serving) {
-    var heartbeat = heartbeats.get(serving.region().id());
-    if (heartbeat != null && heartbeat.term() >= serving.term()) {
-      return serving.region().peer(heartbeat.from());
+  private @Nullable Peer otherLeader(ReadDelegate delegate) {
+    var heartbeat = heartbeats.get(delegate.region().id());
+    if (heartbeat != null && heartbeat.term() >= delegate.term()) {
+      return delegate.region().peer(heartbeat.from());
     }
-    return serving.standing().leads() ? null : serving.standing().leader();
+    return delegate.role().isLeader() ? null : delegate.role().leader();
   }
 }

@@ -6,7 +6,7 @@ import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.multiraft.group.Group;
 import dev.cairn.multiraft.group.Lease;
-import dev.cairn.store.confchange.MembershipCheck;
+import dev.cairn.store.confchange.ConfChangeValidator;
 import dev.cairn.store.health.StoreHealth;
 import dev.cairn.store.message.TransferMessage;
 import dev.cairn.store.peer.LocalPeer;
@@ -50,7 +50,7 @@ public final class LeaderTransfer {
 
   public void handle(TransferMessage message) {
     switch (message) {
-      case TransferMessage.BeforeShutdown _ -> stepAside(local.region());
+      case TransferMessage.BeforeShutdown _ -> transferBeforeShutdown(local.region());
       case TransferMessage.EvictLeader _ -> onEvictLeader();
     }
   }
@@ -58,8 +58,8 @@ public final class LeaderTransfer {
   /// Fails the requests that can safely be retried on the new leader.
   private void onEvictLeader() {
     if (!local.isStopped() && evict(local.region())) {
-      writes.refuseUnproposed();
-      reads.abandon(new RegionError.StaleCommand());
+      writes.rejectUnproposed();
+      reads.failAll(new RegionError.StaleCommand());
     }
   }
 
@@ -74,7 +74,7 @@ public final class LeaderTransfer {
   }
 
   /// Transfers to the best other voter, even a slow one, because this store stops.
-  private void stepAside(Region region) {
+  private void transferBeforeShutdown(Region region) {
     if (!group.isLeader()) {
       return;
     }
@@ -124,7 +124,9 @@ public final class LeaderTransfer {
     var status = group.status();
     long matchMin = hung ? 0 : Math.max(1, status.commit() - TARGET_LAG_ENTRIES_MAX);
     return region.peers().stream()
-        .filter(peer -> health.canTakeOver(peer) && MembershipCheck.match(status, peer) >= matchMin)
+        .filter(peer ->
+            health.isTransferTarget(peer)
+                && ConfChangeValidator.matchIndex(status, peer) >= matchMin)
         .sorted(longestLogFirst())
         .toList();
   }
@@ -132,7 +134,7 @@ public final class LeaderTransfer {
   /// Ties are broken by a hash, which spreads the leaders over the other stores.
   private Comparator<Peer> longestLogFirst() {
     var status = group.status();
-    return Comparator.comparingLong((Peer peer) -> -MembershipCheck.match(status, peer))
+    return Comparator.comparingLong((Peer peer) -> -ConfChangeValidator.matchIndex(status, peer))
         .thenComparingLong(peer -> peer.id() * 0x9E3779B97F4A7C15L);
   }
 }

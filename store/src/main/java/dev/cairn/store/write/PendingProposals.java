@@ -15,7 +15,7 @@ import java.util.List;
 ///
 /// Thread: the peer's poller.
 final class PendingProposals {
-  private record Proposal(long index, long term, EntryTimes times, List<WriteListener> waiting) {}
+  private record Proposal(long index, long term, EntryTimes times, List<WriteListener> callbacks) {}
 
   private final RaftstoreMetrics times;
 
@@ -26,14 +26,14 @@ final class PendingProposals {
     this.times = times;
   }
 
-  void add(long index, long term, EntryTimes entryTimes, List<WriteListener> waiting) {
+  void add(long index, long term, EntryTimes entryTimes, List<WriteListener> callbacks) {
     entryTimes.proposed(times.onProposed());
-    proposals.addLast(new Proposal(index, term, entryTimes, waiting));
+    proposals.addLast(new Proposal(index, term, entryTimes, callbacks));
   }
 
   /// Returns the writers of the entry committed at `index` in `term`, and fails the proposals that
   /// can no longer be committed: those up to that index, and all of earlier terms.
-  List<WriteListener> committed(long index, long term) {
+  List<WriteListener> onCommitted(long index, long term) {
     while (!proposals.isEmpty()) {
       var first = proposals.getFirst();
       if (first.index() > index && first.term() >= term) {
@@ -42,7 +42,7 @@ final class PendingProposals {
       proposals.removeFirst();
       if (first.index() == index && first.term() == term) {
         first.times().committed(times.onCommitted(first.times().proposed()));
-        return first.waiting();
+        return first.callbacks();
       }
       fail(first, new RegionError.StaleCommand());
     }
@@ -59,6 +59,6 @@ final class PendingProposals {
   private void fail(Proposal proposal, RegionError error) {
     times.onAbandoned(proposal.times().proposed());
     var refused = new WriteOutcome.Refused(error);
-    proposal.waiting().forEach(listener -> listener.accept(refused));
+    proposal.callbacks().forEach(listener -> listener.accept(refused));
   }
 }

@@ -11,7 +11,7 @@ import dev.cairn.store.command.WriteCodec;
 import dev.cairn.store.message.WriteMessage;
 import dev.cairn.store.peer.PeerServices;
 import dev.cairn.store.peer.RegionApplier;
-import dev.cairn.store.region.PeerState;
+import dev.cairn.store.region.LocalPeerState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +35,7 @@ public final class WriteApplier {
       ApplyContext context) {
     var first = entry.writes().getFirst();
     var flashback = WriteCodec.flashback(first);
-    if (WriteCodec.isDecision(first)) {
+    if (WriteCodec.isConditional(first)) {
       applier.writePrevious(context);
     }
     var error = validate(applier.state(), entry.version(), first);
@@ -54,12 +54,12 @@ public final class WriteApplier {
   }
 
   /// Returns why the writes are invalid at this log position, or null.
-  private @Nullable RegionError validate(PeerState state, long version, ByteBuffer first) {
+  private @Nullable RegionError validate(LocalPeerState state, long version, ByteBuffer first) {
     var region = state.region();
     if (version != region.epoch().version() || state.merge() != null) {
-      return new RegionError.EpochNotMatch(services.regions().around(region));
+      return new RegionError.EpochNotMatch(services.regions().withNeighbors(region));
     }
-    long flashback = WriteCodec.flashbackOf(first);
+    long flashback = WriteCodec.flashbackStartTs(first);
     if (flashback == region.flashback() || WriteCodec.flashback(first) != null) {
       return null;
     }
@@ -79,7 +79,7 @@ public final class WriteApplier {
     boolean inProgress = region.flashback() == step.startTs();
     if (inProgress != step.begins()) {
       var changed = region.inFlashback(step.begins() ? step.startTs() : 0);
-      applier.stageState(applier.state().serving(changed), context);
+      applier.stageState(applier.state().toNormal(changed), context);
     }
     applier.writeThrough(RegionApplier.position(work.entry()), context);
     applier.send(

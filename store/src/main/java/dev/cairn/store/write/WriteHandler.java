@@ -32,7 +32,7 @@ public final class WriteHandler {
     if (error == null) {
       queue.add(request);
     } else {
-      request.done().accept(new WriteOutcome.Refused(error));
+      request.callback().accept(new WriteOutcome.Refused(error));
     }
   }
 

@@ -24,45 +24,45 @@ import java.util.List;
 public final class WriteQueue {
   /// Above this, a turn's writes go into several entries, so that no single one is slow to
   /// replicate.
-  private static final long ENTRY_BYTES_GOAL = 1L << 20;
+  private static final long ENTRY_BYTES_TARGET = 1L << 20;
 
   private final Group group;
   private final PendingProposals proposed;
   private List<byte[]> writes = new ArrayList<>();
-  private List<WriteListener> waiting = new ArrayList<>();
-  private EntryTimes next = new EntryTimes();
+  private List<WriteListener> batchCallbacks = new ArrayList<>();
+  private EntryTimes nextEntryTimes = new EntryTimes();
   private long bytes;
   private long version;
   private long term;
-  private long allWrites;
-  private long allBytes;
+  private long totalWrites;
+  private long totalBytes;
 
-  public WriteQueue(Group group, RaftstoreMetrics times) {
+  public WriteQueue(Group group, RaftstoreMetrics metrics) {
     this.group = group;
-    this.proposed = new PendingProposals(times);
+    this.proposed = new PendingProposals(metrics);
   }
 
   /// Adds a write that was validated against the current epoch. Rejects it if it depends on a read
   /// from another term.
   void add(WriteRequest request) {
     if (request.readTerm() != 0 && request.readTerm() != group.term()) {
-      refuse(List.of(request.done()), new RegionError.StaleCommand());
+      reject(List.of(request.callback()), new RegionError.StaleCommand());
       return;
     }
-    boolean alone = WriteCodec.needsOwnEntry(request.encoded());
-    boolean full = bytes + request.encoded().length > ENTRY_BYTES_GOAL;
-    if (alone || full || request.version() != version || group.term() != term) {
+    boolean needsOwnEntry = WriteCodec.needsOwnEntry(request.encoded());
+    boolean full = bytes + request.encoded().length > ENTRY_BYTES_TARGET;
+    if (needsOwnEntry || full || request.version() != version || group.term() != term) {
       propose();
     }
     version = request.version();
     term = group.term();
     writes.add(request.encoded());
-    waiting.add(request.done());
+    batchCallbacks.add(request.callback());
     if (request.stages() != null) {
-      request.stages().writtenIn(next);
+      request.stages().writtenIn(nextEntryTimes);
     }
     bytes += request.encoded().length;
-    if (alone) {
+    if (needsOwnEntry) {
       propose();
     }
   }
@@ -81,57 +81,58 @@ public final class WriteQueue {
       return;
     }
     var accepted = writes;
-    var askers = waiting;
+    var callbacks = batchCallbacks;
     long size = bytes;
     writes = new ArrayList<>();
-    waiting = new ArrayList<>();
+    batchCallbacks = new ArrayList<>();
     bytes = 0;
     if (group.isLeader() && group.term() != term) {
-      refuse(askers, new RegionError.StaleCommand());
+      reject(callbacks, new RegionError.StaleCommand());
       return;
     }
-    allWrites += accepted.size();
-    allBytes += size;
-    propose(LogEntryCodec.writes(version, accepted, size), askers);
+    totalWrites += accepted.size();
+    totalBytes += size;
+    propose(LogEntryCodec.writes(version, accepted, size), callbacks);
   }
 
   /// The number of writes proposed since the peer was opened.
-  public long allWrites() {
-    return allWrites;
+  public long totalWrites() {
+    return totalWrites;
   }
 
   /// Their total size in bytes.
-  public long allBytes() {
-    return allBytes;
+  public long totalBytes() {
+    return totalBytes;
   }
 
   /// Proposes a checksum entry, after the writes collected so far.
-  void proposeChecksum(WriteListener done) {
+  void proposeChecksum(WriteListener callback) {
     propose();
-    propose(LogEntryCodec.checksum(), List.of(done));
+    propose(LogEntryCodec.checksum(), List.of(callback));
   }
 
-  private void propose(byte[] entry, List<WriteListener> askers) {
+  private void propose(byte[] entry, List<WriteListener> callbacks) {
     switch (group.propose(entry)) {
       case ProposeResult.Accepted(var index, var term) -> {
-        proposed.add(index, term, next, askers);
-        next = new EntryTimes();
-        askers.forEach(WriteListener::proposed);
+        proposed.add(index, term, nextEntryTimes, callbacks);
+        nextEntryTimes = new EntryTimes();
+        callbacks.forEach(WriteListener::proposed);
       }
-      case ProposeResult.NotLeader _ -> refuse(askers, new RegionError.NotLeader(group.id(), null));
+      case ProposeResult.NotLeader _ ->
+          reject(callbacks, new RegionError.NotLeader(group.id(), null));
       case ProposeResult.Dropped(_, var detail) ->
-          refuse(askers, new RegionError.ProposalDropped(detail));
+          reject(callbacks, new RegionError.ProposalDropped(detail));
     }
   }
 
-  /// See [PendingProposals#committed].
-  public List<WriteListener> committed(long index, long term) {
-    return proposed.committed(index, term);
+  /// See [PendingProposals#onCommitted].
+  public List<WriteListener> onCommitted(long index, long term) {
+    return proposed.onCommitted(index, term);
   }
 
   /// Called when this peer is not the leader. After a loss of quorum it may take long until a new
   /// leader's log decides the proposed writes, so they fail as undetermined at once.
-  public void ledNoMore(Transition.Cause cause) {
+  public void onNotLeader(Transition.Cause cause) {
     // Raft rejects the proposal, which fails the batch with NotLeader.
     propose();
     if (cause == Transition.Cause.QUORUM_SILENT) {
@@ -141,20 +142,20 @@ public final class WriteQueue {
 
   /// Fails all writes. Those not yet proposed have no effect; the others are undetermined.
   public void abandon(String reason) {
-    refuseUnproposed();
+    rejectUnproposed();
     proposed.abandon(reason);
   }
 
   /// Fails the writes that are not proposed yet; they have no effect.
-  public void refuseUnproposed() {
-    refuse(waiting, new RegionError.StaleCommand());
+  public void rejectUnproposed() {
+    reject(batchCallbacks, new RegionError.StaleCommand());
     writes.clear();
-    waiting.clear();
+    batchCallbacks.clear();
     bytes = 0;
   }
 
-  private static void refuse(List<WriteListener> askers, RegionError error) {
+  private static void reject(List<WriteListener> callbacks, RegionError error) {
     var refused = new WriteOutcome.Refused(error);
-    askers.forEach(asker -> asker.accept(refused));
+    callbacks.forEach(callback -> callback.accept(refused));
   }
 }

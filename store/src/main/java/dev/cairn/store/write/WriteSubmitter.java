@@ -13,7 +13,7 @@ import dev.cairn.store.flow.FlowControl;
 import dev.cairn.store.message.WriteMessage;
 import dev.cairn.store.message.WriteRequest;
 import dev.cairn.store.peer.PeerServices;
-import dev.cairn.store.peer.Serving;
+import dev.cairn.store.peer.ReadDelegate;
 import org.jspecify.annotations.Nullable;
 
 /// Applies flow control to a write, encodes it and queues it for the Region's leader. Thread-safe.
@@ -33,7 +33,7 @@ public final class WriteSubmitter {
 
   /// Submits a write whose `context` matches `delegate`. A rejection calls back on this thread.
   public void submit(
-      Serving delegate, RegionContext context, WriteCommand command, WriteListener callback) {
+      ReadDelegate delegate, RegionContext context, WriteCommand command, WriteListener callback) {
     var error = validate(delegate, context, command);
     if (error == null) {
       error = enqueue(delegate.region(), context, command, callback);
@@ -44,15 +44,16 @@ public final class WriteSubmitter {
   }
 
   private @Nullable RegionError validate(
-      Serving delegate, RegionContext context, WriteCommand command) {
-    if (!delegate.standing().leads()) {
-      return new RegionError.NotLeader(context.region(), delegate.standing().leader());
+      ReadDelegate delegate, RegionContext context, WriteCommand command) {
+    if (!delegate.role().isLeader()) {
+      return new RegionError.NotLeader(context.region(), delegate.role().leader());
     }
     byte[] outside = WriteCodec.firstKeyOutside(command, delegate.region());
     if (outside != null) {
-      return delegate.refuseKey(outside);
+      return delegate.checkKey(outside);
     }
-    var diskFull = services.disk().refuse(delegate.region(), allowedDiskUsage(context, command));
+    var diskFull =
+        services.disk().checkWrite(delegate.region(), allowedDiskUsage(context, command));
     if (diskFull != null) {
       return diskFull;
     }
@@ -61,7 +62,7 @@ public final class WriteSubmitter {
         ? new RegionError.ServerBusy(
             backlog + " bytes wait to be written or applied on this store",
             PeerServices.BUSY_BACKOFF_MILLIS)
-        : flow.refuse();
+        : flow.checkWrite();
   }
 
   /// Deletions are accepted on an almost full disk, since they free space.
@@ -84,7 +85,7 @@ public final class WriteSubmitter {
             region.epoch().version(), context.readTerm(), encoded, context.stages(), callback);
     var busy = services.submit(region.id(), new WriteMessage.Write(request));
     if (busy == null) {
-      services.disk().accepted(encoded.length);
+      services.disk().onWriteAccepted(encoded.length);
     }
     return busy;
   }

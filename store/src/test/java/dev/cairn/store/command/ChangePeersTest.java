@@ -14,7 +14,7 @@ import dev.cairn.raft.membership.ChangeOutcome;
 import dev.cairn.raft.membership.Configuration;
 import dev.cairn.store.command.ChangePeers.Kind;
 import dev.cairn.store.command.ChangePeers.PeerChange;
-import dev.cairn.store.region.Configurations;
+import dev.cairn.store.region.RaftConfigurationMapper;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -49,7 +49,7 @@ final class ChangePeersTest {
 
   private static Region apply(Region region, PeerChange... changes) {
     var change = of(region, changes);
-    assertThat(change.refuse(region)).isNull();
+    assertThat(change.validate(region)).isNull();
     return change.apply(region);
   }
 
@@ -109,77 +109,79 @@ final class ChangePeersTest {
   void aChangeForAnotherEpochIsRefused() {
     var region = threeVoters();
     var change = new ChangePeers(6, List.of(change(Kind.ADD_LEARNER, 4)));
-    assertThat(change.refuse(region)).isEqualTo("proposed for conf_ver 6, but the region is at 7");
-    assertThat(new ChangePeers(8, change.changes()).refuse(region)).contains("conf_ver 8");
+    assertThat(change.validate(region))
+        .isEqualTo("proposed for conf_ver 6, but the region is at 7");
+    assertThat(new ChangePeers(8, change.changes()).validate(region)).contains("conf_ver 8");
   }
 
   @Test
   void aStoreHoldsOnePeerOfARegionOnly() {
     var region = threeVoters();
-    assertThat(of(region, new PeerChange(Kind.ADD_LEARNER, 9, 12)).refuse(region))
+    assertThat(of(region, new PeerChange(Kind.ADD_LEARNER, 9, 12)).validate(region))
         .isEqualTo("store 12 already has peer 2");
     assertThat(
             of(
                     region,
                     new PeerChange(Kind.ADD_VOTER, 8, 30),
                     new PeerChange(Kind.ADD_LEARNER, 9, 30))
-                .refuse(region))
+                .validate(region))
         .isEqualTo("duplicate change for store 30");
   }
 
   @Test
-  void aPeerDoesNotMove() {
+  void aPeerCannotMoveToAnotherStore() {
     var region = threeVoters();
-    assertThat(of(region, new PeerChange(Kind.ADD_LEARNER, 3, 30)).refuse(region))
+    assertThat(of(region, new PeerChange(Kind.ADD_LEARNER, 3, 30)).validate(region))
         .isEqualTo("peer 3 is on store 13");
   }
 
   @Test
-  void aPeerChangesOnceInOneStep() {
+  void duplicateChangesOfAPeerAreRejected() {
     var region = threeVoters();
-    assertThat(of(region, change(Kind.ADD_LEARNER, 3), change(Kind.ADD_VOTER, 3)).refuse(region))
+    assertThat(of(region, change(Kind.ADD_LEARNER, 3), change(Kind.ADD_VOTER, 3)).validate(region))
         .isEqualTo("duplicate change for peer 3");
   }
 
   @Test
-  void toRemoveWhoIsNotThereChangesNothing() {
+  void removingAnAbsentPeerIsRejected() {
     var region = threeVoters();
-    assertThat(of(region, change(Kind.REMOVE, 4)).refuse(region))
+    assertThat(of(region, change(Kind.REMOVE, 4)).validate(region))
         .isEqualTo("conf change has no effect");
   }
 
   @Test
   void aVoterIsNotRemovedInAJointChange() {
     var region = threeVoters();
-    assertThat(of(region, change(Kind.REMOVE, 3), change(Kind.ADD_VOTER, 4)).refuse(region))
+    assertThat(of(region, change(Kind.REMOVE, 3), change(Kind.ADD_VOTER, 4)).validate(region))
         .contains("demote it first");
   }
 
   /// An empty change would be decoded as leaving a joint configuration.
   @Test
-  void noChangesAreNoChange() {
-    assertThat(of(threeVoters()).refuse(threeVoters())).isEqualTo("conf change has no effect");
+  void anEmptyChangeIsRejected() {
+    assertThat(of(threeVoters()).validate(threeVoters())).isEqualTo("conf change has no effect");
   }
 
   /// Otherwise no peer role would record the joint configuration, and a restart would lose it.
   @Test
   void aJointChangeMustChangeAVoter() {
     var region = threeVoters();
-    assertThat(of(region, change(Kind.ADD_LEARNER, 4), change(Kind.ADD_LEARNER, 5)).refuse(region))
+    assertThat(
+            of(region, change(Kind.ADD_LEARNER, 4), change(Kind.ADD_LEARNER, 5)).validate(region))
         .contains("one at a time");
   }
 
   @Test
-  void insideAJointConfigurationNothingElseChanges() {
+  void changesAreRejectedInAJointConfiguration() {
     var joint = apply(threeVoters(), change(Kind.ADD_VOTER, 4), change(Kind.ADD_LEARNER, 3));
-    assertThat(of(joint, change(Kind.ADD_LEARNER, 5)).refuse(joint))
+    assertThat(of(joint, change(Kind.ADD_LEARNER, 5)).validate(joint))
         .contains("in a joint configuration");
   }
 
   @Test
-  void aChangeToWhatIsAlreadySoIsRefused() {
+  void aChangeWithoutEffectIsRejected() {
     var region = threeVoters();
-    assertThat(of(region, change(Kind.ADD_VOTER, 2)).refuse(region))
+    assertThat(of(region, change(Kind.ADD_VOTER, 2)).validate(region))
         .isEqualTo("conf change has no effect");
   }
 
@@ -192,8 +194,8 @@ final class ChangePeersTest {
     for (int step = 0; step < 5_000; step++) {
       var change = randomChange(random, region);
       assertThat(ChangePeers.decode(change.encode())).isEqualTo(change);
-      if (change.refuse(region) == null) {
-        var before = Configurations.of(region);
+      if (change.validate(region) == null) {
+        var before = RaftConfigurationMapper.of(region);
         switch (ChangeCalculator.apply(before, change.toRaft())) {
           case ChangeOutcome.Refused(var reason) ->
               assertThat(reason).isEqualTo("no voter would be left");
@@ -209,7 +211,7 @@ final class ChangePeersTest {
 
   private static Region checked(Region region, ChangePeers change, Configuration expected) {
     var after = change.apply(region);
-    assertThat(Configurations.of(after)).as(change + " of " + region).isEqualTo(expected);
+    assertThat(RaftConfigurationMapper.of(after)).as(change + " of " + region).isEqualTo(expected);
     assertThat(after.epoch().confVer())
         .isEqualTo(region.epoch().confVer() + change.changes().size());
     assertThat(after.peers().stream().map(Peer::store)).doesNotHaveDuplicates();
@@ -217,7 +219,7 @@ final class ChangePeersTest {
       return after;
     }
     var left = ChangePeers.leaveJoint(after);
-    assertThat(new ChangeOutcome.Changed(Configurations.of(left)))
+    assertThat(new ChangeOutcome.Changed(RaftConfigurationMapper.of(left)))
         .as(change + " of " + region + ", left")
         .isEqualTo(ChangeCalculator.leaveJoint(expected));
     long resolved =
@@ -244,7 +246,7 @@ final class ChangePeersTest {
   }
 
   @Test
-  void aChangeOfUnknownKindIsNotGuessed() {
+  void aChangeOfUnknownKindIsRejected() {
     byte[] data = of(threeVoters(), change(Kind.REMOVE, 1)).encode();
     data[12] = 9;
     assertThatExceptionOfType(UnknownFormatException.class)

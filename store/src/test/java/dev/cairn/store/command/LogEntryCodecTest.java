@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 final class LogEntryCodecTest {
   @Test
-  void writesComeBackInTheirOrderAndWithTheSizeThatWasSaid() {
+  void writesRoundTripInOrderWithThePredictedSize() {
     var random = new Random(1);
     for (int count = 0; count < 50; count++) {
       var writes = new ArrayList<byte[]>();
@@ -34,23 +34,23 @@ final class LogEntryCodecTest {
   }
 
   @Test
-  void anEntryWithoutDataIsALeadersFirst() {
+  void anEntryWithoutDataDecodesAsEmpty() {
     assertThat(LogEntryCodec.decode(new byte[0])).isEqualTo(new Decoded.Empty());
   }
 
   @Test
-  void theEndOfTheOldLogComesBack() {
+  void compactLogRoundTrips() {
     assertThat(LogEntryCodec.decode(LogEntryCodec.compact(1L << 40, 77)))
         .isEqualTo(new Decoded.Compact(1L << 40, 77));
   }
 
   @Test
-  void theWishForAChecksumComesBack() {
+  void checksumRoundTrips() {
     assertThat(LogEntryCodec.decode(LogEntryCodec.checksum())).isEqualTo(new Decoded.Checksum());
   }
 
   @Test
-  void anEntryOfUnknownKindIsNotGuessed() {
+  void anEntryOfUnknownKindIsRejected() {
     assertThatExceptionOfType(UnknownFormatException.class)
         .isThrownBy(() -> LogEntryCodec.decode(new byte[] {9, 0}))
         .withMessageContaining("kind 9")
@@ -58,7 +58,7 @@ final class LogEntryCodecTest {
   }
 
   @Test
-  void emptyWritesHaveTheirPlaceToo() {
+  void emptyWritesKeepTheirPosition() {
     byte[] entry = LogEntryCodec.writes(1, List.of(new byte[0], new byte[] {5}, new byte[0]), 1);
     var decoded = (Decoded.Writes) LogEntryCodec.decode(entry);
     assertThat(decoded.writes().stream().map(ByteBuffer::remaining)).containsExactly(0, 1, 0);

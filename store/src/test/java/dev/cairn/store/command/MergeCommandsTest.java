@@ -9,8 +9,8 @@ import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.EntryKind;
+import dev.cairn.store.region.LocalPeerState;
 import dev.cairn.store.region.MergeState;
-import dev.cairn.store.region.PeerState;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 final class MergeCommandsTest {
   private static final Region SOURCE = region(5, "b", "m", new Epoch(4, 7), 10, 20);
   private static final Region TARGET = region(6, "m", "y", new Epoch(3, 9), 20, 10);
-  private static final PeerState SOURCE_PEER = peer(SOURCE, List.of(1L));
-  private static final PeerState TARGET_PEER = peer(TARGET, List.of(2L));
+  private static final LocalPeerState SOURCE_PEER = peer(SOURCE, List.of(1L));
+  private static final LocalPeerState TARGET_PEER = peer(TARGET, List.of(2L));
   private static final PrepareMerge PREPARE = new PrepareMerge(SOURCE.epoch(), 100, TARGET);
 
   private static Region region(long id, String start, String end, Epoch epoch, long... stores) {
@@ -30,8 +30,8 @@ final class MergeCommandsTest {
     return new Region(id, new KeyRange(Key.of(start), Key.of(end)), epoch, peers);
   }
 
-  private static PeerState peer(Region region, List<Long> absorbed) {
-    return new PeerState(PeerState.Phase.NORMAL, region, 1, null, absorbed);
+  private static LocalPeerState peer(Region region, List<Long> mergedSources) {
+    return new LocalPeerState(LocalPeerState.Phase.NORMAL, region, 1, null, mergedSources);
   }
 
   private static CommitMerge commit(Region source) {
@@ -43,7 +43,7 @@ final class MergeCommandsTest {
   }
 
   @Test
-  void theyComeBackFromTheLog() {
+  void mergeCommandsRoundTrip() {
     assertThat(LogEntryCodec.decode(LogEntryCodec.prepareMerge(PREPARE)))
         .isEqualTo(new LogEntryCodec.Decoded.PreparesMerge(PREPARE));
     assertThat(LogEntryCodec.decode(LogEntryCodec.commitMerge(commit(SOURCE))))
@@ -54,23 +54,23 @@ final class MergeCommandsTest {
   }
 
   @Test
-  void theBeginningStopsTheSource() {
+  void prepareMergeStopsTheSource() {
     var merging = PREPARE.apply(SOURCE_PEER, 102);
-    assertThat(merging.phase()).isEqualTo(PeerState.Phase.MERGING);
+    assertThat(merging.phase()).isEqualTo(LocalPeerState.Phase.MERGING);
     assertThat(merging.region().epoch()).isEqualTo(new Epoch(5, 8));
     assertThat(merging.merge()).isEqualTo(new MergeState(TARGET, 100, 102));
-    assertThat(PREPARE.fits(SOURCE_PEER)).isTrue();
-    assertThat(PREPARE.fits(merging)).isFalse();
+    assertThat(PREPARE.isApplicable(SOURCE_PEER)).isTrue();
+    assertThat(PREPARE.isApplicable(merging)).isFalse();
   }
 
   @Test
-  void theTargetReachesAsFarAsBothAndRemembersWhoEndedInIt() {
+  void commitMergeCoversBothRangesAndRecordsTheSource() {
     var merging = PREPARE.apply(SOURCE_PEER, 102);
     var grown = commit(merging.region()).apply(TARGET_PEER, merging);
     assertThat(grown.region().range()).isEqualTo(new KeyRange(Key.of("b"), Key.of("y")));
     assertThat(grown.region().epoch()).isEqualTo(new Epoch(3, 10));
-    assertThat(grown.absorbed()).containsExactly(2L, 1L, 5L);
-    assertThat(commit(merging.region()).fits(grown)).isFalse();
+    assertThat(grown.mergedSources()).containsExactly(2L, 1L, 5L);
+    assertThat(commit(merging.region()).isApplicable(grown)).isFalse();
   }
 
   @Test
@@ -83,50 +83,52 @@ final class MergeCommandsTest {
   }
 
   @Test
-  void takingItBackServesAgainUnderANewVersion() {
+  void rollbackResumesServiceWithANewVersion() {
     var merging = PREPARE.apply(SOURCE_PEER, 102);
-    assertThat(new RollbackMerge(101).fits(merging)).isFalse();
-    assertThat(new RollbackMerge(102).fits(merging)).isTrue();
+    assertThat(new RollbackMerge(101).isApplicable(merging)).isFalse();
+    assertThat(new RollbackMerge(102).isApplicable(merging)).isTrue();
     var back = new RollbackMerge(102).apply(merging);
-    assertThat(back.phase()).isEqualTo(PeerState.Phase.NORMAL);
+    assertThat(back.phase()).isEqualTo(LocalPeerState.Phase.NORMAL);
     assertThat(back.merge()).isNull();
     assertThat(back.region().epoch()).isEqualTo(new Epoch(5, 9));
-    assertThat(new RollbackMerge(102).fits(back)).isFalse();
+    assertThat(new RollbackMerge(102).isApplicable(back)).isFalse();
   }
 
   @Test
-  void onlyNeighboursOnTheSameStoresBecomeOne() {
-    assertThat(PrepareMerge.refuse(SOURCE, TARGET)).isNull();
-    assertThat(PrepareMerge.refuse(TARGET, SOURCE)).isNull();
-    assertThat(PrepareMerge.refuse(SOURCE, SOURCE)).contains("into itself");
+  void onlyAdjacentRegionsOnTheSameStoresMerge() {
+    assertThat(PrepareMerge.validate(SOURCE, TARGET)).isNull();
+    assertThat(PrepareMerge.validate(TARGET, SOURCE)).isNull();
+    assertThat(PrepareMerge.validate(SOURCE, SOURCE)).contains("into itself");
     var apart = region(6, "n", "y", TARGET.epoch(), 10, 20);
-    assertThat(PrepareMerge.refuse(SOURCE, apart)).contains("not adjacent");
+    assertThat(PrepareMerge.validate(SOURCE, apart)).contains("not adjacent");
     var elsewhere = region(6, "m", "y", TARGET.epoch(), 10, 30);
-    assertThat(PrepareMerge.refuse(SOURCE, elsewhere)).contains("is on stores [10, 20]");
+    assertThat(PrepareMerge.validate(SOURCE, elsewhere)).contains("is on stores [10, 20]");
     var joint =
         new Region(
             6,
             TARGET.range(),
             TARGET.epoch(),
             List.of(TARGET.peers().getFirst(), TARGET.peers().get(1).as(Peer.Role.DEMOTING_VOTER)));
-    assertThat(PrepareMerge.refuse(SOURCE, joint)).contains("joint configuration");
+    assertThat(PrepareMerge.validate(SOURCE, joint)).contains("joint configuration");
   }
 
   @Test
-  void endlessRangesAreNeighboursOnOneSideOnly() {
+  void unboundedRangesAreAdjacentOnOneSideOnly() {
     var first = region(1, "", "m", new Epoch(1, 1), 10);
     var last = region(2, "m", "", new Epoch(1, 1), 10);
-    assertThat(PrepareMerge.refuse(first, last)).isNull();
+    assertThat(PrepareMerge.validate(first, last)).isNull();
     var whole = region(3, "", "", new Epoch(1, 1), 10);
-    assertThat(PrepareMerge.refuse(whole, last)).contains("not adjacent");
+    assertThat(PrepareMerge.validate(whole, last)).contains("not adjacent");
   }
 
   @Test
-  void onlySoManyAbsorbedRegionsAreRemembered() {
+  void theListOfMergedSourcesIsBounded() {
     var ids = new ArrayList<Long>();
-    for (long id = 1; id <= PeerState.ABSORBED_MAX + 5; id++) {
+    for (long id = 1; id <= LocalPeerState.MERGED_SOURCES_MAX + 5; id++) {
       ids.add(id);
     }
-    assertThat(peer(SOURCE, ids).absorbed()).hasSize(PeerState.ABSORBED_MAX).startsWith(6L);
+    assertThat(peer(SOURCE, ids).mergedSources())
+        .hasSize(LocalPeerState.MERGED_SOURCES_MAX)
+        .startsWith(6L);
   }
 }

@@ -103,7 +103,7 @@ final class WriteCodecTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
-  void whatIsAppliedIsWhatWasEncoded(long seed) {
+  void appliedMutationsMatchTheModel(long seed) {
     var random = new Random(seed);
     var models = new ArrayList<SortedMap<String, String>>();
     for (var _ : FAMILIES) {
@@ -180,7 +180,7 @@ final class WriteCodecTest {
   }
 
   @Test
-  void theFirstKeyThatIsNotInTheRegionIsNamed() {
+  void theFirstKeyOutsideTheRegionIsReported() {
     var region = region("b", "d");
     assertThat(outside(mutate(put("b", ""), put("c\u00ff", "")), region)).isNull();
     assertThat(outside(mutate(put("b", ""), put("a", ""), put("x", "")), region)).isEqualTo("a");
@@ -206,7 +206,7 @@ final class WriteCodecTest {
   }
 
   @Test
-  void aSwapTakesPlaceOnlyIfTheValueIsTheExpectedOne() {
+  void compareAndSwapWritesOnlyOnAMatch() {
     assertThat(swap(null, "1")).isEqualTo("swapped, was nothing");
     assertThat(swap(null, "2")).isEqualTo("not swapped, was 1");
     assertThat(swap("", "2")).isEqualTo("not swapped, was 1");
@@ -235,7 +235,7 @@ final class WriteCodecTest {
         + (previous == null ? "nothing" : new String(previous, ISO_8859_1));
   }
 
-  private static WriteCommand timedSwap(
+  private static WriteCommand swapWithTtl(
       RawFormat format, String key, @Nullable String expected, long now) {
     return new WriteCommand.CompareAndSwap(
         ColumnFamily.DEFAULT,
@@ -257,12 +257,12 @@ final class WriteCodecTest {
 
   @ParameterizedTest
   @EnumSource(names = {"V1TTL", "V2"})
-  void aSwapSeesNoValueThatHasEndedByItsMoment(RawFormat format) {
+  void compareAndSwapTreatsExpiredValuesAsAbsent(RawFormat format) {
     apply(mutate(putUntil(format, "k", "old", 10)), region("", ""));
-    assertThat(outcome(timedSwap(format, "k", null, 9))).isEqualTo("not swapped, was old");
-    assertThat(outcome(timedSwap(format, "k", "old", 10))).isEqualTo("not swapped, was nothing");
-    assertThat(outcome(timedSwap(format, "k", null, 10))).isEqualTo("swapped, was nothing");
-    assertThat(outcome(timedSwap(format, "k", "new", 49))).isEqualTo("swapped, was new");
+    assertThat(outcome(swapWithTtl(format, "k", null, 9))).isEqualTo("not swapped, was old");
+    assertThat(outcome(swapWithTtl(format, "k", "old", 10))).isEqualTo("not swapped, was nothing");
+    assertThat(outcome(swapWithTtl(format, "k", null, 10))).isEqualTo("swapped, was nothing");
+    assertThat(outcome(swapWithTtl(format, "k", "new", 49))).isEqualTo("swapped, was new");
     assertThat(data(ColumnFamily.DEFAULT))
         .containsExactly(Map.entry("k", new String(format.encode(bytes("new"), 50), ISO_8859_1)));
   }
@@ -273,7 +273,7 @@ final class WriteCodecTest {
 
   @ParameterizedTest
   @EnumSource(names = {"V1TTL", "V2"})
-  void onlyWhatHasEndedByThenIsReclaimed(RawFormat format) {
+  void onlyExpiredValuesAreDeleted(RawFormat format) {
     apply(
         mutate(
             putUntil(format, "a", "ends early", 10),
@@ -290,10 +290,10 @@ final class WriteCodecTest {
   }
 
   @Test
-  void whatHasToDoWithAFlashbackNamesIt() {
+  void flashbackWritesCarryTheStartTs() {
     var part = new WriteCommand.Mutate(List.of(put("k", "v")), 20);
     byte[] encoded = WriteCodec.encode(part, region("", ""));
-    assertThat(WriteCodec.flashbackOf(ByteBuffer.wrap(encoded))).isEqualTo(20);
+    assertThat(WriteCodec.flashbackStartTs(ByteBuffer.wrap(encoded))).isEqualTo(20);
     assertThat(WriteCodec.flashback(ByteBuffer.wrap(encoded))).isNull();
     apply(part, region("", ""));
     assertThat(data(ColumnFamily.DEFAULT)).containsExactly(Map.entry("k", "v"));
@@ -302,12 +302,12 @@ final class WriteCodecTest {
       byte[] alone = WriteCodec.encode(step, region("", ""));
       assertThat(WriteCodec.flashback(ByteBuffer.wrap(alone))).isEqualTo(step);
       assertThat(WriteCodec.needsOwnEntry(alone)).isTrue();
-      assertThat(WriteCodec.isDecision(ByteBuffer.wrap(alone))).isFalse();
+      assertThat(WriteCodec.isConditional(ByteBuffer.wrap(alone))).isFalse();
     }
   }
 
   @Test
-  void onlyADecisionNeedsAnEntryOfItsOwn() {
+  void conditionalWritesNeedTheirOwnEntry() {
     byte[] swap =
         WriteCodec.encode(
             new WriteCommand.CompareAndSwap(ColumnFamily.DEFAULT, bytes("k"), null, bytes("v")),
@@ -315,18 +315,18 @@ final class WriteCodecTest {
     byte[] write = WriteCodec.encode(mutate(put("k", "v")), region("", ""));
     assertThat(WriteCodec.needsOwnEntry(swap)).isTrue();
     assertThat(WriteCodec.needsOwnEntry(write)).isFalse();
-    byte[] timed = WriteCodec.encode(timedSwap(RawFormat.V2, "k", null, 7), region("", ""));
+    byte[] timed = WriteCodec.encode(swapWithTtl(RawFormat.V2, "k", null, 7), region("", ""));
     assertThat(WriteCodec.needsOwnEntry(timed)).isTrue();
     byte[] expire = WriteCodec.encode(expire(RawFormat.V1TTL, 7, "k"), region("", ""));
     assertThat(WriteCodec.needsOwnEntry(expire)).isTrue();
-    assertThat(WriteCodec.isDecision(ByteBuffer.wrap(write))).isFalse();
+    assertThat(WriteCodec.isConditional(ByteBuffer.wrap(write))).isFalse();
     // Also at a nonzero buffer position.
     var behind = ByteBuffer.allocate(swap.length + 3).put(new byte[3]).put(swap).flip().position(3);
-    assertThat(WriteCodec.isDecision(behind)).isTrue();
+    assertThat(WriteCodec.isConditional(behind)).isTrue();
   }
 
   @Test
-  void theRaftFamilyIsNobodysToWrite() {
+  void writesToTheRaftColumnFamilyAreRejected() {
     assertThatIllegalArgumentException()
         .isThrownBy(() ->
             WriteCodec.encode(

@@ -16,7 +16,7 @@ final class FlowControlTest {
   private long refused() {
     long refused = 0;
     for (int i = 0; i < TRIES; i++) {
-      refused += flow.refuse() == null ? 0 : 1;
+      refused += flow.checkWrite() == null ? 0 : 1;
     }
     return refused;
   }
@@ -24,32 +24,32 @@ final class FlowControlTest {
   @Test
   void anEngineThatKeepsUpRefusesNothing() {
     assertThat(refused()).isZero();
-    flow.seen(Map.of("level0_files.default", 19L, "pending_compaction_bytes", 999L));
+    flow.update(Map.of("level0_files.default", 19L, "pending_compaction_bytes", 999L));
     assertThat(refused()).isZero();
   }
 
   @Test
-  void tooManyFilesToMergeRefuseEverythingUntilTheyAreMerged() {
-    flow.seen(Map.of("level0_files.lock", 1L, "level0_files.write", 20L));
+  void tooManyL0FilesRejectAllWritesUntilCompacted() {
+    flow.update(Map.of("level0_files.lock", 1L, "level0_files.write", 20L));
     assertThat(refused()).isEqualTo(TRIES);
-    assertThat(flow.refuse())
+    assertThat(flow.checkWrite())
         .isInstanceOfSatisfying(
             RegionError.ServerBusy.class,
             busy -> {
               assertThat(busy.reason()).contains("20 L0 files");
               assertThat(busy.backoffMillis()).isPositive();
             });
-    flow.seen(Map.of("level0_files.write", 4L));
+    flow.update(Map.of("level0_files.write", 4L));
     assertThat(refused()).isZero();
   }
 
   @Test
-  void fromTheSoftLimitToTheHardOneMoreAndMoreIsRefused() {
-    flow.seen(Map.of("pending_compaction_bytes", 1_500L));
+  void theRejectionRateRisesFromTheSoftToTheHardLimit() {
+    flow.update(Map.of("pending_compaction_bytes", 1_500L));
     assertThat(refused()).isBetween(TRIES / 3L, TRIES * 2L / 3);
-    flow.seen(Map.of("pending_compaction_bytes", 2_000L));
+    flow.update(Map.of("pending_compaction_bytes", 2_000L));
     assertThat(refused()).isEqualTo(TRIES);
-    flow.seen(Map.of("pending_compaction_bytes", 1L << 50));
+    flow.update(Map.of("pending_compaction_bytes", 1L << 50));
     assertThat(refused()).isEqualTo(TRIES);
   }
 }

@@ -18,8 +18,8 @@ import dev.cairn.engine.replicated.Region;
 import dev.cairn.store.command.LogEntryCodec;
 import dev.cairn.store.region.ApplyState;
 import dev.cairn.store.region.DataKeys;
-import dev.cairn.store.region.LocalStates;
-import dev.cairn.store.region.PeerState;
+import dev.cairn.store.region.LocalPeerState;
+import dev.cairn.store.region.LocalStateStorage;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -39,7 +39,7 @@ final class StoredDataTest {
     var batch = log.batch();
     batch.truncate(REGION, initial.index(), initial.term());
     log.write(batch);
-    state(PeerState.Phase.NORMAL, initial);
+    state(LocalPeerState.Phase.NORMAL, initial);
   }
 
   @AfterEach
@@ -48,12 +48,12 @@ final class StoredDataTest {
     engine.close();
   }
 
-  private void state(PeerState.Phase phase, ApplyState applied) {
+  private void state(LocalPeerState.Phase phase, ApplyState applied) {
     var peer = new Peer(5, 1, Peer.Role.VOTER);
     var region = new Region(REGION, KeyRange.ALL, new Epoch(1, 1), List.of(peer));
     try (var batch = engine.batch()) {
-      LocalStates.putPeer(batch, new PeerState(phase, region, peer.id()));
-      LocalStates.putApplied(batch, REGION, applied);
+      LocalStateStorage.putPeer(batch, new LocalPeerState(phase, region, peer.id()));
+      LocalStateStorage.putApplied(batch, REGION, applied);
       engine.write(batch);
     }
   }
@@ -64,16 +64,16 @@ final class StoredDataTest {
     log.write(batch);
   }
 
-  private boolean isThere() {
-    return StoredData.isThere(engine, log);
+  private boolean hasData() {
+    return StoredData.exists(engine, log);
   }
 
   @Test
   void aStoreThatOnlyElectedLeadersHoldsNothing() {
-    assertThat(isThere()).isFalse();
+    assertThat(hasData()).isFalse();
     append(6, new byte[0]);
     append(7, LogEntryCodec.compact(6, 6));
-    assertThat(isThere()).isFalse();
+    assertThat(hasData()).isFalse();
   }
 
   @Test
@@ -84,12 +84,12 @@ final class StoredDataTest {
         batch.put(family, key, new byte[0]);
         engine.write(batch);
       }
-      assertThat(isThere()).isTrue();
+      assertThat(hasData()).isTrue();
       try (var batch = engine.batch()) {
         batch.delete(family, key);
         engine.write(batch);
       }
-      assertThat(isThere()).isFalse();
+      assertThat(hasData()).isFalse();
     }
   }
 
@@ -98,18 +98,18 @@ final class StoredDataTest {
     append(6, new byte[0]);
     append(7, LogEntryCodec.writes(1, List.of(new byte[] {1}), 1));
     append(8, new byte[0]);
-    assertThat(isThere()).isTrue();
-    state(PeerState.Phase.NORMAL, new ApplyState(6, 6));
-    assertThat(isThere()).isTrue();
-    state(PeerState.Phase.NORMAL, new ApplyState(7, 6));
-    assertThat(isThere()).isFalse();
+    assertThat(hasData()).isTrue();
+    state(LocalPeerState.Phase.NORMAL, new ApplyState(6, 6));
+    assertThat(hasData()).isTrue();
+    state(LocalPeerState.Phase.NORMAL, new ApplyState(7, 6));
+    assertThat(hasData()).isFalse();
   }
 
   @Test
-  void aSnapshotHalfPutInIsData() {
-    state(PeerState.Phase.APPLYING, ApplyState.INITIAL);
-    assertThat(isThere()).isTrue();
-    state(PeerState.Phase.TOMBSTONE, ApplyState.INITIAL);
-    assertThat(isThere()).isFalse();
+  void aPartlyAppliedSnapshotIsData() {
+    state(LocalPeerState.Phase.APPLYING, ApplyState.INITIAL);
+    assertThat(hasData()).isTrue();
+    state(LocalPeerState.Phase.TOMBSTONE, ApplyState.INITIAL);
+    assertThat(hasData()).isFalse();
   }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Region;
-import dev.cairn.store.region.PeerState;
+import dev.cairn.store.region.LocalPeerState;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +14,7 @@ final class PeerLifecycleTest {
   private static final PeerLifecycle RUNNING = new PeerLifecycle.Running();
   private static final PeerLifecycle APPLYING =
       new PeerLifecycle.ApplyingSnapshot(
-          new PeerState(PeerState.Phase.NORMAL, REGION, 2), null, false);
+          new LocalPeerState(LocalPeerState.Phase.NORMAL, REGION, 2), null, false);
   private static final PeerLifecycle STOPPED = new PeerLifecycle.Stopped();
   private static final PeerLifecycle DESTROYING = new PeerLifecycle.Destroying(REGION);
   private static final List<PeerLifecycle> STATES = List.of(RUNNING, APPLYING, STOPPED, DESTROYING);

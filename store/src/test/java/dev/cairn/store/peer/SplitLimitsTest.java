@@ -15,13 +15,13 @@ final class SplitLimitsTest {
   }
 
   @Test
-  void belowBothLimitsARegionStaysWhole() {
+  void aRegionBelowBothLimitsIsNotSplit() {
     assertThat(parts(0, 0)).isEqualTo(1);
     assertThat(parts(149, 1_499)).isEqualTo(1);
   }
 
   @Test
-  void fromTheLimitOnItIsCutIntoPartsOfTheWantedSize() {
+  void aRegionAtTheLimitSplitsIntoPartsOfTheTargetSize() {
     assertThat(parts(150, 0)).isEqualTo(2);
     assertThat(parts(450, 0)).isEqualTo(5);
     assertThat(parts(0, 1_500)).isEqualTo(2);
@@ -29,7 +29,7 @@ final class SplitLimitsTest {
   }
 
   @Test
-  void notMoreOftenAtOnceThanAllowed() {
+  void theNumberOfPartsIsCapped() {
     assertThat(parts(1L << 40, 0)).isEqualTo(11);
   }
 }

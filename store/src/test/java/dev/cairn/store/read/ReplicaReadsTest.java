@@ -16,9 +16,9 @@ import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.GroupResolvedTs;
 import dev.cairn.multiraft.transport.OutgoingSnapshot;
 import dev.cairn.multiraft.transport.Transport;
-import dev.cairn.store.disk.DiskRoom;
+import dev.cairn.store.disk.DiskUsageTracker;
+import dev.cairn.store.peer.ReadDelegate;
 import dev.cairn.store.peer.RegionMap;
-import dev.cairn.store.peer.Serving;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +51,7 @@ final class ReplicaReadsTest {
   /// lock gone while a replica still lacks the commit, and that replica must not advance its safe
   /// ts (`cairn sim --seed 73003617 --seconds 30 --workload txn`).
   @Test
-  void aReplicaAwaitsAllThatWhoLookedForLocksMayHaveSeen() {
+  void resolvedTsRequiresEveryEntryThatTheLockScanMayHaveSeen() {
     var env = SystemEnv.create();
     var leader = new Peer(2, 12, Peer.Role.VOTER);
     var follower = new Peer(3, 13, Peer.Role.VOTER);
@@ -60,20 +60,21 @@ final class ReplicaReadsTest {
     lease.renewIndefinitely();
     try (var engine = new MemoryEngine(env.disk(), MemoryOptions.UNWALLED)) {
       var regions = new RegionMap();
-      var data = new Serving.Data(engine, lease, () -> APPLIED, () -> GcSafePoints.NONE);
-      var serving = new Serving(region, new Serving.Standing(leader, 9, leader, true, 0), data);
+      var data = new ReadDelegate.DataHandle(engine, lease, () -> APPLIED, () -> GcSafePoints.NONE);
+      var serving =
+          new ReadDelegate(region, new ReadDelegate.PeerRole(leader, 9, leader, true, 0), data);
       regions.put(serving);
       var reads =
           new ReplicaReads(
               leader.store(),
               regions,
               transport(),
-              new DiskRoom(leader.store(), () -> 0),
+              new DiskUsageTracker(leader.store(), () -> 0),
               env.clock(),
-              new ReplicaReads.Groups(_ -> false, _ -> COMMITTED));
+              new ReplicaReads.RaftState(_ -> false, _ -> COMMITTED));
       // The first call only confirms leadership.
-      reads.tell(Map.<RegionView, Long>of(serving, 100L));
-      reads.tell(Map.<RegionView, Long>of(serving, 200L));
+      reads.publishResolvedTs(Map.<RegionView, Long>of(serving, 100L));
+      reads.publishResolvedTs(Map.<RegionView, Long>of(serving, 200L));
     }
     assertThat(sent)
         .singleElement()

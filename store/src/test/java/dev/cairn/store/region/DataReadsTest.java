@@ -80,7 +80,7 @@ final class DataReadsTest {
   }
 
   @Test
-  void keysKeepTheirOrderBehindThePrefix() {
+  void prefixedKeysKeepTheirOrder() {
     assertThat(DataKeys.decode(DataKeys.encode(bytes("key")))).isEqualTo(bytes("key"));
     assertThat(DataKeys.encode(KeyRange.ALL)).isEqualTo(range("z", "{"));
     assertThat(DataKeys.encode(range("", "b"))).isEqualTo(range("z", "zb"));
@@ -88,13 +88,13 @@ final class DataReadsTest {
   }
 
   @Test
-  void theWholeKeySpaceIsTheDataAndNothingAroundIt() {
+  void aFullScanReturnsOnlyDataKeys() {
     assertThat(keys(reads, KeyRange.ALL)).isEqualTo(KEYS);
     assertThat(backwards(reads, KeyRange.ALL)).isEqualTo(KEYS.reversed());
   }
 
   @Test
-  void aRangeBeginsWithItsStartAndEndsBeforeItsEnd() {
+  void aRangeIncludesItsStartAndExcludesItsEnd() {
     assertThat(keys(reads, range("", "a"))).containsExactly("", "\0");
     assertThat(keys(reads, range("a", "z"))).containsExactly("a", "a\0");
     assertThat(keys(reads, range("z", ""))).containsExactly("z", "\u00ff", "\u00ff\u00ff");

@@ -38,15 +38,15 @@ final class RegionSizeTest {
   }
 
   @Test
-  void noCutLiesBetweenTwoVersionsOfAKey() {
+  void noSplitKeyLiesBetweenTwoVersionsOfAKey() {
     try (var engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.UNWALLED)) {
       for (int version = 1; version <= VERSIONS; version++) {
         write(engine, "a", version);
         write(engine, "b", version);
         write(engine, "c", version);
       }
-      List<Key> cuts = RegionSize.cuts(engine, KeyRange.ALL, 6);
-      assertThat(cuts)
+      List<Key> splitKeys = RegionSize.splitKeys(engine, KeyRange.ALL, 6);
+      assertThat(splitKeys)
           .isNotEmpty()
           .isSubsetOf(Key.of(encoded("a")), Key.of(encoded("b")), Key.of(encoded("c")))
           .doesNotHaveDuplicates();
@@ -54,13 +54,14 @@ final class RegionSizeTest {
   }
 
   @Test
-  void aRegionOfOneKeyIsNotCutHoweverManyVersionsItHas() {
+  void aSingleKeyWithManyVersionsIsNotSplit() {
     try (var engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.UNWALLED)) {
       for (int version = 1; version <= VERSIONS; version++) {
         write(engine, "a", version);
       }
       assertThat(
-              RegionSize.cuts(engine, new KeyRange(Key.of(encoded("a")), Key.of(encoded("b"))), 4))
+              RegionSize.splitKeys(
+                  engine, new KeyRange(Key.of(encoded("a")), Key.of(encoded("b"))), 4))
           .isEmpty();
     }
   }
@@ -88,15 +89,15 @@ final class RegionSizeTest {
   void rawKeysSplitEvenlyAndTransactionalKeysKeepDecodableBounds(String format, int count) {
     var raw = keys(format);
     try (var engine = withRawKeys(raw)) {
-      var cuts = new TreeSet<>(RegionSize.cuts(engine, KeyRange.ALL, 4));
+      var splitKeys = new TreeSet<>(RegionSize.splitKeys(engine, KeyRange.ALL, 4));
       for (var key : List.of("", "a", "user/", "user/00", format.formatted(500), "z")) {
         var stored = Key.of(encoded(key));
-        assertThat(decodes(cuts.floor(stored))).as("start of the Region of %s", key).isTrue();
-        assertThat(decodes(cuts.higher(stored))).as("end of the Region of %s", key).isTrue();
+        assertThat(decodes(splitKeys.floor(stored))).as("start of the Region of %s", key).isTrue();
+        assertThat(decodes(splitKeys.higher(stored))).as("end of the Region of %s", key).isTrue();
       }
-      assertThat(cuts).hasSize(count);
+      assertThat(splitKeys).hasSize(count);
       var sizes =
-          raw.stream().collect(groupingBy(key -> cuts.headSet(key, true).size(), counting()));
+          raw.stream().collect(groupingBy(key -> splitKeys.headSet(key, true).size(), counting()));
       assertThat(sizes.values())
           .hasSize(4)
           .allSatisfy(size -> assertThat(size).isBetween(230L, 270L));
@@ -106,7 +107,8 @@ final class RegionSizeTest {
   @Test
   void twoRawKeysAreSeparated() {
     try (var engine = withRawKeys(List.of(Key.of("a"), Key.of("b")))) {
-      assertThat(RegionSize.cuts(engine, KeyRange.ALL, 2)).containsExactly(Key.of(encoded("a")));
+      assertThat(RegionSize.splitKeys(engine, KeyRange.ALL, 2))
+          .containsExactly(Key.of(encoded("a")));
     }
   }
 

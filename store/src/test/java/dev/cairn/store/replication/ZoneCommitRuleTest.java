@@ -8,7 +8,7 @@ import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.multiraft.transport.StoreStatus;
-import dev.cairn.store.health.RemoteStores;
+import dev.cairn.store.health.RemoteStoreTracker;
 import java.time.Duration;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
@@ -25,7 +25,7 @@ final class ZoneCommitRuleTest implements Clock {
           Stream.of(1, 2, 3).map(id -> new Peer(id, id, Peer.Role.VOTER)).toList());
 
   private SemiSyncConfig config = new SemiSyncConfig(true, "a", Duration.ofSeconds(4));
-  private final RemoteStores remotes = new RemoteStores(this, TICK);
+  private final RemoteStoreTracker remotes = new RemoteStoreTracker(this, TICK);
   private final SemiSync semiSync = new SemiSync(1, () -> config, remotes);
   private final ZoneCommitRule rule = new ZoneCommitRule(7, semiSync);
   private long nanos;

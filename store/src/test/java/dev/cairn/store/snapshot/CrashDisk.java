@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
 /// An in-memory disk that can lose, in a crash, whatever [Disk] does not guarantee: unsynced file
 /// content and unsynced directory entries.
 ///
-/// Every call is a step of the [Fuse].
+/// Every call is a step of the [CrashInjector].
 final class CrashDisk implements Disk {
-  private final Fuse fuse;
+  private final CrashInjector injector;
   private final Directory root = new Directory();
 
-  CrashDisk(Fuse fuse) {
-    this.fuse = fuse;
+  CrashDisk(CrashInjector injector) {
+    this.injector = injector;
   }
 
   private abstract static sealed class Node permits Directory, Content {
@@ -69,8 +69,8 @@ final class CrashDisk implements Disk {
   }
 
   /// Simulates a crash and restart. Unsynced changes are either lost or all kept.
-  void crash(boolean loses) {
-    if (loses) {
+  void crash(boolean losesUnsynced) {
+    if (losesUnsynced) {
       root.forget();
     } else {
       root.keep();
@@ -112,7 +112,7 @@ final class CrashDisk implements Disk {
 
   @Override
   public File openForRead(Path path) throws IOException {
-    return fuse.step(() -> {
+    return injector.step(() -> {
       if (find(path) instanceof Content content) {
         return new Handle(content);
       }
@@ -122,7 +122,7 @@ final class CrashDisk implements Disk {
 
   @Override
   public File openForWrite(Path path) throws IOException {
-    return fuse.step(() -> {
+    return injector.step(() -> {
       var names = directory(path.getParent()).names;
       var node = names.computeIfAbsent(path.getFileName().toString(), _ -> new Content());
       if (node instanceof Content content) {
@@ -134,7 +134,7 @@ final class CrashDisk implements Disk {
 
   @Override
   public void createDirectories(Path path) throws IOException {
-    fuse.step(() -> {
+    injector.step(() -> {
       var directory = root;
       for (Path name : path) {
         var node = directory.names.computeIfAbsent(name.toString(), _ -> new Directory());
@@ -161,7 +161,7 @@ final class CrashDisk implements Disk {
 
   @Override
   public void delete(Path path) throws IOException {
-    fuse.step(() -> {
+    injector.step(() -> {
       if (find(path) instanceof Directory directory && !directory.names.isEmpty()) {
         throw new IOException(path + " is not empty");
       }
@@ -183,7 +183,7 @@ final class CrashDisk implements Disk {
 
   @Override
   public void rename(Path from, Path to) throws IOException {
-    fuse.step(() -> {
+    injector.step(() -> {
       var node = find(from);
       if (node == null) {
         throw new NoSuchFileException(from.toString());
@@ -199,7 +199,7 @@ final class CrashDisk implements Disk {
 
   @Override
   public void syncDirectory(Path path) throws IOException {
-    fuse.step(() -> {
+    injector.step(() -> {
       directory(path).sync();
       return path;
     });
@@ -229,7 +229,7 @@ final class CrashDisk implements Disk {
 
     @Override
     public int read(ByteBuffer buffer, long position) throws IOException {
-      return fuse.step(() -> {
+      return injector.step(() -> {
         int from = (int) Math.min(position, content.bytes.length);
         int length = Math.min(buffer.remaining(), content.bytes.length - from);
         buffer.put(content.bytes, from, length);
@@ -239,7 +239,7 @@ final class CrashDisk implements Disk {
 
     @Override
     public void write(ByteBuffer buffer, long position) throws IOException {
-      fuse.step(() -> {
+      injector.step(() -> {
         int from = Math.toIntExact(position);
         int length = buffer.remaining();
         if (from + length > content.bytes.length) {
@@ -252,7 +252,7 @@ final class CrashDisk implements Disk {
 
     @Override
     public void sync() throws IOException {
-      fuse.step(() -> {
+      injector.step(() -> {
         content.keep();
         return content;
       });
@@ -265,7 +265,7 @@ final class CrashDisk implements Disk {
 
     @Override
     public void truncate(long size) throws IOException {
-      fuse.step(() -> {
+      injector.step(() -> {
         content.bytes = Arrays.copyOf(content.bytes, Math.toIntExact(size));
         return content;
       });

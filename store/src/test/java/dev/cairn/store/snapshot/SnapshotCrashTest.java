@@ -6,9 +6,9 @@ import dev.cairn.engine.memory.MemoryEngine;
 import dev.cairn.engine.memory.MemoryOptions;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.store.region.ApplyState;
-import dev.cairn.store.region.LocalStates;
-import dev.cairn.store.region.PeerState;
-import dev.cairn.store.region.PeerState.Phase;
+import dev.cairn.store.region.LocalPeerState;
+import dev.cairn.store.region.LocalPeerState.Phase;
+import dev.cairn.store.region.LocalStateStorage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,34 +27,38 @@ final class SnapshotCrashTest {
   /// A crash scenario.
   ///
   /// @param after whether the crashing step completed
-  /// @param loses whether the disk loses unsynced changes
+  /// @param losesUnsynced whether the disk loses unsynced changes
   /// @param hasOld whether a peer existed before
-  private record Death(boolean after, boolean loses, boolean hasOld) {}
+  private record CrashScenario(boolean after, boolean losesUnsynced, boolean hasOld) {}
 
   /// A store with one snapshot to apply, and its state that survives a crash.
-  private static final class World {
-    private final Death death;
-    private final Fuse fuse = new Fuse();
-    private final CrashDisk disk = new CrashDisk(fuse);
+  private static final class TestStore {
+    private final CrashScenario scenario;
+    private final CrashInjector injector = new CrashInjector();
+    private final CrashDisk disk = new CrashDisk(injector);
     private final SnapshotHeader header;
     private MemoryEngine memory = new MemoryEngine(disk, MemoryOptions.UNWALLED);
 
-    World(Death death) throws IOException {
-      this.death = death;
+    TestStore(CrashScenario scenario) throws IOException {
+      this.scenario = scenario;
       disk.createDirectories(SNAP);
       disk.syncDirectory(Path.of("/"));
       disk.syncDirectory(DATA);
       header = receive("received");
-      Contents.put(memory, Contents.AROUND, Phase.NORMAL, Contents.NEIGHBOUR);
-      if (death.hasOld()) {
-        Contents.put(memory, Contents.OLD_DATA, Phase.NORMAL, Contents.OLD);
+      SnapshotFixture.put(memory, SnapshotFixture.AROUND, Phase.NORMAL, SnapshotFixture.NEIGHBOUR);
+      if (scenario.hasOld()) {
+        SnapshotFixture.put(memory, SnapshotFixture.OLD_DATA, Phase.NORMAL, SnapshotFixture.OLD);
       }
     }
 
     /// Builds the snapshot on another engine and stores its files as a receiver would.
     SnapshotHeader receive(String name) throws IOException {
       var source = new MemoryEngine(disk, MemoryOptions.UNWALLED);
-      Contents.put(source, Contents.with(Contents.NEW_DATA), Phase.NORMAL, Contents.NEW);
+      SnapshotFixture.put(
+          source,
+          SnapshotFixture.withNeighbour(SnapshotFixture.NEW_DATA),
+          Phase.NORMAL,
+          SnapshotFixture.NEW);
       var built = new SnapshotBuilder(source, disk).build(1, DATA.resolve(name)).orElseThrow();
       disk.syncDirectory(DATA);
       source.close();
@@ -62,59 +66,64 @@ final class SnapshotCrashTest {
     }
 
     private SnapshotInstaller installer() {
-      return new SnapshotInstaller(new FusedEngine(memory, fuse), disk, HOME);
+      return new SnapshotInstaller(new CrashInjectingEngine(memory, injector), disk, HOME);
     }
 
     /// Returns whether the install completed without a crash.
-    boolean install(String received, int dieAt) throws IOException {
-      fuse.light(dieAt, death.after());
-      @Nullable Region old = death.hasOld() ? Contents.OLD : null;
+    boolean install(String received, int crashAt) throws IOException {
+      injector.arm(crashAt, scenario.after());
+      @Nullable Region old = scenario.hasOld() ? SnapshotFixture.OLD : null;
       var replaced = new SnapshotInstaller.Replaced(old, List.of());
       try {
         installer()
-            .install(header, Contents.AFTER, Contents.PEER, replaced, DATA.resolve(received));
+            .install(
+                header,
+                SnapshotFixture.AFTER,
+                SnapshotFixture.PEER,
+                replaced,
+                DATA.resolve(received));
         return true;
-      } catch (Fuse.Blown _) {
+      } catch (CrashInjector.SimulatedCrash _) {
         restart();
         return false;
       } finally {
-        fuse.out();
+        injector.disarm();
       }
     }
 
-    boolean resume(int dieAt) throws IOException {
-      var state = LocalStates.peer(memory, 1).orElseThrow();
-      fuse.light(dieAt, death.after());
+    boolean resume(int crashAt) throws IOException {
+      var state = LocalStateStorage.peer(memory, 1).orElseThrow();
+      injector.arm(crashAt, scenario.after());
       try {
         installer().resume(state);
         return true;
-      } catch (Fuse.Blown _) {
+      } catch (CrashInjector.SimulatedCrash _) {
         restart();
         return false;
       } finally {
-        fuse.out();
+        injector.disarm();
       }
     }
 
     private void restart() {
-      fuse.out();
+      injector.disarm();
       memory = memory.crash();
-      disk.crash(death.loses());
+      disk.crash(scenario.losesUnsynced());
     }
 
     /// Whether the apply must be resumed. Asserts that a partial state never looks complete.
     boolean mustResume() {
-      var state = LocalStates.peer(memory, 1);
+      var state = LocalStateStorage.peer(memory, 1);
       if (state.isPresent() && state.get().phase() == Phase.APPLYING) {
-        assertThat(state.get().region()).isEqualTo(Contents.NEW);
-        assertThat(state.get().peerId()).isEqualTo(Contents.PEER);
-        assertThat(LocalStates.applied(memory, 1)).isEqualTo(ApplyState.NONE);
-        var around = new TreeMap<>(Contents.of(memory));
-        around.keySet().retainAll(Contents.AROUND.keySet());
-        assertThat(around).isEqualTo(Contents.AROUND);
+        assertThat(state.get().region()).isEqualTo(SnapshotFixture.NEW);
+        assertThat(state.get().peerId()).isEqualTo(SnapshotFixture.PEER);
+        assertThat(LocalStateStorage.applied(memory, 1)).isEqualTo(ApplyState.NONE);
+        var around = new TreeMap<>(SnapshotFixture.of(memory));
+        around.keySet().retainAll(SnapshotFixture.AROUND.keySet());
+        assertThat(around).isEqualTo(SnapshotFixture.AROUND);
         return true;
       }
-      if (state.isPresent() && state.get().region().equals(Contents.NEW)) {
+      if (state.isPresent() && state.get().region().equals(SnapshotFixture.NEW)) {
         assertIsNew();
       } else {
         assertIsOld();
@@ -123,25 +132,26 @@ final class SnapshotCrashTest {
     }
 
     void assertIsNew() {
-      assertThat(LocalStates.peer(memory, 1))
-          .contains(new PeerState(Phase.NORMAL, Contents.NEW, Contents.PEER));
-      assertThat(LocalStates.applied(memory, 1)).isEqualTo(Contents.AFTER);
-      assertThat(Contents.of(memory)).isEqualTo(Contents.with(Contents.NEW_DATA));
+      assertThat(LocalStateStorage.peer(memory, 1))
+          .contains(new LocalPeerState(Phase.NORMAL, SnapshotFixture.NEW, SnapshotFixture.PEER));
+      assertThat(LocalStateStorage.applied(memory, 1)).isEqualTo(SnapshotFixture.AFTER);
+      assertThat(SnapshotFixture.of(memory))
+          .isEqualTo(SnapshotFixture.withNeighbour(SnapshotFixture.NEW_DATA));
     }
 
     private void assertIsOld() {
-      var data = death.hasOld() ? Contents.OLD_DATA : new TreeMap<String, String>();
-      assertThat(Contents.of(memory)).isEqualTo(Contents.with(data));
-      assertThat(LocalStates.peer(memory, 1).isPresent()).isEqualTo(death.hasOld());
-      assertThat(LocalStates.applied(memory, 1))
-          .isEqualTo(death.hasOld() ? Contents.BEFORE : ApplyState.NONE);
+      var data = scenario.hasOld() ? SnapshotFixture.OLD_DATA : new TreeMap<String, String>();
+      assertThat(SnapshotFixture.of(memory)).isEqualTo(SnapshotFixture.withNeighbour(data));
+      assertThat(LocalStateStorage.peer(memory, 1).isPresent()).isEqualTo(scenario.hasOld());
+      assertThat(LocalStateStorage.applied(memory, 1))
+          .isEqualTo(scenario.hasOld() ? SnapshotFixture.BEFORE : ApplyState.NONE);
     }
 
     /// Asserts that the new state survives a restart and that no files remain.
     void assertIsDone() throws IOException {
       restart();
       assertIsNew();
-      installer().deleteRemains();
+      installer().deleteLeftovers();
       assertThat(disk.list(HOME)).isEmpty();
     }
   }
@@ -157,64 +167,65 @@ final class SnapshotCrashTest {
     "true, true, false",
     "true, true, true"
   })
-  void aDeathAtAnyStepLeavesTheOldStateOrTheNewOneOrAMarkToGoOnFrom(
-      boolean after, boolean loses, boolean hasOld) throws IOException {
-    var death = new Death(after, loses, hasOld);
-    int marks = 0;
+  void aCrashAtAnyStepLeavesTheOldStateTheNewStateOrAResumableMarker(
+      boolean after, boolean losesUnsynced, boolean hasOld) throws IOException {
+    var scenario = new CrashScenario(after, losesUnsynced, hasOld);
+    int resumes = 0;
     int step = 0;
-    boolean lived = false;
-    while (!lived) {
+    boolean completed = false;
+    while (!completed) {
       step++;
-      var world = new World(death);
-      lived = world.install("received", step);
-      if (lived) {
-        world.assertIsNew();
-      } else if (world.mustResume()) {
-        marks++;
-        assertThat(world.resume(0)).isTrue();
-        world.assertIsDone();
-      } else if (!LocalStates.peer(world.memory, 1)
-          .map(PeerState::region)
-          .equals(java.util.Optional.of(Contents.NEW))) {
+      var store = new TestStore(scenario);
+      completed = store.install("received", step);
+      if (completed) {
+        store.assertIsNew();
+      } else if (store.mustResume()) {
+        resumes++;
+        assertThat(store.resume(0)).isTrue();
+        store.assertIsDone();
+      } else if (!LocalStateStorage.peer(store.memory, 1)
+          .map(LocalPeerState::region)
+          .equals(java.util.Optional.of(SnapshotFixture.NEW))) {
         // The leader sends another snapshot; leftovers of the first must not block it.
-        world.receive("again");
-        assertThat(world.install("again", 0)).isTrue();
-        world.assertIsDone();
+        store.receive("again");
+        assertThat(store.install("again", 0)).isTrue();
+        store.assertIsDone();
       }
     }
     assertThat(step).as("steps of an installation").isGreaterThan(40);
-    assertThat(marks).as("crashes with the marker set").isGreaterThan(20);
+    assertThat(resumes).as("crashes with the marker set").isGreaterThan(20);
   }
 
   @ParameterizedTest
   @CsvSource({"false, true", "true, false"})
-  void whoeverDiesWhileGoingOnGoesOnAgain(boolean after, boolean loses) throws IOException {
-    var death = new Death(after, loses, true);
+  void aCrashDuringResumeCanBeResumedAgain(boolean after, boolean losesUnsynced)
+      throws IOException {
+    var scenario = new CrashScenario(after, losesUnsynced, true);
     // The first step with the marker set, a middle one, and one of the last.
-    for (int first : marked(death)) {
+    for (int first : stepsWithMarker(scenario)) {
       int second = 0;
-      boolean lived = false;
-      while (!lived) {
+      boolean completed = false;
+      while (!completed) {
         second++;
-        var world = new World(death);
-        assertThat(world.install("received", first)).isFalse();
-        lived = world.resume(second);
-        if (!lived && world.mustResume()) {
-          assertThat(world.resume(0)).isTrue();
+        var store = new TestStore(scenario);
+        assertThat(store.install("received", first)).isFalse();
+        completed = store.resume(second);
+        if (!completed && store.mustResume()) {
+          assertThat(store.resume(0)).isTrue();
         }
-        world.assertIsNew();
+        store.assertIsNew();
       }
       assertThat(second).as("steps of a resume").isGreaterThan(20);
     }
   }
 
-  private static List<Integer> marked(Death death) throws IOException {
+  private static List<Integer> stepsWithMarker(CrashScenario scenario) throws IOException {
     var marked = new java.util.ArrayList<Integer>();
-    boolean lived = false;
-    for (int step = 1; !lived; step++) {
-      var world = new World(death);
-      lived = world.install("received", step);
-      if (!lived && world.mustResume()) {
+    boolean completed = false;
+    for (int step = 1; !completed; step++) {
+      var store = new TestStore(scenario);
+      completed = store.install("received", step);
+      if (!completed && store.mustResume()) {
         marked.add(step);
       }
     }

@@ -18,11 +18,11 @@ import dev.cairn.engine.rocks.RocksEngine;
 import dev.cairn.engine.rocks.RocksOptions;
 import dev.cairn.multiraft.transport.ReceivedSnapshot;
 import dev.cairn.store.lifecycle.PeerRemoval;
-import dev.cairn.store.region.Configurations;
 import dev.cairn.store.region.DataKeys;
-import dev.cairn.store.region.LocalStates;
-import dev.cairn.store.region.PeerState;
-import dev.cairn.store.region.PeerState.Phase;
+import dev.cairn.store.region.LocalPeerState;
+import dev.cairn.store.region.LocalPeerState.Phase;
+import dev.cairn.store.region.LocalStateStorage;
+import dev.cairn.store.region.RaftConfigurationMapper;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -71,7 +71,12 @@ final class SnapshotTest {
 
   private void install(Engine target, SnapshotHeader header, Path received) throws IOException {
     new SnapshotInstaller(target, disk, directory.resolve("apply"))
-        .install(header, Contents.AFTER, Contents.PEER, replaced(Contents.OLD), received);
+        .install(
+            header,
+            SnapshotFixture.AFTER,
+            SnapshotFixture.PEER,
+            replaced(SnapshotFixture.OLD),
+            received);
   }
 
   private static SnapshotInstaller.Replaced replaced(@Nullable Region old) {
@@ -79,32 +84,38 @@ final class SnapshotTest {
   }
 
   private static void assertIsNew(Engine engine) {
-    assertThat(LocalStates.peer(engine, 1))
-        .contains(new PeerState(Phase.NORMAL, Contents.NEW, Contents.PEER));
-    assertThat(LocalStates.applied(engine, 1)).isEqualTo(Contents.AFTER);
-    assertThat(Contents.of(engine)).isEqualTo(Contents.with(Contents.NEW_DATA));
+    assertThat(LocalStateStorage.peer(engine, 1))
+        .contains(new LocalPeerState(Phase.NORMAL, SnapshotFixture.NEW, SnapshotFixture.PEER));
+    assertThat(LocalStateStorage.applied(engine, 1)).isEqualTo(SnapshotFixture.AFTER);
+    assertThat(SnapshotFixture.of(engine))
+        .isEqualTo(SnapshotFixture.withNeighbour(SnapshotFixture.NEW_DATA));
   }
 
   @ParameterizedTest
   @EnumSource(Kind.class)
-  void whatIsBuiltOnOneEngineIsThereOnAnother(Kind kind) throws IOException {
+  void aSnapshotBuiltOnOneEngineAppliesOnAnother(Kind kind) throws IOException {
     try (var source = open(kind, "source");
         var target = open(kind, "target")) {
-      Contents.put(source, Contents.with(Contents.NEW_DATA), Phase.NORMAL, Contents.NEW);
+      SnapshotFixture.put(
+          source,
+          SnapshotFixture.withNeighbour(SnapshotFixture.NEW_DATA),
+          Phase.NORMAL,
+          SnapshotFixture.NEW);
       var received = directory.resolve("received");
       var built = build(source, received);
-      assertThat(built.meta().index()).isEqualTo(Contents.AFTER.index());
-      assertThat(built.meta().term()).isEqualTo(Contents.AFTER.term());
-      assertThat(built.meta().configuration()).isEqualTo(Configurations.of(Contents.NEW));
+      assertThat(built.meta().index()).isEqualTo(SnapshotFixture.AFTER.index());
+      assertThat(built.meta().term()).isEqualTo(SnapshotFixture.AFTER.term());
+      assertThat(built.meta().configuration())
+          .isEqualTo(RaftConfigurationMapper.of(SnapshotFixture.NEW));
       assertThat(built.files().fileCount()).isEqualTo(3);
       var header = SnapshotHeader.decode(built.files().header());
-      assertThat(header.region()).isEqualTo(Contents.NEW);
+      assertThat(header.region()).isEqualTo(SnapshotFixture.NEW);
 
-      Contents.put(target, Contents.AROUND, Phase.NORMAL, Contents.NEIGHBOUR);
-      Contents.put(target, Contents.OLD_DATA, Phase.NORMAL, Contents.OLD);
+      SnapshotFixture.put(target, SnapshotFixture.AROUND, Phase.NORMAL, SnapshotFixture.NEIGHBOUR);
+      SnapshotFixture.put(target, SnapshotFixture.OLD_DATA, Phase.NORMAL, SnapshotFixture.OLD);
       install(target, header, received);
       assertIsNew(target);
-      assertThat(LocalStates.appliedDurably(target, 1)).isEqualTo(Contents.AFTER);
+      assertThat(LocalStateStorage.appliedDurably(target, 1)).isEqualTo(SnapshotFixture.AFTER);
       assertThat(disk.list(directory.resolve("apply"))).isEmpty();
       assertThat(received).doesNotExist();
     }
@@ -112,22 +123,28 @@ final class SnapshotTest {
 
   @ParameterizedTest
   @EnumSource(Kind.class)
-  void whatIsTakenAwayWhileItIsBuiltIsInItAllTheSame(Kind kind) throws IOException {
+  void dataDeletedDuringTheBuildIsStillIncluded(Kind kind) throws IOException {
     try (var first = open(kind, "first");
         var source = open(kind, "source");
         var target = open(kind, "target")) {
-      Contents.put(first, Contents.with(Contents.NEW_DATA), Phase.NORMAL, Contents.NEW);
+      SnapshotFixture.put(
+          first,
+          SnapshotFixture.withNeighbour(SnapshotFixture.NEW_DATA),
+          Phase.NORMAL,
+          SnapshotFixture.NEW);
       ingest(source, build(first, directory.resolve("files")), directory.resolve("files"));
-      Contents.put(source, Contents.AROUND, Phase.NORMAL, Contents.NEW);
+      SnapshotFixture.put(source, SnapshotFixture.AROUND, Phase.NORMAL, SnapshotFixture.NEW);
       Runnable removal =
           () ->
               PeerRemoval.remove(
-                  source, List.of(new PeerRemoval.Ending(Contents.NEW, Contents.PEER, true)));
+                  source,
+                  List.of(new PeerRemoval.Target(SnapshotFixture.NEW, SnapshotFixture.PEER, true)));
       var received = directory.resolve("received");
-      var built = build(whoseFirstFileIsPrecededBy(removal, source), received);
-      assertThat(LocalStates.peer(source, 1).orElseThrow().phase()).isEqualTo(Phase.TOMBSTONE);
+      var built = build(runningBeforeFirstFile(removal, source), received);
+      assertThat(LocalStateStorage.peer(source, 1).orElseThrow().phase())
+          .isEqualTo(Phase.TOMBSTONE);
 
-      Contents.put(target, Contents.AROUND, Phase.NORMAL, Contents.NEIGHBOUR);
+      SnapshotFixture.put(target, SnapshotFixture.AROUND, Phase.NORMAL, SnapshotFixture.NEIGHBOUR);
       install(target, SnapshotHeader.decode(built.files().header()), received);
       assertIsNew(target);
     }
@@ -136,8 +153,9 @@ final class SnapshotTest {
   @Test
   void nothingIsBuiltIfAPartWasSplitOffAndRemovedBeforeTheCursorsOpened() throws IOException {
     try (var source = open(Kind.MEMORY, "source")) {
-      var whole = Contents.NEW;
-      Contents.put(source, Contents.with(Contents.NEW_DATA), Phase.NORMAL, whole);
+      var whole = SnapshotFixture.NEW;
+      SnapshotFixture.put(
+          source, SnapshotFixture.withNeighbour(SnapshotFixture.NEW_DATA), Phase.NORMAL, whole);
       source.flush();
       var epoch = new Epoch(whole.epoch().confVer(), whole.epoch().version() + 1);
       var rest = new Region(whole.id(), whole.range(), epoch, whole.peers());
@@ -145,7 +163,7 @@ final class SnapshotTest {
           (_, method, arguments) -> {
             var result = method.invoke(source, arguments);
             if (method.getName().equals("snapshot")) {
-              Contents.put(source, Contents.AROUND, Phase.NORMAL, rest);
+              SnapshotFixture.put(source, SnapshotFixture.AROUND, Phase.NORMAL, rest);
               source.deleteFilesIn(ColumnFamily.DEFAULT, DataKeys.encode(whole.range()));
             }
             return result;
@@ -169,7 +187,7 @@ final class SnapshotTest {
     }
   }
 
-  private static Engine whoseFirstFileIsPrecededBy(Runnable action, Engine engine) {
+  private static Engine runningBeforeFirstFile(Runnable action, Engine engine) {
     var done = new AtomicBoolean();
     return (Engine)
         Proxy.newProxyInstance(
@@ -185,34 +203,40 @@ final class SnapshotTest {
 
   /// The process exits between two steps, and all writes so far survive.
   @Test
-  void rocksdbGoesOnFromTheMarkAfterEveryStep() throws IOException {
-    var fuse = new Fuse();
+  void rocksdbResumesFromTheMarkerAfterEveryStep() throws IOException {
+    var fuse = new CrashInjector();
     boolean lived = false;
     int resumed = 0;
     for (int step = 1; !lived; step++) {
       var received = directory.resolve("received-" + step);
       SnapshotHeader header;
       try (var source = open(Kind.ROCKS, "source-" + step)) {
-        Contents.put(source, Contents.with(Contents.NEW_DATA), Phase.NORMAL, Contents.NEW);
+        SnapshotFixture.put(
+            source,
+            SnapshotFixture.withNeighbour(SnapshotFixture.NEW_DATA),
+            Phase.NORMAL,
+            SnapshotFixture.NEW);
         header = SnapshotHeader.decode(build(source, received).files().header());
       }
       try (var target = open(Kind.ROCKS, "target-" + step)) {
-        Contents.put(target, Contents.AROUND, Phase.NORMAL, Contents.NEIGHBOUR);
-        Contents.put(target, Contents.OLD_DATA, Phase.NORMAL, Contents.OLD);
-        fuse.light(step, false);
-        install(new FusedEngine(target, fuse), header, received);
+        SnapshotFixture.put(
+            target, SnapshotFixture.AROUND, Phase.NORMAL, SnapshotFixture.NEIGHBOUR);
+        SnapshotFixture.put(target, SnapshotFixture.OLD_DATA, Phase.NORMAL, SnapshotFixture.OLD);
+        fuse.arm(step, false);
+        install(new CrashInjectingEngine(target, fuse), header, received);
         lived = true;
-      } catch (Fuse.Blown _) {
+      } catch (CrashInjector.SimulatedCrash _) {
         // Restart.
       }
       try (var target = open(Kind.ROCKS, "target-" + step)) {
-        var state = LocalStates.peer(target, 1).orElseThrow();
+        var state = LocalStateStorage.peer(target, 1).orElseThrow();
         if (state.phase() == Phase.APPLYING) {
           new SnapshotInstaller(target, disk, directory.resolve("apply")).resume(state);
           resumed++;
         }
-        if (state.region().equals(Contents.OLD)) {
-          assertThat(Contents.of(target)).isEqualTo(Contents.with(Contents.OLD_DATA));
+        if (state.region().equals(SnapshotFixture.OLD)) {
+          assertThat(SnapshotFixture.of(target))
+              .isEqualTo(SnapshotFixture.withNeighbour(SnapshotFixture.OLD_DATA));
         } else {
           assertIsNew(target);
         }
@@ -224,16 +248,16 @@ final class SnapshotTest {
   /// A removed peer's data may still exist when the Region returns to the store.
   @ParameterizedTest
   @EnumSource(Kind.class)
-  void remainsInTheRangeAreGoneAlsoWhereNoRegionWas(Kind kind) throws IOException {
+  void leftoverDataInTheRangeIsDeletedEvenOutsideTheOldRegion(Kind kind) throws IOException {
     try (var source = open(kind, "source");
         var target = open(kind, "target")) {
-      Contents.put(source, Contents.NEW_DATA, Phase.NORMAL, Contents.NEW);
+      SnapshotFixture.put(source, SnapshotFixture.NEW_DATA, Phase.NORMAL, SnapshotFixture.NEW);
       var received = directory.resolve("received");
       var header = SnapshotHeader.decode(build(source, received).files().header());
-      Contents.put(target, Contents.REMAINS, Phase.NORMAL, Contents.NEIGHBOUR);
-      Contents.put(target, Contents.AROUND, Phase.NORMAL, Contents.NEIGHBOUR);
+      SnapshotFixture.put(target, SnapshotFixture.REMAINS, Phase.NORMAL, SnapshotFixture.NEIGHBOUR);
+      SnapshotFixture.put(target, SnapshotFixture.AROUND, Phase.NORMAL, SnapshotFixture.NEIGHBOUR);
       new SnapshotInstaller(target, disk, directory.resolve("apply"))
-          .install(header, Contents.AFTER, Contents.PEER, replaced(null), received);
+          .install(header, SnapshotFixture.AFTER, SnapshotFixture.PEER, replaced(null), received);
       assertIsNew(target);
     }
   }
@@ -242,24 +266,29 @@ final class SnapshotTest {
   void anEmptyRegionIsASnapshotWithoutFiles() throws IOException {
     try (var source = open(Kind.MEMORY, "source");
         var target = open(Kind.MEMORY, "target")) {
-      Contents.put(source, Contents.AROUND, Phase.NORMAL, Contents.NEW);
+      SnapshotFixture.put(source, SnapshotFixture.AROUND, Phase.NORMAL, SnapshotFixture.NEW);
       var received = directory.resolve("received");
       var built = build(source, received);
       assertThat(built.files().fileCount()).isZero();
-      Contents.put(target, Contents.with(Contents.OLD_DATA), Phase.NORMAL, Contents.OLD);
+      SnapshotFixture.put(
+          target,
+          SnapshotFixture.withNeighbour(SnapshotFixture.OLD_DATA),
+          Phase.NORMAL,
+          SnapshotFixture.OLD);
       install(target, SnapshotHeader.decode(built.files().header()), received);
-      assertThat(Contents.of(target)).isEqualTo(Contents.with(new TreeMap<>()));
-      assertThat(LocalStates.applied(target, 1)).isEqualTo(Contents.AFTER);
+      assertThat(SnapshotFixture.of(target))
+          .isEqualTo(SnapshotFixture.withNeighbour(new TreeMap<>()));
+      assertThat(LocalStateStorage.applied(target, 1)).isEqualTo(SnapshotFixture.AFTER);
     }
   }
 
   @Test
-  void ofARegionThatIsNotWholeHereNothingIsBuilt() throws IOException {
+  void noSnapshotIsBuiltOfAnIncompleteRegion() throws IOException {
     try (var source = open(Kind.MEMORY, "source")) {
       var builder = new SnapshotBuilder(source, disk);
       assertThat(builder.build(1, directory.resolve("none"))).isEmpty();
       for (var phase : List.of(Phase.APPLYING, Phase.TOMBSTONE)) {
-        Contents.put(source, Contents.NEW_DATA, phase, Contents.NEW);
+        SnapshotFixture.put(source, SnapshotFixture.NEW_DATA, phase, SnapshotFixture.NEW);
         assertThat(builder.build(1, directory.resolve("none"))).isEmpty();
       }
       assertThat(directory.resolve("none")).doesNotExist();
@@ -275,22 +304,27 @@ final class SnapshotTest {
 
   @ParameterizedTest
   @EnumSource(Damage.class)
-  void aFileThatIsNotWhatWasSentIsRefusedBeforeAnythingIsTouched(Damage damage) throws IOException {
+  void aCorruptFileIsRejectedBeforeAnyChange(Damage damage) throws IOException {
     try (var source = open(Kind.MEMORY, "source");
         var target = open(Kind.MEMORY, "target")) {
-      Contents.put(source, Contents.NEW_DATA, Phase.NORMAL, Contents.NEW);
+      SnapshotFixture.put(source, SnapshotFixture.NEW_DATA, Phase.NORMAL, SnapshotFixture.NEW);
       var received = directory.resolve("received");
       var header = SnapshotHeader.decode(build(source, received).files().header());
-      Contents.put(target, Contents.with(Contents.OLD_DATA), Phase.NORMAL, Contents.OLD);
+      SnapshotFixture.put(
+          target,
+          SnapshotFixture.withNeighbour(SnapshotFixture.OLD_DATA),
+          Phase.NORMAL,
+          SnapshotFixture.OLD);
       damage(ReceivedSnapshot.fileIn(received, 2), damage);
 
       assertThatThrownBy(() -> install(target, header, received))
           .isInstanceOfAny(CairnException.class, IOException.class)
           .hasMessageContaining("data-2.sst");
-      assertThat(Contents.of(target)).isEqualTo(Contents.with(Contents.OLD_DATA));
-      assertThat(LocalStates.peer(target, 1))
-          .contains(new PeerState(Phase.NORMAL, Contents.OLD, Contents.PEER));
-      assertThat(LocalStates.applied(target, 1)).isEqualTo(Contents.BEFORE);
+      assertThat(SnapshotFixture.of(target))
+          .isEqualTo(SnapshotFixture.withNeighbour(SnapshotFixture.OLD_DATA));
+      assertThat(LocalStateStorage.peer(target, 1))
+          .contains(new LocalPeerState(Phase.NORMAL, SnapshotFixture.OLD, SnapshotFixture.PEER));
+      assertThat(LocalStateStorage.applied(target, 1)).isEqualTo(SnapshotFixture.BEFORE);
       assertThat(disk.list(directory.resolve("apply"))).isEmpty();
     }
   }
@@ -312,19 +346,19 @@ final class SnapshotTest {
   }
 
   @Test
-  void aHeaderComesBackAsItWas() {
+  void aHeaderRoundTrips() {
     var files =
         List.of(
             new SnapshotHeader.FileInfo(ColumnFamily.DEFAULT, 1L << 40, -1),
             new SnapshotHeader.FileInfo(ColumnFamily.DEFAULT, 0, 0),
             new SnapshotHeader.FileInfo(ColumnFamily.LOCK, 7, Integer.MIN_VALUE),
             new SnapshotHeader.FileInfo(ColumnFamily.WRITE, 9, Integer.MAX_VALUE));
-    var header = new SnapshotHeader(Contents.NEW, List.of(), files, GcSafePoints.of(7));
+    var header = new SnapshotHeader(SnapshotFixture.NEW, List.of(), files, GcSafePoints.of(7));
     assertThat(SnapshotHeader.decode(header.encode())).isEqualTo(header);
   }
 
   @Test
-  void aHeaderThatNobodyCanMeanIsRefused() {
+  void anInvalidHeaderIsRejected() {
     var raft =
         RaftSnapshotData.newBuilder()
             .setMeta(
@@ -338,7 +372,7 @@ final class SnapshotTest {
   }
 
   @Test
-  void aNewerFormatIsRefusedByName() {
+  void aNewerFormatIsRejectedWithItsVersion() {
     byte[] header = RaftSnapshotData.newBuilder().setVersion(99).build().toByteArray();
     assertThatThrownBy(() -> SnapshotHeader.decode(header)).hasMessageContaining("format level 99");
   }

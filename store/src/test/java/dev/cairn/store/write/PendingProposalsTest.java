@@ -27,16 +27,16 @@ final class PendingProposalsTest {
   void aCommittedWriteIsNotHiddenByATruncatedProposalWithAHigherIndex() {
     propose(20, 5);
     var afterReelection = propose(12, 7);
-    assertThat(proposals.committed(12, 7)).isSameAs(afterReelection);
+    assertThat(proposals.onCommitted(12, 7)).isSameAs(afterReelection);
     assertThat(outcomes).containsExactly(new WriteOutcome.Refused(new RegionError.StaleCommand()));
   }
 
   @Test
   void earlierEntriesLeaveAProposalPending() {
     var waiting = propose(12, 7);
-    assertThat(proposals.committed(10, 6)).isEmpty();
-    assertThat(proposals.committed(11, 7)).isEmpty();
-    assertThat(proposals.committed(12, 7)).isSameAs(waiting);
+    assertThat(proposals.onCommitted(10, 6)).isEmpty();
+    assertThat(proposals.onCommitted(11, 7)).isEmpty();
+    assertThat(proposals.onCommitted(12, 7)).isSameAs(waiting);
     assertThat(outcomes).isEmpty();
   }
 }

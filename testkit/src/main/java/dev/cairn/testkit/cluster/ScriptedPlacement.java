@@ -1,12 +1,12 @@
 package dev.cairn.testkit.cluster;
 
 import dev.cairn.engine.replicated.Region;
-import dev.cairn.store.report.NewIds;
+import dev.cairn.store.report.PdGateway;
 import dev.cairn.store.report.PeerReport;
-import dev.cairn.store.report.Placement;
 import dev.cairn.store.report.RegionBuckets;
-import dev.cairn.store.report.RegionOrder;
 import dev.cairn.store.report.RegionReport;
+import dev.cairn.store.report.RegionScheduleCommand;
+import dev.cairn.store.report.SplitRegionIds;
 import dev.cairn.store.report.StoreReport;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 
 /// A fake PD that keeps each Region's latest heartbeat and sends the commands that a test gives it.
 /// For tests only.
-final class ScriptedPlacement implements Placement {
+final class ScriptedPlacement implements PdGateway {
   static final long CLUSTER = 7;
 
   private final AtomicLong ids = new AtomicLong(100);
@@ -28,16 +28,16 @@ final class ScriptedPlacement implements Placement {
   private final Map<Long, RegionReport> reports = new ConcurrentHashMap<>();
   private final Map<Long, RegionBuckets> buckets = new ConcurrentHashMap<>();
   private final Map<Long, Region> regions = new ConcurrentHashMap<>();
-  private final List<OrderListener> listeners = new CopyOnWriteArrayList<>();
+  private final List<CommandListener> listeners = new CopyOnWriteArrayList<>();
   private final AtomicLong questions = new AtomicLong();
   private volatile boolean deaf;
 
-  void order(RegionOrder order) {
-    listeners.forEach(listener -> listener.order(order));
+  void order(RegionScheduleCommand order) {
+    listeners.forEach(listener -> listener.onCommand(order));
   }
 
   /// The listener of the most recently started store.
-  OrderListener newest() {
+  CommandListener newest() {
     return listeners.getLast();
   }
 
@@ -87,22 +87,22 @@ final class ScriptedPlacement implements Placement {
   }
 
   @Override
-  public void onOrder(OrderListener listener) {
+  public void setCommandListener(CommandListener listener) {
     listeners.add(listener);
   }
 
   @Override
-  public void askRegion(long id, Consumer<Optional<Region>> answer) {
+  public void getRegionAsync(long id, Consumer<Optional<Region>> answer) {
     answer.accept(region(id));
     questions.incrementAndGet();
   }
 
   @Override
-  public void askSplit(Region region, int count, Consumer<List<NewIds>> answer) {
-    var given = new ArrayList<NewIds>();
+  public void askSplit(Region region, int count, Consumer<List<SplitRegionIds>> answer) {
+    var given = new ArrayList<SplitRegionIds>();
     for (int i = 0; i < count; i++) {
       long id = allocateId();
-      given.add(new NewIds(id, region.peers().stream().map(_ -> allocateId()).toList()));
+      given.add(new SplitRegionIds(id, region.peers().stream().map(_ -> allocateId()).toList()));
     }
     answer.accept(given);
   }

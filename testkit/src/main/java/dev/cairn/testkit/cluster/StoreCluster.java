@@ -29,15 +29,15 @@ import dev.cairn.store.flow.FlowLimits;
 import dev.cairn.store.health.DiskMonitorConfig;
 import dev.cairn.store.health.DiskThresholds;
 import dev.cairn.store.lifecycle.Bootstrap;
-import dev.cairn.store.load.LoadLimits;
+import dev.cairn.store.load.LoadSplitLimits;
 import dev.cairn.store.message.SplitOutcome;
 import dev.cairn.store.peer.PeerConfig;
 import dev.cairn.store.peer.SplitLimits;
 import dev.cairn.store.replication.SemiSyncConfig;
-import dev.cairn.store.report.Placement;
+import dev.cairn.store.report.LocalRecoveryPlan;
+import dev.cairn.store.report.PdGateway;
 import dev.cairn.store.report.RegionBuckets;
-import dev.cairn.store.report.RegionOrder;
-import dev.cairn.store.report.RescueOrder;
+import dev.cairn.store.report.RegionScheduleCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,7 +66,7 @@ public final class StoreCluster implements AutoCloseable {
   private final Map<Integer, Node> nodes = new TreeMap<>();
 
   private record Node(
-      long id, Engine engine, RaftLog log, Store store, Placement.OrderListener orders) {}
+      long id, Engine engine, RaftLog log, Store store, PdGateway.CommandListener orders) {}
 
   /// An empty cluster with its files under `root`.
   public StoreCluster(Path root) {
@@ -88,7 +88,8 @@ public final class StoreCluster implements AutoCloseable {
     var log = SegmentRaftLog.open(env.disk(), dir.resolve("raft"), SegmentRaftLogConfig.defaults());
     long id = new Bootstrap(engine, log, placement).run();
     var parts =
-        new Store.Parts(id, env, engine, log, network.transportOf(id), placement, failures::add);
+        new Store.Dependencies(
+            id, env, engine, log, network.transportOf(id), placement, failures::add);
     var store = new Store(parts, config(dir));
     network.join(id, store.inbound());
     store.start();
@@ -127,7 +128,7 @@ public final class StoreCluster implements AutoCloseable {
         () -> FlowLimits.OFF,
         () -> 1 << 20,
         RAFT_LOG_BYTES_MAX,
-        () -> LoadLimits.DEFAULT,
+        () -> LoadSplitLimits.DEFAULT,
         new DiskMonitorConfig(dir.resolve("raft"), dir.resolve("db"), () -> DiskThresholds.DEFAULT),
         () -> SemiSyncConfig.OFF);
   }
@@ -238,7 +239,7 @@ public final class StoreCluster implements AutoCloseable {
   }
 
   /// Sends a command to the Region's leader, as PD would.
-  public void order(RegionOrder order) {
+  public void order(RegionScheduleCommand order) {
     placement.order(order);
   }
 
@@ -265,25 +266,26 @@ public final class StoreCluster implements AutoCloseable {
   }
 
   /// Sends an unsafe recovery command to one store.
-  public void order(int number, RescueOrder order) {
-    node(number).orders().rescue(order);
+  public void order(int number, LocalRecoveryPlan order) {
+    node(number).orders().onRecoveryPlan(order);
   }
 
   /// Notifies a store that it was removed from the cluster.
   public void tellRemoved(int number) {
-    node(number).orders().removed();
+    node(number).orders().onStoreRemoved();
   }
 
   /// Requests a conf change of the first Region, at its last reported epoch.
   public void order(List<ChangePeers.PeerChange> changes) {
     var region = region().orElseThrow();
-    placement.order(new RegionOrder.ChangeMembers(region.id(), region.epoch(), changes));
+    placement.order(new RegionScheduleCommand.ConfChange(region.id(), region.epoch(), changes));
   }
 
   /// Requests a transfer of the first Region's leader to that store.
   public void orderTransfer(int number) {
     var region = region().orElseThrow();
-    placement.order(new RegionOrder.Transfer(region.id(), region.epoch(), peerOn(number)));
+    placement.order(
+        new RegionScheduleCommand.TransferLeader(region.id(), region.epoch(), peerOn(number)));
   }
 
   /// The buckets of the first Region, if they were reported.
@@ -295,7 +297,7 @@ public final class StoreCluster implements AutoCloseable {
   public void orderSplit(String... keys) {
     var region = region().orElseThrow();
     var places = Arrays.stream(keys).map(Key::of).toList();
-    placement.order(new RegionOrder.Split(region.id(), region.epoch(), places));
+    placement.order(new RegionScheduleCommand.Split(region.id(), region.epoch(), places));
   }
 
   /// The first Region's peer on a running store.

@@ -54,7 +54,7 @@ final class ChecksumsTest {
 
   private WriteOutcome wish(int number, long region) {
     var done = new CompletableFuture<WriteOutcome>();
-    cluster.store(number).takeChecksum(region, done::complete);
+    cluster.store(number).computeChecksum(region, done::complete);
     return done.join();
   }
 

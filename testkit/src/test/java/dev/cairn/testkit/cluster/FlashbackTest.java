@@ -31,7 +31,7 @@ import dev.cairn.mvcc.read.PointGetter;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.mvcc.record.WriteRecord;
 import dev.cairn.store.message.SplitOutcome;
-import dev.cairn.store.region.LocalStates;
+import dev.cairn.store.region.LocalStateStorage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -194,7 +194,7 @@ final class FlashbackTest {
     until(() -> isDone(prepare()));
     cluster.reconnect(away);
     until(() -> {
-      var here = LocalStates.peer(cluster.engine(away), id);
+      var here = LocalStateStorage.peer(cluster.engine(away), id);
       return here.isPresent() && here.get().region().flashback() == 20;
     });
     assertThat(cluster.snapshotsDelivered()).isGreaterThan(2);

@@ -14,7 +14,7 @@ import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.store.command.ChangePeers.Kind;
 import dev.cairn.store.command.ChangePeers.PeerChange;
-import dev.cairn.store.report.RescueOrder;
+import dev.cairn.store.report.LocalRecoveryPlan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -168,7 +168,7 @@ final class LostQuorumTest {
             KeyRange.ALL,
             new Epoch(1, 9),
             List.of(new Peer(cluster.newId(), store, Peer.Role.VOTER)));
-    var order = new RescueOrder(Set.of(99L), List.of(), List.of(region));
+    var order = new LocalRecoveryPlan(Set.of(99L), List.of(), List.of(region));
     cluster.order(2, order);
     until(() -> cluster.put(2, region, "new", "life") instanceof WriteOutcome.Applied);
     // PD repeats the command until a report shows that it was applied.

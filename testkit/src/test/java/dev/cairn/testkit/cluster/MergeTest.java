@@ -13,9 +13,9 @@ import dev.cairn.raft.Message;
 import dev.cairn.store.command.ChangePeers.Kind;
 import dev.cairn.store.command.ChangePeers.PeerChange;
 import dev.cairn.store.message.SplitOutcome;
-import dev.cairn.store.region.LocalStates;
-import dev.cairn.store.region.PeerState;
-import dev.cairn.store.report.RegionOrder;
+import dev.cairn.store.region.LocalPeerState;
+import dev.cairn.store.region.LocalStateStorage;
+import dev.cairn.store.report.RegionScheduleCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -91,7 +91,7 @@ final class MergeTest {
 
   private void orderMerge() {
     var source = cluster.region(left.id()).orElseThrow();
-    cluster.order(new RegionOrder.Merge(left.id(), source.epoch(), whole()));
+    cluster.order(new RegionScheduleCommand.Merge(left.id(), source.epoch(), whole()));
   }
 
   private boolean isWhole() {
@@ -106,14 +106,14 @@ final class MergeTest {
   }
 
   private boolean isWholeOn(int number) {
-    var source = LocalStates.peer(cluster.engine(number), left.id());
-    var target = LocalStates.peer(cluster.engine(number), right.id());
+    var source = LocalStateStorage.peer(cluster.engine(number), left.id());
+    var target = LocalStateStorage.peer(cluster.engine(number), right.id());
     return source.isPresent()
-        && source.get().phase() == PeerState.Phase.TOMBSTONE
+        && source.get().phase() == LocalPeerState.Phase.TOMBSTONE
         && target.isPresent()
-        && target.get().phase() == PeerState.Phase.NORMAL
+        && target.get().phase() == LocalPeerState.Phase.NORMAL
         && target.get().region().range().equals(KeyRange.ALL)
-        && target.get().absorbed().equals(List.of(left.id()))
+        && target.get().mergedSources().equals(List.of(left.id()))
         && !cluster.raftLog(number).groups().contains(left.id());
   }
 
@@ -161,8 +161,8 @@ final class MergeTest {
     cluster.lose(message -> message.group() == target);
     until(() -> {
       orderMerge();
-      return LocalStates.peer(cluster.engine(3), left.id())
-          .filter(source -> source.phase() == PeerState.Phase.MERGING)
+      return LocalStateStorage.peer(cluster.engine(3), left.id())
+          .filter(source -> source.phase() == LocalPeerState.Phase.MERGING)
           .isPresent();
     });
     var lost = Steps.loseAllBut(cluster, 3);
@@ -193,7 +193,7 @@ final class MergeTest {
   }
 
   private boolean stepAside(Region region) {
-    cluster.store(leaderOf(region)).handOverLeaderships();
+    cluster.store(leaderOf(region)).transferAllLeaders();
     return false;
   }
 
@@ -229,7 +229,7 @@ final class MergeTest {
             .findFirst()
             .orElseThrow();
     cluster.order(
-        new RegionOrder.ChangeMembers(
+        new RegionScheduleCommand.ConfChange(
             right.id(),
             target.epoch(),
             List.of(new PeerChange(Kind.ADD_LEARNER, learner.id(), learner.store()))));

@@ -10,8 +10,8 @@ import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.raft.Message;
 import dev.cairn.store.message.SplitOutcome;
-import dev.cairn.store.region.LocalStates;
-import dev.cairn.store.report.RegionOrder;
+import dev.cairn.store.region.LocalStateStorage;
+import dev.cairn.store.report.RegionScheduleCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -60,13 +60,13 @@ final class MissedSplitTest {
     until(() -> {
       var target = cluster.region(part).orElseThrow();
       var source = cluster.region(whole.id()).orElseThrow();
-      cluster.order(new RegionOrder.Merge(whole.id(), source.epoch(), target));
+      cluster.order(new RegionScheduleCommand.Merge(whole.id(), source.epoch(), target));
       return cluster.region(part).orElseThrow().range().equals(KeyRange.ALL);
     });
     int lost = cluster.leaderStore(part).orElseThrow();
     int left = lost == leader ? others.getLast() : leader;
     until(() ->
-        LocalStates.peer(cluster.engine(left), part)
+        LocalStateStorage.peer(cluster.engine(left), part)
             .filter(state -> state.region().range().equals(KeyRange.ALL))
             .isPresent());
 

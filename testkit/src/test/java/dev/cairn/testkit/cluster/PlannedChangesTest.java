@@ -22,7 +22,7 @@ import dev.cairn.mvcc.flow.WaiterManager;
 import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.mvcc.read.LatestWriteCache;
 import dev.cairn.store.message.SplitOutcome;
-import dev.cairn.store.report.RegionOrder;
+import dev.cairn.store.report.RegionScheduleCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -77,7 +77,7 @@ final class PlannedChangesTest {
                   WaiterManager.DeadlockListener.NONE,
                   () -> CompletableFuture.completedFuture(1L)));
       transactions.put(number, those);
-      cluster.store(number).beforeChanges(those::persistLocksBefore);
+      cluster.store(number).setPreAdminHook(those::persistLocksBefore);
     }
   }
 
@@ -107,7 +107,7 @@ final class PlannedChangesTest {
     var answer = new AtomicReference<@Nullable PessimisticLockResponse>();
     until(() -> {
       for (var store : transactions.entrySet()) {
-        for (var view : cluster.store(store.getKey()).led()) {
+        for (var view : cluster.store(store.getKey()).leaderRegions()) {
           if (view.region()
               .range()
               .contains(TxnProtoConverter.toStored(ByteString.copyFromUtf8(key)))) {
@@ -141,7 +141,7 @@ final class PlannedChangesTest {
       byte[] stored = TxnProtoConverter.toStored(ByteString.copyFromUtf8(key)).bytes();
       assertThat(transactions.keySet())
           .allSatisfy(number ->
-              assertThat(cluster.store(number).led())
+              assertThat(cluster.store(number).leaderRegions())
                   .allMatch(view -> view.reads().get(ColumnFamily.LOCK, stored) == null));
     }
   }
@@ -177,7 +177,7 @@ final class PlannedChangesTest {
   void aStoreThatGivesAllItsLeadershipsAway() {
     takes("c");
     int before = leader();
-    cluster.store(before).handOverLeaderships();
+    cluster.store(before).transferAllLeaders();
     until(() -> leader() != before);
     assertStillHas("c");
   }
@@ -188,7 +188,7 @@ final class PlannedChangesTest {
     takes("c");
     var stored = TxnProtoConverter.toStored(ByteString.copyFromUtf8("c"));
     var leader = cluster.store(leader());
-    var region = leader.led().getFirst().region();
+    var region = leader.leaderRegions().getFirst().region();
     var done = new CompletableFuture<SplitOutcome>();
     leader.split(
         new RegionContext(region.id(), 0, 0, region.epoch(), 0, false),
@@ -218,7 +218,7 @@ final class PlannedChangesTest {
     until(() -> {
       var source = cluster.region(left).orElseThrow();
       var target = cluster.region(right).orElseThrow();
-      cluster.order(new RegionOrder.Merge(left, source.epoch(), target));
+      cluster.order(new RegionScheduleCommand.Merge(left, source.epoch(), target));
       return target.range().equals(KeyRange.ALL);
     });
     assertStillHas("c", "d", "x", "y");

@@ -10,8 +10,8 @@ import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.store.message.SplitOutcome;
 import dev.cairn.store.region.DataKeys;
-import dev.cairn.store.region.LocalStates;
-import dev.cairn.store.region.PeerState;
+import dev.cairn.store.region.LocalPeerState;
+import dev.cairn.store.region.LocalStateStorage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,11 +30,12 @@ final class ReadDuringSplitTest {
       var engine = cluster.engine(1);
       var removed = new Region(cluster.newId() + 1, KeyRange.ALL, new Epoch(9, 9), List.of());
       try (var batch = engine.batch()) {
-        LocalStates.putPeer(batch, new PeerState(PeerState.Phase.TOMBSTONE, removed, 1_000));
+        LocalStateStorage.putPeer(
+            batch, new LocalPeerState(LocalPeerState.Phase.TOMBSTONE, removed, 1_000));
         engine.write(batch);
       }
       engine.flush();
-      var view = cluster.store(1).led().getFirst();
+      var view = cluster.store(1).leaderRegions().getFirst();
       var confirmedWithoutData = new CopyOnWriteArrayList<Boolean>();
       engine.onFlushed(() -> {
         if (engine.getDurable(ColumnFamily.DEFAULT, DataKeys.encode(new byte[] {'a'})) == null) {

@@ -83,7 +83,7 @@ final class ReplicaReadsTest {
   private ConcurrencyManager guard() {
     var memory = new ConcurrencyManager();
     IntStream.rangeClosed(1, 3)
-        .forEach(store -> cluster.store(store).guardReads(new ReplicaReadLockChecker(memory)));
+        .forEach(store -> cluster.store(store).setReadGuard(new ReplicaReadLockChecker(memory)));
     return memory;
   }
 
@@ -122,7 +122,7 @@ final class ReplicaReadsTest {
   }
 
   private Map<RegionView, Long> resolved(int store, long timestamp) {
-    return cluster.store(store).led().stream()
+    return cluster.store(store).leaderRegions().stream()
         .collect(Collectors.toMap(view -> view, _ -> timestamp));
   }
 
@@ -130,7 +130,7 @@ final class ReplicaReadsTest {
   private void untilPast(int store, long timestamp) {
     until(() -> {
       IntStream.rangeClosed(1, 3)
-          .forEach(one -> cluster.store(one).tellResolved(resolved(one, timestamp)));
+          .forEach(one -> cluster.store(one).publishResolvedTs(resolved(one, timestamp)));
       return isPast(store, timestamp);
     });
   }
@@ -146,7 +146,7 @@ final class ReplicaReadsTest {
             new ReadOutcome.Refused(
                 new RegionError.DataNotReady(
                     cluster.region().orElseThrow().id(), cluster.peerOn(follower).id(), 500)));
-    assertThat(cluster.store(follower).safeTimestamp(0)).isEqualTo(500);
+    assertThat(cluster.store(follower).minSafeTs(0)).isEqualTo(500);
   }
 
   @Test
@@ -171,10 +171,10 @@ final class ReplicaReadsTest {
   void aRegionThatRestsIsReadableWithoutWaking() {
     for (int number = 1; number <= 3; number++) {
       var store = cluster.store(number);
-      until(() -> store.restingCount() == 1);
+      until(() -> store.hibernatedCount() == 1);
     }
     untilPast(follower, 500);
-    assertThat(cluster.store(follower).restingCount()).isEqualTo(1);
+    assertThat(cluster.store(follower).hibernatedCount()).isEqualTo(1);
   }
 
   @Test
@@ -186,8 +186,8 @@ final class ReplicaReadsTest {
       return cluster.leaderStore().orElseThrow() == follower;
     });
     int third = 6 - leader - follower;
-    cluster.store(leader).tellResolved(before);
-    cluster.store(leader).tellResolved(before);
+    cluster.store(leader).publishResolvedTs(before);
+    cluster.store(leader).publishResolvedTs(before);
     untilPast(third, 700);
     assertThat(isPast(third, 900)).isFalse();
     assertThat(isPast(third, 500)).isTrue();
@@ -198,7 +198,7 @@ final class ReplicaReadsTest {
     untilPast(follower, 500);
     var before = resolved(leader, 900);
     until(() -> cluster.split(leader, "m") instanceof SplitOutcome.Done);
-    cluster.store(leader).tellResolved(before);
+    cluster.store(leader).publishResolvedTs(before);
     untilPast(follower, 600);
     assertThat(isPast(follower, 900)).isFalse();
   }

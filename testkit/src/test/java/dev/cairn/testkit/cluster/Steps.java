@@ -7,7 +7,7 @@ import dev.cairn.pd.rescue.Remains;
 import dev.cairn.pd.rescue.RescuePlan;
 import dev.cairn.store.command.ChangePeers.Kind;
 import dev.cairn.store.command.ChangePeers.PeerChange;
-import dev.cairn.store.report.RescueOrder;
+import dev.cairn.store.report.LocalRecoveryPlan;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -49,7 +49,7 @@ final class Steps {
             .toList();
     var lead =
         RescuePlan.of(lost, remains).survivors().stream().map(one -> one.region().id()).toList();
-    cluster.order(survivor, new RescueOrder(lost, lead, List.of()));
+    cluster.order(survivor, new LocalRecoveryPlan(lost, lead, List.of()));
   }
 
   /// Adds a peer on that store as a learner, and promotes it once it has caught up.

@@ -22,7 +22,7 @@ import dev.cairn.store.command.ChangePeers.Kind;
 import dev.cairn.store.command.ChangePeers.PeerChange;
 import dev.cairn.store.message.SplitOutcome;
 import dev.cairn.store.peer.SplitLimits;
-import dev.cairn.store.region.LocalStates;
+import dev.cairn.store.region.LocalStateStorage;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
@@ -115,7 +115,7 @@ final class StoreClusterTest {
     put("k", "v");
     for (int number = 1; number <= 3; number++) {
       var store = cluster.store(number);
-      until(() -> store.restingCount() == 1);
+      until(() -> store.hibernatedCount() == 1);
     }
     put("k", "w");
     until(() -> holds(1, "k", "w", true) && holds(2, "k", "w", true) && holds(3, "k", "w", true));
@@ -312,8 +312,8 @@ final class StoreClusterTest {
     until(() -> cluster.store(away).regionCount() == 2);
     long left = parts.getFirst().id();
     until(() ->
-        LocalStates.applied(cluster.engine(away), left)
-            .equals(LocalStates.applied(cluster.engine(leader()), left)));
+        LocalStateStorage.applied(cluster.engine(away), left)
+            .equals(LocalStateStorage.applied(cluster.engine(leader()), left)));
     assertThat(cluster.engine(away).get(ColumnFamily.DEFAULT, new byte[] {'z', 'a'}))
         .isEqualTo(new byte[] {'2'});
     assertThat(cluster.failures()).isEmpty();
@@ -428,7 +428,7 @@ final class StoreClusterTest {
     put("a", "1");
     int victim = leader() == 3 ? 2 : 3;
     var peer = cluster.peerOn(victim);
-    until(() -> cluster.store(leader()).restingCount() == 1);
+    until(() -> cluster.store(leader()).hibernatedCount() == 1);
     // The stores see each other as alive, so nothing wakes the Region there.
     cluster.lose(message ->
         message.to().store() == peer.store() && !(message instanceof GroupMessage.StoreAlive));
@@ -436,7 +436,7 @@ final class StoreClusterTest {
       cluster.order(List.of(new PeerChange(Kind.REMOVE, peer.id(), peer.store())));
       return cluster.region().orElseThrow().peer(peer.id()) == null;
     });
-    until(() -> cluster.store(leader()).restingCount() == 1);
+    until(() -> cluster.store(leader()).hibernatedCount() == 1);
     cluster.lose(_ -> false);
     until(() -> cluster.store(victim).regionCount() == 0);
   }
@@ -569,7 +569,7 @@ final class StoreClusterTest {
   }
 
   private boolean hasPeer(int number, long region, Peer peer) {
-    return LocalStates.peer(cluster.engine(number), region)
+    return LocalStateStorage.peer(cluster.engine(number), region)
         .map(state -> state.region().peer(peer.id()) != null)
         .orElse(false);
   }

@@ -1,0 +1,53 @@
+package dev.cairn.store.heartbeat;
+
+import dev.cairn.base.env.Clock;
+import dev.cairn.store.load.ReadLoad;
+import dev.cairn.store.report.RegionReport.Traffic;
+import dev.cairn.store.write.WriteQueue;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Measures a Region's read and write flow between two heartbeats.
+///
+/// Thread: the peer's poller.
+final class RegionFlowTracker {
+  private final WriteQueue writes;
+  private final Supplier<ReadLoad> reads;
+  private final Clock clock;
+  private @Nullable ReadLoad load;
+  private ReadLoad.Counts reportedReads = new ReadLoad.Counts(0, 0);
+  private long reportedWrites;
+  private long reportedBytes;
+  private long reportedMillis;
+
+  /// @param reads supplies the current read counter, which is replaced along with the data
+  RegionFlowTracker(WriteQueue writes, Supplier<ReadLoad> reads, Clock clock) {
+    this.writes = writes;
+    this.reads = reads;
+    this.clock = clock;
+    this.reportedMillis = clock.wallMillis();
+  }
+
+  Traffic takeSinceLastReport() {
+    var current = reads.get();
+    if (!current.equals(load)) {
+      load = current;
+      reportedReads = new ReadLoad.Counts(0, 0);
+    }
+    var total = current.total();
+    long now = clock.wallMillis();
+    var traffic =
+        new Traffic(
+            writes.totalBytes() - reportedBytes,
+            writes.totalWrites() - reportedWrites,
+            total.bytes() - reportedReads.bytes(),
+            total.reads() - reportedReads.reads(),
+            reportedMillis,
+            now);
+    reportedReads = total;
+    reportedWrites = writes.totalWrites();
+    reportedBytes = writes.totalBytes();
+    reportedMillis = now;
+    return traffic;
+  }
+}

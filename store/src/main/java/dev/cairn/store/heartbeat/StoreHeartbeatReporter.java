@@ -1,0 +1,89 @@
+package dev.cairn.store.heartbeat;
+
+import dev.cairn.base.env.Clock;
+import dev.cairn.multiraft.MultiRaft;
+import dev.cairn.store.health.DiskState;
+import dev.cairn.store.message.ApplyResult;
+import dev.cairn.store.message.PeerMessage;
+import dev.cairn.store.peer.PeerServices;
+import dev.cairn.store.report.PdGateway;
+import dev.cairn.store.report.StoreReport;
+import java.time.Duration;
+import java.util.function.IntSupplier;
+
+/// Sends the store's heartbeats to PD: periodically, and at once when the slow score crosses a
+/// level that PD acts on. It never touches the disk, and reports the space last measured.
+///
+/// Thread: the health loop; [#onSpace] and [#report] from any.
+public final class StoreHeartbeatReporter {
+  /// Sizes in bytes.
+  ///
+  /// @param low whether less than the reserve is available
+  public record Space(long total, long available, long used, boolean low) {}
+
+  private final long store;
+  private final Clock clock;
+  private final PdGateway pd;
+  private final Duration interval;
+  private final MultiRaft<PeerMessage, ApplyResult> multiRaft;
+  private final IntSupplier sendingSnapshots;
+  private final IntSupplier applyingSnapshots;
+  private final long startedMillis;
+  private volatile Space space = new Space(0, 0, 0, false);
+  private volatile int slowScore = 1;
+  private long dueNanos;
+
+  public StoreHeartbeatReporter(
+      PeerServices services,
+      Duration interval,
+      IntSupplier sendingSnapshots,
+      IntSupplier applyingSnapshots) {
+    this.store = services.store();
+    this.clock = services.clock();
+    this.pd = services.pd();
+    this.interval = interval;
+    this.multiRaft = services.multiRaft();
+    this.sendingSnapshots = sendingSnapshots;
+    this.applyingSnapshots = applyingSnapshots;
+    this.startedMillis = clock.wallMillis();
+    this.dueNanos = clock.monotonicNanos();
+  }
+
+  public void onSpace(Space measured) {
+    space = measured;
+  }
+
+  public void onSample(DiskState disk) {
+    boolean changed = level(disk.score()) != level(slowScore);
+    slowScore = disk.score();
+    long now = clock.monotonicNanos();
+    if (changed || now - dueNanos >= 0) {
+      dueNanos = now + interval.toNanos();
+      pd.storeHeartbeat(report());
+    }
+  }
+
+  private static int level(int score) {
+    if (score < DiskState.SLOW_SCORE) {
+      return score < DiskState.SUSPECT_SCORE ? 0 : 1;
+    }
+    return score < DiskState.MAX_SCORE ? 2 : 3;
+  }
+
+  public StoreReport report() {
+    var last = space;
+    return new StoreReport(
+        store,
+        multiRaft.size(),
+        last.total(),
+        last.available(),
+        last.used(),
+        sendingSnapshots.getAsInt(),
+        0,
+        applyingSnapshots.getAsInt(),
+        startedMillis,
+        last.low(),
+        multiRaft.metrics().takeMeanCommitDuration(),
+        slowScore);
+  }
+}

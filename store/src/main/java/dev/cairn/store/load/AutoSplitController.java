@@ -1,0 +1,106 @@
+package dev.cairn.store.load;
+
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.env.Dice;
+import dev.cairn.engine.replicated.Region;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/// Detects Regions that stay hot over consecutive checks, and chooses their split keys.
+///
+/// ```
+/// cold -> hot     over a threshold since the last check: sampling starts
+/// hot  -> cold    below the thresholds: samples are discarded
+/// hot  -> split   hot for enough sampled checks: a key is chosen and the state is reset
+/// ```
+///
+/// Not thread-safe.
+public final class AutoSplitController {
+  private static final double NANOS_PER_SECOND = 1e9;
+
+  private final Supplier<LoadSplitLimits> limits;
+  private final Dice random;
+  private final Map<Long, HotRegion> hot = new HashMap<>();
+  private final Set<Long> checked = new HashSet<>();
+
+  /// `limits` may change at any time.
+  public AutoSplitController(Supplier<LoadSplitLimits> limits, Dice random) {
+    this.limits = limits;
+    this.random = random;
+  }
+
+  /// The result of checking a Region.
+  public sealed interface CheckResult {
+    /// No split is needed.
+    record NoSplit() implements CheckResult {}
+
+    /// The Region is hot and should be split at `key`.
+    record SplitAt(Key key) implements CheckResult {}
+
+    /// The Region is hot, but no key splits its reads well enough.
+    record NoSplitKey() implements CheckResult {}
+  }
+
+  /// Checks a Region, `elapsedNanos` after the previous check.
+  public CheckResult check(Region region, ReadLoad load, long elapsedNanos) {
+    checked.add(region.id());
+    var counts = load.takeCounts();
+    double seconds = elapsedNanos / NANOS_PER_SECOND;
+    var thresholds = limits.get();
+    boolean isHot =
+        counts.reads() >= thresholds.readsPerSecond() * seconds
+            || counts.bytes() >= thresholds.bytesPerSecond() * seconds;
+    var tracked = hot.get(region.id());
+    if (!isHot) {
+      if (tracked != null) {
+        stopSampling(region.id());
+      }
+      return new CheckResult.NoSplit();
+    }
+    if (tracked == null || !tracked.load.equals(load)) {
+      hot.put(region.id(), new HotRegion(load));
+      load.startSampling(thresholds.samples(), random);
+      return new CheckResult.NoSplit();
+    }
+    tracked.reads.addAll(load.takeSamples());
+    tracked.checks++;
+    if (tracked.checks < thresholds.detectTimes()) {
+      load.startSampling(thresholds.samples(), random);
+      return new CheckResult.NoSplit();
+    }
+    hot.remove(region.id());
+    return SplitKeySelector.choose(region.range(), tracked.reads, thresholds)
+        .<CheckResult>map(CheckResult.SplitAt::new)
+        .orElseGet(CheckResult.NoSplitKey::new);
+  }
+
+  private void stopSampling(long region) {
+    var tracked = hot.remove(region);
+    if (tracked != null) {
+      var _ = tracked.load.takeSamples();
+    }
+  }
+
+  /// Ends a round of checks and drops the unchecked Regions, which this store no longer leads.
+  public void endRound() {
+    List.copyOf(hot.keySet()).stream()
+        .filter(id -> !checked.contains(id))
+        .forEach(this::stopSampling);
+    checked.clear();
+  }
+
+  private static final class HotRegion {
+    private final ReadLoad load;
+    private final List<ReadRange> reads = new ArrayList<>();
+    private int checks;
+
+    HotRegion(ReadLoad load) {
+      this.load = load;
+    }
+  }
+}

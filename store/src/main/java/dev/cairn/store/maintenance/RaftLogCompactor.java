@@ -1,0 +1,129 @@
+package dev.cairn.store.maintenance;
+
+import dev.cairn.engine.Engine;
+import dev.cairn.engine.raftlog.RaftLog;
+import dev.cairn.engine.replicated.DiskUsage;
+import dev.cairn.multiraft.apply.ApplyContext;
+import dev.cairn.multiraft.group.Group;
+import dev.cairn.raft.Status;
+import dev.cairn.raft.log.Entry;
+import dev.cairn.store.command.LogEntryCodec;
+import dev.cairn.store.message.ApplyResult;
+import dev.cairn.store.message.LogMessage;
+import dev.cairn.store.peer.LocalPeer;
+import dev.cairn.store.peer.PeerConfig;
+import dev.cairn.store.peer.RegionApplier;
+import dev.cairn.store.region.LocalStateStorage;
+
+/// Compacts a Region's Raft log. The leader chooses the compact index and replicates it through the
+/// log, so that the next leader can still serve lagging peers. Each replica truncates only entries
+/// whose effects are durable in its engine, because crash recovery replays the others.
+///
+/// Thread: the peer's poller.
+public final class RaftLogCompactor {
+  /// When disk space is low, a log of this size is worth compacting.
+  private static final long LOW_SPACE_BYTES_MIN = 64 << 10;
+
+  private final PeerConfig config;
+  private final Engine engine;
+  private final RaftLog log;
+  private final LocalPeer local;
+  private final Group group;
+  private final EngineMaintenance maintenance;
+  private int ticks;
+  private long compactIndex;
+  private boolean readingDurableIndex;
+
+  public RaftLogCompactor(LocalPeer local, EngineMaintenance maintenance) {
+    var services = local.services();
+    this.config = services.config();
+    this.engine = services.engine();
+    this.log = services.log();
+    this.local = local;
+    this.group = local.group();
+    this.maintenance = maintenance;
+  }
+
+  /// Applies a compact entry. A merge source ignores it, since the target may need its log's tail.
+  /// Thread: the apply worker.
+  public static void applyCompact(
+      RegionApplier applier, long index, Entry entry, ApplyContext context) {
+    if (applier.state().merge() == null) {
+      applier.report(entry, new ApplyResult.Compacted(index), context);
+    }
+  }
+
+  /// Records the index of an applied compact entry.
+  public void onCompactApplied(long index) {
+    compactIndex = Math.max(compactIndex, index);
+  }
+
+  public void handle(LogMessage message) {
+    switch (message) {
+      case LogMessage.ForceCompact _ -> {
+        if (canCompact()) {
+          compact(true);
+        }
+      }
+      case LogMessage.DurablyApplied durable -> onDurablyApplied(durable);
+    }
+  }
+
+  public void tick() {
+    ticks++;
+    if (ticks % config.ticks(config.logCompactInterval()) == 0 && canCompact()) {
+      compact(
+          local.services().disk().localUsage() != DiskUsage.NORMAL
+              && log.sizeBytes(group.id()) >= LOW_SPACE_BYTES_MIN);
+    }
+  }
+
+  private boolean canCompact() {
+    return local.isInitialized() && !local.isStopped() && !local.isMergeSource();
+  }
+
+  private void compact(boolean force) {
+    long region = group.id();
+    boolean oversized = log.sizeBytes(region) > config.logBytesMax();
+    if (compactIndex > log.truncatedIndex(region) && !readingDurableIndex) {
+      readingDurableIndex = true;
+      group.submitDiskRead(() -> {
+        long durable = LocalStateStorage.appliedDurably(engine, region).index();
+        local.send(new LogMessage.DurablyApplied(durable, oversized || force));
+      });
+    }
+    if (group.isLeader()) {
+      proposeCompact(group.status(), oversized, force);
+    }
+  }
+
+  /// Truncates up to the lower of the compact index and the durable applied index.
+  private void onDurablyApplied(LogMessage.DurablyApplied durable) {
+    readingDurableIndex = false;
+    if (!canCompact() || local.isApplyingSnapshot()) {
+      return;
+    }
+    long region = group.id();
+    long index = Math.min(Math.min(compactIndex, durable.index()), log.lastIndex(region));
+    if (index > log.truncatedIndex(region)) {
+      group.truncateLog(index, log.term(region, index));
+    }
+    if (durable.index() < compactIndex && durable.urgent()) {
+      maintenance.requestFlush();
+    }
+  }
+
+  private void proposeCompact(Status status, boolean oversized, boolean force) {
+    long index = group.applied();
+    if (!oversized) {
+      for (var peer : status.peers()) {
+        index = Math.min(index, peer.match());
+      }
+    }
+    long first = Math.max(compactIndex, log.truncatedIndex(group.id()));
+    long threshold = oversized || force ? 1 : config.logCompactThreshold();
+    if (index - first >= threshold) {
+      group.propose(LogEntryCodec.compact(index, log.term(group.id(), index)));
+    }
+  }
+}
