@@ -30,7 +30,7 @@ record ClientUrl(String scheme, String host, int port) {
   }
 
   /// Returns this URL with port 0 replaced by `boundPort`.
-  ClientUrl at(int boundPort) {
+  ClientUrl withBoundPort(int boundPort) {
     return new ClientUrl(scheme, host, port == 0 ? boundPort : port);
   }
 

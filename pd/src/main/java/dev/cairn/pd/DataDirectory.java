@@ -49,36 +49,36 @@ final class DataDirectory implements MarkedDirectory, AutoCloseable {
       disk.createDirectories(path);
       var lock = disk.lock(path);
       var directory = new DataDirectory(disk, path, lock);
-      boolean mine = false;
+      boolean opened = false;
       try {
         directory.checkMarker();
-        mine = true;
+        opened = true;
       } finally {
-        if (!mine) {
+        if (!opened) {
           lock.close();
         }
       }
       return directory;
     } catch (IOException e) {
-      throw failed(path, e);
+      throw diskFailure(path, e);
     }
   }
 
-  Path engine() {
+  Path engineDir() {
     return path.resolve("meta");
   }
 
-  Path raftLog() {
+  Path raftLogDir() {
     return path.resolve("raft");
   }
 
   /// Holds snapshots that are being sent or received, one subdirectory each.
-  Path snapshots() {
+  Path snapshotDir() {
     return path.resolve("snap");
   }
 
   /// Records the cluster id in the marker. Throws if the marker names another cluster.
-  synchronized void claim(long clusterId) {
+  synchronized void bindToCluster(long clusterId) {
     try {
       var cluster = Long.toUnsignedString(clusterId);
       var marked = marker.read().getOrDefault("cluster", cluster);
@@ -93,7 +93,7 @@ final class DataDirectory implements MarkedDirectory, AutoCloseable {
       }
       marker.amend(Map.of("cluster", cluster));
     } catch (IOException e) {
-      throw failed(path, e);
+      throw diskFailure(path, e);
     }
   }
 
@@ -102,7 +102,7 @@ final class DataDirectory implements MarkedDirectory, AutoCloseable {
     try {
       lock.close();
     } catch (IOException e) {
-      throw failed(path, e);
+      throw diskFailure(path, e);
     }
   }
 
@@ -141,12 +141,12 @@ final class DataDirectory implements MarkedDirectory, AutoCloseable {
     try {
       marker.amend(format.lines(level));
     } catch (IOException e) {
-      throw failed(path, e);
+      throw diskFailure(path, e);
     }
     markedLevel = level;
   }
 
-  private static CairnException failed(Path path, IOException e) {
+  private static CairnException diskFailure(Path path, IOException e) {
     return new CairnException(
         ErrorCode.DISK_FAILED, "data directory " + path + " cannot be used: " + e, e);
   }

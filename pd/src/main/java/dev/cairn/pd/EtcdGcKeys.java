@@ -2,9 +2,9 @@ package dev.cairn.pd;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Printable;
-import dev.cairn.pd.revisions.Refusal;
-import dev.cairn.pd.revisions.Reply;
-import dev.cairn.pd.revisions.Revisions;
+import dev.cairn.pd.revisions.EtcdCallback;
+import dev.cairn.pd.revisions.EtcdError;
+import dev.cairn.pd.revisions.EtcdStore;
 import dev.cairn.pd.safepoint.GcBarrier;
 import dev.cairn.pd.safepoint.GcEtcd;
 import dev.cairn.pd.safepoint.GcScope;
@@ -24,7 +24,7 @@ import kvproto.etcdserverpb.RangeResponse;
 /// Reads and writes upstream's GC keys in PD's etcd store. Their values are decimal timestamps.
 ///
 /// Thread: any but the etcd store's loop.
-record EtcdGcKeys(Revisions revisions) implements GcEtcd {
+record EtcdGcKeys(EtcdStore etcdStore) implements GcEtcd {
   private static final String TXN_SAFE_POINT = "/tidb/store/gcworker/saved_safe_point";
   private static final String MIN_START_TS = "/tidb/server/minstartts";
   private static final long TIMEOUT_SECONDS = 5;
@@ -38,7 +38,7 @@ record EtcdGcKeys(Revisions revisions) implements GcEtcd {
     if (Long.compareUnsigned(current, timestamp) < 0) {
       var value = ByteString.copyFromUtf8(Long.toUnsignedString(timestamp));
       var reply = new BlockingReply<PutResponse>();
-      revisions.put(PutRequest.newBuilder().setKey(key).setValue(value).build(), reply);
+      etcdStore.put(PutRequest.newBuilder().setKey(key).setValue(value).build(), reply);
       reply.await();
     }
   }
@@ -62,7 +62,7 @@ record EtcdGcKeys(Revisions revisions) implements GcEtcd {
 
   private RangeResponse read(ByteString key, ByteString end) throws IOException {
     var reply = new BlockingReply<RangeResponse>();
-    revisions.range(RangeRequest.newBuilder().setKey(key).setRangeEnd(end).build(), reply);
+    etcdStore.range(RangeRequest.newBuilder().setKey(key).setRangeEnd(end).build(), reply);
     return reply.await();
   }
 
@@ -79,17 +79,17 @@ record EtcdGcKeys(Revisions revisions) implements GcEtcd {
     }
   }
 
-  private static final class BlockingReply<T> implements Reply<T> {
+  private static final class BlockingReply<T> implements EtcdCallback<T> {
     private final CompletableFuture<T> result = new CompletableFuture<>();
 
     @Override
-    public void answer(T message) {
+    public void onResponse(T message) {
       result.complete(message);
     }
 
     @Override
-    public void refuse(Refusal why) {
-      result.completeExceptionally(new IOException(why.text()));
+    public void sendError(EtcdError error) {
+      result.completeExceptionally(new IOException(error.text()));
     }
 
     T await() throws IOException {

@@ -140,9 +140,9 @@ public record PdConfig(
             .formatted(flag, url, scheme));
   }
 
-  private static void require(boolean holds, String otherwise) {
-    if (!holds) {
-      throw new CairnException(ErrorCode.CONFIG_INVALID, otherwise);
+  private static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new CairnException(ErrorCode.CONFIG_INVALID, message);
     }
   }
 }

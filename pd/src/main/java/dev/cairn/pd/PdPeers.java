@@ -2,7 +2,7 @@ package dev.cairn.pd;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.pd.replica.Founding;
+import dev.cairn.pd.replica.InitialCluster;
 import java.net.URI;
 import java.util.Arrays;
 import java.util.List;
@@ -27,50 +27,50 @@ public record PdPeers(String url, String advertiseUrl, String initialCluster, St
   }
 
   /// Parses the initial members. Throws [CairnException]: CONFIG_INVALID.
-  Founding founding(String name) {
+  InitialCluster initialMembers(String name) {
     var urls = new TreeMap<String, String>();
-    for (var one : initialCluster.split(",", -1)) {
-      if (!one.isBlank()) {
-        int equals = one.indexOf('=');
+    for (var entry : initialCluster.split(",", -1)) {
+      if (!entry.isBlank()) {
+        int equals = entry.indexOf('=');
         require(
             equals > 0,
             "--initial-cluster '"
                 + initialCluster
                 + "' must have the form pd1=http://host:port,pd2=...");
-        var member = one.substring(0, equals).strip();
-        var address = ClientUrl.parse("--initial-cluster", one.substring(equals + 1).strip());
+        var member = entry.substring(0, equals).strip();
+        var address = ClientUrl.parse("--initial-cluster", entry.substring(equals + 1).strip());
         require(
             urls.put(member, address.toString()) == null,
             "--initial-cluster lists '" + member + "' twice");
       }
     }
     if (urls.isEmpty()) {
-      urls.put(name, url.isEmpty() ? "" : address());
+      urls.put(name, url.isEmpty() ? "" : advertisedPeerUrl());
     }
-    return new Founding(name, urls);
+    return new InitialCluster(name, urls);
   }
 
   /// The `--join` URLs; empty for an initial member. Throws [CairnException]: CONFIG_INVALID.
-  List<URI> joined() {
+  List<URI> joinUrls() {
     return Arrays.stream(join.split(",", -1))
-        .filter(one -> !one.isBlank())
-        .map(one -> URI.create(ClientUrl.parse("--join", one.strip()).toString()))
+        .filter(entry -> !entry.isBlank())
+        .map(entry -> URI.create(ClientUrl.parse("--join", entry.strip()).toString()))
         .toList();
   }
 
   /// The peer listen URL. Throws [CairnException] (CONFIG_INVALID) if it is not set.
-  URI listen() {
+  URI listenUrl() {
     require(!url.isEmpty(), "--peer-urls is required in a PD cluster with several members");
     return URI.create(ClientUrl.parse("--peer-urls", url).toString());
   }
 
   /// The advertised peer URL. Throws [CairnException] (CONFIG_INVALID) if there is none.
-  String address() {
+  String advertisedPeerUrl() {
     var flag = "--advertise-peer-urls";
     if (!advertiseUrl.isEmpty()) {
       return ClientUrl.parse(flag, advertiseUrl).toString();
     }
-    var listen = ClientUrl.parse("--peer-urls", listen().toString());
+    var listen = ClientUrl.parse("--peer-urls", listenUrl().toString());
     require(
         !listen.isWildcard(),
         "--peer-urls is a wildcard address (%s): set %s to a URL that other members can reach"
@@ -78,9 +78,9 @@ public record PdPeers(String url, String advertiseUrl, String initialCluster, St
     return listen.toString();
   }
 
-  private static void require(boolean holds, String otherwise) {
-    if (!holds) {
-      throw new CairnException(ErrorCode.CONFIG_INVALID, otherwise);
+  private static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new CairnException(ErrorCode.CONFIG_INVALID, message);
     }
   }
 }

@@ -21,27 +21,27 @@ import dev.cairn.net.status.RuntimeMetrics;
 import dev.cairn.net.status.StatusRoute;
 import dev.cairn.net.status.StatusRoutes;
 import dev.cairn.net.tls.Tls;
-import dev.cairn.pd.admission.LongQuestions;
-import dev.cairn.pd.driver.Driver;
+import dev.cairn.pd.admission.SlowQueryExecutor;
+import dev.cairn.pd.driver.PlacementDriver;
 import dev.cairn.pd.format.StoredFormatLevels;
-import dev.cairn.pd.grpc.CallTimes;
 import dev.cairn.pd.grpc.ClientPort;
-import dev.cairn.pd.grpc.Introductions;
-import dev.cairn.pd.grpc.Pages;
-import dev.cairn.pd.grpc.PeerLinks;
-import dev.cairn.pd.grpc.StoreProbes;
-import dev.cairn.pd.http.JoinCall;
+import dev.cairn.pd.grpc.LocalStatusRoutes;
+import dev.cairn.pd.grpc.MemberInfoFetcher;
+import dev.cairn.pd.grpc.PeerConnections;
+import dev.cairn.pd.grpc.RpcLatencyMetrics;
+import dev.cairn.pd.grpc.StoreHealthProber;
+import dev.cairn.pd.http.JoinClient;
 import dev.cairn.pd.member.Member;
 import dev.cairn.pd.member.Membership;
 import dev.cairn.pd.meta.EngineView;
 import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.meta.MetaNumbers;
+import dev.cairn.pd.meta.MetaNumberCodec;
 import dev.cairn.pd.metrics.GcMetrics;
 import dev.cairn.pd.metrics.PdMetrics;
-import dev.cairn.pd.ready.PdChecks;
-import dev.cairn.pd.replica.Identity;
-import dev.cairn.pd.replica.Replica;
-import dev.cairn.pd.replica.ReplicaPace;
+import dev.cairn.pd.ready.PdReadinessChecks;
+import dev.cairn.pd.replica.MemberIdentity;
+import dev.cairn.pd.replica.MetaReplica;
+import dev.cairn.pd.replica.RaftTimingConfig;
 import dev.cairn.pd.safepoint.GcState;
 import dev.cairn.pd.tls.PdTls;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -62,7 +62,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A running PD member. [#start] opens its data directory, its metadata replica and its ports, in
-/// that order. The leader-only services are in [PdOffice]. Thread-safe.
+/// that order. The leader-only services are in [PdLeaderServices]. Thread-safe.
 public final class PdServer implements AutoCloseable {
   /// The version reported for PD and the cluster; TiKV clients enable features based on it.
   public static final String VERSION = "8.5.0";
@@ -74,25 +74,25 @@ public final class PdServer implements AutoCloseable {
   private static final long LOG_SEGMENT_BYTES = 16 << 20;
 
   private final Membership membership;
-  private final Replica replica;
+  private final MetaReplica replica;
   private final ClientPort port;
   private final ClientUrl advertised;
-  private final Opened opened;
+  private final CloseStack resources;
   private final CompletableFuture<Void> failure;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private PdServer(
       Membership membership,
-      Replica replica,
+      MetaReplica replica,
       ClientPort port,
       ClientUrl advertised,
-      Opened opened,
+      CloseStack resources,
       CompletableFuture<Void> failure) {
     this.membership = membership;
     this.replica = replica;
     this.port = port;
     this.advertised = advertised;
-    this.opened = opened;
+    this.resources = resources;
     this.failure = failure;
   }
 
@@ -105,11 +105,11 @@ public final class PdServer implements AutoCloseable {
   }
 
   /// Starts a PD member that also serves the given status routes.
-  public static PdServer start(Env env, PdConfig config, List<StatusRoute> more) {
-    var opened = new Opened();
+  public static PdServer start(Env env, PdConfig config, List<StatusRoute> extraRoutes) {
+    var resources = new CloseStack();
     boolean started = false;
     try {
-      var server = start(env, config, more, opened);
+      var server = start(env, config, extraRoutes, resources);
       started = true;
       return server;
     } catch (IOException e) {
@@ -117,217 +117,239 @@ public final class PdServer implements AutoCloseable {
           ErrorCode.DISK_FAILED, "data directory " + config.dataDir() + ": " + e.getMessage(), e);
     } finally {
       if (!started) {
-        opened.close();
+        resources.close();
       }
     }
   }
 
   private static PdServer start(
-      Env unwatched, PdConfig config, List<StatusRoute> more, Opened opened) throws IOException {
+      Env unwatched, PdConfig config, List<StatusRoute> extraRoutes, CloseStack resources)
+      throws IOException {
     var threads = new WatchedLoops(unwatched.loops(), unwatched.clock());
     var env = new Env(unwatched.clock(), unwatched.dice(), unwatched.disk(), threads);
     var listen = ClientUrl.parse("--client-urls", config.clientUrl());
-    var advertised = advertised(listen, config);
+    var advertised = advertisedUrl(listen, config);
     var failure = new CompletableFuture<Void>();
-    Consumer<Throwable> onFatal = thrown -> failed(failure, thrown);
-    var tls = openTls(env, config, onFatal, opened);
+    Consumer<Throwable> onFatal = thrown -> onFatalError(failure, thrown);
+    var tls = openTls(env, config, onFatal, resources);
 
     var directory = DataDirectory.open(env.disk(), config.dataDir());
-    opened.add(directory::close);
-    var durable = env.loops().pool("pd-durable", DURABLE_THREADS, DURABLE_QUEUE_MAX, onFatal);
-    opened.add(durable::close);
-    var questions = LongQuestions.open(env.loops(), env.clock(), onFatal);
-    opened.add(questions::close);
-    var copy = openCopy(env, config, tls, directory, onFatal, opened);
-    var membership = copy.membership();
-    var leading = new AtomicReference<@Nullable PdOffice>();
-    var looks =
-        new PdChecks.Parts(
-            () -> reason(failure),
-            copy.replica()::leader,
-            copy.replica()::lag,
-            () -> knowsRegions(leading.get()),
+    resources.add(directory::close);
+    var commitPool = env.loops().pool("pd-durable", DURABLE_THREADS, DURABLE_QUEUE_MAX, onFatal);
+    resources.add(commitPool::close);
+    var slowQueryPool = SlowQueryExecutor.open(env.loops(), env.clock(), onFatal);
+    resources.add(slowQueryPool::close);
+    var local = openReplica(env, config, tls, directory, onFatal, resources);
+    var membership = local.membership();
+    var leaderServicesRef = new AtomicReference<@Nullable PdLeaderServices>();
+    var readinessInputs =
+        new PdReadinessChecks.Dependencies(
+            () -> failureCause(failure),
+            local.replica()::leader,
+            local.replica()::lag,
+            () -> knowsRegions(leaderServicesRef.get()),
             threads);
-    var readiness = Readiness.open(unwatched, "pd-ready", PdChecks.of(looks), onFatal);
-    opened.add(readiness::close);
-    var place = new HostPort(listen.socketHost(), listen.port());
-    var answering = new Pages.Answering(questions, env.loops(), tls.tls());
+    var readiness =
+        Readiness.open(unwatched, "pd-ready", PdReadinessChecks.of(readinessInputs), onFatal);
+    resources.add(readiness::close);
+    var listenAddress = new HostPort(listen.socketHost(), listen.port());
+    var routeDependencies =
+        new LocalStatusRoutes.Dependencies(slowQueryPool, env.loops(), tls.tls());
     var metrics = new PrometheusRegistry();
-    var pages = pages(() -> reason(failure), readiness, leading::get, answering, metrics);
-    var times = new CallTimes(metrics, env.clock());
+    var routes =
+        statusRoutes(
+            () -> failureCause(failure),
+            readiness,
+            leaderServicesRef::get,
+            routeDependencies,
+            metrics);
+    var times = new RpcLatencyMetrics(metrics, env.clock());
     var port =
-        ClientPort.open(place, membership, pages.with(more), tls, VERSION, times, env.clock());
-    opened.add(port::close);
-    var reached = advertised.at(port.number());
-    var before = membership.self();
+        ClientPort.open(
+            listenAddress,
+            membership,
+            routes.withSlowRoutes(extraRoutes),
+            tls,
+            VERSION,
+            times,
+            env.clock());
+    resources.add(port::close);
+    var boundUrl = advertised.withBoundPort(port.portNumber());
+    var stored = membership.self();
     var self =
-        before
-            .withClientUrls(List.of(reached.toString()))
-            .withPeerUrls(newPeerUrls(before, config.peers()));
-    servePeers(env, copy, self, directory, onFatal, opened);
-    var probes = new StoreProbes(env, tls.tls());
-    opened.add(probes::close);
-    var office =
-        new PdOffice(
-            new PdOffice.Parts(
+        stored
+            .withClientUrls(List.of(boundUrl.toString()))
+            .withPeerUrls(newPeerUrls(stored, config.peers()));
+    servePeers(env, local, self, directory, onFatal, resources);
+    var probes = new StoreHealthProber(env, tls.tls());
+    resources.add(probes::close);
+    var leaderServices =
+        new PdLeaderServices(
+            new PdLeaderServices.Dependencies(
                 env,
                 config,
                 membership,
                 self,
                 port,
-                new Introductions(copy.links(), membership),
+                new MemberInfoFetcher(local.links(), membership),
                 probes,
                 directory,
-                durable,
-                questions,
+                commitPool,
+                slowQueryPool,
                 onFatal));
-    opened.add(copy.replica()::retire);
-    copy.replica().start(office);
-    leading.set(office);
-    var _ = failure.whenComplete((_, _) -> port.refuseHealth());
-    tell(config, reached, membership);
-    if (membership.everybody().size() == 1) {
-      awaitFirst(office, failure);
+    resources.add(local.replica()::stepDown);
+    local.replica().start(leaderServices);
+    leaderServicesRef.set(leaderServices);
+    var _ = failure.whenComplete((_, _) -> port.markNotServing());
+    logStarted(config, boundUrl, membership);
+    if (membership.allMembers().size() == 1) {
+      awaitLeadership(leaderServices, failure);
     }
-    return new PdServer(membership, copy.replica(), port, reached, opened, failure);
+    return new PdServer(membership, local.replica(), port, boundUrl, resources, failure);
   }
 
   /// The leader asks every second for this member's format levels. Each time, the member compares
   /// its directory with the required level in its own copy of the metadata.
   private static void servePeers(
       Env env,
-      Copy copy,
+      LocalReplica local,
       Member self,
       DataDirectory directory,
       Consumer<Throwable> onFatal,
-      Opened opened)
+      CloseStack resources)
       throws IOException {
     var marker = new BackgroundMarker(directory, env.loops(), onFatal);
-    opened.add(marker::close);
-    var levels = new StoredFormatLevels(copy.replica().view());
+    resources.add(marker::close);
+    var levels = new StoredFormatLevels(local.replica().view());
     Supplier<MemberFormat> format =
         () -> {
           marker.require(levels.required());
           return MemberFormat.of(directory);
         };
-    copy.links().serve(copy.replica().inbound(), self, format, onFatal);
+    local.links().serve(local.replica().inbound(), self, format, onFatal);
   }
 
   private static PdTls openTls(
-      Env env, PdConfig config, Consumer<Throwable> onFatal, Opened opened) {
+      Env env, PdConfig config, Consumer<Throwable> onFatal, CloseStack resources) {
     var tls = Tls.open(config.tls(), env, onFatal);
-    opened.add(tls::close);
-    var secured = new PdTls(tls);
-    opened.add(secured::close);
-    return secured;
+    resources.add(tls::close);
+    var pdTls = new PdTls(tls);
+    resources.add(pdTls::close);
+    return pdTls;
   }
 
-  private static void tell(PdConfig config, ClientUrl advertised, Membership membership) {
+  private static void logStarted(PdConfig config, ClientUrl advertised, Membership membership) {
     log.atInfo()
         .addKeyValue("name", config.name())
         .addKeyValue("client_url", advertised)
-        .addKeyValue("members", membership.members().size())
+        .addKeyValue("members", membership.voters().size())
         .addKeyValue("data_dir", config.dataDir())
         .log("PD started");
   }
 
   /// False only before startup, or on a leader that lacks heartbeats from most Regions.
-  private static boolean knowsRegions(@Nullable PdOffice office) {
-    var driver = driver(office);
-    return office != null && (driver == null || driver.knowsRegions());
+  private static boolean knowsRegions(@Nullable PdLeaderServices leaderServices) {
+    var driver = driver(leaderServices);
+    return leaderServices != null && (driver == null || driver.isPrepared());
   }
 
-  private static List<GcState> gcStates(@Nullable PdOffice office) {
-    return office == null ? List.of() : office.gcStates();
+  private static List<GcState> gcStates(@Nullable PdLeaderServices leaderServices) {
+    return leaderServices == null ? List.of() : leaderServices.gcStates();
   }
 
-  private static @Nullable Driver driver(@Nullable PdOffice office) {
-    return office == null ? null : office.driver();
+  private static @Nullable PlacementDriver driver(@Nullable PdLeaderServices leaderServices) {
+    return leaderServices == null ? null : leaderServices.driver();
   }
 
-  private static @Nullable Throwable reason(CompletableFuture<Void> failure) {
+  private static @Nullable Throwable failureCause(CompletableFuture<Void> failure) {
     return failure.isCompletedExceptionally() ? failure.exceptionNow() : null;
   }
 
-  private static List<String> whyNotAlive(@Nullable Throwable stopped) {
+  private static List<String> livenessProblems(@Nullable Throwable stopped) {
     return stopped == null ? List.of() : List.of("PD has stopped: " + stopped);
   }
 
-  private static Pages pages(
+  private static LocalStatusRoutes statusRoutes(
       Supplier<@Nullable Throwable> stopped,
       Readiness readiness,
-      Supplier<@Nullable PdOffice> office,
-      Pages.Answering answering,
+      Supplier<@Nullable PdLeaderServices> leaderServices,
+      LocalStatusRoutes.Dependencies routeDependencies,
       PrometheusRegistry metrics) {
     RuntimeMetrics.register(metrics);
     ReadyMetrics.register(metrics, readiness);
-    GcMetrics.register(metrics, () -> gcStates(office.get()), () -> driver(office.get()));
-    PdMetrics.register(metrics, () -> driver(office.get()));
-    var known = new ArrayList<>(ReadyRoutes.of(readiness));
-    known.add(StatusRoutes.live(() -> whyNotAlive(stopped.get())));
-    var gathered = new ArrayList<>(DebugRoutes.all());
-    gathered.add(StatusRoutes.metrics(metrics));
-    return new Pages(known, gathered, answering);
+    GcMetrics.register(
+        metrics, () -> gcStates(leaderServices.get()), () -> driver(leaderServices.get()));
+    PdMetrics.register(metrics, () -> driver(leaderServices.get()));
+    var cheapRoutes = new ArrayList<>(ReadyRoutes.of(readiness));
+    cheapRoutes.add(StatusRoutes.live(() -> livenessProblems(stopped.get())));
+    var slowRoutes = new ArrayList<>(DebugRoutes.all());
+    slowRoutes.add(StatusRoutes.metrics(metrics));
+    return new LocalStatusRoutes(cheapRoutes, slowRoutes, routeDependencies);
   }
 
   /// The peer URLs to record for this member, or none to keep the recorded ones. The listen URL
   /// never replaces a recorded URL, as other members may not be able to reach it.
-  private static List<String> newPeerUrls(Member known, PdPeers peers) {
-    boolean isNews =
-        !peers.advertiseUrl().isEmpty() || (known.peerUrls().isEmpty() && !peers.url().isEmpty());
-    return isNews ? List.of(peers.address()) : List.of();
+  private static List<String> newPeerUrls(Member stored, PdPeers peers) {
+    boolean shouldUpdate =
+        !peers.advertiseUrl().isEmpty() || (stored.peerUrls().isEmpty() && !peers.url().isEmpty());
+    return shouldUpdate ? List.of(peers.advertisedPeerUrl()) : List.of();
   }
 
   /// This member's metadata replica and its connections to the other members.
-  private record Copy(Replica replica, PeerLinks links, Membership membership) {}
+  private record LocalReplica(MetaReplica replica, PeerConnections links, Membership membership) {}
 
-  private static Copy openCopy(
+  private static LocalReplica openReplica(
       Env env,
       PdConfig config,
       PdTls tls,
       DataDirectory directory,
       Consumer<Throwable> onFatal,
-      Opened opened)
+      CloseStack resources)
       throws IOException {
-    var engine = RocksEngine.open(directory.engine(), RocksOptions.unwalled());
-    opened.add(engine::close);
+    var engine = RocksEngine.open(directory.engineDir(), RocksOptions.unwalled());
+    resources.add(engine::close);
     var segments = SegmentRaftLogConfig.defaults().withSegmentBytes(LOG_SEGMENT_BYTES);
-    var raftLog = SegmentRaftLog.open(env.disk(), directory.raftLog(), segments);
-    opened.add(raftLog::close);
-    var identity = identity(env, config, tls, engine, raftLog, directory);
-    var snapshots = directory.snapshots();
+    var raftLog = SegmentRaftLog.open(env.disk(), directory.raftLogDir(), segments);
+    resources.add(raftLog::close);
+    var identity = loadOrCreateIdentity(env, config, tls, engine, raftLog, directory);
+    var snapshots = directory.snapshotDir();
     // The stored membership takes precedence over --initial-cluster.
-    var known = new Membership(new EngineView(engine), identity.self(), () -> 0);
-    boolean alone = known.everybody().size() == 1;
-    var listen = alone && config.peers().url().isEmpty() ? null : config.peers().listen();
-    var links = PeerLinks.open(env, known, tls, listen, snapshots.resolve("receive"));
-    opened.add(links::close);
-    var parts = new Replica.Parts(env, engine, raftLog, links.transport(), snapshots, onFatal);
-    var replica = new Replica(parts, identity, ReplicaPace.DEFAULT);
-    opened.add(replica::close);
+    var storedMembership = new Membership(new EngineView(engine), identity.self(), () -> 0);
+    boolean alone = storedMembership.allMembers().size() == 1;
+    var listen = alone && config.peers().url().isEmpty() ? null : config.peers().listenUrl();
+    var links =
+        PeerConnections.open(env, storedMembership, tls, listen, snapshots.resolve("receive"));
+    resources.add(links::close);
+    var dependencies =
+        new MetaReplica.Dependencies(env, engine, raftLog, links.transport(), snapshots, onFatal);
+    var replica = new MetaReplica(dependencies, identity, RaftTimingConfig.DEFAULT);
+    resources.add(replica::close);
     var membership = new Membership(replica.view(), identity.self(), replica::leader);
-    return new Copy(replica, links, membership);
+    return new LocalReplica(replica, links, membership);
   }
 
-  private static Identity identity(
+  private static MemberIdentity loadOrCreateIdentity(
       Env env,
       PdConfig config,
       PdTls tls,
       Engine engine,
       RaftLog raftLog,
       DataDirectory directory) {
-    var joined = config.peers().joined();
-    if (joined.isEmpty()) {
-      return config.peers().founding(config.name()).open(engine, raftLog, env.disk());
+    var joinUrls = config.peers().joinUrls();
+    if (joinUrls.isEmpty()) {
+      return config
+          .peers()
+          .initialMembers(config.name())
+          .loadOrBootstrap(engine, raftLog, env.disk());
     }
-    var call = new JoinCall(joined, tls);
-    var known = Identity.read(engine, config.name());
-    if (known != null) {
-      checkCluster(MetaNumbers.read(new EngineView(engine), MetaKeys.CLUSTER_ID, 0), call);
-      return known;
+    var call = new JoinClient(joinUrls, tls);
+    var stored = MemberIdentity.read(engine, config.name());
+    if (stored != null) {
+      checkCluster(MetaNumberCodec.read(new EngineView(engine), MetaKeys.CLUSTER_ID, 0), call);
+      return stored;
     }
     var self = ClientUrl.parse("--client-urls", config.clientUrl()).toString();
-    for (var pd : joined) {
+    for (var pd : joinUrls) {
       if (pd.toString().equals(self) || pd.toString().equals(config.advertiseClientUrl())) {
         throw new CairnException(
             ErrorCode.CONFIG_INVALID,
@@ -335,40 +357,41 @@ public final class PdServer implements AutoCloseable {
                 .formatted(pd));
       }
     }
-    var accepted = call.join(config.name(), config.peers().address());
+    var accepted = call.join(config.name(), config.peers().advertisedPeerUrl());
     directory.mark(accepted.required());
-    var enrolment = accepted.enrolment();
+    var joinState = accepted.joinState();
     log.atInfo()
         .addKeyValue("name", config.name())
-        .addKeyValue("members", enrolment.members().stream().map(Member::name).toList())
+        .addKeyValue("members", joinState.members().stream().map(Member::name).toList())
         .log("joining the PD cluster as a learner; waiting for a metadata snapshot");
-    return enrolment.begin(engine, raftLog, env.disk());
+    return joinState.initializeStorage(engine, raftLog, env.disk());
   }
 
   /// A member that restarts with `--join` needs no response from those URLs, but fails if they
   /// belong to another cluster.
-  private static void checkCluster(long own, JoinCall call) {
-    long there = own == 0 ? 0 : call.clusterId();
-    if (there != 0 && there != own) {
+  private static void checkCluster(long localId, JoinClient call) {
+    long remoteId = localId == 0 ? 0 : call.clusterId();
+    if (remoteId != 0 && remoteId != localId) {
       throw new CairnException(
           ErrorCode.DATA_DIR_FOREIGN,
           "the data directory belongs to cluster %s, but --join points to cluster %s"
-              .formatted(Long.toUnsignedString(own), Long.toUnsignedString(there)));
+              .formatted(Long.toUnsignedString(localId), Long.toUnsignedString(remoteId)));
     }
   }
 
-  private static void awaitFirst(PdOffice office, CompletableFuture<Void> failure) {
+  private static void awaitLeadership(
+      PdLeaderServices leaderServices, CompletableFuture<Void> failure) {
     try {
-      CompletableFuture.anyOf(office.begun(), failure).join();
+      CompletableFuture.anyOf(leaderServices.firstLeadership(), failure).join();
     } catch (CompletionException e) {
-      if (e.getCause() instanceof CairnException known) {
-        throw new CairnException(known.code(), String.valueOf(known.getMessage()), known);
+      if (e.getCause() instanceof CairnException cause) {
+        throw new CairnException(cause.code(), String.valueOf(cause.getMessage()), cause);
       }
       throw e;
     }
   }
 
-  private static ClientUrl advertised(ClientUrl listen, PdConfig config) {
+  private static ClientUrl advertisedUrl(ClientUrl listen, PdConfig config) {
     var flag = "--advertise-client-urls";
     if (!config.advertiseClientUrl().isEmpty()) {
       return ClientUrl.parse(flag, config.advertiseClientUrl());
@@ -406,7 +429,7 @@ public final class PdServer implements AutoCloseable {
     return failure.minimalCompletionStage();
   }
 
-  private static void failed(CompletableFuture<Void> failure, Throwable thrown) {
+  private static void onFatalError(CompletableFuture<Void> failure, Throwable thrown) {
     boolean first = failure.completeExceptionally(thrown);
     if (first && !wasRemoved(thrown)) {
       log.atError()
@@ -417,7 +440,7 @@ public final class PdServer implements AutoCloseable {
 
   /// Whether the failure only means that this member was removed from its cluster.
   public static boolean wasRemoved(Throwable thrown) {
-    return thrown instanceof CairnException known && known.code() == ErrorCode.MEMBER_REMOVED;
+    return thrown instanceof CairnException failure && failure.code() == ErrorCode.MEMBER_REMOVED;
   }
 
   /// Transfers leadership if another member can take it, ends all streams and releases all
@@ -427,22 +450,22 @@ public final class PdServer implements AutoCloseable {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
-    port.refuseHealth();
-    opened.close();
+    port.markNotServing();
+    resources.close();
     log.atInfo().log("PD stopped");
   }
 
   /// Close actions, run in reverse order of registration.
-  private static final class Opened {
-    private final Deque<Runnable> ends = new ArrayDeque<>();
+  private static final class CloseStack {
+    private final Deque<Runnable> actions = new ArrayDeque<>();
 
-    void add(Runnable end) {
-      ends.push(end);
+    void add(Runnable action) {
+      actions.push(action);
     }
 
     void close() {
-      while (!ends.isEmpty()) {
-        ends.pop().run();
+      while (!actions.isEmpty()) {
+        actions.pop().run();
       }
     }
   }

@@ -68,11 +68,11 @@ final class NewerClientsTest {
         .build();
   }
 
-  private static <T> StreamObserver<T> into(Queue<T> answers) {
+  private static <T> StreamObserver<T> into(Queue<T> responses) {
     return new StreamObserver<>() {
       @Override
       public void onNext(T answer) {
-        answers.add(answer);
+        responses.add(answer);
       }
 
       @Override
@@ -84,9 +84,9 @@ final class NewerClientsTest {
   }
 
   @Test
-  void theRegionsOfManyKeysAreToldOnAStream() throws InterruptedException {
-    var answers = new LinkedBlockingQueue<QueryRegionResponse>();
-    var asked = PDGrpc.newStub(channel).queryRegion(into(answers));
+  void queryRegionResolvesManyKeysOnAStream() throws InterruptedException {
+    var responses = new LinkedBlockingQueue<QueryRegionResponse>();
+    var asked = PDGrpc.newStub(channel).queryRegion(into(responses));
     var any = ByteString.copyFromUtf8("any");
     var request =
         QueryRegionRequest.newBuilder()
@@ -97,11 +97,11 @@ final class NewerClientsTest {
             .addIds(99)
             .build();
     asked.onNext(request);
-    assertThat(answers.take().getHeader().getError().getType())
+    assertThat(responses.take().getHeader().getError().getType())
         .isEqualTo(ErrorType.NOT_BOOTSTRAPPED);
     calls.bootstrap(bootstrap());
     asked.onNext(request);
-    var found = answers.take();
+    var found = responses.take();
     var region = bootstrap().getRegion();
     assertThat(found.getKeyIdMapList()).containsExactly(region.getId(), region.getId());
     assertThat(found.getPrevKeyIdMapList()).containsExactly(0L);
@@ -111,7 +111,7 @@ final class NewerClientsTest {
   }
 
   @Test
-  void clientsFindSharedSettingsWhereEtcdHasThem() {
+  void metaStorageReadsEtcdKeys() {
     var key = ByteString.copyFromUtf8("resource_group/controller");
     var ask = GetRequest.newBuilder().setKey(key).build();
     var settings = MetaStorageGrpc.newBlockingStub(channel);
@@ -127,7 +127,7 @@ final class NewerClientsTest {
   }
 
   @Test
-  void globalBarriersAreToldApart() {
+  void globalBarriersAreReportedSeparately() {
     calls.bootstrap(bootstrap());
     var one = SetGlobalGCBarrierRequest.newBuilder().setHeader(header).setBarrierId("backup");
     calls.setGlobalGCBarrier(one.setBarrierTs(15).setTtlSeconds(60).build());

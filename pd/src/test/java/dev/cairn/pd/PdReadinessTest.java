@@ -32,13 +32,13 @@ import org.junit.jupiter.api.io.TempDir;
 /// checks.
 @Tag("full")
 final class PdReadinessTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   /// Above the lag that counts as normal.
   private static final int CHANGES = 200;
 
   private final HttpClient web = HttpClient.newHttpClient();
-  private final Threads threads = new Threads(SystemEnv.create().loops());
+  private final StallableLoops threads = new StallableLoops(SystemEnv.create().loops());
   private final PdServer first;
   private final PdServer second;
 
@@ -70,8 +70,8 @@ final class PdReadinessTest {
   }
 
   /// Real loops that a test can stall.
-  private record Threads(Loops real, Map<String, Loop> open) implements Loops {
-    Threads(Loops real) {
+  private record StallableLoops(Loops real, Map<String, Loop> open) implements Loops {
+    StallableLoops(Loops real) {
       this(real, new ConcurrentHashMap<>());
     }
 
@@ -97,7 +97,7 @@ final class PdReadinessTest {
     }
   }
 
-  private HttpResponse<String> ask(String path) {
+  private HttpResponse<String> get(String path) {
     return send(request(second, path));
   }
 
@@ -115,14 +115,14 @@ final class PdReadinessTest {
 
   private void awaitStatus(String path, int status) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(() -> {
-          var answer = ask(path);
+          var answer = get(path);
           assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
         });
   }
 
-  private CountDownLatch hold(String name) {
+  private CountDownLatch stall(String name) {
     var release = new CountDownLatch(1);
     threads
         .named(name)
@@ -137,8 +137,8 @@ final class PdReadinessTest {
   }
 
   @Test
-  void whatTheOthersKnowAndThisOneHasYetToTakeOver() {
-    var held = hold("pd-apply-0");
+  void laggingMemberIsNotReady() {
+    var held = stall("pd-apply-0");
     try {
       for (int i = 0; i < CHANGES; i++) {
         var change = "{\"max-replicas\": %d}".formatted(1 + i % 2);
@@ -146,8 +146,8 @@ final class PdReadinessTest {
         assertThat(send(asked).statusCode()).isEqualTo(200);
       }
       awaitStatus("/ready/caught-up", 503);
-      assertThat(ask("/ready").statusCode()).isEqualTo(200);
-      assertThat(ask("/ready?level=full").body()).contains("still catching up");
+      assertThat(get("/ready").statusCode()).isEqualTo(200);
+      assertThat(get("/ready?level=full").body()).contains("still catching up");
     } finally {
       held.countDown();
     }
@@ -155,11 +155,11 @@ final class PdReadinessTest {
   }
 
   @Test
-  void aThreadThatDoesNothing() {
-    var held = hold("pd-leader");
+  void stalledThreadIsReported() {
+    var held = stall("pd-leader");
     try {
       awaitStatus("/ready/threads", 503);
-      assertThat(ask("/ready/threads").body()).contains("pd-leader for ");
+      assertThat(get("/ready/threads").body()).contains("pd-leader for ");
     } finally {
       held.countDown();
     }
@@ -167,7 +167,7 @@ final class PdReadinessTest {
   }
 
   @Test
-  void aBugThatStopsIt() {
+  void fatalErrorIsReported() {
     threads
         .named("pd-poll-0")
         .execute(() -> {
@@ -175,7 +175,7 @@ final class PdReadinessTest {
         });
     awaitStatus("/ready/service", 503);
     awaitStatus("/ready", 503);
-    assertThat(ask("/livez").statusCode()).isEqualTo(503);
-    assertThat(ask("/livez").body()).contains("a bug");
+    assertThat(get("/livez").statusCode()).isEqualTo(503);
+    assertThat(get("/livez").body()).contains("a bug");
   }
 }

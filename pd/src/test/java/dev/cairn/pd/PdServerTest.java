@@ -111,12 +111,12 @@ final class PdServerTest {
   }
 
   @Test
-  void membersNeedNoClusterIdAndTellIt() {
-    var answer = calls.getMembers(GetMembersRequest.getDefaultInstance());
-    assertThat(answer.getHeader().getClusterId()).isEqualTo(pd.clusterId()).isNotZero();
-    assertThat(answer.getLeader().getMemberId()).isNotZero();
-    assertThat(answer.getLeader().getClientUrls(0)).isEqualTo("http://" + pd.clientAddress());
-    assertThat(answer.getMembers(0)).isEqualTo(answer.getLeader());
+  void getMembersNeedsNoClusterIdAndReturnsIt() {
+    var response = calls.getMembers(GetMembersRequest.getDefaultInstance());
+    assertThat(response.getHeader().getClusterId()).isEqualTo(pd.clusterId()).isNotZero();
+    assertThat(response.getLeader().getMemberId()).isNotZero();
+    assertThat(response.getLeader().getClientUrls(0)).isEqualTo("http://" + pd.clientAddress());
+    assertThat(response.getMembers(0)).isEqualTo(response.getLeader());
   }
 
   @Test
@@ -137,7 +137,7 @@ final class PdServerTest {
   }
 
   @Test
-  void aTimestampStreamThatIsHalfClosedAfterOneRequestAnswersOnceAndCompletes() {
+  void halfClosedTsoStreamRespondsOnceAndCompletes() {
     var request = TsoRequest.newBuilder().setHeader(header).setCount(1).build();
     TsoResponse first =
         ClientCalls.blockingUnaryCall(channel, PDGrpc.getTsoMethod(), CallOptions.DEFAULT, request);
@@ -150,28 +150,28 @@ final class PdServerTest {
   }
 
   @Test
-  void clientsKeepATimestampThatOnlyMovesForward() {
+  void externalTimestampOnlyMovesForward() {
     var ask = GetExternalTimestampRequest.newBuilder().setHeader(header).build();
     assertThat(calls.getExternalTimestamp(ask).getTimestamp()).isZero();
-    assertThat(moveExternal(100)).isEmpty();
-    assertThat(moveExternal(100))
+    assertThat(setExternalTimestamp(100)).isEmpty();
+    assertThat(setExternalTimestamp(100))
         .isEqualTo("the external timestamp should be larger than current external timestamp");
-    assertThat(moveExternal(-1))
+    assertThat(setExternalTimestamp(-1))
         .isEqualTo("the external timestamp should not be larger than global ts");
-    assertThat(moveExternal(101)).isEmpty();
+    assertThat(setExternalTimestamp(101)).isEmpty();
     assertThat(calls.getExternalTimestamp(ask).getTimestamp()).isEqualTo(101);
   }
 
   /// Returns the error message, or an empty string on success.
-  private String moveExternal(long timestamp) {
+  private String setExternalTimestamp(long timestamp) {
     var request =
         SetExternalTimestampRequest.newBuilder().setHeader(header).setTimestamp(timestamp).build();
     return calls.setExternalTimestamp(request).getHeader().getError().getMessage();
   }
 
   @Test
-  void aClientThatGivesUpManyCallsKeepsItsConnection() throws InterruptedException {
-    var answers = new Answers<TsoResponse>();
+  void clientThatCancelsManyCallsKeepsItsConnection() throws InterruptedException {
+    var answers = new ResponseCollector<TsoResponse>();
     var requests = PDGrpc.newStub(channel).tso(answers);
     var one = TsoRequest.newBuilder().setHeader(header).setCount(1).build();
     requests.onNext(one);
@@ -192,17 +192,17 @@ final class PdServerTest {
 
   @Test
   void timestampsComeInOrderOnAStreamAndOnlyGrowOverARestart() throws InterruptedException {
-    var answers = new Answers<TsoResponse>();
+    var answers = new ResponseCollector<TsoResponse>();
     var requests = PDGrpc.newStub(channel).tso(answers);
     long last = 0;
     for (int count = 1; count <= 100; count++) {
       requests.onNext(TsoRequest.newBuilder().setHeader(header).setCount(count).build());
     }
     for (int count = 1; count <= 100; count++) {
-      var answer = answers.next();
-      assertThat(answer.getCount()).isEqualTo(count);
-      assertThat(value(answer) - count + 1).isGreaterThan(last);
-      last = value(answer);
+      var response = answers.next();
+      assertThat(response.getCount()).isEqualTo(count);
+      assertThat(value(response) - count + 1).isGreaterThan(last);
+      last = value(response);
     }
     requests.onCompleted();
     long clusterId = pd.clusterId();
@@ -218,9 +218,9 @@ final class PdServerTest {
   }
 
   @Test
-  void aClusterBeginsOnceAndRemembersItsStoreAndRegionOverARestart() {
-    var answer = calls.bootstrap(bootstrap());
-    assertThat(answer.getHeader().hasError()).isFalse();
+  void bootstrapSucceedsOnceAndSurvivesARestart() {
+    var response = calls.bootstrap(bootstrap());
+    assertThat(response.getHeader().hasError()).isFalse();
     assertThat(calls.bootstrap(bootstrap()).getHeader().getError().getType())
         .isEqualTo(ErrorType.ALREADY_BOOTSTRAPPED);
     restart();
@@ -240,7 +240,7 @@ final class PdServerTest {
   }
 
   @Test
-  void beforeTheClusterBeginsItSaysSoInTheHeader() {
+  void headerReportsNotBootstrapped() {
     var region = calls.getRegion(GetRegionRequest.newBuilder().setHeader(header).build());
     assertThat(region.getHeader().getError().getType()).isEqualTo(ErrorType.NOT_BOOTSTRAPPED);
   }
@@ -260,7 +260,7 @@ final class PdServerTest {
   }
 
   @Test
-  void aMethodThatIsNotServedSaysSo() {
+  void unsupportedMethodIsUnimplemented() {
     var request = SyncMaxTSRequest.newBuilder().setHeader(header).build();
     assertThatThrownBy(() -> calls.syncMaxTS(request))
         .isInstanceOfSatisfying(
@@ -269,7 +269,7 @@ final class PdServerTest {
   }
 
   @Test
-  void idsGoOnAfterARestart() {
+  void idsIncreaseAcrossARestart() {
     long first = allocate();
     assertThat(allocate()).isEqualTo(first + 1);
     restart();
@@ -290,7 +290,7 @@ final class PdServerTest {
             .setHeader(header)
             .setStats(StoreStats.newBuilder().setStoreId(store))
             .build());
-    var orders = new Answers<RegionHeartbeatResponse>();
+    var orders = new ResponseCollector<RegionHeartbeatResponse>();
     var reports = PDGrpc.newStub(channel).regionHeartbeat(orders);
     var region = bootstrap().getRegion();
     reports.onNext(
@@ -310,10 +310,10 @@ final class PdServerTest {
   }
 
   @Test
-  void aSplitIsOrderedAtOnceAndAnsweredWhenTheRegionsAreThere() throws InterruptedException {
+  void splitIsScheduledAtOnceAndRespondsWhenTheRegionsExist() throws InterruptedException {
     calls.bootstrap(bootstrap());
     var whole = bootstrap().getRegion();
-    var orders = new Answers<RegionHeartbeatResponse>();
+    var orders = new ResponseCollector<RegionHeartbeatResponse>();
     var reports = PDGrpc.newStub(channel).regionHeartbeat(orders);
     reports.onNext(report(whole));
     var key = ByteString.copyFromUtf8("m");
@@ -324,7 +324,7 @@ final class PdServerTest {
             .addSplitKeys(ByteString.EMPTY)
             .setRetryLimit(20)
             .build();
-    var answers = new Answers<SplitRegionsResponse>();
+    var answers = new ResponseCollector<SplitRegionsResponse>();
     PDGrpc.newStub(channel).splitRegions(wish, answers);
     var order = orders.next();
     assertThat(order.getRegionId()).isEqualTo(whole.getId());
@@ -354,9 +354,9 @@ final class PdServerTest {
   }
 
   @Test
-  void aSplitInTheMiddleIsOrderedOverHttp() throws IOException, InterruptedException {
+  void halfSplitIsScheduledOverHttp() throws IOException, InterruptedException {
     calls.bootstrap(bootstrap());
-    var orders = new Answers<RegionHeartbeatResponse>();
+    var orders = new ResponseCollector<RegionHeartbeatResponse>();
     var reports = PDGrpc.newStub(channel).regionHeartbeat(orders);
     reports.onNext(report(bootstrap().getRegion()));
     // An invalid heartbeat gets a response, which shows that the previous one was processed.
@@ -374,10 +374,10 @@ final class PdServerTest {
   }
 
   @Test
-  void bucketsAreToldToWhoAsksForThem() throws InterruptedException {
+  void bucketsAreReturnedOnRequest() throws InterruptedException {
     calls.bootstrap(bootstrap());
     var stub = PDGrpc.newStub(channel);
-    var answers = new Answers<ReportBucketsResponse>();
+    var answers = new ResponseCollector<ReportBucketsResponse>();
     var reports = stub.reportBuckets(answers);
     var key = ByteString.copyFromUtf8("m");
     reports.onNext(buckets(5, ByteString.EMPTY, key, ByteString.EMPTY));
@@ -398,7 +398,7 @@ final class PdServerTest {
             .addRanges(KeyRange.getDefaultInstance());
     assertThat(calls.batchScanRegions(scan.build()).getRegions(0).getBuckets().getVersion())
         .isEqualTo(5);
-    var ends = new Answers<ReportBucketsResponse>();
+    var ends = new ResponseCollector<ReportBucketsResponse>();
     var later = stub.reportBuckets(ends);
     later.onNext(buckets(6, ByteString.EMPTY, key));
     later.onCompleted();
@@ -430,7 +430,7 @@ final class PdServerTest {
   }
 
   @Test
-  void scatteringSaysWhichRegionsAreNotOnTheirWay() {
+  void scatterReportsFailedRegions() {
     var request = ScatterRegionRequest.newBuilder().setHeader(header);
     assertThat(calls.scatterRegion(request.build()).getHeader().getError().getType())
         .isEqualTo(ErrorType.NOT_BOOTSTRAPPED);
@@ -442,9 +442,9 @@ final class PdServerTest {
         .isInstanceOf(StatusRuntimeException.class)
         .hasMessageContaining("region 2 has no leader");
     var both = request.clearRegionId().addRegionsId(2).addRegionsId(9).setGroup("g").build();
-    var answer = calls.scatterRegion(both);
-    assertThat(answer.getFinishedPercentage()).isZero();
-    assertThat(answer.getFailedRegionsIdList()).containsExactly(2L, 9L);
+    var response = calls.scatterRegion(both);
+    assertThat(response.getFinishedPercentage()).isZero();
+    assertThat(response.getFailedRegionsIdList()).containsExactly(2L, 9L);
     var wish =
         SplitAndScatterRegionsRequest.newBuilder()
             .setHeader(header)
@@ -458,18 +458,18 @@ final class PdServerTest {
   }
 
   @Test
-  void aMessageOfEightMebibytesIsTaken() {
+  void messageOfEightMebibytesIsAccepted() {
     calls.bootstrap(bootstrap());
     var key = ByteString.copyFrom(new byte[8 << 20]);
-    var answer =
+    var response =
         calls.getRegion(GetRegionRequest.newBuilder().setHeader(header).setRegionKey(key).build());
-    assertThat(answer.getRegion().getId()).isEqualTo(bootstrap().getRegion().getId());
+    assertThat(response.getRegion().getId()).isEqualTo(bootstrap().getRegion().getId());
   }
 
   @Test
-  void compressedMessagesAreTaken() {
-    var answer = calls.withCompression("gzip").getMembers(GetMembersRequest.getDefaultInstance());
-    assertThat(answer.getMembersCount()).isEqualTo(1);
+  void compressedMessagesAreAccepted() {
+    var response = calls.withCompression("gzip").getMembers(GetMembersRequest.getDefaultInstance());
+    assertThat(response.getMembersCount()).isEqualTo(1);
   }
 
   @Test
@@ -483,7 +483,7 @@ final class PdServerTest {
   }
 
   @Test
-  void aCorruptMemoryStopsTheStartAndIsNamed() throws IOException {
+  void corruptMetadataFailsStartupAndIsNamed() throws IOException {
     calls.bootstrap(bootstrap());
     channel.shutdownNow();
     pd.close();
@@ -503,7 +503,7 @@ final class PdServerTest {
   }
 
   @Test
-  void theSamePortAnswersHealthAndHttp() throws IOException, InterruptedException {
+  void clientPortServesHealthAndHttp() throws IOException, InterruptedException {
     var health = HealthGrpc.newBlockingStub(channel).check(HealthCheckRequest.getDefaultInstance());
     assertThat(health.getStatus()).isEqualTo(HealthCheckResponse.ServingStatus.SERVING);
     calls.bootstrap(bootstrap());
@@ -532,7 +532,7 @@ final class PdServerTest {
   }
 
   @Test
-  void pingsWithoutCallsAreWelcome() throws InterruptedException {
+  void pingsWithoutCallsAreAllowed() throws InterruptedException {
     var pings = new PingingClient(pd.clientAddress(), Duration.ofMillis(50));
     try (pings) {
       // grpc-java's server would disconnect at the third ping.
@@ -560,7 +560,7 @@ final class PdServerTest {
   }
 
   @Test
-  void anothersDirectoryIsRefusedUntouched() throws IOException {
+  void foreignDirectoryIsRejectedAndLeftUnchanged() throws IOException {
     var store = Files.createDirectory(dir.resolve("store"));
     Files.writeString(store.resolve("CAIRN"), "kind=store\nversion=1\n");
     assertForeign(store);
@@ -623,12 +623,12 @@ final class PdServerTest {
     return web.send(request, HttpResponse.BodyHandlers.ofString());
   }
 
-  private static long value(TsoResponse answer) {
-    return answer.getTimestamp().getPhysical() << 18 | answer.getTimestamp().getLogical();
+  private static long value(TsoResponse response) {
+    return response.getTimestamp().getPhysical() << 18 | response.getTimestamp().getLogical();
   }
 
   /// Collects a stream's responses.
-  private static final class Answers<T> implements StreamObserver<T> {
+  private static final class ResponseCollector<T> implements StreamObserver<T> {
     private final BlockingQueue<Object> events = new LinkedBlockingQueue<>();
     private static final Object END = new Object();
 

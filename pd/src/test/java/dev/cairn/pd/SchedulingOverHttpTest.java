@@ -63,7 +63,7 @@ final class SchedulingOverHttpTest {
     web.close();
   }
 
-  private JsonNode ask(int status, String method, String path, String body)
+  private JsonNode send(int status, String method, String path, String body)
       throws IOException, InterruptedException {
     var uri = URI.create("http://" + pd.clientAddress() + "/pd/api/v1" + path);
     var request =
@@ -77,7 +77,7 @@ final class SchedulingOverHttpTest {
   }
 
   private JsonNode get(String path) throws IOException, InterruptedException {
-    return ask(200, "GET", path, "");
+    return send(200, "GET", path, "");
   }
 
   @Test
@@ -101,13 +101,13 @@ final class SchedulingOverHttpTest {
   }
 
   @Test
-  void whatIsSetOutlivesPd() throws IOException, InterruptedException {
-    ask(
+  void settingsSurviveARestart() throws IOException, InterruptedException {
+    send(
         200,
         "POST",
         "/config",
         "{\"schedule.max-merge-region-size\":20,\"max-replicas\":5,\"location-labels\":\"zone,host\"}");
-    ask(200, "POST", "/config/schedule", "{\"max-store-down-time\":\"45m0s\"}");
+    send(200, "POST", "/config/schedule", "{\"max-store-down-time\":\"45m0s\"}");
     pd.close();
     pd = open();
     assertThat(get("/config/schedule").path("max-merge-region-size").intValue()).isEqualTo(20);
@@ -117,45 +117,46 @@ final class SchedulingOverHttpTest {
   }
 
   @Test
-  void settingsForAWhileAreNotMixedUpWithThoseThatStay() throws IOException, InterruptedException {
+  void ttlOverridesAreSeparateFromPermanentSettings() throws IOException, InterruptedException {
     // As BR does it.
     var quiet = "{\"schedule.merge-schedule-limit\":0,\"schedule.max-merge-region-size\":0}";
-    ask(200, "POST", "/config?ttlSecond=300", quiet);
+    send(200, "POST", "/config?ttlSecond=300", quiet);
     assertThat(get("/config/schedule").path("merge-schedule-limit").intValue()).isEqualTo(8);
     pd.close();
     pd = open();
     assertThat(get("/config").path("schedule-for-now").path("merge-schedule-limit").asText())
         .startsWith("0 for another 2");
     var change = "{\"merge-schedule-limit\":4}";
-    assertThat(ask(400, "POST", "/config/schedule", change).asText())
+    assertThat(send(400, "POST", "/config/schedule", change).asText())
         .contains("need to clean up TTL first for schedule.merge-schedule-limit");
-    ask(200, "POST", "/config?ttlSecond=0", quiet);
+    send(200, "POST", "/config?ttlSecond=0", quiet);
     assertThat(get("/config").has("schedule-for-now")).isFalse();
-    ask(200, "POST", "/config/schedule", change);
-    ask(400, "POST", "/config?ttlSecond=-1", quiet);
-    ask(400, "POST", "/config?ttlSecond=5", "{\"max-replicas\":5}");
+    send(200, "POST", "/config/schedule", change);
+    send(400, "POST", "/config?ttlSecond=-1", quiet);
+    send(400, "POST", "/config?ttlSecond=5", "{\"max-replicas\":5}");
   }
 
   @Test
-  void storesCanBeHeldToTheirLabels() throws IOException, InterruptedException {
-    ask(200, "POST", "/store/1/label", "{\"zone\":\"a\"}");
-    ask(200, "POST", "/config", "{\"location-labels\":\"zone\",\"strictly-match-label\":true}");
-    assertThat(ask(400, "POST", "/store/1/label", "{\"rack\":\"7\"}").asText())
+  void storeLabelsCanBeMatchedStrictly() throws IOException, InterruptedException {
+    send(200, "POST", "/store/1/label", "{\"zone\":\"a\"}");
+    send(200, "POST", "/config", "{\"location-labels\":\"zone\",\"strictly-match-label\":true}");
+    assertThat(send(400, "POST", "/store/1/label", "{\"rack\":\"7\"}").asText())
         .contains("store 1 has the labels [rack, zone]")
         .contains("requires exactly the location-labels [zone]");
-    ask(200, "POST", "/store/1/label", "{\"engine\":\"tiflash\"}");
-    ask(200, "POST", "/config", "{\"strictly-match-label\":false}");
-    ask(200, "POST", "/store/1/label", "{\"rack\":\"7\"}");
+    send(200, "POST", "/store/1/label", "{\"engine\":\"tiflash\"}");
+    send(200, "POST", "/config", "{\"strictly-match-label\":false}");
+    send(200, "POST", "/store/1/label", "{\"rack\":\"7\"}");
   }
 
   @Test
-  void badSettingsAreRefusedWithTheReasonAllTogether() throws IOException, InterruptedException {
+  void invalidSettingsRejectTheWholeRequestWithTheReason()
+      throws IOException, InterruptedException {
     var bad = "{\"leader-schedule-limit\":9,\"max-replicas\":99}";
-    assertThat(ask(400, "POST", "/config", bad).asText()).contains("between 1 and 15");
+    assertThat(send(400, "POST", "/config", bad).asText()).contains("between 1 and 15");
     var unknown = "{\"leader-schedule-limit\":9,\"leader-shedule-limit\":9}";
-    assertThat(ask(400, "POST", "/config", unknown).asText()).contains("did you mean");
-    assertThat(ask(400, "POST", "/config", "{").asText()).contains("must be JSON");
-    assertThat(ask(400, "POST", "/config", "").asText())
+    assertThat(send(400, "POST", "/config", unknown).asText()).contains("did you mean");
+    assertThat(send(400, "POST", "/config", "{").asText()).contains("must be JSON");
+    assertThat(send(400, "POST", "/config", "").asText())
         .contains("an object with at least one setting");
     assertThat(get("/config/schedule").path("leader-schedule-limit").intValue()).isEqualTo(4);
   }
@@ -167,32 +168,32 @@ final class SchedulingOverHttpTest {
             "[\"balance-hot-region-scheduler\",\"balance-leader-scheduler\",\"balance-region-scheduler\","
                 + "\"evict-slow-store-scheduler\",\"evict-stopping-store-scheduler\"]");
     var evict = "{\"name\":\"evict-leader-scheduler\",\"store_id\":1}";
-    assertThat(ask(200, "POST", "/schedulers", evict).asText())
+    assertThat(send(200, "POST", "/schedulers", evict).asText())
         .isEqualTo("The scheduler is created.");
     assertThat(get("/scheduler-config/evict-leader-scheduler/list").toString())
         .isEqualTo(
             "{\"store-id-ranges\":{\"1\":[{\"start-key\":\"\",\"end-key\":\"\"}]},\"batch\":3}");
-    ask(400, "POST", "/schedulers", "{\"name\":\"evict-leader-scheduler\",\"store_id\":9}");
-    assertThat(ask(400, "POST", "/schedulers", "{\"name\":\"x\"}").asText())
+    send(400, "POST", "/schedulers", "{\"name\":\"evict-leader-scheduler\",\"store_id\":9}");
+    assertThat(send(400, "POST", "/schedulers", "{\"name\":\"x\"}").asText())
         .contains("unknown scheduler 'x'");
-    ask(200, "DELETE", "/schedulers/evict-leader-scheduler-1", "");
-    ask(404, "DELETE", "/schedulers/evict-leader-scheduler", "");
-    ask(200, "POST", "/schedulers/balance-region-scheduler", "{\"delay\":100}");
+    send(200, "DELETE", "/schedulers/evict-leader-scheduler-1", "");
+    send(404, "DELETE", "/schedulers/evict-leader-scheduler", "");
+    send(200, "POST", "/schedulers/balance-region-scheduler", "{\"delay\":100}");
     assertThat(get("/schedulers?status=paused").toString())
         .isEqualTo("[\"balance-region-scheduler\"]");
-    ask(200, "POST", "/schedulers/all", "{\"delay\":0}");
+    send(200, "POST", "/schedulers/all", "{\"delay\":0}");
     assertThat(get("/schedulers?status=paused")).isEmpty();
-    ask(200, "POST", "/scheduler-config/balance-leader-scheduler/config", "{\"batch\":7}");
-    ask(400, "POST", "/scheduler-config/balance-leader-scheduler/config", "{\"batch\":0}");
+    send(200, "POST", "/scheduler-config/balance-leader-scheduler/config", "{\"batch\":7}");
+    send(400, "POST", "/scheduler-config/balance-leader-scheduler/config", "{\"batch\":0}");
     assertThat(get("/scheduler-config/balance-leader-scheduler").path("batch").intValue())
         .isEqualTo(7);
   }
 
   @Test
-  void schedulersForSomethingSpecialTakeWhatToolsSend() throws IOException, InterruptedException {
+  void specialSchedulersAcceptUpstreamsRequests() throws IOException, InterruptedException {
     assertThat(get("/scheduler-config/evict-slow-store-scheduler/list").toString())
         .isEqualTo("{\"evict-stores\":[],\"recovery-duration\":600,\"batch\":3}");
-    ask(
+    send(
         200,
         "POST",
         "/schedulers",
@@ -201,38 +202,38 @@ final class SchedulingOverHttpTest {
         .isEqualTo("{\"start-key\":\"a%20b%80\",\"end-key\":\"c\",\"range-name\":\"t1\"}");
     var backwards =
         "{\"name\":\"scatter-range\",\"range_name\":\"t2\",\"start_key\":\"b\",\"end_key\":\"a\"}";
-    assertThat(ask(400, "POST", "/schedulers", backwards).asText())
+    assertThat(send(400, "POST", "/schedulers", backwards).asText())
         .contains("must be greater than start-key");
     var nameless = "{\"name\":\"scatter-range\"}";
-    assertThat(ask(400, "POST", "/schedulers", nameless).asText())
+    assertThat(send(400, "POST", "/schedulers", nameless).asText())
         .contains("a range name must consist of");
-    ask(200, "DELETE", "/schedulers/scatter-range-t1", "");
-    ask(404, "GET", "/scheduler-config/scatter-range-t2", "");
-    ask(
+    send(200, "DELETE", "/schedulers/scatter-range-t1", "");
+    send(404, "GET", "/scheduler-config/scatter-range-t2", "");
+    send(
         200,
         "POST",
         "/schedulers",
         "{\"name\":\"grant-hot-region-scheduler\",\"store-leader-id\":\"1\",\"store-id\":\"1,2\"}");
     assertThat(get("/scheduler-config/grant-hot-region-scheduler/list").toString())
         .isEqualTo("{\"store-leader-id\":1,\"store-id\":[1,2]}");
-    ask(200, "POST", "/schedulers", "{\"name\":\"shuffle-hot-region-scheduler\",\"limit\":3}");
-    ask(200, "POST", "/scheduler-config/shuffle-hot-region-scheduler/config", "{\"limit\":2}");
+    send(200, "POST", "/schedulers", "{\"name\":\"shuffle-hot-region-scheduler\",\"limit\":3}");
+    send(200, "POST", "/scheduler-config/shuffle-hot-region-scheduler/config", "{\"limit\":2}");
     assertThat(get("/scheduler-config/shuffle-hot-region-scheduler/list").toString())
         .isEqualTo("{\"limit\":2}");
     var evict = "{\"name\":\"grant-leader-scheduler\",\"store_id\":1}";
-    ask(200, "POST", "/schedulers", evict);
-    ask(200, "POST", "/scheduler-config/grant-leader-scheduler/config", evict);
+    send(200, "POST", "/schedulers", evict);
+    send(200, "POST", "/scheduler-config/grant-leader-scheduler/config", evict);
   }
 
   @Test
   void aLabelCanRejectLeaders() throws IOException, InterruptedException {
     var label =
         "{\"type\":\"reject-leader\",\"action\":\"set\",\"label-key\":\"zone\",\"label-value\":\"b\"}";
-    ask(200, "POST", "/config/label-property", label);
+    send(200, "POST", "/config/label-property", label);
     assertThat(get("/config/label-property").toString())
         .isEqualTo("{\"reject-leader\":[{\"key\":\"zone\",\"value\":\"b\"}]}");
-    ask(400, "POST", "/config/label-property", label.replace("set", "sett"));
-    ask(200, "POST", "/config/label-property", label.replace("set", "delete"));
+    send(400, "POST", "/config/label-property", label.replace("set", "sett"));
+    send(200, "POST", "/config/label-property", label.replace("set", "delete"));
     assertThat(get("/config/label-property").toString()).isEqualTo("{}");
   }
 
@@ -241,69 +242,69 @@ final class SchedulingOverHttpTest {
     var rule =
         "{\"id\":\"import/t1\",\"labels\":[{\"key\":\"schedule\",\"value\":\"deny\"}],"
             + "\"rule_type\":\"key-range\",\"data\":[{\"start_key\":\"\",\"end_key\":\"\"}]}";
-    ask(200, "POST", "/config/region-label/rule", rule);
+    send(200, "POST", "/config/region-label/rule", rule);
     assertThat(get("/config/region-label/rules")).hasSize(1);
     assertThat(get("/config/region-label/rule/import%2Ft1").path("rule_type").asText())
         .isEqualTo("key-range");
     assertThat(get("/region/id/2/label/schedule").asText()).isEqualTo("deny");
     assertThat(get("/region/id/2/labels").toString())
         .isEqualTo("[{\"key\":\"schedule\",\"value\":\"deny\"}]");
-    ask(400, "POST", "/config/region-label/rule", rule.replace("key-range", "all"));
+    send(400, "POST", "/config/region-label/rule", rule.replace("key-range", "all"));
     var patch = "{\"sets\":[" + rule.replace("t1", "t2") + "],\"deletes\":[\"import/t1\"]}";
-    ask(200, "PATCH", "/config/region-label/rules", patch);
-    ask(404, "GET", "/config/region-label/rule/import%2Ft1", "");
-    ask(200, "DELETE", "/config/region-label/rule/import/t2", "");
-    ask(404, "DELETE", "/config/region-label/rule/import/t2", "");
+    send(200, "PATCH", "/config/region-label/rules", patch);
+    send(404, "GET", "/config/region-label/rule/import%2Ft1", "");
+    send(200, "DELETE", "/config/region-label/rule/import/t2", "");
+    send(404, "DELETE", "/config/region-label/rule/import/t2", "");
     assertThat(get("/region/id/2/label/schedule").asText()).isEmpty();
   }
 
   @Test
-  void operatorsThatCannotBeAreRefusedWithTheReason() throws IOException, InterruptedException {
+  void invalidOperatorsAreRejectedWithTheReason() throws IOException, InterruptedException {
     assertThat(get("/operators")).isEmpty();
     var transfer = "{\"name\":\"transfer-leader\",\"region_id\":2,\"to_store_id\":7}";
-    assertThat(ask(400, "POST", "/operators", transfer).asText())
+    assertThat(send(400, "POST", "/operators", transfer).asText())
         .isEqualTo("region 2 has no peer on store 7");
     var add = "{\"name\":\"add-peer\",\"region_id\":2,\"store_id\":7}";
-    assertThat(ask(400, "POST", "/operators", add).asText()).isEqualTo("store 7 is unknown");
+    assertThat(send(400, "POST", "/operators", add).asText()).isEqualTo("store 7 is unknown");
     var unknown = "{\"name\":\"transfer-leader\",\"region_id\":9,\"to_store_id\":1}";
-    ask(404, "POST", "/operators", unknown);
-    ask(404, "DELETE", "/operators/2", "");
-    ask(404, "GET", "/operators/2", "");
+    send(404, "POST", "/operators", unknown);
+    send(404, "DELETE", "/operators/2", "");
+    send(404, "GET", "/operators/2", "");
   }
 
   @Test
-  void rulesComeOneByOneInBatchesAndInBundles() throws IOException, InterruptedException {
+  void rulesAreSetSinglyInBatchesAndInBundles() throws IOException, InterruptedException {
     var standard =
         "{\"group_id\":\"pd\",\"id\":\"default\",\"start_key\":\"\",\"end_key\":\"\",\"role\":\"voter\",\"is_witness\":false,\"count\":3}";
     assertThat(get("/config/rules").toString()).isEqualTo("[" + standard + "]");
     assertThat(get("/config/rule/pd/default").toString()).isEqualTo(standard);
     var learner =
         "{\"group_id\":\"g\",\"id\":\"r\",\"start_key\":\"61\",\"end_key\":\"62\",\"role\":\"learner\",\"count\":1}";
-    ask(200, "POST", "/config/rule", learner);
+    send(200, "POST", "/config/rule", learner);
     assertThat(get("/config/rules/region/2")).hasSize(2);
     assertThat(get("/config/rules/key/6161")).hasSize(2);
     assertThat(get("/config/rules/key/63")).hasSize(1);
-    assertThat(ask(400, "DELETE", "/config/rule/pd/default", "").asText())
+    assertThat(send(400, "DELETE", "/config/rule/pd/default", "").asText())
         .contains("no replica that can lead");
-    assertThat(ask(400, "POST", "/config/rule", learner.replace("learner", "king")).asText())
+    assertThat(send(400, "POST", "/config/rule", learner.replace("learner", "king")).asText())
         .contains("role 'king' is not one of");
     assertThat(get("/config/rules")).hasSize(2);
-    ask(
+    send(
         200,
         "POST",
         "/config/rules/batch",
         "[{\"group_id\":\"g\",\"id\":\"r\",\"action\":\"del\"}]");
     assertThat(get("/config/rules")).hasSize(1);
     var bundle = "{\"group_index\":1,\"group_override\":true,\"rules\":[" + standard + "]}";
-    ask(200, "POST", "/config/placement-rule/mine", bundle);
+    send(200, "POST", "/config/placement-rule/mine", bundle);
     assertThat(get("/config/placement-rule/mine").path("rules")).hasSize(1);
     assertThat(get("/config/rule_group/mine").toString())
         .isEqualTo("{\"id\":\"mine\",\"index\":1,\"override\":true}");
     assertThat(get("/config/rules/region/2")).hasSize(1);
-    ask(200, "DELETE", "/config/placement-rule/mine", "");
-    ask(200, "POST", "/config/rule", standard.replace("\"count\":3", "\"count\":5"));
+    send(200, "DELETE", "/config/placement-rule/mine", "");
+    send(200, "POST", "/config/rule", standard.replace("\"count\":3", "\"count\":5"));
     assertThat(get("/config/replicate").path("max-replicas").intValue()).isEqualTo(5);
-    ask(200, "POST", "/config", "{\"enable-placement-rules\":false}");
-    ask(412, "POST", "/config/rule", learner);
+    send(200, "POST", "/config", "{\"enable-placement-rules\":false}");
+    send(412, "POST", "/config/rule", learner);
   }
 }

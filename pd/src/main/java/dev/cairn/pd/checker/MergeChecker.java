@@ -4,11 +4,11 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.RegionBounds;
 import dev.cairn.base.env.Clock;
 import dev.cairn.engine.replicated.Peer;
-import dev.cairn.pd.cluster.Quorum;
 import dev.cairn.pd.cluster.RegionInfo;
+import dev.cairn.pd.cluster.RegionQuorum;
 import dev.cairn.pd.meta.IdAllocator;
 import dev.cairn.pd.operator.Operator;
-import dev.cairn.pd.operator.Step;
+import dev.cairn.pd.operator.OperatorStep;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,37 +25,37 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Not thread-safe.
 public final class MergeChecker {
-  private final StoreBoard board;
-  private final Placement placement;
+  private final StoreSetInformer informer;
+  private final PlacementChecker placement;
   private final IdAllocator ids;
   private final Clock clock;
   private final Supplier<MergeLimits> limits;
   private final long startedNanos;
-  private final Map<Long, Long> divided = new HashMap<>();
+  private final Map<Long, Long> splitNanosByRegion = new HashMap<>();
 
   /// Looks up adjacent Regions.
-  public interface Neighbours {
+  public interface AdjacentRegions {
     /// The left neighbour, or null.
-    @Nullable RegionInfo before(RegionInfo region);
+    @Nullable RegionInfo previous(RegionInfo region);
 
     /// The right neighbour, or null.
-    @Nullable RegionInfo behind(RegionInfo region);
+    @Nullable RegionInfo next(RegionInfo region);
   }
 
   /// The two operators of one merge.
   ///
   /// @param source merges the source Region into the target
   /// @param target keeps other operators off the target Region meanwhile
-  public record Pair(Operator source, Operator target) {}
+  public record MergeOperators(Operator source, Operator target) {}
 
   /// Creates a checker that allocates the ids of new peers from `ids`.
   public MergeChecker(
-      StoreBoard board,
-      Placement placement,
+      StoreSetInformer informer,
+      PlacementChecker placement,
       IdAllocator ids,
       Clock clock,
       Supplier<MergeLimits> limits) {
-    this.board = board;
+    this.informer = informer;
     this.placement = placement;
     this.ids = ids;
     this.clock = clock;
@@ -64,32 +64,32 @@ public final class MergeChecker {
   }
 
   /// Records a split, which exempts the Region from merging for `split-merge-interval`.
-  public void divided(long region) {
+  public void recordRegionSplit(long region) {
     long now = clock.monotonicNanos();
-    divided.values().removeIf(at -> isOver(at, now));
-    divided.put(region, now);
+    splitNanosByRegion.values().removeIf(at -> hasIntervalElapsed(at, now));
+    splitNanosByRegion.put(region, now);
   }
 
-  private boolean isOver(long since, long now) {
+  private boolean hasIntervalElapsed(long since, long now) {
     return now - since >= limits.get().interval().toNanos();
   }
 
-  private boolean isFresh(RegionInfo region, long now) {
-    var since = divided.get(region.id());
-    return since != null && !isOver(since, now);
+  private boolean wasRecentlySplit(RegionInfo region, long now) {
+    var since = splitNanosByRegion.get(region.id());
+    return since != null && !hasIntervalElapsed(since, now);
   }
 
   /// The operators that merge `region` into a neighbour, if it should be merged.
-  public Optional<Pair> check(RegionInfo region, Neighbours neighbours) {
+  public Optional<MergeOperators> check(RegionInfo region, AdjacentRegions neighbours) {
     long now = clock.monotonicNanos();
-    if (!isOver(startedNanos, now) || !isSmall(region) || !isFit(region, now)) {
+    if (!hasIntervalElapsed(startedNanos, now) || !isSmall(region) || !isMergeable(region, now)) {
       return Optional.empty();
     }
     var target =
         smaller(
-            candidate(region, neighbours.before(region), now),
-            candidate(region, neighbours.behind(region), now));
-    return target == null ? Optional.empty() : Optional.of(pair(region, target));
+            targetCandidate(region, neighbours.previous(region), now),
+            targetCandidate(region, neighbours.next(region), now));
+    return target == null ? Optional.empty() : Optional.of(createMergeOperators(region, target));
   }
 
   private boolean isSmall(RegionInfo region) {
@@ -99,78 +99,82 @@ public final class MergeChecker {
   }
 
   /// A size of 0 means unknown: an empty Region reports 1.
-  private boolean isFit(RegionInfo region, long now) {
+  private boolean isMergeable(RegionInfo region, long now) {
     return region.traffic().approximateSize() > 0
         && region.leader() != null
         && region.learners().isEmpty()
-        && placement.isComplete(region)
-        && region.voters().stream().allMatch(peer -> isWell(region, peer))
-        && !isFresh(region, now);
+        && placement.isReplicated(region)
+        && region.voters().stream().allMatch(peer -> isHealthy(region, peer))
+        && !wasRecentlySplit(region, now);
   }
 
-  private boolean isWell(RegionInfo region, Peer peer) {
-    var store = board.store(peer.store());
-    return store != null && !store.isLeaving() && Quorum.isLive(region, peer, board::store);
+  private boolean isHealthy(RegionInfo region, Peer peer) {
+    var store = informer.store(peer.store());
+    return store != null
+        && !store.isLeaving()
+        && RegionQuorum.isLive(region, peer, informer::store);
   }
 
-  private @Nullable RegionInfo candidate(RegionInfo region, @Nullable RegionInfo beside, long now) {
-    return beside != null
-            && isFit(beside, now)
-            && keepsBoundsDecodable(region.region().range(), beside.region().range())
-            && placement.isOneRegion(both(region.region().range(), beside.region().range()))
+  private @Nullable RegionInfo targetCandidate(
+      RegionInfo region, @Nullable RegionInfo neighbour, long now) {
+    return neighbour != null
+            && isMergeable(neighbour, now)
+            && keepsBoundsDecodable(region.region().range(), neighbour.region().range())
+            && placement.allowsSingleRegion(
+                union(region.region().range(), neighbour.region().range()))
             && limits
                 .get()
-                .isBearable(
-                    region.traffic().approximateSize() + beside.traffic().approximateSize(),
-                    region.traffic().approximateKeys() + beside.traffic().approximateKeys())
-        ? beside
+                .allowsMergedSize(
+                    region.traffic().approximateSize() + neighbour.traffic().approximateSize(),
+                    region.traffic().approximateKeys() + neighbour.traffic().approximateKeys())
+        ? neighbour
         : null;
   }
 
   /// A decodable boundary may be a guard ([RegionBounds]), so it is removed only if the merged
   /// Region also has decodable boundaries.
-  private static boolean keepsBoundsDecodable(KeyRange one, KeyRange other) {
-    var removed = one.start().compareTo(other.start()) < 0 ? other.start() : one.start();
-    return !RegionBounds.isDecodable(removed) || RegionBounds.isDecodable(both(one, other));
+  private static boolean keepsBoundsDecodable(KeyRange range, KeyRange other) {
+    var removed = range.start().compareTo(other.start()) < 0 ? other.start() : range.start();
+    return !RegionBounds.isDecodable(removed) || RegionBounds.isDecodable(union(range, other));
   }
 
-  private static KeyRange both(KeyRange one, KeyRange other) {
-    boolean first = one.start().compareTo(other.start()) < 0;
-    return new KeyRange(first ? one.start() : other.start(), first ? other.end() : one.end());
+  private static KeyRange union(KeyRange range, KeyRange other) {
+    boolean first = range.start().compareTo(other.start()) < 0;
+    return new KeyRange(first ? range.start() : other.start(), first ? other.end() : range.end());
   }
 
   private static @Nullable RegionInfo smaller(
-      @Nullable RegionInfo before, @Nullable RegionInfo behind) {
-    if (before == null || behind == null) {
-      return before == null ? behind : before;
+      @Nullable RegionInfo previous, @Nullable RegionInfo next) {
+    if (previous == null || next == null) {
+      return previous == null ? next : previous;
     }
-    return before.traffic().approximateSize() < behind.traffic().approximateSize()
-        ? before
-        : behind;
+    return previous.traffic().approximateSize() < next.traffic().approximateSize()
+        ? previous
+        : next;
   }
 
   /// Creates the operators that merge `source` into the adjacent `target`.
-  public Pair pair(RegionInfo source, RegionInfo target) {
-    var steps = new ArrayList<Step>();
+  public MergeOperators createMergeOperators(RegionInfo source, RegionInfo target) {
+    var steps = new ArrayList<OperatorStep>();
     for (var peer : target.region().peers()) {
       if (source.region().peerOn(peer.store()) == null) {
         long id = ids.next();
-        steps.add(new Step.AddLearner(id, peer.store()));
-        steps.add(new Step.Promote(id, peer.store()));
+        steps.add(new OperatorStep.AddLearner(id, peer.store()));
+        steps.add(new OperatorStep.PromoteLearner(id, peer.store()));
       }
     }
     for (var peer : source.region().peers()) {
       if (target.region().peerOn(peer.store()) == null) {
-        steps.add(new Step.RemovePeer(peer.id(), peer.store()));
+        steps.add(new OperatorStep.RemovePeer(peer.id(), peer.store()));
       }
     }
-    steps.add(new Step.Merge(source.region().epoch().version(), target.region()));
-    return new Pair(
-        Operator.of(source, Operator.Kind.MERGE, Step.Merge.DESCRIPTION, steps),
+    steps.add(new OperatorStep.Merge(source.region().epoch().version(), target.region()));
+    return new MergeOperators(
+        Operator.of(source, Operator.Kind.MERGE, OperatorStep.Merge.DESCRIPTION, steps),
         Operator.of(
             target,
             Operator.Kind.MERGE,
-            Step.Merge.DESCRIPTION,
-            List.of(new Step.TakeOver(source.region()))));
+            OperatorStep.Merge.DESCRIPTION,
+            List.of(new OperatorStep.AwaitMerge(source.region()))));
   }
 }

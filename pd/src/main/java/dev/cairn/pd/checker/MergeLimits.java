@@ -20,7 +20,7 @@ public record MergeLimits(long maxBytes, long maxKeys, Duration interval, int co
   /// Disables merging.
   public static final MergeLimits NEVER = new MergeLimits(0, 0, Duration.ofHours(1), 0);
 
-  private static final int WHOLE_FACTOR = 3;
+  private static final int MERGED_SIZE_FACTOR = 3;
   private static final long KEYS_PER_MEBIBYTE = 10_000;
 
   /// The limits configured in `config`.
@@ -34,7 +34,7 @@ public record MergeLimits(long maxBytes, long maxKeys, Duration interval, int co
   }
 
   /// The default schedule configuration with these limits.
-  public ScheduleConfig config(Duration maxStoreDownTime) {
+  public ScheduleConfig toScheduleConfig(Duration maxStoreDownTime) {
     return ScheduleConfig.of(
         maxStoreDownTime, new ByteSize(maxBytes), maxKeys, interval, concurrent);
   }
@@ -43,7 +43,7 @@ public record MergeLimits(long maxBytes, long maxKeys, Duration interval, int co
     return bytes <= maxBytes && keys <= maxKeys;
   }
 
-  boolean isBearable(long bytes, long keys) {
-    return bytes <= WHOLE_FACTOR * maxBytes && keys <= WHOLE_FACTOR * maxKeys;
+  boolean allowsMergedSize(long bytes, long keys) {
+    return bytes <= MERGED_SIZE_FACTOR * maxBytes && keys <= MERGED_SIZE_FACTOR * maxKeys;
   }
 }

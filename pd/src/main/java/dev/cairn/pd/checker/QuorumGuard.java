@@ -1,9 +1,9 @@
 package dev.cairn.pd.checker;
 
 import dev.cairn.engine.replicated.Peer;
-import dev.cairn.pd.cluster.Quorum;
 import dev.cairn.pd.cluster.RegionInfo;
-import dev.cairn.pd.operator.Step;
+import dev.cairn.pd.cluster.RegionQuorum;
+import dev.cairn.pd.operator.OperatorStep;
 import dev.cairn.pd.operator.StepGuard;
 import java.util.Comparator;
 import java.util.List;
@@ -16,147 +16,155 @@ import org.jspecify.annotations.Nullable;
 /// is removed. An operator is cancelled if its target store is leaving or disconnected, or if it
 /// waits for a slow store; the checkers then plan again.
 public final class QuorumGuard implements StepGuard {
-  private final StoreBoard board;
+  private final StoreSetInformer informer;
 
   /// Creates a guard over the given stores.
-  public QuorumGuard(StoreBoard board) {
-    this.board = board;
+  public QuorumGuard(StoreSetInformer informer) {
+    this.informer = informer;
   }
 
   @Override
-  public Verdict judge(RegionInfo region, Step step) {
+  public Verdict check(RegionInfo region, OperatorStep step) {
     return switch (step) {
-      case Step.AddLearner add ->
-          isGone(add.store()) ? gone(add.store()) : judgeAddition(region, add);
-      case Step.Promote promote ->
-          isGone(promote.store()) ? gone(promote.store()) : judgePromotion(region, promote);
-      case Step.Swap swap ->
-          isGone(swap.voter().store()) ? gone(swap.voter().store()) : judgeSwap(region, swap);
-      case Step.RemovePeer remove -> judgeRemoval(region, remove);
-      case Step.TransferLeader transfer ->
-          isGone(transfer.store()) ? gone(transfer.store()) : judgeTransfer(region, transfer);
+      case OperatorStep.AddLearner add ->
+          isUnavailable(add.store())
+              ? cancelUnavailable(add.store())
+              : checkAddLearner(region, add);
+      case OperatorStep.PromoteLearner promote ->
+          isUnavailable(promote.store())
+              ? cancelUnavailable(promote.store())
+              : checkPromoteLearner(region, promote);
+      case OperatorStep.ChangePeerV2 change ->
+          isUnavailable(change.voter().store())
+              ? cancelUnavailable(change.voter().store())
+              : checkChangePeerV2(region, change);
+      case OperatorStep.RemovePeer remove -> checkRemovePeer(region, remove);
+      case OperatorStep.TransferLeader transfer ->
+          isUnavailable(transfer.store())
+              ? cancelUnavailable(transfer.store())
+              : checkTransferLeader(region, transfer);
       // The store itself checks that no peer lags far behind.
-      case Step.Merge _, Step.TakeOver _ -> new Verdict.Go();
-      case Step.Split _ ->
+      case OperatorStep.Merge _, OperatorStep.AwaitMerge _ -> new Verdict.Proceed();
+      case OperatorStep.Split _ ->
           region.inJointState()
               ? new Verdict.Wait("a conf change is in progress")
-              : new Verdict.Go();
+              : new Verdict.Proceed();
     };
   }
 
   private boolean isLeaving(long id) {
-    var store = board.store(id);
+    var store = informer.store(id);
     return store != null && store.isLeaving();
   }
 
-  private boolean isGone(long store) {
-    return isLeaving(store) || board.isDisconnected(store);
+  private boolean isUnavailable(long store) {
+    return isLeaving(store) || informer.isDisconnected(store);
   }
 
-  private Verdict gone(long store) {
+  private Verdict cancelUnavailable(long store) {
     return new Verdict.Cancel(
         "store " + store + (isLeaving(store) ? " is down or being removed" : " is disconnected"));
   }
 
-  private static Verdict slow(long store) {
+  private static Verdict cancelSlow(long store) {
     return new Verdict.Cancel("store " + store + " has a slow disk");
   }
 
   /// Waits for a live quorum, without which the leader cannot commit the conf change.
-  private Verdict judgeAddition(RegionInfo region, Step.AddLearner add) {
+  private Verdict checkAddLearner(RegionInfo region, OperatorStep.AddLearner add) {
     // Only once the learner exists: a slow store may be the only place for a missing replica.
-    if (board.isSlow(add.store()) && region.region().peer(add.peerId()) != null) {
-      return slow(add.store());
+    if (informer.isSlow(add.store()) && region.region().peer(add.peerId()) != null) {
+      return cancelSlow(add.store());
     }
-    return Quorum.isMajority(liveVoters(region, 0), region.voters().size())
-        ? new Verdict.Go()
+    return RegionQuorum.isMajority(liveVoters(region, 0), region.voters().size())
+        ? new Verdict.Proceed()
         : new Verdict.Wait("too few voters are live");
   }
 
-  private Verdict judgePromotion(RegionInfo region, Step.Promote promote) {
+  private Verdict checkPromoteLearner(RegionInfo region, OperatorStep.PromoteLearner promote) {
     var learner = region.region().peer(promote.peerId());
     if (learner == null || !isLive(region, learner)) {
       return new Verdict.Wait("the learner has not caught up");
     }
     int voters = region.voters().size() + 1;
-    return Quorum.isMajority(liveVoters(region, learner.store()) + 1, voters)
-        ? new Verdict.Go()
+    return RegionQuorum.isMajority(liveVoters(region, learner.store()) + 1, voters)
+        ? new Verdict.Proceed()
         : new Verdict.Wait("too few voters are live");
   }
 
   /// A joint conf change needs a quorum of both the old and the new voters.
-  private Verdict judgeSwap(RegionInfo region, Step.Swap swap) {
-    var learner = region.region().peer(swap.voter().id());
+  private Verdict checkChangePeerV2(RegionInfo region, OperatorStep.ChangePeerV2 change) {
+    var learner = region.region().peer(change.voter().id());
     if (region.inJointState() || learner == null || !isLive(region, learner)) {
       return new Verdict.Wait("the learner has not caught up");
     }
     int voters = region.voters().size();
-    int staying = liveVoters(region, swap.learner().store());
-    if (!Quorum.isMajority(liveVoters(region, 0), voters)
-        || !Quorum.isMajority(staying + 1, voters)) {
+    int remainingLive = liveVoters(region, change.learner().store());
+    if (!RegionQuorum.isMajority(liveVoters(region, 0), voters)
+        || !RegionQuorum.isMajority(remainingLive + 1, voters)) {
       return new Verdict.Wait("too few voters are live");
     }
-    var old = region.region().peer(swap.learner().id());
+    var old = region.region().peer(change.learner().id());
     if (old == null || !region.isLeader(old)) {
-      return new Verdict.Go();
+      return new Verdict.Proceed();
     }
-    var heir = heir(region, old);
-    return heir == null
+    var transferTarget = pickTransferTarget(region, old);
+    return transferTarget == null
         ? new Verdict.Wait("no live voter to transfer the leader to")
-        : new Verdict.First(new Step.TransferLeader(heir.store()));
+        : new Verdict.RunFirst(new OperatorStep.TransferLeader(transferTarget.store()));
   }
 
-  private Verdict judgeRemoval(RegionInfo region, Step.RemovePeer remove) {
+  private Verdict checkRemovePeer(RegionInfo region, OperatorStep.RemovePeer remove) {
     var peer = region.region().peer(remove.peerId());
     if (peer == null || peer.isLearner()) {
-      return new Verdict.Go();
+      return new Verdict.Proceed();
     }
-    if (!Quorum.isMajority(liveVoters(region, peer.store()), region.voters().size() - 1)) {
+    if (!RegionQuorum.isMajority(liveVoters(region, peer.store()), region.voters().size() - 1)) {
       return new Verdict.Wait("too few live voters would remain");
     }
     if (!region.isLeader(peer)) {
-      return new Verdict.Go();
+      return new Verdict.Proceed();
     }
-    var heir = heir(region, peer);
-    return heir == null
+    var transferTarget = pickTransferTarget(region, peer);
+    return transferTarget == null
         ? new Verdict.Wait("no live voter to transfer the leader to")
-        : new Verdict.First(new Step.TransferLeader(heir.store()));
+        : new Verdict.RunFirst(new OperatorStep.TransferLeader(transferTarget.store()));
   }
 
-  private Verdict judgeTransfer(RegionInfo region, Step.TransferLeader transfer) {
-    if (board.isSlow(transfer.store())) {
-      return slow(transfer.store());
+  private Verdict checkTransferLeader(RegionInfo region, OperatorStep.TransferLeader transfer) {
+    if (informer.isSlow(transfer.store())) {
+      return cancelSlow(transfer.store());
     }
     var peer = region.region().peerOn(transfer.store());
     return peer != null && isLive(region, peer)
-        ? new Verdict.Go()
+        ? new Verdict.Proceed()
         : new Verdict.Wait("the leader transfer target is not live");
   }
 
   /// The live voter, other than `leaving`, whose store leads the fewest Regions.
-  private @Nullable Peer heir(RegionInfo region, Peer leaving) {
+  private @Nullable Peer pickTransferTarget(RegionInfo region, Peer leaving) {
     List<Peer> live =
         region.voters().stream()
             .filter(peer -> peer.id() != leaving.id() && isLive(region, peer))
             .toList();
     return live.stream()
         .min(
-            Comparator.comparingInt(
-                    (Peer peer) -> isStaying(peer) && board.mayLead(region, peer.store()) ? 0 : 1)
-                .thenComparingInt(peer -> board.leaders(peer.store()))
+            Comparator.comparingInt((Peer peer) ->
+                    isOnRemainingStore(peer) && informer.mayLead(region, peer.store()) ? 0 : 1)
+                .thenComparingInt(peer -> informer.leaderCount(peer.store()))
                 .thenComparingLong(Peer::store))
         .orElse(null);
   }
 
-  private boolean isStaying(Peer peer) {
-    return board.store(peer.store()) != null && !isLeaving(peer.store());
+  private boolean isOnRemainingStore(Peer peer) {
+    return informer.store(peer.store()) != null && !isLeaving(peer.store());
   }
 
   private int liveVoters(RegionInfo region, long exceptStore) {
-    return Quorum.liveVoters(region, exceptStore, board::store);
+    return RegionQuorum.liveVoters(region, exceptStore, informer::store);
   }
 
   private boolean isLive(RegionInfo region, Peer peer) {
-    return Quorum.isLive(region, peer, board::store);
+    return RegionQuorum.isLive(region, peer, informer::store);
   }
 }

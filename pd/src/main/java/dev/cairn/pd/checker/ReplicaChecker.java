@@ -1,13 +1,13 @@
 package dev.cairn.pd.checker;
 
 import dev.cairn.engine.replicated.Peer;
-import dev.cairn.pd.cluster.Quorum;
 import dev.cairn.pd.cluster.RegionInfo;
-import dev.cairn.pd.cluster.Store;
+import dev.cairn.pd.cluster.RegionQuorum;
+import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.meta.IdAllocator;
 import dev.cairn.pd.operator.Operator;
-import dev.cairn.pd.operator.Step;
-import dev.cairn.pd.rule.Rule;
+import dev.cairn.pd.operator.OperatorStep;
+import dev.cairn.pd.rule.PlacementRule;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.IntSupplier;
@@ -35,14 +35,14 @@ import org.jspecify.annotations.Nullable;
 /// hold no peer of the Region. Every decision follows from the Region's state alone, so losing an
 /// operator is harmless.
 public final class ReplicaChecker {
-  private final StoreBoard board;
-  private final IntSupplier wantedReplicas;
+  private final StoreSetInformer informer;
+  private final IntSupplier maxReplicas;
   private final IdAllocator ids;
 
   /// Creates a checker that allocates the ids of new peers from `ids`.
-  public ReplicaChecker(StoreBoard board, IntSupplier wantedReplicas, IdAllocator ids) {
-    this.board = board;
-    this.wantedReplicas = wantedReplicas;
+  public ReplicaChecker(StoreSetInformer informer, IntSupplier maxReplicas, IdAllocator ids) {
+    this.informer = informer;
+    this.maxReplicas = maxReplicas;
     this.ids = ids;
   }
 
@@ -51,117 +51,122 @@ public final class ReplicaChecker {
     if (region.leader() == null || region.inJointState()) {
       return null;
     }
-    int wanted = wantedReplicas.getAsInt();
+    int required = maxReplicas.getAsInt();
     var learners = region.learners();
     if (!learners.isEmpty()) {
-      return checkLearner(region, learners, wanted);
+      return checkLearner(region, learners, required);
     }
     var voters = region.voters();
     var leaving = voters.stream().filter(this::isLeaving).findFirst().orElse(null);
     if (leaving != null) {
-      if (voters.size() > wanted) {
-        return Operator.on(region, "remove-gone-replica", removal(leaving));
+      if (voters.size() > required) {
+        return Operator.ofReplica(region, "remove-gone-replica", removeStep(leaving));
       }
-      return replace(region, leaving);
+      return replaceReplica(region, leaving);
     }
-    if (voters.size() < wanted) {
-      return makeUp(region);
+    if (voters.size() < required) {
+      return makeUpReplica(region);
     }
-    if (voters.size() > wanted) {
-      return Operator.on(region, "remove-extra-replica", removal(leastUseful(region)));
+    if (voters.size() > required) {
+      return Operator.ofReplica(
+          region, "remove-extra-replica", removeStep(selectPeerToRemove(region)));
     }
     return null;
   }
 
   /// Whether the Region has the configured voters, none on a leaving store, and no learners.
-  public boolean isComplete(RegionInfo region) {
+  public boolean isReplicated(RegionInfo region) {
     var voters = region.voters();
     return region.learners().isEmpty()
         && !region.inJointState()
         && voters.stream().noneMatch(this::isLeaving)
-        && voters.size() == wantedReplicas.getAsInt();
+        && voters.size() == maxReplicas.getAsInt();
   }
 
-  private @Nullable Operator checkLearner(RegionInfo region, List<Peer> learners, int wanted) {
+  private @Nullable Operator checkLearner(RegionInfo region, List<Peer> learners, int required) {
     for (Peer learner : learners) {
       if (isLeaving(learner)) {
-        return Operator.on(region, "remove-gone-learner", removal(learner));
+        return Operator.ofReplica(region, "remove-gone-learner", removeStep(learner));
       }
-      if (!isWell(region, learner) && board.shouldReplaceLearner(learner.store(), target(region))) {
-        return Operator.on(region, "remove-stuck-learner", removal(learner));
+      if (!isHealthy(region, learner)
+          && informer.shouldReplaceLearner(learner.store(), selectStoreToAdd(region))) {
+        return Operator.ofReplica(region, "remove-stuck-learner", removeStep(learner));
       }
     }
     var learner = learners.getFirst();
-    long staying = region.voters().stream().filter(voter -> !isLeaving(voter)).count();
-    if (staying >= wanted) {
-      return Operator.on(region, "remove-extra-learner", removal(learner));
+    long remainingVoters = region.voters().stream().filter(voter -> !isLeaving(voter)).count();
+    if (remainingVoters >= required) {
+      return Operator.ofReplica(region, "remove-extra-learner", removeStep(learner));
     }
-    return isWell(region, learner)
-        ? Operator.on(region, "promote-learner", new Step.Promote(learner.id(), learner.store()))
+    return isHealthy(region, learner)
+        ? Operator.ofReplica(
+            region,
+            "promote-learner",
+            new OperatorStep.PromoteLearner(learner.id(), learner.store()))
         : null;
   }
 
-  private @Nullable Operator makeUp(RegionInfo region) {
-    var store = target(region);
+  private @Nullable Operator makeUpReplica(RegionInfo region) {
+    var store = selectStoreToAdd(region);
     if (store == null) {
       return null;
     }
     long peer = ids.next();
-    return Operator.on(
+    return Operator.ofReplica(
         region,
         "make-up-replica",
-        new Step.AddLearner(peer, store.id()),
-        new Step.Promote(peer, store.id()));
+        new OperatorStep.AddLearner(peer, store.id()),
+        new OperatorStep.PromoteLearner(peer, store.id()));
   }
 
-  private @Nullable Operator replace(RegionInfo region, Peer leaving) {
-    var store = target(region);
+  private @Nullable Operator replaceReplica(RegionInfo region, Peer leaving) {
+    var store = selectStoreToAdd(region);
     if (store == null) {
       return null;
     }
     long peer = ids.next();
-    return Operator.on(
+    return Operator.ofReplica(
         region,
         "replace-gone-replica",
-        new Step.AddLearner(peer, store.id()),
-        new Step.Promote(peer, store.id()),
-        removal(leaving));
+        new OperatorStep.AddLearner(peer, store.id()),
+        new OperatorStep.PromoteLearner(peer, store.id()),
+        removeStep(leaving));
   }
 
-  private @Nullable Store target(RegionInfo region) {
-    return board.stores().stream()
-        .filter(store -> store.takesReplicas() && store.withinLimit())
-        .filter(store -> !Rule.isSetApart(store.meta()))
+  private @Nullable StoreInfo selectStoreToAdd(RegionInfo region) {
+    return informer.stores().stream()
+        .filter(store -> store.acceptsReplicas() && store.withinLimit())
+        .filter(store -> !PlacementRule.hasExclusiveLabel(store.meta()))
         .filter(store -> region.region().peerOn(store.id()) == null)
         .min(
-            Comparator.comparing((Store store) -> board.isSlow(store.id()))
-                .thenComparingInt(store -> board.peers(store.id()))
-                .thenComparingLong(Store::id))
+            Comparator.comparing((StoreInfo store) -> informer.isSlow(store.id()))
+                .thenComparingInt(store -> informer.peerCount(store.id()))
+                .thenComparingLong(StoreInfo::id))
         .orElse(null);
   }
 
   /// The voter to remove: an unhealthy one, else the one on the store with the most peers. Among
   /// equally healthy voters the leader comes last.
-  private Peer leastUseful(RegionInfo region) {
+  private Peer selectPeerToRemove(RegionInfo region) {
     return region.voters().stream()
         .max(
-            Comparator.comparingInt((Peer peer) -> isWell(region, peer) ? 0 : 1)
+            Comparator.comparingInt((Peer peer) -> isHealthy(region, peer) ? 0 : 1)
                 .thenComparingInt(peer -> region.isLeader(peer) ? 0 : 1)
-                .thenComparingInt(peer -> board.peers(peer.store()))
+                .thenComparingInt(peer -> informer.peerCount(peer.store()))
                 .thenComparingLong(Peer::store))
         .orElseThrow();
   }
 
-  private boolean isWell(RegionInfo region, Peer peer) {
-    return Quorum.isLive(region, peer, board::store);
+  private boolean isHealthy(RegionInfo region, Peer peer) {
+    return RegionQuorum.isLive(region, peer, informer::store);
   }
 
   private boolean isLeaving(Peer peer) {
-    var store = board.store(peer.store());
+    var store = informer.store(peer.store());
     return store != null && store.isLeaving();
   }
 
-  private static Step.RemovePeer removal(Peer peer) {
-    return new Step.RemovePeer(peer.id(), peer.store());
+  private static OperatorStep.RemovePeer removeStep(Peer peer) {
+    return new OperatorStep.RemovePeer(peer.id(), peer.store());
   }
 }

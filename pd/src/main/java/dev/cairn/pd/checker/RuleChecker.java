@@ -3,18 +3,18 @@ package dev.cairn.pd.checker;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.replicated.Peer;
-import dev.cairn.pd.cluster.Quorum;
 import dev.cairn.pd.cluster.RegionInfo;
-import dev.cairn.pd.cluster.Store;
+import dev.cairn.pd.cluster.RegionQuorum;
+import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.cluster.StoreMeta;
-import dev.cairn.pd.label.RegionLabels;
+import dev.cairn.pd.label.RegionLabeler;
 import dev.cairn.pd.meta.IdAllocator;
 import dev.cairn.pd.operator.Operator;
+import dev.cairn.pd.operator.OperatorStep;
 import dev.cairn.pd.operator.SplitPolicy;
-import dev.cairn.pd.operator.Step;
-import dev.cairn.pd.rule.Fit;
-import dev.cairn.pd.rule.Locations;
-import dev.cairn.pd.rule.Rule;
+import dev.cairn.pd.rule.LocationIsolation;
+import dev.cairn.pd.rule.PlacementRule;
+import dev.cairn.pd.rule.RegionFit;
 import dev.cairn.pd.rule.RuleSet;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -42,127 +42,130 @@ import org.jspecify.annotations.Nullable;
 /// | another store gives better isolation | move-to-better-location |
 ///
 /// Every decision follows from the Region's state alone, so losing an operator is harmless.
-public final class RuleChecker implements Placement {
-  private final StoreBoard board;
-  private final ReplicaChecker simple;
+public final class RuleChecker implements PlacementChecker {
+  private final StoreSetInformer informer;
+  private final ReplicaChecker replicaChecker;
   private final Supplier<RuleSet> rules;
-  private final RegionLabels labels;
+  private final RegionLabeler labels;
   private final IdAllocator ids;
-  private @Nullable Known known;
+  private @Nullable CachedFit cachedFit;
 
   /// Caches the last fit, because one Region is often queried several times in a row.
-  private record Known(RegionInfo region, List<Rule> rules, Fit fit) {}
+  private record CachedFit(RegionInfo region, List<PlacementRule> rules, RegionFit fit) {}
 
   /// Creates a checker that allocates the ids of new peers from `ids`.
   ///
-  /// @param simple handles Regions whose only rule is the default number of voters
+  /// @param replicaChecker handles Regions whose only rule is the default number of voters
   /// @param labels Regions are also split at the boundaries of these labels
   public RuleChecker(
-      StoreBoard board,
-      ReplicaChecker simple,
+      StoreSetInformer informer,
+      ReplicaChecker replicaChecker,
       Supplier<RuleSet> rules,
-      RegionLabels labels,
+      RegionLabeler labels,
       IdAllocator ids) {
-    this.board = board;
-    this.simple = simple;
+    this.informer = informer;
+    this.replicaChecker = replicaChecker;
     this.rules = rules;
     this.labels = labels;
     this.ids = ids;
   }
 
-  private static boolean isSimple(List<Rule> holding) {
-    return holding.size() == 1
-        && holding.getFirst().id().equals(Rule.DEFAULT)
-        && holding.getFirst().role() == Rule.Role.VOTER
-        && holding.getFirst().constraints().isEmpty()
-        && holding.getFirst().location().labels().isEmpty();
+  private static boolean isDefaultRuleOnly(List<PlacementRule> regionRules) {
+    return regionRules.size() == 1
+        && regionRules.getFirst().id().equals(PlacementRule.DEFAULT)
+        && regionRules.getFirst().role() == PlacementRule.Role.VOTER
+        && regionRules.getFirst().constraints().isEmpty()
+        && regionRules.getFirst().location().labels().isEmpty();
   }
 
-  private Fit fit(RegionInfo region, List<Rule> holding) {
-    var last = known;
-    if (last != null && last.region.equals(region) && last.rules.equals(holding)) {
+  private RegionFit fit(RegionInfo region, List<PlacementRule> regionRules) {
+    var last = cachedFit;
+    if (last != null && last.region.equals(region) && last.rules.equals(regionRules)) {
       return last.fit;
     }
-    var fit = Fit.of(region, holding, board::store);
+    var fit = RegionFit.of(region, regionRules, informer::store);
     // Store states change over time, so the next check clears this cache.
-    known = new Known(region, holding, fit);
+    cachedFit = new CachedFit(region, regionRules, fit);
     return fit;
   }
 
   @Override
   public @Nullable Operator check(RegionInfo region) {
-    known = null;
+    cachedFit = null;
     if (region.leader() == null || region.inJointState()) {
       return null;
     }
-    var operator = mend(region);
-    var cuts = labels.cuts(region.region().range());
-    return operator == null && !cuts.isEmpty()
-        ? split(region, "labeler-split-region", cuts)
+    var operator = repair(region);
+    var splitKeys = labels.splitKeys(region.region().range());
+    return operator == null && !splitKeys.isEmpty()
+        ? splitOperator(region, "labeler-split-region", splitKeys)
         : operator;
   }
 
-  private @Nullable Operator mend(RegionInfo region) {
+  private @Nullable Operator repair(RegionInfo region) {
     var range = region.region().range();
-    var holding = rules.get().over(range);
-    if (holding == null) {
-      return split(region, "rule-split-region", rules.get().cuts(range));
+    var regionRules = rules.get().rulesFor(range);
+    if (regionRules == null) {
+      return splitOperator(region, "rule-split-region", rules.get().splitKeys(range));
     }
-    if (isSimple(holding)) {
-      return simple.check(region);
+    if (isDefaultRuleOnly(regionRules)) {
+      return replicaChecker.check(region);
     }
-    var fit = fit(region, holding);
-    for (var one : fit.rules()) {
-      var operator = one.isFull() ? null : add(region, fit, one);
+    var fit = fit(region, regionRules);
+    for (var ruleFit : fit.rules()) {
+      var operator = ruleFit.isFull() ? null : addRulePeer(region, fit, ruleFit);
       if (operator != null) {
         return operator;
       }
     }
-    var operator = promote(region, fit);
-    operator = operator != null ? operator : lead(region, fit);
+    var operator = promoteLearner(region, fit);
+    operator = operator != null ? operator : fixLeaderRole(region, fit);
     return operator != null ? operator : removeOrphan(region, fit);
   }
 
-  private static Operator split(RegionInfo region, String description, List<Key> cuts) {
-    var step = new Step.Split(region.region().range(), SplitPolicy.USE_KEYS, cuts);
+  private static Operator splitOperator(
+      RegionInfo region, String description, List<Key> splitKeys) {
+    var step = new OperatorStep.Split(region.region().range(), SplitPolicy.USE_KEYS, splitKeys);
     return Operator.of(region, Operator.Kind.SPLIT, description, List.of(step));
   }
 
-  private @Nullable Operator add(RegionInfo region, Fit fit, Fit.OfRule one) {
-    var store = target(region, one, null);
+  private @Nullable Operator addRulePeer(
+      RegionInfo region, RegionFit fit, RegionFit.RuleFit ruleFit) {
+    var store = selectStoreToAdd(region, ruleFit, null);
     if (store == null) {
       return null;
     }
     long id = ids.next();
-    var steps = new ArrayList<Step>();
-    steps.add(new Step.AddLearner(id, store.id()));
-    if (one.rule().role().votes()) {
-      steps.add(new Step.Promote(id, store.id()));
+    var steps = new ArrayList<OperatorStep>();
+    steps.add(new OperatorStep.AddLearner(id, store.id()));
+    if (ruleFit.rule().role().votes()) {
+      steps.add(new OperatorStep.PromoteLearner(id, store.id()));
     }
-    var gone =
+    var replaced =
         fit.orphans().stream()
-            .filter(peer -> isLeaving(peer) && peer.isLearner() != one.rule().role().votes())
+            .filter(peer -> isLeaving(peer) && peer.isLearner() != ruleFit.rule().role().votes())
             .findFirst()
             .orElse(null);
-    if (gone != null) {
-      steps.add(new Step.RemovePeer(gone.id(), gone.store()));
+    if (replaced != null) {
+      steps.add(new OperatorStep.RemovePeer(replaced.id(), replaced.store()));
     }
-    var description = gone == null ? "add-rule-peer" : "replace-rule-gone-peer";
+    var description = replaced == null ? "add-rule-peer" : "replace-rule-gone-peer";
     return Operator.of(region, Operator.Kind.REPLICA, description, steps);
   }
 
-  private @Nullable Operator promote(RegionInfo region, Fit fit) {
-    for (var one : fit.rules()) {
-      for (Peer peer : one.peers()) {
-        if (!one.rule().role().votes() || !peer.isLearner()) {
+  private @Nullable Operator promoteLearner(RegionInfo region, RegionFit fit) {
+    for (var ruleFit : fit.rules()) {
+      for (Peer peer : ruleFit.peers()) {
+        if (!ruleFit.rule().role().votes() || !peer.isLearner()) {
           continue;
         }
-        if (isWell(region, peer)) {
-          return Operator.on(region, "promote-learner", new Step.Promote(peer.id(), peer.store()));
+        if (isHealthy(region, peer)) {
+          return Operator.ofReplica(
+              region, "promote-learner", new OperatorStep.PromoteLearner(peer.id(), peer.store()));
         }
-        if (board.shouldReplaceLearner(peer.store(), target(region, one, peer))) {
-          return Operator.on(
-              region, "remove-stuck-learner", new Step.RemovePeer(peer.id(), peer.store()));
+        if (informer.shouldReplaceLearner(peer.store(), selectStoreToAdd(region, ruleFit, peer))) {
+          return Operator.ofReplica(
+              region, "remove-stuck-learner", new OperatorStep.RemovePeer(peer.id(), peer.store()));
         }
       }
     }
@@ -170,63 +173,70 @@ public final class RuleChecker implements Placement {
   }
 
   /// The leader's rule must allow leading, and a peer that matches a leader rule takes precedence.
-  private @Nullable Operator lead(RegionInfo region, Fit fit) {
+  private @Nullable Operator fixLeaderRole(RegionInfo region, RegionFit fit) {
     var leader = region.leader();
-    var present = leader == null ? null : fit.of(leader);
-    if (present != null && present.rule().role() == Rule.Role.LEADER) {
+    var leaderFit = leader == null ? null : fit.of(leader);
+    if (leaderFit != null && leaderFit.rule().role() == PlacementRule.Role.LEADER) {
       return null;
     }
-    var named = heir(region, fit, Rule.Role.LEADER);
-    boolean may = present != null && present.rule().role().mayLead();
-    var next = named != null || may ? named : heir(region, fit, Rule.Role.VOTER);
+    var leaderRulePeer = findLeaderCandidate(region, fit, PlacementRule.Role.LEADER);
+    boolean leaderAllowed = leaderFit != null && leaderFit.rule().role().mayLead();
+    var next =
+        leaderRulePeer != null || leaderAllowed
+            ? leaderRulePeer
+            : findLeaderCandidate(region, fit, PlacementRule.Role.VOTER);
     return next == null
         ? null
-        : Operator.on(region, "fix-leader-role", new Step.TransferLeader(next.store()));
+        : Operator.ofReplica(
+            region, "fix-leader-role", new OperatorStep.TransferLeader(next.store()));
   }
 
-  private @Nullable Peer heir(RegionInfo region, Fit fit, Rule.Role role) {
+  private @Nullable Peer findLeaderCandidate(
+      RegionInfo region, RegionFit fit, PlacementRule.Role role) {
     return fit.rules().stream()
-        .filter(one -> one.rule().role() == role)
-        .flatMap(one -> one.peers().stream())
-        .filter(peer -> !peer.isLearner() && !region.isLeader(peer) && isWell(region, peer))
-        .filter(peer -> !board.isSlow(peer.store()))
+        .filter(ruleFit -> ruleFit.rule().role() == role)
+        .flatMap(ruleFit -> ruleFit.peers().stream())
+        .filter(peer -> !peer.isLearner() && !region.isLeader(peer) && isHealthy(region, peer))
+        .filter(peer -> !informer.isSlow(peer.store()))
         .findFirst()
         .orElse(null);
   }
 
   /// A healthy orphan peer is kept while any peer that a rule needs is unhealthy.
-  private @Nullable Operator removeOrphan(RegionInfo region, Fit fit) {
-    if (!fit.isFull() || fit.rules().stream().anyMatch(one -> one.misfits() > 0)) {
+  private @Nullable Operator removeOrphan(RegionInfo region, RegionFit fit) {
+    if (!fit.isFull() || fit.rules().stream().anyMatch(ruleFit -> ruleFit.wrongRoleCount() > 0)) {
       return null;
     }
-    boolean allWell =
+    boolean allHealthy =
         fit.rules().stream()
-            .flatMap(one -> one.peers().stream())
-            .allMatch(peer -> isWell(region, peer));
+            .flatMap(ruleFit -> ruleFit.peers().stream())
+            .allMatch(peer -> isHealthy(region, peer));
     return fit.orphans().stream()
-        .filter(peer -> allWell || isLeaving(peer) || !isWell(region, peer))
-        .min(Comparator.comparingInt((Peer peer) -> isWell(region, peer) ? 1 : 0))
+        .filter(peer -> allHealthy || isLeaving(peer) || !isHealthy(region, peer))
+        .min(Comparator.comparingInt((Peer peer) -> isHealthy(region, peer) ? 1 : 0))
         .map(peer ->
-            Operator.on(region, "remove-orphan-peer", new Step.RemovePeer(peer.id(), peer.store())))
+            Operator.ofReplica(
+                region, "remove-orphan-peer", new OperatorStep.RemovePeer(peer.id(), peer.store())))
         .orElse(null);
   }
 
   @Override
-  public @Nullable Operator improve(RegionInfo region) {
-    var holding = rules.get().over(region.region().range());
-    if (holding == null
+  public @Nullable Operator improveLocation(RegionInfo region) {
+    var regionRules = rules.get().rulesFor(region.region().range());
+    if (regionRules == null
         || region.leader() == null
-        || holding.stream().allMatch(rule -> rule.location().labels().isEmpty())
-        || !region.region().peers().stream().allMatch(peer -> isWell(region, peer))) {
+        || regionRules.stream().allMatch(rule -> rule.location().labels().isEmpty())
+        || !region.region().peers().stream().allMatch(peer -> isHealthy(region, peer))) {
       return null;
     }
-    for (var one : fit(region, holding).rules()) {
-      for (Peer peer : one.rule().location().labels().isEmpty() ? List.<Peer>of() : one.peers()) {
-        var store = target(region, one, peer);
+    for (var ruleFit : fit(region, regionRules).rules()) {
+      for (Peer peer :
+          ruleFit.rule().location().labels().isEmpty() ? List.<Peer>of() : ruleFit.peers()) {
+        var store = selectStoreToAdd(region, ruleFit, peer);
         if (store != null
-            && !board.isSlow(store.id())
-            && isolation(one, peer, store) > one.isolation()) {
-          var steps = Step.move(peer, ids.next(), store.id());
+            && !informer.isSlow(store.id())
+            && isolation(ruleFit, peer, store) > ruleFit.isolation()) {
+          var steps = OperatorStep.movePeer(peer, ids.next(), store.id());
           return Operator.of(region, Operator.Kind.REPLICA, "move-to-better-location", steps);
         }
       }
@@ -236,70 +246,78 @@ public final class RuleChecker implements Placement {
 
   /// The store for a new peer of the rule, optionally replacing a peer: best isolation first, then
   /// fewest peers.
-  private @Nullable Store target(RegionInfo region, Fit.OfRule one, @Nullable Peer gone) {
-    return board.stores().stream()
-        .filter(store -> store.takesReplicas() && store.withinLimit())
+  private @Nullable StoreInfo selectStoreToAdd(
+      RegionInfo region, RegionFit.RuleFit ruleFit, @Nullable Peer replaced) {
+    return informer.stores().stream()
+        .filter(store -> store.acceptsReplicas() && store.withinLimit())
         .filter(store -> region.region().peerOn(store.id()) == null)
-        .filter(store -> one.rule().matches(store.meta()))
-        .filter(store -> isIsolated(one, gone, store))
+        .filter(store -> ruleFit.rule().matches(store.meta()))
+        .filter(store -> isIsolated(ruleFit, replaced, store))
         .min(
-            Comparator.comparing((Store store) -> board.isSlow(store.id()))
-                .thenComparingDouble(store -> -isolation(one, gone, store))
-                .thenComparingInt(store -> board.peers(store.id()))
-                .thenComparingLong(Store::id))
+            Comparator.comparing((StoreInfo store) -> informer.isSlow(store.id()))
+                .thenComparingDouble(store -> -isolation(ruleFit, replaced, store))
+                .thenComparingInt(store -> informer.peerCount(store.id()))
+                .thenComparingLong(StoreInfo::id))
         .orElse(null);
   }
 
-  private double isolation(Fit.OfRule one, @Nullable Peer gone, Store store) {
-    return Locations.isolation(with(one, gone, store), one.rule().location().labels());
+  private double isolation(RegionFit.RuleFit ruleFit, @Nullable Peer replaced, StoreInfo store) {
+    return LocationIsolation.score(
+        storesAfterMove(ruleFit, replaced, store), ruleFit.rule().location().labels());
   }
 
-  private boolean isIsolated(Fit.OfRule one, @Nullable Peer gone, Store store) {
-    return Locations.isIsolated(with(one, gone, store), one.rule().location());
+  private boolean isIsolated(RegionFit.RuleFit ruleFit, @Nullable Peer replaced, StoreInfo store) {
+    return LocationIsolation.isIsolated(
+        storesAfterMove(ruleFit, replaced, store), ruleFit.rule().location());
   }
 
-  private List<StoreMeta> with(Fit.OfRule one, @Nullable Peer gone, Store added) {
-    var places = new ArrayList<StoreMeta>();
-    for (Peer peer : one.peers()) {
-      var store = board.store(peer.store());
-      if (store != null && !peer.equals(gone)) {
-        places.add(store.meta());
+  private List<StoreMeta> storesAfterMove(
+      RegionFit.RuleFit ruleFit, @Nullable Peer replaced, StoreInfo added) {
+    var stores = new ArrayList<StoreMeta>();
+    for (Peer peer : ruleFit.peers()) {
+      var store = informer.store(peer.store());
+      if (store != null && !peer.equals(replaced)) {
+        stores.add(store.meta());
       }
     }
-    places.add(added.meta());
-    return places;
+    stores.add(added.meta());
+    return stores;
   }
 
   @Override
-  public boolean isComplete(RegionInfo region) {
-    var holding = rules.get().over(region.region().range());
-    if (holding == null
+  public boolean isReplicated(RegionInfo region) {
+    var regionRules = rules.get().rulesFor(region.region().range());
+    if (regionRules == null
         || region.inJointState()
-        || !labels.cuts(region.region().range()).isEmpty()) {
+        || !labels.splitKeys(region.region().range()).isEmpty()) {
       return false;
     }
-    return isSimple(holding) ? simple.isComplete(region) : fit(region, holding).isPerfect();
+    return isDefaultRuleOnly(regionRules)
+        ? replicaChecker.isReplicated(region)
+        : fit(region, regionRules).isSatisfied();
   }
 
   @Override
   public boolean mayMove(RegionInfo region, long from, long to) {
-    var holding = rules.get().over(region.region().range());
-    var target = board.store(to);
-    if (holding == null || target == null || isSimple(holding)) {
-      return holding != null && target != null && !Rule.isSetApart(target.meta());
+    var regionRules = rules.get().rulesFor(region.region().range());
+    var target = informer.store(to);
+    if (regionRules == null || target == null || isDefaultRuleOnly(regionRules)) {
+      return regionRules != null
+          && target != null
+          && !PlacementRule.hasExclusiveLabel(target.meta());
     }
     var peer = region.region().peerOn(from);
-    var one = peer == null ? null : fit(region, holding).of(peer);
-    return one != null
-        && one.rule().matches(target.meta())
-        && isIsolated(one, peer, target)
-        && isolation(one, peer, target) >= one.isolation();
+    var ruleFit = peer == null ? null : fit(region, regionRules).of(peer);
+    return ruleFit != null
+        && ruleFit.rule().matches(target.meta())
+        && isIsolated(ruleFit, peer, target)
+        && isolation(ruleFit, peer, target) >= ruleFit.isolation();
   }
 
   @Override
   public boolean mayLead(RegionInfo region, long store) {
-    var holding = rules.get().over(region.region().range());
-    if (holding == null || isSimple(holding)) {
+    var regionRules = rules.get().rulesFor(region.region().range());
+    if (regionRules == null || isDefaultRuleOnly(regionRules)) {
       return true;
     }
     var peer = region.region().peerOn(store);
@@ -307,23 +325,26 @@ public final class RuleChecker implements Placement {
       return false;
     }
     // Fit as if the peer already led, because a leader rule matches the current leader.
-    var one = Fit.of(region.ledBy(peer), holding, board::store).of(peer);
-    boolean isNamed = holding.stream().anyMatch(rule -> rule.role() == Rule.Role.LEADER);
-    return one != null
-        && (isNamed ? one.rule().role() == Rule.Role.LEADER : one.rule().role().mayLead());
+    var ruleFit = RegionFit.of(region.withLeader(peer), regionRules, informer::store).of(peer);
+    boolean hasLeaderRule =
+        regionRules.stream().anyMatch(rule -> rule.role() == PlacementRule.Role.LEADER);
+    return ruleFit != null
+        && (hasLeaderRule
+            ? ruleFit.rule().role() == PlacementRule.Role.LEADER
+            : ruleFit.rule().role().mayLead());
   }
 
   @Override
-  public boolean isOneRegion(KeyRange range) {
-    return rules.get().cuts(range).isEmpty() && labels.cuts(range).isEmpty();
+  public boolean allowsSingleRegion(KeyRange range) {
+    return rules.get().splitKeys(range).isEmpty() && labels.splitKeys(range).isEmpty();
   }
 
-  private boolean isWell(RegionInfo region, Peer peer) {
-    return Quorum.isLive(region, peer, board::store);
+  private boolean isHealthy(RegionInfo region, Peer peer) {
+    return RegionQuorum.isLive(region, peer, informer::store);
   }
 
   private boolean isLeaving(Peer peer) {
-    var store = board.store(peer.store());
+    var store = informer.store(peer.store());
     return store != null && store.isLeaving();
   }
 }

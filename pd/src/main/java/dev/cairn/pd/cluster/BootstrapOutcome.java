@@ -6,7 +6,7 @@ public sealed interface BootstrapOutcome {
   record Done() implements BootstrapOutcome {}
 
   /// The cluster was already bootstrapped.
-  record Already() implements BootstrapOutcome {}
+  record AlreadyBootstrapped() implements BootstrapOutcome {}
 
   /// The request is invalid.
   record Invalid(String reason) implements BootstrapOutcome {}

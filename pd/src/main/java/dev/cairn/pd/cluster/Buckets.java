@@ -13,7 +13,7 @@ public record Buckets(long region, long version, List<Key> keys) {
   }
 
   /// Whether the buckets span exactly the Region's current range.
-  boolean cover(RegionInfo info) {
+  boolean matchesRange(RegionInfo info) {
     var range = info.region().range();
     return keys.size() >= 2
         && keys.getFirst().equals(range.start())

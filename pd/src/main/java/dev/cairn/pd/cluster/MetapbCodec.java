@@ -157,25 +157,25 @@ public final class MetapbCodec {
     return toProto(region).toByteArray();
   }
 
-  static StoreMeta decodeStore(Key at, byte[] value) {
+  static StoreMeta decodeStore(Key metaKey, byte[] value) {
     try {
       return fromProto(kvproto.metapb.Store.parseFrom(value));
     } catch (InvalidProtocolBufferException e) {
-      throw unreadable(at, e);
+      throw corruptRecord(metaKey, e);
     }
   }
 
   /// Parses a Region from PD metadata. The key is only used in the error message.
-  public static Region decodeRegion(Key at, byte[] value) {
+  public static Region decodeRegion(Key metaKey, byte[] value) {
     try {
       return fromProto(kvproto.metapb.Region.parseFrom(value));
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-      throw unreadable(at, e);
+      throw corruptRecord(metaKey, e);
     }
   }
 
-  private static CairnException unreadable(Key at, Exception cause) {
+  private static CairnException corruptRecord(Key metaKey, Exception cause) {
     return new CairnException(
-        ErrorCode.FILE_CORRUPT, "corrupt record in PD metadata at key '" + at + "'", cause);
+        ErrorCode.FILE_CORRUPT, "corrupt record in PD metadata at key '" + metaKey + "'", cause);
   }
 }

@@ -30,7 +30,7 @@ public record RegionInfo(
   }
 
   /// A copy with `peer` as the leader.
-  public RegionInfo ledBy(Peer peer) {
+  public RegionInfo withLeader(Peer peer) {
     return new RegionInfo(region, peer, term, pendingPeers, downPeers, traffic);
   }
 
@@ -62,7 +62,7 @@ public record RegionInfo(
 
   /// The size in bytes used for balancing. At least 1 MiB, because even an empty Region costs its
   /// stores some work.
-  public long weight() {
+  public long balanceSize() {
     return Math.max(1 << 20, traffic.approximateSize());
   }
 

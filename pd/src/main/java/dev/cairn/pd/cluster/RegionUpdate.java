@@ -6,9 +6,9 @@ import java.util.List;
 public sealed interface RegionUpdate {
   /// The report was accepted.
   ///
-  /// @param descriptionChanged whether the range, epoch or peers changed
-  /// @param displaced the overlapping Regions that were removed
-  record Taken(boolean descriptionChanged, boolean leaderChanged, List<RegionInfo> displaced)
+  /// @param metaChanged whether the range, epoch or peers changed
+  /// @param overlaps the overlapping Regions that were removed
+  record Accepted(boolean metaChanged, boolean leaderChanged, List<RegionInfo> overlaps)
       implements RegionUpdate {}
 
   /// The report is older than the cached state and was rejected.

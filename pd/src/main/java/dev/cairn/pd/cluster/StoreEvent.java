@@ -1,6 +1,6 @@
 package dev.cairn.pd.cluster;
 
-/// An event that drives a store's state transitions in [StoreLife].
+/// An event that drives a store's state transitions in [StoreStateMachine].
 public enum StoreEvent {
   /// The store now holds its share of the replicas.
   SETTLED,

@@ -8,56 +8,56 @@ import java.util.concurrent.TimeUnit;
 /// limit of 15 per minute refills 250 tokens per second up to 1000: one large replica immediately,
 /// then one every 4 seconds. Not thread-safe.
 final class StoreLimit {
-  static final long BIG_COST = 1000;
+  static final long LARGE_COST = 1000;
   static final long SMALL_COST = 200;
 
-  private static final long BIG_BYTES = 20L << 20;
+  private static final long LARGE_BYTES = 20L << 20;
   private static final long EMPTY_BYTES = 1L << 20;
 
   /// Rates at or above this are unlimited.
   private static final double UNLIMITED = 1e8;
 
   private double perMinute;
-  private double credit;
-  private long atNanos;
+  private double tokens;
+  private long refilledNanos;
 
   StoreLimit(double perMinute, long nowNanos) {
     this.perMinute = perMinute;
-    this.credit = capacity();
-    this.atNanos = nowNanos;
+    this.tokens = capacity();
+    this.refilledNanos = nowNanos;
   }
 
   static long cost(long regionBytes) {
-    if (regionBytes > BIG_BYTES) {
-      return BIG_COST;
+    if (regionBytes > LARGE_BYTES) {
+      return LARGE_COST;
     }
     return regionBytes > EMPTY_BYTES ? SMALL_COST : 0;
   }
 
-  void set(double newPerMinute, long nowNanos) {
-    fill(nowNanos);
+  void setRate(double newPerMinute, long nowNanos) {
+    refill(nowNanos);
     perMinute = newPerMinute;
-    credit = Math.min(credit, capacity());
+    tokens = Math.min(tokens, capacity());
   }
 
   boolean allows(long cost, long nowNanos) {
-    fill(nowNanos);
-    return perMinute >= UNLIMITED || credit >= cost;
+    refill(nowNanos);
+    return perMinute >= UNLIMITED || tokens >= cost;
   }
 
   /// May overdraw the bucket for operators that must not wait; later ones then wait longer.
   void take(long cost, long nowNanos) {
-    fill(nowNanos);
-    credit = Math.max(credit - cost, -capacity());
+    refill(nowNanos);
+    tokens = Math.max(tokens - cost, -capacity());
   }
 
   private double capacity() {
-    return BIG_COST * Math.max(1, perMinute / 60);
+    return LARGE_COST * Math.max(1, perMinute / 60);
   }
 
-  private void fill(long nowNanos) {
-    double seconds = (double) (nowNanos - atNanos) / TimeUnit.SECONDS.toNanos(1);
-    credit = Math.min(capacity(), credit + seconds * BIG_COST * perMinute / 60);
-    atNanos = nowNanos;
+  private void refill(long nowNanos) {
+    double seconds = (double) (nowNanos - refilledNanos) / TimeUnit.SECONDS.toNanos(1);
+    tokens = Math.min(capacity(), tokens + seconds * LARGE_COST * perMinute / 60);
+    refilledNanos = nowNanos;
   }
 }

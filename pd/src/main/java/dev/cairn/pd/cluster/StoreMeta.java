@@ -25,7 +25,7 @@ public record StoreMeta(
     labels = List.copyOf(labels);
   }
 
-  /// A store's persisted state. [StoreLife] defines the transitions.
+  /// A store's persisted state. [StoreStateMachine] defines the transitions.
   public enum State {
     /// Preparing: the store does not hold its share of the replicas yet.
     PREPARING,
@@ -52,7 +52,7 @@ public record StoreMeta(
   public record Label(String key, String value) {}
 
   /// A copy with the given state.
-  public StoreMeta withState(State other, boolean destroyed) {
+  public StoreMeta withState(State newState, boolean destroyed) {
     return new StoreMeta(
         id,
         address,
@@ -60,19 +60,19 @@ public record StoreMeta(
         build,
         labels,
         startTimestamp,
-        other,
+        newState,
         destroyed,
         lastHeartbeatMillis);
   }
 
   /// A copy with the given labels.
-  public StoreMeta withLabels(List<Label> others) {
+  public StoreMeta withLabels(List<Label> newLabels) {
     return new StoreMeta(
         id,
         address,
         endpoints,
         build,
-        others,
+        newLabels,
         startTimestamp,
         state,
         physicallyDestroyed,

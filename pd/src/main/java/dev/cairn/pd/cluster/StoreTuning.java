@@ -32,16 +32,16 @@ public record StoreTuning(
   }
 
   /// A copy with the given limit.
-  public StoreTuning withLimit(PeerMove move, double perMinute) {
-    return switch (move) {
+  public StoreTuning withLimit(StoreLimitType type, double perMinute) {
+    return switch (type) {
       case ADD -> new StoreTuning(leaderWeight, regionWeight, perMinute, removePeersPerMinute);
       case REMOVE -> new StoreTuning(leaderWeight, regionWeight, addPeersPerMinute, perMinute);
     };
   }
 
   /// The limit of the given type, in peers per minute.
-  public double limit(PeerMove move) {
-    return switch (move) {
+  public double limit(StoreLimitType type) {
+    return switch (type) {
       case ADD -> addPeersPerMinute;
       case REMOVE -> removePeersPerMinute;
     };
@@ -56,10 +56,11 @@ public record StoreTuning(
         .array();
   }
 
-  static StoreTuning decode(Key at, byte[] value) {
+  static StoreTuning decode(Key metaKey, byte[] value) {
     if (value.length != 4 * Double.BYTES) {
       throw new CairnException(
-          ErrorCode.FILE_CORRUPT, "corrupt store limit record in PD metadata at key '" + at + "'");
+          ErrorCode.FILE_CORRUPT,
+          "corrupt store limit record in PD metadata at key '" + metaKey + "'");
     }
     var numbers = ByteBuffer.wrap(value);
     return new StoreTuning(

@@ -1,6 +1,6 @@
-/// PD's GC worker. [dev.cairn.pd.collection.Keeper] advances the safe points after
-/// [dev.cairn.pd.collection.Settling] has resolved the older locks. The stores delete the old
-/// versions themselves.
+/// PD's GC worker. [dev.cairn.pd.collection.GcWorker] advances the safe points after
+/// [dev.cairn.pd.collection.ResolveLocksTask] has resolved the older locks. The stores delete the
+/// old versions themselves.
 @NullMarked
 package dev.cairn.pd.collection;
 

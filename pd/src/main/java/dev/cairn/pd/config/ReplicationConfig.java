@@ -37,10 +37,10 @@ public record ReplicationConfig(
   }
 
   /// A copy with the given replica count.
-  public ReplicationConfig withMaxReplicas(int other) {
-    return other == maxReplicas
+  public ReplicationConfig withMaxReplicas(int count) {
+    return count == maxReplicas
         ? this
         : new ReplicationConfig(
-            other, locationLabels, isolationLevel, strictlyMatchLabel, enablePlacementRules);
+            count, locationLabels, isolationLevel, strictlyMatchLabel, enablePlacementRules);
   }
 }

@@ -55,13 +55,13 @@ public record ScheduleConfig(
     require(maxStoreDownTime.isPositive(), "max-store-down-time must be positive");
     require(maxMergeRegionKeys >= 0, "max-merge-region-keys must not be negative");
     require(!splitMergeInterval.isNegative(), "split-merge-interval must not be negative");
-    notNegative("merge-schedule-limit", mergeScheduleLimit);
-    notNegative("leader-schedule-limit", leaderScheduleLimit);
-    notNegative("region-schedule-limit", regionScheduleLimit);
-    notNegative("replica-schedule-limit", replicaScheduleLimit);
-    notNegative("hot-region-schedule-limit", hotRegionScheduleLimit);
-    notNegative("hot-region-cache-hits-threshold", hotRegionCacheHitsThreshold);
-    notNegative("max-snapshot-count", maxSnapshotCount);
+    requireNonNegative("merge-schedule-limit", mergeScheduleLimit);
+    requireNonNegative("leader-schedule-limit", leaderScheduleLimit);
+    requireNonNegative("region-schedule-limit", regionScheduleLimit);
+    requireNonNegative("replica-schedule-limit", replicaScheduleLimit);
+    requireNonNegative("hot-region-schedule-limit", hotRegionScheduleLimit);
+    requireNonNegative("hot-region-cache-hits-threshold", hotRegionCacheHitsThreshold);
+    requireNonNegative("max-snapshot-count", maxSnapshotCount);
     require(
         lowSpaceRatio > 0 && lowSpaceRatio <= 1,
         "low-space-ratio must be greater than 0 and at most 1");
@@ -104,13 +104,13 @@ public record ScheduleConfig(
         Duration.ofMinutes(10));
   }
 
-  private static void notNegative(String name, int limit) {
+  private static void requireNonNegative(String name, int limit) {
     require(limit >= 0, name + " must not be negative");
   }
 
-  private static void require(boolean holds, String otherwise) {
-    if (!holds) {
-      throw new IllegalArgumentException(otherwise);
+  private static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new IllegalArgumentException(message);
     }
   }
 }

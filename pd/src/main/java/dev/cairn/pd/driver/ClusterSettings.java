@@ -4,15 +4,15 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.config.ConfigText;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.pd.cluster.Cluster;
+import dev.cairn.pd.cluster.RaftCluster;
 import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.pd.config.LabelProperty;
-import dev.cairn.pd.config.LiveSettings;
-import dev.cairn.pd.config.PassingValues;
+import dev.cairn.pd.config.OnlineConfig;
 import dev.cairn.pd.config.ReplicationConfig;
 import dev.cairn.pd.config.ScheduleConfig;
+import dev.cairn.pd.config.TtlConfig;
 import dev.cairn.pd.meta.MetaStore;
-import dev.cairn.pd.rule.Rule;
+import dev.cairn.pd.rule.PlacementRule;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -26,56 +26,57 @@ public final class ClusterSettings {
   private static final Logger log = LoggerFactory.getLogger(ClusterSettings.class);
   private static final String MAX_REPLICAS = "max-replicas";
 
-  private final Cluster cluster;
-  private final LiveSettings<ScheduleConfig> schedule;
-  private final PassingValues passing;
-  private final LiveSettings<ReplicationConfig> replication;
-  private final LiveSettings<LabelProperty> labels;
-  private InForce inForce;
+  private final RaftCluster cluster;
+  private final OnlineConfig<ScheduleConfig> schedule;
+  private final TtlConfig ttlConfig;
+  private final OnlineConfig<ReplicationConfig> replication;
+  private final OnlineConfig<LabelProperty> labelProperties;
+  private EffectiveConfig effective;
 
   /// The cached result of applying the TTL overrides to the persisted configuration.
-  private record InForce(ScheduleConfig kept, Map<String, String> passing, ScheduleConfig config) {}
+  private record EffectiveConfig(
+      ScheduleConfig persisted, Map<String, String> ttlConfig, ScheduleConfig config) {}
 
   ClusterSettings(
       MetaStore meta,
       Clock clock,
-      Cluster cluster,
+      RaftCluster cluster,
       ScheduleConfig schedule,
       ReplicationConfig replication) {
     this.cluster = cluster;
-    this.schedule = new LiveSettings<>(meta, "schedule", schedule);
-    this.passing = new PassingValues(meta, clock, "schedule-for-now");
-    this.replication = new LiveSettings<>(meta, "replication", replication);
-    this.labels = new LiveSettings<>(meta, "label-property", LabelProperty.NONE);
-    this.inForce = new InForce(this.schedule.get(), Map.of(), this.schedule.get());
-    tell();
+    this.schedule = new OnlineConfig<>(meta, "schedule", schedule);
+    this.ttlConfig = new TtlConfig(meta, clock, "schedule-for-now");
+    this.replication = new OnlineConfig<>(meta, "replication", replication);
+    this.labelProperties = new OnlineConfig<>(meta, "label-property", LabelProperty.NONE);
+    this.effective = new EffectiveConfig(this.schedule.get(), Map.of(), this.schedule.get());
+    applyToStores();
   }
 
   /// Pushes the current settings to the store registry.
-  void tell() {
-    cluster.stores().giveUpAfter(schedule().maxStoreDownTime());
+  void applyToStores() {
+    cluster.stores().setMaxDownTime(schedule().maxStoreDownTime());
     var config = replication.get();
     cluster
         .stores()
-        .demandLabels(config.strictlyMatchLabel() ? config.locationLabels() : List.of());
+        .requireLabels(config.strictlyMatchLabel() ? config.locationLabels() : List.of());
   }
 
   /// The effective schedule configuration, including TTL overrides.
   public ScheduleConfig schedule() {
-    var kept = schedule.get();
-    var over = passing.now();
-    if (!kept.equals(inForce.kept) || !over.equals(inForce.passing)) {
-      inForce = new InForce(kept, over, with(over));
+    var persisted = schedule.get();
+    var overrides = ttlConfig.active();
+    if (!persisted.equals(effective.persisted) || !overrides.equals(effective.ttlConfig)) {
+      effective = new EffectiveConfig(persisted, overrides, applyOverrides(overrides));
     }
-    return inForce.config;
+    return effective.config;
   }
 
-  private ScheduleConfig with(Map<String, String> over) {
+  private ScheduleConfig applyOverrides(Map<String, String> overrides) {
     try {
-      return schedule.with(over);
+      return schedule.with(overrides);
     } catch (CairnException e) {
       log.atWarn()
-          .addKeyValue("settings", over)
+          .addKeyValue("settings", overrides)
           .setCause(e)
           .log("ignoring invalid TTL config overrides, probably written by another PD version");
       return schedule.get();
@@ -83,8 +84,8 @@ public final class ClusterSettings {
   }
 
   /// The TTL overrides of [#schedule].
-  public PassingValues passing() {
-    return passing;
+  public TtlConfig ttlConfig() {
+    return ttlConfig;
   }
 
   /// How Regions are replicated where no placement rule overrides it.
@@ -93,71 +94,72 @@ public final class ClusterSettings {
   }
 
   /// The label properties.
-  public LiveSettings<LabelProperty> labels() {
-    return labels;
+  public OnlineConfig<LabelProperty> labelProperties() {
+    return labelProperties;
   }
 
   /// Whether the store has a `reject-leader` label.
   boolean rejectsLeaders(StoreMeta store) {
     return store.labels().stream()
-        .anyMatch(label -> labels.get().rejectsLeaders(label.key(), label.value()));
+        .anyMatch(label -> labelProperties.get().rejectsLeaders(label.key(), label.value()));
   }
 
-  /// The placement rule derived from the replication configuration; see [Rule#DEFAULT].
-  Rule defaultRule() {
+  /// The placement rule derived from the replication configuration; see [PlacementRule#DEFAULT].
+  PlacementRule defaultRule() {
     var config = replication();
-    return new Rule(
-        Rule.DEFAULT,
-        new Rule.Order(0, false),
+    return new PlacementRule(
+        PlacementRule.DEFAULT,
+        new PlacementRule.Priority(0, false),
         KeyRange.ALL,
-        Rule.Role.VOTER,
+        PlacementRule.Role.VOTER,
         config.maxReplicas(),
         List.of(),
-        new Rule.Location(config.locationLabels(), config.isolationLevel()));
+        new PlacementRule.Location(config.locationLabels(), config.isolationLevel()));
   }
 
   /// The values of [#schedule] by key, without TTL overrides.
-  public Map<String, Object> ofSchedule() {
+  public Map<String, Object> scheduleValues() {
     return ConfigText.toMap(schedule.get());
   }
 
   /// The values of [#replication] by key.
-  public Map<String, Object> ofReplication() {
+  public Map<String, Object> replicationValues() {
     return ConfigText.toMap(replication());
   }
 
   /// Applies `changes` (text values by key). If any is invalid, throws CairnException or
   /// [IllegalArgumentException] and changes nothing. Durable when this returns.
-  public void change(Map<String, String> changes) {
-    var ofSchedule = new HashMap<>(changes);
-    var ofReplication = new HashMap<String, String>();
-    for (String key : ofReplication().keySet()) {
-      var value = ofSchedule.remove(key);
+  public void update(Map<String, String> changes) {
+    var scheduleChanges = new HashMap<>(changes);
+    var replicationChanges = new HashMap<String, String>();
+    for (String key : replicationValues().keySet()) {
+      var value = scheduleChanges.remove(key);
       if (value != null) {
-        ofReplication.put(key, value);
+        replicationChanges.put(key, value);
       }
     }
-    for (String key : ofSchedule.keySet()) {
-      if (passing.now().containsKey(key)) {
+    for (String key : scheduleChanges.keySet()) {
+      if (ttlConfig.active().containsKey(key)) {
         throw new IllegalArgumentException(
             "need to clean up TTL first for schedule.%s: it is overridden for another %d s with the value %s"
-                .formatted(key, passing.left(key).toSeconds(), passing.now().get(key)));
+                .formatted(
+                    key, ttlConfig.remainingTtl(key).toSeconds(), ttlConfig.active().get(key)));
       }
     }
-    schedule.check(ofSchedule);
-    int replicas = replication.with(ofReplication).maxReplicas();
-    if (ofReplication.remove(MAX_REPLICAS) != null) {
+    schedule.validate(scheduleChanges);
+    int replicas = replication.with(replicationChanges).maxReplicas();
+    if (replicationChanges.remove(MAX_REPLICAS) != null) {
       cluster.setMaxReplicas(replicas);
     }
-    schedule.change(ofSchedule);
-    replication.change(ofReplication);
-    tell();
+    schedule.update(scheduleChanges);
+    replication.update(replicationChanges);
+    applyToStores();
   }
 
   /// Overrides values of [#schedule] for a TTL; a zero TTL removes the overrides.
-  public void change(Map<String, String> changes, Duration time) {
-    schedule.check(changes);
-    passing.put(changes, time);
-    tell();
+  public void update(Map<String, String> changes, Duration ttl) {
+    schedule.validate(changes);
+    ttlConfig.put(changes, ttl);
+    applyToStores();
   }
 }

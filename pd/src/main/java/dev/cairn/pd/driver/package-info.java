@@ -1,5 +1,5 @@
-/// The core of the placement driver, without networking. [dev.cairn.pd.driver.Driver] holds the
-/// cluster state, operators, checkers and schedulers behind one lock.
+/// The core of the placement driver, without networking. [dev.cairn.pd.driver.PlacementDriver]
+/// holds the cluster state, operators, checkers and schedulers behind one lock.
 @NullMarked
 package dev.cairn.pd.driver;
 

@@ -1,6 +1,6 @@
 package dev.cairn.pd.format;
 
-import dev.cairn.pd.cluster.Store;
+import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.member.Member;
 import java.util.List;
 import java.util.stream.Stream;
@@ -17,11 +17,11 @@ public record ClusterNode(Kind kind, long id, String name) {
   }
 
   /// All `members`, and the `stores` that are not tombstones.
-  public static List<ClusterNode> of(List<Member> members, List<Store> stores) {
+  public static List<ClusterNode> of(List<Member> members, List<StoreInfo> stores) {
     return Stream.concat(
             members.stream().map(member -> new ClusterNode(Kind.PD, member.id(), member.name())),
             stores.stream()
-                .filter(store -> store.condition() != Store.Condition.TOMBSTONE)
+                .filter(store -> store.condition() != StoreInfo.Condition.TOMBSTONE)
                 .map(store -> new ClusterNode(Kind.STORE, store.id(), store.meta().address())))
         .toList();
   }

@@ -4,7 +4,7 @@ import dev.cairn.base.format.ClusterFormat;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.base.format.MarkedDirectory;
 import dev.cairn.base.format.MemberFormat;
-import dev.cairn.pd.cluster.StorePut;
+import dev.cairn.pd.cluster.PutStoreResult;
 import dev.cairn.pd.meta.MetaBatch;
 import dev.cairn.pd.meta.MetaStore;
 import java.util.List;
@@ -90,11 +90,11 @@ public final class FormatCoordinator {
 
   /// Runs `register` if the store supports the required level; throws [FormatRefusedException] if
   /// not. The response must carry [#levels] as read after this call.
-  public synchronized StorePut admitStore(
-      long store, MemberFormat report, Supplier<StorePut> register) {
+  public synchronized PutStoreResult admitStore(
+      long store, MemberFormat report, Supplier<PutStoreResult> register) {
     checkSupported("store " + Long.toUnsignedString(store), report.supported());
     var outcome = register.get();
-    if (outcome instanceof StorePut.Accepted) {
+    if (outcome instanceof PutStoreResult.Accepted) {
       storeReports.put(store, report);
       raiseRequired();
       // A store marks its directory from the response, before it accepts Raft messages.
@@ -112,9 +112,9 @@ public final class FormatCoordinator {
     return join.get();
   }
 
-  private void checkSupported(String who, FormatLevel supported) {
+  private void checkSupported(String nodeName, FormatLevel supported) {
     if (!supported.includes(levels.required())) {
-      throw new FormatRefusedException(who, supported, levels.required());
+      throw new FormatRefusedException(nodeName, supported, levels.required());
     }
   }
 

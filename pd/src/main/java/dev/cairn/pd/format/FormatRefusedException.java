@@ -6,9 +6,9 @@ import dev.cairn.base.format.FormatLevel;
 public final class FormatRefusedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  FormatRefusedException(String who, FormatLevel supported, FormatLevel required) {
+  FormatRefusedException(String nodeName, FormatLevel supported, FormatLevel required) {
     super(
         "%s supports format level %s, but the cluster requires format level %s; run a newer version of Cairn there"
-            .formatted(who, supported, required));
+            .formatted(nodeName, supported, required));
   }
 }

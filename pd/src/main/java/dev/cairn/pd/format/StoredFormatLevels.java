@@ -3,7 +3,7 @@ package dev.cairn.pd.format;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.format.FormatGate;
 import dev.cairn.base.format.FormatLevel;
-import dev.cairn.pd.meta.MetaNumbers;
+import dev.cairn.pd.meta.MetaNumberCodec;
 import dev.cairn.pd.meta.MetaView;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +37,6 @@ public record StoredFormatLevels(MetaView meta) implements FormatGate {
   }
 
   private FormatLevel read(Key key) {
-    return new FormatLevel(Math.toIntExact(MetaNumbers.read(meta, key, 1)));
+    return new FormatLevel(Math.toIntExact(MetaNumberCodec.read(meta, key, 1)));
   }
 }

@@ -3,10 +3,10 @@ package dev.cairn.pd.grpc;
 import com.linecorp.armeria.server.ServerBuilder;
 import dev.cairn.base.env.Clock;
 import dev.cairn.net.channel.HostPort;
-import dev.cairn.pd.admission.MethodLimits;
+import dev.cairn.pd.admission.MethodLimitRegistry;
 import dev.cairn.pd.member.Membership;
 import dev.cairn.pd.tls.PdTls;
-import dev.cairn.pd.tso.TimestampOracle;
+import dev.cairn.pd.tso.TsoAllocator;
 import io.grpc.BindableService;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.protobuf.services.HealthStatusManager;
@@ -29,45 +29,57 @@ import org.jspecify.annotations.Nullable;
 /// when they cannot reach the leader.
 public final class ClientPort implements AutoCloseable {
   private static final int EVENT_LOOPS = 2;
-  private static final String CUT_OFF = "pd-forwarded-host";
+  private static final String FORWARDED_HOST_HEADER = "pd-forwarded-host";
 
-  private final Port port;
+  private final ReconfigurableServer port;
   private final HealthStatusManager health;
-  private final Follower follower;
-  private final CallTimes times;
+  private final FollowerServices follower;
+  private final RpcLatencyMetrics latencyMetrics;
   private final Clock clock;
 
   private ClientPort(
-      Port port, HealthStatusManager health, Follower follower, CallTimes times, Clock clock) {
+      ReconfigurableServer port,
+      HealthStatusManager health,
+      FollowerServices follower,
+      RpcLatencyMetrics latencyMetrics,
+      Clock clock) {
     this.port = port;
     this.health = health;
     this.follower = follower;
-    this.times = times;
+    this.latencyMetrics = latencyMetrics;
     this.clock = clock;
   }
 
   /// The services of a follower.
-  private record Follower(
-      Membership membership, HealthStatusManager health, Pages pages, PdTls tls, String version) {
+  private record FollowerServices(
+      Membership membership,
+      HealthStatusManager health,
+      LocalStatusRoutes statusRoutes,
+      PdTls tls,
+      String version) {
     void addTo(ServerBuilder server) {
       addTo(server, null);
     }
 
-    void addTo(ServerBuilder server, FollowerService.@Nullable Timestamps timestamps) {
-      var service = new FollowerService(new Introduction(membership, version), timestamps);
-      var toLeader = new ToLeader(membership, tls);
+    void addTo(ServerBuilder server, FollowerService.@Nullable TsoStreamFactory timestamps) {
+      var service =
+          new FollowerService(new MemberDiscoveryHandler(membership, version), timestamps);
+      var forwarder = new LeaderForwarder(membership, tls);
       server.service(
-          Port.grpc().addService(service.guarded()).addService(health.getHealthService()).build(),
-          own ->
-              own.decorate((self, context, request) -> {
+          ReconfigurableServer.grpcServiceBuilder()
+              .addService(service.withNotLeaderInterceptor())
+              .addService(health.getHealthService())
+              .build(),
+          grpcService ->
+              grpcService.decorate((local, context, request) -> {
                 boolean isForLeader =
                     timestamps == null
-                        && request.headers().contains(CUT_OFF)
+                        && request.headers().contains(FORWARDED_HOST_HEADER)
                         && context.path().startsWith("/" + PDGrpc.SERVICE_NAME + "/");
-                return (isForLeader ? toLeader : self).serve(context, request);
+                return (isForLeader ? forwarder : local).serve(context, request);
               }));
-      pages.addTo(server);
-      server.serviceUnder("/", toLeader);
+      statusRoutes.addTo(server);
+      server.serviceUnder("/", forwarder);
     }
   }
 
@@ -75,74 +87,81 @@ public final class ClientPort implements AutoCloseable {
   /// or CONFIG_INVALID if the address is not local.
   ///
   /// @param listen the interface and port; port 0 picks a free one
-  /// @param pages served in every role
+  /// @param statusRoutes served in every role
   /// @param tls owned by the caller
   /// @param version PD's version, `x.y.z`
   public static ClientPort open(
       HostPort listen,
       Membership membership,
-      Pages pages,
+      LocalStatusRoutes statusRoutes,
       PdTls tls,
       String version,
-      CallTimes times,
+      RpcLatencyMetrics latencyMetrics,
       Clock clock) {
     var health = new HealthStatusManager();
-    var follower = new Follower(membership, health, pages, tls, version);
-    var place =
-        new Port.Place("--client-urls", listen.host(), listen.port(), "pd", EVENT_LOOPS, tls);
-    return new ClientPort(Port.open(place, follower::addTo), health, follower, times, clock);
+    var follower = new FollowerServices(membership, health, statusRoutes, tls, version);
+    var config =
+        new ReconfigurableServer.Config(
+            "--client-urls", listen.host(), listen.port(), "pd", EVENT_LOOPS, tls);
+    return new ClientPort(
+        ReconfigurableServer.open(config, follower::addTo),
+        health,
+        follower,
+        latencyMetrics,
+        clock);
   }
 
   /// The names of all methods of `pdpb.PD`.
   public static Set<String> methods() {
-    return Doorkeeper.methods();
+    return RateLimitDecorator.methods();
   }
 
   /// Starts serving TSO while the new leader loads the rest of its state.
   public void serveTimestamps(
-      TimestampOracle oracle, PdService.Threads threads, Consumer<Throwable> onFatal) {
-    var calls = new Calls(follower.membership.clusterId(), () -> false, threads, onFatal);
-    port.serve(server -> follower.addTo(server, out -> new TsoStream(calls, oracle, out)));
+      TsoAllocator oracle, PdService.Threads threads, Consumer<Throwable> onFatal) {
+    var calls = new RpcDispatcher(follower.membership.clusterId(), () -> false, threads, onFatal);
+    port.replaceServices(
+        server -> follower.addTo(server, out -> new TsoStream(calls, oracle, out)));
   }
 
   /// Starts serving as leader.
   ///
-  /// @param others additional gRPC services, such as etcd's
+  /// @param extraServices additional gRPC services, such as etcd's
   /// @param http registers the HTTP routes
-  public void serve(
+  public void serveAsLeader(
       PdService pd,
-      MethodLimits limits,
-      List<BindableService> others,
+      MethodLimitRegistry limits,
+      List<BindableService> extraServices,
       Consumer<ServerBuilder> http) {
-    port.serve(server -> {
+    port.replaceServices(server -> {
       server.service(
-          Port.grpc()
+          ReconfigurableServer.grpcServiceBuilder()
               .addService(pd)
-              .addServices(others.toArray(BindableService[]::new))
+              .addServices(extraServices.toArray(BindableService[]::new))
               .addService(health.getHealthService())
               .build(),
-          service -> new Doorkeeper(times.around(service), limits, clock));
-      follower.pages.addTo(server);
+          service -> new RateLimitDecorator(latencyMetrics.decorate(service), limits, clock));
+      follower.statusRoutes.addTo(server);
       http.accept(server);
     });
   }
 
   public void serveAsFollower() {
-    port.serve(follower::addTo);
+    port.replaceServices(follower::addTo);
   }
 
-  public int number() {
-    return port.number();
+  public int portNumber() {
+    return port.portNumber();
   }
 
   /// Makes gRPC health checks report NOT_SERVING.
-  public void refuseHealth() {
+  public void markNotServing() {
     health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, ServingStatus.NOT_SERVING);
   }
 
   @Override
   public void close() {
-    refuseHealth();
+    markNotServing();
     port.close();
   }
 }

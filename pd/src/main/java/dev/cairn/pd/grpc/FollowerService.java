@@ -15,51 +15,51 @@ import kvproto.pdpb.TsoResponse;
 import org.jspecify.annotations.Nullable;
 
 /// The part of `pdpb.PD` that a follower serves: member discovery, plus TSO on a new leader that is
-/// still loading its state. [NotLeader] rejects all other calls first.
+/// still loading its state. [NotLeaderInterceptor] rejects all other calls first.
 final class FollowerService extends PDGrpc.PDImplBase {
-  private final Introduction introduction;
-  private final @Nullable Timestamps timestamps;
+  private final MemberDiscoveryHandler discovery;
+  private final @Nullable TsoStreamFactory tsoStreams;
 
-  interface Timestamps {
-    StreamObserver<TsoRequest> on(StreamObserver<TsoResponse> out);
+  interface TsoStreamFactory {
+    StreamObserver<TsoRequest> open(StreamObserver<TsoResponse> out);
   }
 
-  /// TSO is rejected too if `timestamps` is null.
-  FollowerService(Introduction introduction, @Nullable Timestamps timestamps) {
-    this.introduction = introduction;
-    this.timestamps = timestamps;
+  /// TSO is rejected too if `tsoStreams` is null.
+  FollowerService(MemberDiscoveryHandler discovery, @Nullable TsoStreamFactory tsoStreams) {
+    this.discovery = discovery;
+    this.tsoStreams = tsoStreams;
   }
 
   /// This service with the interceptor that rejects leader-only calls.
-  ServerServiceDefinition guarded() {
-    return ServerInterceptors.intercept(this, new NotLeader(timestamps != null));
+  ServerServiceDefinition withNotLeaderInterceptor() {
+    return ServerInterceptors.intercept(this, new NotLeaderInterceptor(tsoStreams != null));
   }
 
   @Override
   public StreamObserver<TsoRequest> tso(StreamObserver<TsoResponse> out) {
-    return timestamps == null ? super.tso(out) : timestamps.on(out);
+    return tsoStreams == null ? super.tso(out) : tsoStreams.open(out);
   }
 
   @Override
   public void getMembers(GetMembersRequest request, StreamObserver<GetMembersResponse> out) {
-    answer(out, introduction::members);
+    respond(out, discovery::getMembers);
   }
 
   @Override
   public void getClusterInfo(
       GetClusterInfoRequest request, StreamObserver<GetClusterInfoResponse> out) {
-    answer(out, introduction::info);
+    respond(out, discovery::getClusterInfo);
   }
 
-  static <T> void answer(StreamObserver<T> out, Supplier<T> work) {
-    T answer;
+  static <T> void respond(StreamObserver<T> out, Supplier<T> work) {
+    T response;
     try {
-      answer = work.get();
-    } catch (StatusRuntimeException refused) {
-      out.onError(refused);
+      response = work.get();
+    } catch (StatusRuntimeException failure) {
+      out.onError(failure);
       return;
     }
-    out.onNext(answer);
+    out.onNext(response);
     out.onCompleted();
   }
 }

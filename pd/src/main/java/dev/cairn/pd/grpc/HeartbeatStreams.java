@@ -2,10 +2,10 @@ package dev.cairn.pd.grpc;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loop;
-import dev.cairn.pd.admission.TimeShare;
-import dev.cairn.pd.driver.Driver;
-import dev.cairn.pd.driver.RegionBeat;
-import dev.cairn.pd.operator.Order;
+import dev.cairn.pd.admission.CpuThrottle;
+import dev.cairn.pd.driver.PlacementDriver;
+import dev.cairn.pd.driver.RegionHeartbeatResult;
+import dev.cairn.pd.operator.ScheduleCommand;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -28,35 +28,35 @@ public final class HeartbeatStreams {
   private static final Logger log = LoggerFactory.getLogger(HeartbeatStreams.class);
 
   /// The fraction of one core for processing heartbeats. Receiving them costs as much again.
-  private static final double SHARE = 0.4;
+  private static final double CPU_SHARE = 0.4;
 
-  private static final int AT_ONCE = 16;
-  private static final Duration WORTH_A_PAUSE = Duration.ofMillis(1);
+  private static final int BATCH_SIZE = 16;
+  private static final Duration MIN_PAUSE = Duration.ofMillis(1);
 
-  private final Calls calls;
-  private final Driver driver;
+  private final RpcDispatcher dispatcher;
+  private final PlacementDriver driver;
   private final Clock clock;
-  private final Loop patient;
-  private final TimeShare share;
+  private final Loop resumeLoop;
+  private final CpuThrottle throttle;
   private final ConcurrentHashMap<Long, Stream> byStore = new ConcurrentHashMap<>();
   private volatile boolean closed;
 
-  /// `patient` resumes throttled streams.
-  HeartbeatStreams(Calls calls, Driver driver, Clock clock, Loop patient) {
-    this.calls = calls;
+  /// `resumeLoop` resumes throttled streams.
+  HeartbeatStreams(RpcDispatcher dispatcher, PlacementDriver driver, Clock clock, Loop resumeLoop) {
+    this.dispatcher = dispatcher;
     this.driver = driver;
     this.clock = clock;
-    this.patient = patient;
-    this.share = new TimeShare(clock, SHARE);
+    this.resumeLoop = resumeLoop;
+    this.throttle = new CpuThrottle(clock, CPU_SHARE);
   }
 
   /// Sends each command to the store of the Region's leader. If that store has no stream, the
   /// command is dropped; it is issued again later.
-  public void send(List<Order> orders) {
-    for (Order order : orders) {
-      var stream = byStore.get(order.leader().store());
+  public void send(List<ScheduleCommand> commands) {
+    for (ScheduleCommand command : commands) {
+      var stream = byStore.get(command.leader().store());
       if (stream != null) {
-        stream.send(PdpbCodec.toProto(calls.ok(), order));
+        stream.send(PdpbCodec.toProto(dispatcher.okHeader(), command));
       }
     }
   }
@@ -64,7 +64,7 @@ public final class HeartbeatStreams {
   /// Ends all streams, so that stores look for the new leader.
   public void close() {
     closed = true;
-    byStore.values().forEach(Stream::turnAway);
+    byStore.values().forEach(Stream::failNotLeader);
   }
 
   StreamObserver<RegionHeartbeatRequest> open(StreamObserver<RegionHeartbeatResponse> out) {
@@ -75,91 +75,94 @@ public final class HeartbeatStreams {
   private final class Stream implements StreamObserver<RegionHeartbeatRequest> {
     private final ServerCallStreamObserver<RegionHeartbeatResponse> out;
     private @Nullable Long store;
-    private boolean over;
-    private int taken;
+    private boolean ended;
+    private int processed;
     private long workNanos;
 
     Stream(ServerCallStreamObserver<RegionHeartbeatResponse> out) {
       this.out = out;
-      out.setOnCancelHandler(this::leave);
+      out.setOnCancelHandler(this::tryEnd);
       out.disableAutoRequest();
-      out.request(AT_ONCE);
+      out.request(BATCH_SIZE);
     }
 
     @Override
-    public void onNext(RegionHeartbeatRequest report) {
-      long begun = clock.monotonicNanos();
-      take(report);
-      workNanos += clock.monotonicNanos() - begun;
-      if (++taken == AT_ONCE) {
-        var pause = share.pauseAfter(workNanos);
-        taken = 0;
+    public void onNext(RegionHeartbeatRequest heartbeat) {
+      long startNanos = clock.monotonicNanos();
+      handleHeartbeat(heartbeat);
+      workNanos += clock.monotonicNanos() - startNanos;
+      if (++processed == BATCH_SIZE) {
+        var pause = throttle.pauseAfter(workNanos);
+        processed = 0;
         workNanos = 0;
-        if (pause.compareTo(WORTH_A_PAUSE) < 0) {
-          out.request(AT_ONCE);
+        if (pause.compareTo(MIN_PAUSE) < 0) {
+          out.request(BATCH_SIZE);
         } else {
-          patient.schedule(pause, () -> out.request(AT_ONCE));
+          resumeLoop.schedule(pause, () -> out.request(BATCH_SIZE));
         }
       }
     }
 
-    private void take(RegionHeartbeatRequest report) {
-      if (isOver()) {
+    private void handleHeartbeat(RegionHeartbeatRequest heartbeat) {
+      if (isEnded()) {
         return;
       }
       if (closed) {
-        turnAway();
+        failNotLeader();
         return;
       }
-      if (!calls.admits(report.getHeader(), out)) {
-        leave();
+      if (!dispatcher.checkClusterId(heartbeat.getHeader(), out)) {
+        tryEnd();
         return;
       }
       if (!driver.isBootstrapped()) {
-        send(RegionHeartbeatResponse.newBuilder().setHeader(calls.okOnceBootstrapped()).build());
+        send(
+            RegionHeartbeatResponse.newBuilder()
+                .setHeader(dispatcher.bootstrapCheckedHeader())
+                .build());
         onCompleted();
         return;
       }
-      RegionBeat outcome;
+      RegionHeartbeatResult outcome;
       try {
-        outcome = driver.regionHeartbeat(PdpbCodec.fromProto(report));
+        outcome = driver.regionHeartbeat(PdpbCodec.fromProto(heartbeat));
       } catch (IllegalArgumentException e) {
-        outcome = new RegionBeat.Invalid(String.valueOf(e.getMessage()));
+        outcome = new RegionHeartbeatResult.Invalid(String.valueOf(e.getMessage()));
       } catch (dev.cairn.base.error.CairnException e) {
-        fail(calls.failed(e).getStatus());
+        fail(dispatcher.onFailure(e).getStatus());
         return;
       }
-      reply(report, outcome);
+      reply(heartbeat, outcome);
     }
 
-    private void reply(RegionHeartbeatRequest report, RegionBeat outcome) {
+    private void reply(RegionHeartbeatRequest heartbeat, RegionHeartbeatResult outcome) {
       switch (outcome) {
-        case RegionBeat.Taken taken -> {
-          register(report.getLeader().getStoreId());
-          var order = taken.order();
-          if (order != null) {
-            send(PdpbCodec.toProto(calls.ok(), order));
+        case RegionHeartbeatResult.Accepted processed -> {
+          register(heartbeat.getLeader().getStoreId());
+          var command = processed.command();
+          if (command != null) {
+            send(PdpbCodec.toProto(dispatcher.okHeader(), command));
           }
         }
-        case RegionBeat.Stale stale -> {
-          register(report.getLeader().getStoreId());
+        case RegionHeartbeatResult.Stale stale -> {
+          register(heartbeat.getLeader().getStoreId());
           log.atDebug()
-              .addKeyValue("store", report.getLeader().getStoreId())
+              .addKeyValue("store", heartbeat.getLeader().getStoreId())
               .addKeyValue("reason", stale.reason())
               .log("region heartbeat is stale");
         }
-        case RegionBeat.Invalid invalid ->
+        case RegionHeartbeatResult.Invalid invalid ->
             send(
                 RegionHeartbeatResponse.newBuilder()
-                    .setHeader(calls.refusal(ErrorType.UNKNOWN, invalid.reason()))
-                    .setRegionId(report.getRegion().getId())
-                    .setTargetPeer(report.getLeader())
+                    .setHeader(dispatcher.errorHeader(ErrorType.UNKNOWN, invalid.reason()))
+                    .setRegionId(heartbeat.getRegion().getId())
+                    .setTargetPeer(heartbeat.getLeader())
                     .build());
-        case RegionBeat.UnknownStore unknown ->
+        case RegionHeartbeatResult.UnknownStore unknown ->
             fail(
                 Status.UNKNOWN.withDescription(
                     "invalid store ID " + unknown.store() + ", not found"));
-        case RegionBeat.TombstoneStore _ -> {
+        case RegionHeartbeatResult.TombstoneStore _ -> {
           // The store learns of this from its store heartbeat.
         }
       }
@@ -167,58 +170,58 @@ public final class HeartbeatStreams {
 
     @Override
     public void onError(Throwable thrown) {
-      leave();
+      tryEnd();
     }
 
     @Override
     public void onCompleted() {
-      if (leave()) {
+      if (tryEnd()) {
         out.onCompleted();
       }
     }
 
     void send(RegionHeartbeatResponse response) {
       synchronized (this) {
-        if (!over && !out.isCancelled()) {
+        if (!ended && !out.isCancelled()) {
           out.onNext(response);
         }
       }
     }
 
     void fail(Status status) {
-      if (leave()) {
+      if (tryEnd()) {
         out.onError(status.asRuntimeException());
       }
     }
 
-    private synchronized boolean isOver() {
-      return over;
+    private synchronized boolean isEnded() {
+      return ended;
     }
 
     private void register(long id) {
       synchronized (this) {
-        if (over || (store != null && store == id)) {
+        if (ended || (store != null && store == id)) {
           return;
         }
         store = id;
       }
       byStore.put(id, this);
       if (closed) {
-        turnAway();
+        failNotLeader();
       }
     }
 
-    private void turnAway() {
+    private void failNotLeader() {
       fail(Status.UNAVAILABLE.withDescription("not leader"));
     }
 
-    private boolean leave() {
+    private boolean tryEnd() {
       Long id;
       synchronized (this) {
-        if (over) {
+        if (ended) {
           return false;
         }
-        over = true;
+        ended = true;
         id = store;
       }
       if (id != null) {

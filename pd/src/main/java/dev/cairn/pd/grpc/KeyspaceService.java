@@ -2,7 +2,7 @@ package dev.cairn.pd.grpc;
 
 import dev.cairn.base.env.Loop;
 import dev.cairn.pd.keyspace.KeyspaceException;
-import dev.cairn.pd.keyspace.Keyspaces;
+import dev.cairn.pd.keyspace.KeyspaceManager;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -27,40 +27,44 @@ import org.jspecify.annotations.Nullable;
 /// The `keyspacepb.Keyspace` service, from which API V2 clients get their keyspace id. Errors are
 /// returned in the response header. Thread-safe.
 public final class KeyspaceService extends KeyspaceGrpc.KeyspaceImplBase {
-  private final Calls calls;
-  private final Keyspaces keyspaces;
-  private final KeyspaceBounds bounds;
+  private final RpcDispatcher dispatcher;
+  private final KeyspaceManager keyspaces;
+  private final KeyspaceSplitter splitter;
 
-  /// `patient` runs the boundary splits; `onFatal` receives failures that must stop PD.
+  /// `jobLoop` runs the boundary splits; `onFatal` receives failures that must stop PD.
   public KeyspaceService(
-      Keyspaces keyspaces,
+      KeyspaceManager keyspaces,
       PdService pd,
-      PdService.Rooms rooms,
+      PdService.Components components,
       PdService.Threads threads,
-      Loop patient,
+      Loop jobLoop,
       Consumer<Throwable> onFatal) {
-    this.calls = new Calls(rooms.membership().clusterId(), () -> true, threads, onFatal);
+    this.dispatcher =
+        new RpcDispatcher(components.membership().clusterId(), () -> true, threads, onFatal);
     this.keyspaces = keyspaces;
-    this.bounds = new KeyspaceBounds(rooms.driver(), pd.heartbeats()::send, rooms.clock(), patient);
+    this.splitter =
+        new KeyspaceSplitter(
+            components.driver(), pd.heartbeats()::send, components.clock(), jobLoop);
   }
 
   @Override
   public void loadKeyspace(LoadKeyspaceRequest request, StreamObserver<LoadKeyspaceResponse> out) {
     // With a cancel handler set, responding to a disconnected client does not throw.
     ((ServerCallStreamObserver<LoadKeyspaceResponse>) out).setOnCancelHandler(() -> {});
-    if (!calls.admits(request.getHeader(), out)) {
+    if (!dispatcher.checkClusterId(request.getHeader(), out)) {
       return;
     }
-    var answer = found(() -> keyspaces.get(request.getName()), KeyspaceService::loaded);
-    int id = answer.getKeyspace().getId();
-    Runnable tell =
+    var response =
+        withKeyspace(() -> keyspaces.get(request.getName()), KeyspaceService::loadResponse);
+    int id = response.getKeyspace().getId();
+    Runnable respond =
         () -> {
-          out.onNext(answer);
+          out.onNext(response);
           out.onCompleted();
         };
-    boolean isReady = !answer.hasKeyspace() || bounds.areKept(id);
-    if (isReady || !calls.runDurably(() -> bounds.keep(id, tell))) {
-      tell.run();
+    boolean isReady = !response.hasKeyspace() || splitter.isSplit(id);
+    if (isReady || !dispatcher.trySubmitToCommitPool(() -> splitter.split(id, respond))) {
+      respond.run();
     }
   }
 
@@ -71,18 +75,20 @@ public final class KeyspaceService extends KeyspaceGrpc.KeyspaceImplBase {
         request.hasKeyspaceIdentity()
             ? request.getKeyspaceIdentity().getKeyspaceId()
             : request.getId();
-    calls.answer(
-        request.getHeader(), out, () -> found(() -> keyspaces.get(id), KeyspaceService::loaded));
+    dispatcher.respond(
+        request.getHeader(),
+        out,
+        () -> withKeyspace(() -> keyspaces.get(id), KeyspaceService::loadResponse));
   }
 
   @Override
   public void lookupKeyspace(
       LookupKeyspaceRequest request, StreamObserver<LookupKeyspaceResponse> out) {
-    calls.answer(
+    dispatcher.respond(
         request.getHeader(),
         out,
         () ->
-            found(
+            withKeyspace(
                 () -> keyspaces.get(request.getName()),
                 (header, keyspace) ->
                     LookupKeyspaceResponse.newBuilder()
@@ -94,14 +100,16 @@ public final class KeyspaceService extends KeyspaceGrpc.KeyspaceImplBase {
   @Override
   public void getAllKeyspaces(
       GetAllKeyspacesRequest request, StreamObserver<GetAllKeyspacesResponse> out) {
-    calls.answer(
+    dispatcher.respond(
         request.getHeader(),
         out,
         () -> {
           long limit = request.getLimit() == 0 ? Long.MAX_VALUE : request.getLimit();
-          var answer = GetAllKeyspacesResponse.newBuilder().setHeader(calls.ok());
-          keyspaces.from(request.getStartId()).stream().limit(limit).forEach(answer::addKeyspaces);
-          return answer.build();
+          var response = GetAllKeyspacesResponse.newBuilder().setHeader(dispatcher.okHeader());
+          keyspaces.listFrom(request.getStartId()).stream()
+              .limit(limit)
+              .forEach(response::addKeyspaces);
+          return response.build();
         });
   }
 
@@ -112,36 +120,38 @@ public final class KeyspaceService extends KeyspaceGrpc.KeyspaceImplBase {
         request.hasKeyspaceIdentity()
             ? request.getKeyspaceIdentity().getKeyspaceId()
             : request.getId();
-    calls.answerDurably(
+    dispatcher.respondOnCommitPool(
         request.getHeader(),
         out,
         () ->
-            found(
-                () -> keyspaces.change(id, request.getState()),
+            withKeyspace(
+                () -> keyspaces.updateState(id, request.getState()),
                 (header, keyspace) -> {
-                  var answer = UpdateKeyspaceStateResponse.newBuilder().setHeader(header);
-                  return (keyspace == null ? answer : answer.setKeyspace(keyspace)).build();
+                  var response = UpdateKeyspaceStateResponse.newBuilder().setHeader(header);
+                  return (keyspace == null ? response : response.setKeyspace(keyspace)).build();
                 }));
   }
 
-  private static LoadKeyspaceResponse loaded(
+  private static LoadKeyspaceResponse loadResponse(
       ResponseHeader header, @Nullable KeyspaceMeta keyspace) {
-    var answer = LoadKeyspaceResponse.newBuilder().setHeader(header);
-    return (keyspace == null ? answer : answer.setKeyspace(keyspace)).build();
+    var response = LoadKeyspaceResponse.newBuilder().setHeader(header);
+    return (keyspace == null ? response : response.setKeyspace(keyspace)).build();
   }
 
-  private <T> T found(
-      Supplier<KeyspaceMeta> work, BiFunction<ResponseHeader, @Nullable KeyspaceMeta, T> shape) {
+  private <T> T withKeyspace(
+      Supplier<KeyspaceMeta> work,
+      BiFunction<ResponseHeader, @Nullable KeyspaceMeta, T> toResponse) {
     try {
-      return shape.apply(calls.ok(), work.get());
-    } catch (KeyspaceException refused) {
+      return toResponse.apply(dispatcher.okHeader(), work.get());
+    } catch (KeyspaceException failure) {
       var type =
-          switch (refused.reason()) {
+          switch (failure.reason()) {
             case UNKNOWN -> ErrorType.ENTRY_NOT_FOUND;
             case TAKEN -> ErrorType.DUPLICATED_ENTRY;
             case ILLEGAL -> ErrorType.UNKNOWN;
           };
-      return shape.apply(calls.refusal(type, String.valueOf(refused.getMessage())), null);
+      return toResponse.apply(
+          dispatcher.errorHeader(type, String.valueOf(failure.getMessage())), null);
     }
   }
 }

@@ -3,13 +3,13 @@ package dev.cairn.pd.grpc;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
-import dev.cairn.pd.driver.Driver;
+import dev.cairn.pd.driver.PlacementDriver;
 import dev.cairn.pd.format.FormatCoordinator;
 import dev.cairn.pd.member.Membership;
 import dev.cairn.pd.meta.IdAllocator;
-import dev.cairn.pd.safepoint.GcStates;
+import dev.cairn.pd.safepoint.GcStateManager;
 import dev.cairn.pd.tso.ExternalTimestamp;
-import dev.cairn.pd.tso.TimestampOracle;
+import dev.cairn.pd.tso.TsoAllocator;
 import io.grpc.stub.StreamObserver;
 import java.util.function.Consumer;
 import kvproto.pdpb.AdvanceGCSafePointRequest;
@@ -105,63 +105,70 @@ import kvproto.pdpb.UpdateServiceSafePointV2Response;
 /// The `pdpb.PD` service on the leader. Routes each RPC to its handler and thread pool; other RPCs
 /// return UNIMPLEMENTED. Thread-safe.
 public final class PdService extends PDGrpc.PDImplBase {
-  private final Calls calls;
-  private final Driver driver;
-  private final TimestampOracle oracle;
-  private final ExternalTimestamp external;
-  private final MemberCalls members;
-  private final Introduction introduction;
-  private final StoreCalls stores;
-  private final RegionCalls regions;
-  private final RegionWishes wishes;
-  private final RegionQueries queries;
-  private final GcCalls gc;
-  private final LegacyGcCalls legacyGc;
+  private final RpcDispatcher dispatcher;
+  private final PlacementDriver driver;
+  private final TsoAllocator oracle;
+  private final ExternalTimestamp externalTimestamp;
+  private final ClusterConfigHandler clusterConfig;
+  private final MemberDiscoveryHandler discovery;
+  private final StoreHandler stores;
+  private final RegionHandler regions;
+  private final SplitScatterHandler splitScatter;
+  private final QueryRegionHandler queries;
+  private final GcHandler gc;
+  private final LegacyGcHandler legacyGc;
   private final HeartbeatStreams heartbeats;
 
   /// The leader's components that the RPCs use.
   ///
   /// @param version PD's version, `x.y.z`
-  public record Rooms(
+  public record Components(
       Clock clock,
       Membership membership,
-      Driver driver,
-      TimestampOracle oracle,
-      ExternalTimestamp external,
+      PlacementDriver driver,
+      TsoAllocator oracle,
+      ExternalTimestamp externalTimestamp,
       IdAllocator ids,
-      GcStates safePoints,
+      GcStateManager safePoints,
       FormatCoordinator formats,
       String version) {}
 
   /// The pools for RPCs that must not block an event loop.
   ///
-  /// @param durable for RPCs that wait for a metadata commit
-  /// @param questions for slow queries
-  public record Threads(Loops.Pool durable, Loops.Pool questions) {}
+  /// @param commitPool for RPCs that wait for a metadata commit
+  /// @param slowQueryPool for slow queries
+  public record Threads(Loops.Pool commitPool, Loops.Pool slowQueryPool) {}
 
-  /// `patient` runs split and scatter jobs and resumes throttled heartbeat streams; `onFatal`
+  /// `jobLoop` runs split and scatter jobs and resumes throttled heartbeat streams; `onFatal`
   /// receives failures that must stop PD.
-  public PdService(Rooms rooms, Threads threads, Loop patient, Consumer<Throwable> onFatal) {
-    this.calls =
-        new Calls(rooms.membership.clusterId(), rooms.driver::isBootstrapped, threads, onFatal);
-    this.driver = rooms.driver;
-    this.oracle = rooms.oracle;
-    this.external = rooms.external;
-    this.members = new MemberCalls(calls, rooms.driver, rooms.membership);
-    this.introduction = new Introduction(rooms.membership, rooms.version);
-    this.stores = new StoreCalls(calls, rooms.driver, rooms.ids, rooms.version, rooms.formats);
-    this.regions = new RegionCalls(calls, rooms.driver);
-    this.queries = new RegionQueries(calls, rooms.driver, regions);
-    this.gc = new GcCalls(calls, rooms.safePoints);
-    this.legacyGc = new LegacyGcCalls(calls, rooms.safePoints);
-    this.heartbeats = new HeartbeatStreams(calls, rooms.driver, rooms.clock, patient);
-    this.wishes = new RegionWishes(calls, rooms.driver, patient, heartbeats::send);
+  public PdService(
+      Components components, Threads threads, Loop jobLoop, Consumer<Throwable> onFatal) {
+    this.dispatcher =
+        new RpcDispatcher(
+            components.membership.clusterId(), components.driver::isBootstrapped, threads, onFatal);
+    this.driver = components.driver;
+    this.oracle = components.oracle;
+    this.externalTimestamp = components.externalTimestamp;
+    this.clusterConfig =
+        new ClusterConfigHandler(dispatcher, components.driver, components.membership);
+    this.discovery = new MemberDiscoveryHandler(components.membership, components.version);
+    this.stores =
+        new StoreHandler(
+            dispatcher, components.driver, components.ids, components.version, components.formats);
+    this.regions = new RegionHandler(dispatcher, components.driver);
+    this.queries = new QueryRegionHandler(dispatcher, components.driver, regions);
+    this.gc = new GcHandler(dispatcher, components.safePoints);
+    this.legacyGc = new LegacyGcHandler(dispatcher, components.safePoints);
+    this.heartbeats =
+        new HeartbeatStreams(dispatcher, components.driver, components.clock, jobLoop);
+    this.splitScatter =
+        new SplitScatterHandler(dispatcher, components.driver, jobLoop, heartbeats::send);
   }
 
   /// Ends the query streams and fails pending split and scatter RPCs. Call after the job loop has
   /// stopped.
   public void close() {
-    wishes.close();
+    splitScatter.close();
     queries.close();
   }
 
@@ -173,79 +180,80 @@ public final class PdService extends PDGrpc.PDImplBase {
   /// The header is not checked, as clients call this before they know the cluster id.
   @Override
   public void getMembers(GetMembersRequest request, StreamObserver<GetMembersResponse> out) {
-    FollowerService.answer(out, introduction::members);
+    FollowerService.respond(out, discovery::getMembers);
   }
 
   /// The header is not checked, as clients call this before they know the cluster id.
   @Override
   public void getClusterInfo(
       GetClusterInfoRequest request, StreamObserver<GetClusterInfoResponse> out) {
-    FollowerService.answer(out, introduction::info);
+    FollowerService.respond(out, discovery::getClusterInfo);
   }
 
   @Override
   public void getClusterConfig(
       GetClusterConfigRequest request, StreamObserver<GetClusterConfigResponse> out) {
-    calls.answer(request.getHeader(), out, members::config);
+    dispatcher.respond(request.getHeader(), out, clusterConfig::getConfig);
   }
 
   @Override
   public void putClusterConfig(
       PutClusterConfigRequest request, StreamObserver<PutClusterConfigResponse> out) {
-    calls.answerDurably(request.getHeader(), out, () -> members.putConfig(request));
+    dispatcher.respondOnCommitPool(
+        request.getHeader(), out, () -> clusterConfig.putConfig(request));
   }
 
   @Override
   public StreamObserver<TsoRequest> tso(StreamObserver<TsoResponse> out) {
-    return new TsoStream(calls, oracle, out);
+    return new TsoStream(dispatcher, oracle, out);
   }
 
   @Override
   public void bootstrap(BootstrapRequest request, StreamObserver<BootstrapResponse> out) {
-    calls.answerDurably(request.getHeader(), out, () -> stores.bootstrap(request));
+    dispatcher.respondOnCommitPool(request.getHeader(), out, () -> stores.bootstrap(request));
   }
 
   @Override
   public void isBootstrapped(
       IsBootstrappedRequest request, StreamObserver<IsBootstrappedResponse> out) {
-    calls.answer(request.getHeader(), out, stores::isBootstrapped);
+    dispatcher.respond(request.getHeader(), out, stores::isBootstrapped);
   }
 
   @Override
   public StreamObserver<QueryRegionRequest> queryRegion(StreamObserver<QueryRegionResponse> out) {
-    return queries.begin(out);
+    return queries.openStream(out);
   }
 
   @Override
   public void allocID(AllocIDRequest request, StreamObserver<AllocIDResponse> out) {
-    calls.answerDurably(request.getHeader(), out, () -> stores.allocId(request));
+    dispatcher.respondOnCommitPool(request.getHeader(), out, () -> stores.allocId(request));
   }
 
   @Override
   public void getStore(GetStoreRequest request, StreamObserver<GetStoreResponse> out) {
-    calls.answer(request.getHeader(), out, () -> stores.get(request));
+    dispatcher.respond(request.getHeader(), out, () -> stores.get(request));
   }
 
   @Override
   public void putStore(PutStoreRequest request, StreamObserver<PutStoreResponse> out) {
-    calls.answerDurably(request.getHeader(), out, () -> stores.put(request));
+    dispatcher.respondOnCommitPool(request.getHeader(), out, () -> stores.put(request));
   }
 
   @Override
   public void getAllStores(GetAllStoresRequest request, StreamObserver<GetAllStoresResponse> out) {
-    calls.answer(request.getHeader(), out, () -> stores.all(request));
+    dispatcher.respond(request.getHeader(), out, () -> stores.getAll(request));
   }
 
   @Override
   public void storeHeartbeat(
       StoreHeartbeatRequest request, StreamObserver<StoreHeartbeatResponse> out) {
-    calls.answer(request.getHeader(), out, () -> stores.heartbeat(request));
+    dispatcher.respond(request.getHeader(), out, () -> stores.heartbeat(request));
   }
 
   @Override
   public void reportMinResolvedTS(
       ReportMinResolvedTsRequest request, StreamObserver<ReportMinResolvedTsResponse> out) {
-    calls.answer(request.getHeader(), out, () -> stores.resolved(request));
+    dispatcher.respond(request.getHeader(), out, () -> stores.reportMinResolvedTs(request));
   }
 
   @Override
@@ -257,79 +265,79 @@ public final class PdService extends PDGrpc.PDImplBase {
   @Override
   public StreamObserver<ReportBucketsRequest> reportBuckets(
       StreamObserver<ReportBucketsResponse> out) {
-    return new BucketStream(calls, driver, out);
+    return new ReportBucketsStream(dispatcher, driver, out);
   }
 
   @Override
   public void getRegion(GetRegionRequest request, StreamObserver<GetRegionResponse> out) {
-    calls.answer(request.getHeader(), out, () -> regions.get(request));
+    dispatcher.respond(request.getHeader(), out, () -> regions.get(request));
   }
 
   @Override
   public void getPrevRegion(GetRegionRequest request, StreamObserver<GetRegionResponse> out) {
-    calls.answer(request.getHeader(), out, () -> regions.before(request));
+    dispatcher.respond(request.getHeader(), out, () -> regions.getPrev(request));
   }
 
   @Override
   public void getRegionByID(GetRegionByIDRequest request, StreamObserver<GetRegionResponse> out) {
-    calls.answer(request.getHeader(), out, () -> regions.byId(request));
+    dispatcher.respond(request.getHeader(), out, () -> regions.getById(request));
   }
 
   @Override
   public void scanRegions(ScanRegionsRequest request, StreamObserver<ScanRegionsResponse> out) {
-    calls.answerAside(request.getHeader(), out, () -> regions.scan(request));
+    dispatcher.respondOnSlowQueryPool(request.getHeader(), out, () -> regions.scan(request));
   }
 
   @Override
   public void askBatchSplit(
       AskBatchSplitRequest request, StreamObserver<AskBatchSplitResponse> out) {
-    calls.answerDurably(request.getHeader(), out, () -> regions.askSplit(request));
+    dispatcher.respondOnCommitPool(request.getHeader(), out, () -> regions.askSplit(request));
   }
 
   @Override
   public void reportBatchSplit(
       ReportBatchSplitRequest request, StreamObserver<ReportBatchSplitResponse> out) {
-    calls.answer(request.getHeader(), out, () -> regions.reportSplit(request));
+    dispatcher.respond(request.getHeader(), out, () -> regions.reportSplit(request));
   }
 
   @Override
   public void batchScanRegions(
       BatchScanRegionsRequest request, StreamObserver<BatchScanRegionsResponse> out) {
-    calls.answerAside(request.getHeader(), out, () -> regions.batchScan(request));
+    dispatcher.respondOnSlowQueryPool(request.getHeader(), out, () -> regions.batchScan(request));
   }
 
   @Override
   public void splitRegions(SplitRegionsRequest request, StreamObserver<SplitRegionsResponse> out) {
-    wishes.split(request, out);
+    splitScatter.split(request, out);
   }
 
   @Override
   public void splitAndScatterRegions(
       SplitAndScatterRegionsRequest request, StreamObserver<SplitAndScatterRegionsResponse> out) {
-    wishes.splitAndScatter(request, out);
+    splitScatter.splitAndScatter(request, out);
   }
 
   @Override
   public void scatterRegion(
       ScatterRegionRequest request, StreamObserver<ScatterRegionResponse> out) {
-    wishes.scatter(request, out);
+    splitScatter.scatter(request, out);
   }
 
   @Override
   public void getOperator(GetOperatorRequest request, StreamObserver<GetOperatorResponse> out) {
-    calls.answer(request.getHeader(), out, () -> regions.operator(request));
+    dispatcher.respond(request.getHeader(), out, () -> regions.getOperator(request));
   }
 
   /// There is only one TSO, so its next timestamp is the minimum. That may need to persist a new
   /// window.
   @Override
   public void getMinTS(GetMinTSRequest request, StreamObserver<GetMinTSResponse> out) {
-    calls.answerDurably(
+    dispatcher.respondOnCommitPool(
         request.getHeader(),
         out,
         () ->
             GetMinTSResponse.newBuilder()
-                .setHeader(calls.ok())
+                .setHeader(dispatcher.okHeader())
                 .setTimestamp(PdpbCodec.toProto(oracle.next(1)))
                 .build());
   }
@@ -337,121 +345,122 @@ public final class PdService extends PDGrpc.PDImplBase {
   @Override
   public void getExternalTimestamp(
       GetExternalTimestampRequest request, StreamObserver<GetExternalTimestampResponse> out) {
-    calls.answer(
+    dispatcher.respond(
         request.getHeader(),
         out,
         () ->
             GetExternalTimestampResponse.newBuilder()
-                .setHeader(calls.ok())
-                .setTimestamp(external.get())
+                .setHeader(dispatcher.okHeader())
+                .setTimestamp(externalTimestamp.get())
                 .build());
   }
 
   @Override
   public void setExternalTimestamp(
       SetExternalTimestampRequest request, StreamObserver<SetExternalTimestampResponse> out) {
-    calls.answerDurably(
+    dispatcher.respondOnCommitPool(
         request.getHeader(),
         out,
         () -> {
-          var answer = SetExternalTimestampResponse.newBuilder().setHeader(calls.ok());
+          var response = SetExternalTimestampResponse.newBuilder().setHeader(dispatcher.okHeader());
           try {
-            external.move(request.getTimestamp(), oracle.next(1).value());
-          } catch (IllegalArgumentException refused) {
-            var why = String.valueOf(refused.getMessage());
-            answer.setHeader(calls.refusal(ErrorType.INVALID_VALUE, why));
+            externalTimestamp.advance(request.getTimestamp(), oracle.next(1).value());
+          } catch (IllegalArgumentException failure) {
+            var message = String.valueOf(failure.getMessage());
+            response.setHeader(dispatcher.errorHeader(ErrorType.INVALID_VALUE, message));
           }
-          return answer.build();
+          return response.build();
         });
   }
 
   @Override
   public void getGCSafePoint(
       GetGCSafePointRequest request, StreamObserver<GetGCSafePointResponse> out) {
-    calls.answerDurably(request.getHeader(), out, legacyGc::get);
+    dispatcher.respondOnCommitPool(request.getHeader(), out, legacyGc::get);
   }
 
   @Override
   public void updateGCSafePoint(
       UpdateGCSafePointRequest request, StreamObserver<UpdateGCSafePointResponse> out) {
-    calls.answerDurably(request.getHeader(), out, () -> legacyGc.update(request));
+    dispatcher.respondOnCommitPool(request.getHeader(), out, () -> legacyGc.update(request));
   }
 
   @Override
   public void updateServiceGCSafePoint(
       UpdateServiceGCSafePointRequest request,
       StreamObserver<UpdateServiceGCSafePointResponse> out) {
-    calls.answerDurably(request.getHeader(), out, () -> legacyGc.updateService(request));
+    dispatcher.respondOnCommitPool(request.getHeader(), out, () -> legacyGc.updateService(request));
   }
 
   @Override
   public void getGCSafePointV2(
       GetGCSafePointV2Request request, StreamObserver<GetGCSafePointV2Response> out) {
-    calls.answerDurably(request.getHeader(), out, () -> legacyGc.getV2(request));
+    dispatcher.respondOnCommitPool(request.getHeader(), out, () -> legacyGc.getV2(request));
   }
 
   @Override
   public void getAllGCSafePointV2(
       GetAllGCSafePointV2Request request, StreamObserver<GetAllGCSafePointV2Response> out) {
-    calls.answerDurably(request.getHeader(), out, legacyGc::getAllV2);
+    dispatcher.respondOnCommitPool(request.getHeader(), out, legacyGc::getAllV2);
   }
 
   @Override
   public void updateGCSafePointV2(
       UpdateGCSafePointV2Request request, StreamObserver<UpdateGCSafePointV2Response> out) {
-    calls.answerDurably(request.getHeader(), out, () -> legacyGc.updateV2(request));
+    dispatcher.respondOnCommitPool(request.getHeader(), out, () -> legacyGc.updateV2(request));
   }
 
   @Override
   public void updateServiceSafePointV2(
       UpdateServiceSafePointV2Request request,
       StreamObserver<UpdateServiceSafePointV2Response> out) {
-    calls.answerDurably(request.getHeader(), out, () -> legacyGc.updateServiceV2(request));
+    dispatcher.respondOnCommitPool(
+        request.getHeader(), out, () -> legacyGc.updateServiceV2(request));
   }
 
   @Override
   public void getGCState(GetGCStateRequest request, StreamObserver<GetGCStateResponse> out) {
-    calls.answerDurably(request.getHeader(), out, () -> gc.state(request));
+    dispatcher.respondOnCommitPool(request.getHeader(), out, () -> gc.state(request));
   }
 
   @Override
   public void advanceTxnSafePoint(
       AdvanceTxnSafePointRequest request, StreamObserver<AdvanceTxnSafePointResponse> out) {
-    calls.answerDurably(request.getHeader(), out, () -> gc.advanceTxnSafePoint(request));
+    dispatcher.respondOnCommitPool(request.getHeader(), out, () -> gc.advanceTxnSafePoint(request));
   }
 
   @Override
   public void advanceGCSafePoint(
       AdvanceGCSafePointRequest request, StreamObserver<AdvanceGCSafePointResponse> out) {
-    calls.answerDurably(request.getHeader(), out, () -> gc.advanceGcSafePoint(request));
+    dispatcher.respondOnCommitPool(request.getHeader(), out, () -> gc.advanceGcSafePoint(request));
   }
 
   @Override
   public void setGCBarrier(SetGCBarrierRequest request, StreamObserver<SetGCBarrierResponse> out) {
-    calls.answerDurably(request.getHeader(), out, () -> gc.setBarrier(request));
+    dispatcher.respondOnCommitPool(request.getHeader(), out, () -> gc.setBarrier(request));
   }
 
   @Override
   public void deleteGCBarrier(
       DeleteGCBarrierRequest request, StreamObserver<DeleteGCBarrierResponse> out) {
-    calls.answerDurably(request.getHeader(), out, () -> gc.deleteBarrier(request));
+    dispatcher.respondOnCommitPool(request.getHeader(), out, () -> gc.deleteBarrier(request));
   }
 
   @Override
   public void setGlobalGCBarrier(
       SetGlobalGCBarrierRequest request, StreamObserver<SetGlobalGCBarrierResponse> out) {
-    calls.answerDurably(request.getHeader(), out, () -> gc.setGlobalBarrier(request));
+    dispatcher.respondOnCommitPool(request.getHeader(), out, () -> gc.setGlobalBarrier(request));
   }
 
   @Override
   public void deleteGlobalGCBarrier(
       DeleteGlobalGCBarrierRequest request, StreamObserver<DeleteGlobalGCBarrierResponse> out) {
-    calls.answerDurably(request.getHeader(), out, () -> gc.deleteGlobalBarrier(request));
+    dispatcher.respondOnCommitPool(request.getHeader(), out, () -> gc.deleteGlobalBarrier(request));
   }
 
   @Override
   public void getAllKeyspacesGCStates(
       GetAllKeyspacesGCStatesRequest request, StreamObserver<GetAllKeyspacesGCStatesResponse> out) {
-    calls.answerDurably(request.getHeader(), out, () -> gc.allStates(request));
+    dispatcher.respondOnCommitPool(request.getHeader(), out, () -> gc.allStates(request));
   }
 }

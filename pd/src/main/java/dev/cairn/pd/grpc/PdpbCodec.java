@@ -7,7 +7,7 @@ import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreLoad;
 import dev.cairn.pd.cluster.StoreStats;
 import dev.cairn.pd.member.Member;
-import dev.cairn.pd.operator.Order;
+import dev.cairn.pd.operator.ScheduleCommand;
 import dev.cairn.pd.operator.SplitPolicy;
 import dev.cairn.pd.tso.Timestamp;
 import java.util.List;
@@ -129,14 +129,14 @@ final class PdpbCodec {
         stats.getSlowScore(),
         stats.getIsStopping(),
         new StoreLoad(
-            highest(stats.getCpuUsagesList()),
+            maxValue(stats.getCpuUsagesList()),
             stats.getTotalMemory() == 0
                 ? 0
                 : Math.round(PERCENT * (double) stats.getUsedMemory() / stats.getTotalMemory()),
-            highest(stats.getOpLatenciesList()) / MICROS_PER_MILLI));
+            maxValue(stats.getOpLatenciesList()) / MICROS_PER_MILLI));
   }
 
-  private static long highest(List<RecordPair> pairs) {
+  private static long maxValue(List<RecordPair> pairs) {
     return pairs.stream().mapToLong(RecordPair::getValue).max().orElse(0);
   }
 
@@ -157,32 +157,32 @@ final class PdpbCodec {
         .build();
   }
 
-  static RegionHeartbeatResponse toProto(ResponseHeader header, Order order) {
+  static RegionHeartbeatResponse toProto(ResponseHeader header, ScheduleCommand command) {
     var out =
         RegionHeartbeatResponse.newBuilder()
             .setHeader(header)
-            .setRegionId(order.regionId())
-            .setRegionEpoch(MetapbCodec.toProto(order.epoch()))
-            .setTargetPeer(MetapbCodec.toProto(order.leader()));
-    switch (order.command()) {
-      case Order.Command.AddLearner add ->
-          out.setChangePeer(change(ConfChangeType.AddLearnerNode, add.peer()));
-      case Order.Command.AddVoter add ->
-          out.setChangePeer(change(ConfChangeType.AddNode, add.peer()));
-      case Order.Command.Swap(var voter, var learner) ->
+            .setRegionId(command.regionId())
+            .setRegionEpoch(MetapbCodec.toProto(command.epoch()))
+            .setTargetPeer(MetapbCodec.toProto(command.leader()));
+    switch (command.action()) {
+      case ScheduleCommand.Action.AddLearner add ->
+          out.setChangePeer(changePeer(ConfChangeType.AddLearnerNode, add.peer()));
+      case ScheduleCommand.Action.AddVoter add ->
+          out.setChangePeer(changePeer(ConfChangeType.AddNode, add.peer()));
+      case ScheduleCommand.Action.ChangePeerV2(var voter, var learner) ->
           out.setChangePeerV2(
               ChangePeerV2.newBuilder()
-                  .addChanges(change(ConfChangeType.AddNode, voter))
-                  .addChanges(change(ConfChangeType.AddLearnerNode, learner)));
-      case Order.Command.Remove remove ->
-          out.setChangePeer(change(ConfChangeType.RemoveNode, remove.peer()));
-      case Order.Command.Merge merge ->
+                  .addChanges(changePeer(ConfChangeType.AddNode, voter))
+                  .addChanges(changePeer(ConfChangeType.AddLearnerNode, learner)));
+      case ScheduleCommand.Action.RemovePeer remove ->
+          out.setChangePeer(changePeer(ConfChangeType.RemoveNode, remove.peer()));
+      case ScheduleCommand.Action.Merge merge ->
           out.setMerge(Merge.newBuilder().setTarget(MetapbCodec.toProto(merge.target())));
-      case Order.Command.Transfer transfer -> {
+      case ScheduleCommand.Action.TransferLeader transfer -> {
         var peer = MetapbCodec.toProto(transfer.peer());
         out.setTransferLeader(TransferLeader.newBuilder().setPeer(peer).addPeers(peer));
       }
-      case Order.Command.Split split ->
+      case ScheduleCommand.Action.Split split ->
           out.setSplitRegion(
               SplitRegion.newBuilder()
                   .setPolicy(toProto(split.policy()))
@@ -199,7 +199,7 @@ final class PdpbCodec {
     };
   }
 
-  private static ChangePeer change(ConfChangeType type, Peer peer) {
+  private static ChangePeer changePeer(ConfChangeType type, Peer peer) {
     return ChangePeer.newBuilder().setChangeType(type).setPeer(MetapbCodec.toProto(peer)).build();
   }
 }

@@ -2,7 +2,7 @@ package dev.cairn.pd.grpc;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.pd.tso.Timestamp;
-import dev.cairn.pd.tso.TimestampOracle;
+import dev.cairn.pd.tso.TsoAllocator;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -20,28 +20,28 @@ import org.jspecify.annotations.Nullable;
 final class TsoStream implements StreamObserver<TsoRequest> {
   private static final int WAITING_MAX = 10_000;
 
-  private final Calls calls;
-  private final TimestampOracle oracle;
+  private final RpcDispatcher dispatcher;
+  private final TsoAllocator oracle;
   private final ServerCallStreamObserver<TsoResponse> out;
   private final ArrayDeque<TsoRequest> waiting = new ArrayDeque<>();
-  private boolean completed;
-  private boolean over;
+  private boolean halfClosed;
+  private boolean ended;
 
-  TsoStream(Calls calls, TimestampOracle oracle, StreamObserver<TsoResponse> out) {
-    this.calls = calls;
+  TsoStream(RpcDispatcher dispatcher, TsoAllocator oracle, StreamObserver<TsoResponse> out) {
+    this.dispatcher = dispatcher;
     this.oracle = oracle;
     this.out = (ServerCallStreamObserver<TsoResponse>) out;
     // With a cancel handler set, responding to a disconnected client does not throw.
-    this.out.setOnCancelHandler(this::leave);
+    this.out.setOnCancelHandler(this::markEnded);
   }
 
   @Override
   public synchronized void onNext(TsoRequest request) {
-    if (over) {
+    if (ended) {
       return;
     }
-    if (!calls.admits(request.getHeader(), out)) {
-      over = true;
+    if (!dispatcher.checkClusterId(request.getHeader(), out)) {
+      ended = true;
       return;
     }
     if (!waiting.isEmpty()) {
@@ -57,52 +57,52 @@ final class TsoStream implements StreamObserver<TsoRequest> {
     try {
       var last = oracle.tryNext(request.getCount());
       if (last != null) {
-        answer(request, last);
+        respond(request, last);
       } else {
         waiting.addLast(request);
-        if (!calls.runDurably(this::answerWaiting)) {
+        if (!dispatcher.trySubmitToCommitPool(this::drainWaiting)) {
           fail(
               Status.UNAVAILABLE.withDescription(
                   "PD is busy: too many requests are waiting for metadata commits"));
         }
       }
     } catch (IllegalArgumentException e) {
-      fail(Calls.invalid(e));
+      fail(RpcDispatcher.invalidArgument(e));
     } catch (CairnException e) {
-      fail(calls.failed(e));
+      fail(dispatcher.onFailure(e));
     }
   }
 
-  private void answerWaiting() {
-    for (var request = first(); request != null; request = first()) {
+  private void drainWaiting() {
+    for (var request = peekWaiting(); request != null; request = peekWaiting()) {
       try {
         var last = oracle.next(request.getCount());
         synchronized (this) {
-          if (!over) {
-            answer(request, last);
+          if (!ended) {
+            respond(request, last);
           }
           waiting.pollFirst();
           if (waiting.isEmpty()) {
-            complete();
+            completeIfHalfClosed();
             return;
           }
         }
       } catch (IllegalArgumentException e) {
-        fail(Calls.invalid(e));
+        fail(RpcDispatcher.invalidArgument(e));
       } catch (CairnException e) {
-        fail(calls.failed(e));
+        fail(dispatcher.onFailure(e));
       }
     }
   }
 
-  private synchronized @Nullable TsoRequest first() {
-    return over ? null : waiting.peekFirst();
+  private synchronized @Nullable TsoRequest peekWaiting() {
+    return ended ? null : waiting.peekFirst();
   }
 
-  private void answer(TsoRequest request, Timestamp last) {
+  private void respond(TsoRequest request, Timestamp last) {
     out.onNext(
         TsoResponse.newBuilder()
-            .setHeader(calls.ok())
+            .setHeader(dispatcher.okHeader())
             .setCount(request.getCount())
             .setTimestamp(PdpbCodec.toProto(last))
             .build());
@@ -113,32 +113,32 @@ final class TsoStream implements StreamObserver<TsoRequest> {
   }
 
   private synchronized void fail(StatusRuntimeException status) {
-    if (!over) {
-      over = true;
+    if (!ended) {
+      ended = true;
       out.onError(status);
     }
   }
 
-  private synchronized void leave() {
-    over = true;
+  private synchronized void markEnded() {
+    ended = true;
   }
 
   @Override
   public void onError(Throwable thrown) {
-    leave();
+    markEnded();
   }
 
   @Override
   public synchronized void onCompleted() {
-    completed = true;
+    halfClosed = true;
     if (waiting.isEmpty()) {
-      complete();
+      completeIfHalfClosed();
     }
   }
 
-  private synchronized void complete() {
-    if (completed && !over) {
-      over = true;
+  private synchronized void completeIfHalfClosed() {
+    if (halfClosed && !ended) {
+      ended = true;
       out.onCompleted();
     }
   }

@@ -43,9 +43,9 @@ public record HealthConfig(
     require(leaseTtl.isPositive(), "lease-ttl must be positive");
   }
 
-  private static void require(boolean holds, String otherwise) {
-    if (!holds) {
-      throw new IllegalArgumentException(otherwise);
+  private static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new IllegalArgumentException(message);
     }
   }
 }

@@ -6,4 +6,4 @@ import dev.cairn.pd.cluster.RegionInfo;
 ///
 /// @param periods the number of consecutive periods in which it was hot
 /// @param updatedMillis the end of the last period, in Unix milliseconds
-public record HotRegion(RegionInfo region, Rates rates, int periods, long updatedMillis) {}
+public record HotRegion(RegionInfo region, FlowRates rates, int periods, long updatedMillis) {}

@@ -1,4 +1,4 @@
-/// Hot Region statistics, kept by [dev.cairn.pd.hot.HotRegions].
+/// Hot Region statistics, kept by [dev.cairn.pd.hot.HotRegionCache].
 @NullMarked
 package dev.cairn.pd.hot;
 

@@ -2,8 +2,8 @@ package dev.cairn.pd.http;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.base.bytes.Key;
-import dev.cairn.pd.driver.Driver;
-import dev.cairn.pd.http.HttpApi.Answer;
+import dev.cairn.pd.driver.PlacementDriver;
+import dev.cairn.pd.http.HttpApi.JsonResponse;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -13,39 +13,42 @@ final class ClusterRoutes {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
   /// Go's zero time, which upstream reports for an unset time.
-  private static final String NEVER = "0001-01-01T00:00:00Z";
+  private static final String ZERO_TIME = "0001-01-01T00:00:00Z";
 
   private static final String BY_STORE = "stores_min_resolved_ts";
 
-  private final Driver driver;
-  private final Shapes shapes;
+  private final PlacementDriver driver;
+  private final ApiJson apiJson;
 
-  ClusterRoutes(Driver driver, Shapes shapes) {
+  ClusterRoutes(PlacementDriver driver, ApiJson apiJson) {
     this.driver = driver;
-    this.shapes = shapes;
+    this.apiJson = apiJson;
   }
 
-  void add(JsonDoor door) {
-    door.get("/cluster", _ -> cluster());
-    door.get("/cluster/status", _ -> status());
-    door.get("/min-resolved-ts", ctx -> minResolved(ctx.queryParams().get("scope")));
-    door.get("/min-resolved-ts/{store}", ctx -> minResolved("" + HttpApi.number(ctx, "store")));
+  void register(JsonRouter router) {
+    router.get("/cluster", _ -> cluster());
+    router.get("/cluster/status", _ -> status());
+    router.get("/min-resolved-ts", ctx -> minResolved(ctx.queryParams().get("scope")));
+    router.get(
+        "/min-resolved-ts/{store}", ctx -> minResolved("" + HttpApi.longPathParam(ctx, "store")));
   }
 
-  private Answer cluster() {
+  private JsonResponse cluster() {
     return HttpApi.ok(
         NODES
             .objectNode()
-            .put("id", shapes.clusterId())
+            .put("id", apiJson.clusterId())
             .put("max_peer_count", driver.maxReplicas()));
   }
 
-  private Answer status() {
-    long begun = driver.withCluster(cluster -> cluster.bootstrappedMillis());
+  private JsonResponse status() {
+    long bootstrapMillis = driver.withCluster(cluster -> cluster.bootstrappedMillis());
     return HttpApi.ok(
         NODES
             .objectNode()
-            .put("raft_bootstrap_time", begun == 0 ? NEVER : Shapes.time(begun))
+            .put(
+                "raft_bootstrap_time",
+                bootstrapMillis == 0 ? ZERO_TIME : ApiJson.formatTime(bootstrapMillis))
             .put("is_initialized", isReplicated())
             .put("replication_status", ""));
   }
@@ -61,20 +64,21 @@ final class ClusterRoutes {
 
   /// The min resolved ts of the comma-separated stores in `scope`, or of all stores if it is absent
   /// or `cluster`. With a scope, the response also lists each store's value.
-  private Answer minResolved(@Nullable String scope) {
-    boolean isListed = scope != null && !scope.isEmpty();
-    var wanted = scope == null ? List.<String>of() : List.of(scope.split(","));
-    boolean isOfAll = !isListed || wanted.contains("cluster");
-    var resolved = new TreeMap<>(driver.resolved());
-    resolved.keySet().removeIf(store -> !isOfAll && !wanted.contains(Long.toString(store)));
-    long least = resolved.values().stream().mapToLong(one -> one).min().orElse(0);
+  private JsonResponse minResolved(@Nullable String scope) {
+    boolean hasScope = scope != null && !scope.isEmpty();
+    var requested = scope == null ? List.<String>of() : List.of(scope.split(","));
+    boolean allStores = !hasScope || requested.contains("cluster");
+    var resolved = new TreeMap<>(driver.minResolvedTs());
+    resolved.keySet().removeIf(store -> !allStores && !requested.contains(Long.toString(store)));
+    long min =
+        resolved.values().stream().mapToLong(timestampValue -> timestampValue).min().orElse(0);
     var out =
         NODES
             .objectNode()
             .put("is_real_time", true)
-            .put("min_resolved_ts", least)
+            .put("min_resolved_ts", min)
             .put("persist_interval", "1s");
-    if (isListed) {
+    if (hasScope) {
       var listed = out.putObject(BY_STORE);
       resolved.forEach((store, timestamp) -> listed.put(Long.toString(store), timestamp));
     } else {

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import dev.cairn.pd.driver.Driver;
-import dev.cairn.pd.http.HttpApi.Answer;
+import dev.cairn.pd.driver.PlacementDriver;
+import dev.cairn.pd.http.HttpApi.JsonResponse;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -17,64 +17,66 @@ final class ConfigRoutes {
   private static final String REJECT_LEADER = "reject-leader";
   private static final TextNode UPDATED = TextNode.valueOf("The config is updated.");
 
-  private final Driver driver;
+  private final PlacementDriver driver;
   private final String clusterVersion;
 
-  ConfigRoutes(Driver driver, String clusterVersion) {
+  ConfigRoutes(PlacementDriver driver, String clusterVersion) {
     this.driver = driver;
     this.clusterVersion = clusterVersion;
   }
 
-  void add(JsonDoor door) {
-    door.get("/config", _ -> HttpApi.ok(all()));
-    door.get("/config/schedule", _ -> HttpApi.ok(schedule()));
-    door.get("/config/replicate", _ -> HttpApi.ok(replication()));
-    door.get("/config/cluster-version", _ -> HttpApi.ok(TextNode.valueOf(clusterVersion)));
-    door.get("/config/label-property", _ -> HttpApi.ok(labels()));
-    door.post("/config", (ctx, sent) -> change(sent, HttpApi.ttl(ctx)));
-    door.post("/config/schedule", (_, sent) -> change(sent, null));
-    door.post("/config/replicate", (_, sent) -> change(sent, null));
-    door.post("/config/label-property", (_, sent) -> label(sent));
+  void register(JsonRouter router) {
+    router.get("/config", _ -> HttpApi.ok(all()));
+    router.get("/config/schedule", _ -> HttpApi.ok(schedule()));
+    router.get("/config/replicate", _ -> HttpApi.ok(replication()));
+    router.get("/config/cluster-version", _ -> HttpApi.ok(TextNode.valueOf(clusterVersion)));
+    router.get("/config/label-property", _ -> HttpApi.ok(labelProperties()));
+    router.post("/config", (ctx, body) -> update(body, HttpApi.ttl(ctx)));
+    router.post("/config/schedule", (_, body) -> update(body, null));
+    router.post("/config/replicate", (_, body) -> update(body, null));
+    router.post("/config/label-property", (_, body) -> updateLabelProperty(body));
   }
 
   private ObjectNode all() {
     var out = JsonNodeFactory.instance.objectNode();
     out.set("schedule", schedule());
     out.set("replication", replication());
-    out.set("label-property", labels());
-    var passing = passing();
-    if (!passing.isEmpty()) {
-      out.set("schedule-for-now", passing);
+    out.set("label-property", labelProperties());
+    var overrides = ttlOverrides();
+    if (!overrides.isEmpty()) {
+      out.set("schedule-for-now", overrides);
     }
     return out.put("cluster-version", clusterVersion);
   }
 
   private ObjectNode schedule() {
-    return SettingShapes.toJson(driver.scheduling(one -> one.settings().ofSchedule()));
+    return ConfigJson.toJson(driver.withCoordinator(state -> state.settings().scheduleValues()));
   }
 
   /// The schedule settings that are overridden with a TTL.
-  private ObjectNode passing() {
+  private ObjectNode ttlOverrides() {
     var out = JsonNodeFactory.instance.objectNode();
-    driver.scheduling(scheduling -> {
-      var passing = scheduling.settings().passing();
-      passing
-          .now()
+    driver.withCoordinator(scheduling -> {
+      var overrides = scheduling.settings().ttlConfig();
+      overrides
+          .active()
           .forEach((name, value) ->
-              out.put(name, value + " for another " + passing.left(name).toSeconds() + " s"));
+              out.put(
+                  name, value + " for another " + overrides.remainingTtl(name).toSeconds() + " s"));
       return out;
     });
     return out;
   }
 
   private ObjectNode replication() {
-    return SettingShapes.toJson(driver.scheduling(one -> one.settings().ofReplication()));
+    return ConfigJson.toJson(driver.withCoordinator(state -> state.settings().replicationValues()));
   }
 
-  private ObjectNode labels() {
+  private ObjectNode labelProperties() {
     var out = JsonNodeFactory.instance.objectNode();
     var rejecting =
-        driver.scheduling(scheduling -> scheduling.settings().labels().get().rejectLeader());
+        driver.withCoordinator(
+            scheduling -> scheduling.settings().labelProperties().get().rejectLeader());
     for (String label : rejecting) {
       int equals = label.indexOf('=');
       out.withArray(REJECT_LEADER)
@@ -90,15 +92,15 @@ final class ConfigRoutes {
   /// ```
   /// {"action": "set", "type": "reject-leader", "label-key": "zone", "label-value": "b"}
   /// ```
-  private Answer label(JsonNode sent) {
-    var type = sent.path("type").asText();
+  private JsonResponse updateLabelProperty(JsonNode body) {
+    var type = body.path("type").asText();
     if (!type.equals(REJECT_LEADER)) {
       throw new IllegalArgumentException("unknown type '" + type + "'; must be " + REJECT_LEADER);
     }
-    var label = sent.path("label-key").asText() + "=" + sent.path("label-value").asText();
-    var action = sent.path("action").asText();
-    driver.scheduling(scheduling -> {
-      var settings = scheduling.settings().labels();
+    var label = body.path("label-key").asText() + "=" + body.path("label-value").asText();
+    var action = body.path("action").asText();
+    driver.withCoordinator(scheduling -> {
+      var settings = scheduling.settings().labelProperties();
       var labels = new LinkedHashSet<>(settings.get().rejectLeader());
       switch (action) {
         case "set" -> labels.add(label);
@@ -107,7 +109,7 @@ final class ConfigRoutes {
             throw new IllegalArgumentException(
                 "unknown action '" + action + "'; must be one of set, delete");
       }
-      settings.change(Map.of(REJECT_LEADER, String.join(",", labels)));
+      settings.update(Map.of(REJECT_LEADER, String.join(",", labels)));
       return label;
     });
     return HttpApi.ok(UPDATED);
@@ -115,17 +117,17 @@ final class ConfigRoutes {
 
   /// A key's section prefix is optional, as the two sections share no key name.
   ///
-  /// @param time the TTL, or null for a permanent change
-  private Answer change(JsonNode sent, @Nullable Duration time) {
-    return driver.scheduling(scheduling -> {
+  /// @param ttl the TTL, or null for a permanent change
+  private JsonResponse update(JsonNode body, @Nullable Duration ttl) {
+    return driver.withCoordinator(scheduling -> {
       var settings = scheduling.settings();
-      var present = settings.ofSchedule();
-      present.putAll(settings.ofReplication());
-      var changes = SettingShapes.fromJson(sent, present);
-      if (time == null) {
-        settings.change(changes);
+      var current = settings.scheduleValues();
+      current.putAll(settings.replicationValues());
+      var changes = ConfigJson.fromJson(body, current);
+      if (ttl == null) {
+        settings.update(changes);
       } else {
-        settings.change(changes, time);
+        settings.update(changes, ttl);
       }
       return HttpApi.ok(UPDATED);
     });

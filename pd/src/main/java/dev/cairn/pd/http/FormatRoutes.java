@@ -5,15 +5,15 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.pd.format.FormatCoordinator;
-import dev.cairn.pd.http.HttpApi.Answer;
+import dev.cairn.pd.http.HttpApi.JsonResponse;
 import java.util.Locale;
 
 /// The routes under `/format-level`: show the levels, set the hold, release it.
 record FormatRoutes(FormatCoordinator formats) {
-  void add(JsonDoor door) {
-    door.get("/format-level", _ -> show());
-    door.post("/format-level/hold", (_, body) -> hold(level(body, "level")));
-    door.delete("/format-level/hold", _ -> release());
+  void register(JsonRouter router) {
+    router.get("/format-level", _ -> show());
+    router.post("/format-level/hold", (_, body) -> hold(level(body, "level")));
+    router.delete("/format-level/hold", _ -> release());
   }
 
   static FormatLevel level(JsonNode body, String field) {
@@ -24,7 +24,7 @@ record FormatRoutes(FormatCoordinator formats) {
     return new FormatLevel(body.path(field).asInt());
   }
 
-  private Answer show() {
+  private JsonResponse show() {
     var levels = formats.levels();
     var out =
         JsonNodeFactory.instance
@@ -53,12 +53,12 @@ record FormatRoutes(FormatCoordinator formats) {
     return HttpApi.ok(out);
   }
 
-  private Answer hold(FormatLevel level) {
+  private JsonResponse hold(FormatLevel level) {
     formats.holdAt(level);
     return HttpApi.ok(TextNode.valueOf("The format level will not rise above " + level + "."));
   }
 
-  private Answer release() {
+  private JsonResponse release() {
     formats.release();
     return HttpApi.ok(
         TextNode.valueOf("The format level rises once all members support a higher one."));

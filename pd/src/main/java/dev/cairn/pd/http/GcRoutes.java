@@ -5,30 +5,31 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.linecorp.armeria.common.HttpStatus;
-import dev.cairn.pd.driver.Driver;
-import dev.cairn.pd.http.HttpApi.Answer;
+import dev.cairn.pd.driver.PlacementDriver;
+import dev.cairn.pd.http.HttpApi.JsonResponse;
 import dev.cairn.pd.keyspace.KeyspaceException;
 import dev.cairn.pd.safepoint.GcBarrier;
 import dev.cairn.pd.safepoint.GcOwner;
 import dev.cairn.pd.safepoint.GcScope;
-import dev.cairn.pd.safepoint.GcStates;
+import dev.cairn.pd.safepoint.GcStateManager;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Set;
 
 /// `GET /gc` shows the state of every GC scope. `POST /gc/owner` with `{"owner": "pd" or "client"}`
 /// and an optional `"keyspace"` name sets who runs GC. Thread-safe.
-record GcRoutes(GcStates states, Driver driver) {
+record GcRoutes(GcStateManager states, PlacementDriver driver) {
   private static final Set<String> OWNER_FIELDS = Set.of("owner", "keyspace");
 
-  void add(JsonDoor door) {
-    door.get("/gc", _ -> show());
-    door.post("/gc/owner", (_, form) -> setOwner(form));
+  void register(JsonRouter router) {
+    router.get("/gc", _ -> show());
+    router.post("/gc/owner", (_, body) -> setOwner(body));
   }
 
-  private Answer show() {
+  private JsonResponse show() {
     var out = JsonNodeFactory.instance.objectNode();
-    var lifeTime = driver.scheduling(one -> one.settings().schedule().gcLifeTime());
+    var lifeTime =
+        driver.withCoordinator(scheduling -> scheduling.settings().schedule().gcLifeTime());
     out.put("gc_life_time_seconds", lifeTime.toSeconds());
     var scopes = out.putArray("scopes");
     for (var state : states.states()) {
@@ -46,24 +47,24 @@ record GcRoutes(GcStates states, Driver driver) {
     return HttpApi.ok(out);
   }
 
-  private Answer setOwner(JsonNode form) {
+  private JsonResponse setOwner(JsonNode body) {
     // A misspelled "keyspace" must not change the cluster's owner.
-    for (var field : form.properties()) {
+    for (var field : body.properties()) {
       if (!OWNER_FIELDS.contains(field.getKey())) {
         throw new IllegalArgumentException(
             "unknown field '" + field.getKey() + "'; the fields are owner and keyspace");
       }
     }
-    var owner = owner(form.path("owner").asText());
+    var owner = owner(body.path("owner").asText());
     try {
       var scope =
-          form.has("keyspace")
-              ? states.ownScopeOf(states.keyspaces().get(form.path("keyspace").asText()).getId())
+          body.has("keyspace")
+              ? states.ownScopeOf(states.keyspaces().get(body.path("keyspace").asText()).getId())
               : GcScope.CLUSTER;
       states.update(scope, points -> points.setOwner(owner));
       return HttpApi.ok(TextNode.valueOf("GC owner of " + scope.label() + ": " + owner.label()));
     } catch (KeyspaceException e) {
-      return HttpApi.problem(HttpStatus.NOT_FOUND, String.valueOf(e.getMessage()));
+      return HttpApi.error(HttpStatus.NOT_FOUND, String.valueOf(e.getMessage()));
     }
   }
 

@@ -16,14 +16,14 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.pd.admission.MethodLimits;
-import dev.cairn.pd.driver.Driver;
+import dev.cairn.pd.admission.MethodLimitRegistry;
+import dev.cairn.pd.driver.PlacementDriver;
 import dev.cairn.pd.format.FormatCoordinator;
-import dev.cairn.pd.keyspace.Keyspaces;
-import dev.cairn.pd.operator.Order;
-import dev.cairn.pd.roster.Roster;
-import dev.cairn.pd.safepoint.GcStates;
-import dev.cairn.pd.tso.TimestampOracle;
+import dev.cairn.pd.keyspace.KeyspaceManager;
+import dev.cairn.pd.operator.ScheduleCommand;
+import dev.cairn.pd.roster.MembershipService;
+import dev.cairn.pd.safepoint.GcStateManager;
+import dev.cairn.pd.tso.TsoAllocator;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -33,13 +33,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// PD's HTTP API: registers the routes, runs handlers on thread pools and maps exceptions to
-/// statuses. [Shapes] builds the JSON. Thread-safe.
+/// statuses. [ApiJson] builds the JSON. Thread-safe.
 public final class HttpApi {
   static final String API = "/pd/api/v1";
 
   private static final String API_V2 = "/pd/api/v2";
 
-  private static final List<String> OF_CLUSTER =
+  private static final List<String> BOOTSTRAP_REQUIRED_PREFIXES =
       List.of(
           "/store",
           "/region",
@@ -49,73 +49,74 @@ public final class HttpApi {
           "/config/placement-rule");
 
   private final ObjectMapper json = new ObjectMapper();
-  private final Roster roster;
+  private final MembershipService membershipService;
   private final FormatCoordinator formats;
-  private final Driver driver;
-  private final Shapes shapes;
-  private final Loops.Pool durable;
-  private final Loops.Pool questions;
-  private final Consumer<List<Order>> orders;
+  private final PlacementDriver driver;
+  private final ApiJson apiJson;
+  private final Loops.Pool commitPool;
+  private final Loops.Pool slowQueryPool;
+  private final Consumer<List<ScheduleCommand>> commandSender;
 
-  /// `durable` runs requests that make changes and `questions` runs reads. `orders` sends
-  /// scheduling commands to Region leaders immediately.
+  /// `commitPool` runs requests that make changes and `slowQueryPool` runs reads. `commandSender`
+  /// sends scheduling commands to Region leaders immediately.
   public HttpApi(
-      Roster roster,
+      MembershipService membershipService,
       FormatCoordinator formats,
-      Driver driver,
-      Shapes shapes,
-      Loops.Pool durable,
-      Loops.Pool questions,
-      Consumer<List<Order>> orders) {
-    this.roster = roster;
+      PlacementDriver driver,
+      ApiJson apiJson,
+      Loops.Pool commitPool,
+      Loops.Pool slowQueryPool,
+      Consumer<List<ScheduleCommand>> commandSender) {
+    this.membershipService = membershipService;
     this.formats = formats;
     this.driver = driver;
-    this.shapes = shapes;
-    this.durable = durable;
-    this.questions = questions;
-    this.orders = orders;
+    this.apiJson = apiJson;
+    this.commitPool = commitPool;
+    this.slowQueryPool = slowQueryPool;
+    this.commandSender = commandSender;
   }
 
   /// Registers all routes. An unknown path gets a 404 with a JSON body.
-  public void routes(
+  public void registerRoutes(
       ServerBuilder server,
-      MethodLimits limits,
-      Keyspaces keyspaces,
-      GcStates gc,
-      TimestampOracle oracle) {
-    var door = new JsonDoor(this, server, API);
-    new MemberRoutes(roster, shapes, formats).add(door);
-    new FormatRoutes(formats).add(door);
-    door.get("/version", _ -> ok(shapes.version()));
-    door.get("/status", _ -> ok(shapes.status()));
-    new ClusterRoutes(driver, shapes).add(door);
-    new TimestampRoutes(oracle).add(door);
-    new StoreApi(this, driver, shapes).routes(server);
-    new RegionRoutes(driver, shapes).add(door);
-    new HotRoutes(driver).add(door);
-    new SchedulingRoutes(driver, orders).add(door);
-    new ConfigRoutes(driver, shapes.clusterVersion()).add(door);
-    new RuleRoutes(driver).add(door);
-    new RegionLabelRoutes(driver).add(door);
-    new GcRoutes(gc, driver).add(door);
-    new LimitRoutes(limits).add(door);
-    new RescueRoutes(driver, shapes).add(door);
-    new KeyspaceRoutes(keyspaces).add(new JsonDoor(this, server, API_V2));
+      MethodLimitRegistry limits,
+      KeyspaceManager keyspaces,
+      GcStateManager gc,
+      TsoAllocator oracle) {
+    var router = new JsonRouter(this, server, API);
+    new MemberRoutes(membershipService, apiJson, formats).register(router);
+    new FormatRoutes(formats).register(router);
+    router.get("/version", _ -> ok(apiJson.version()));
+    router.get("/status", _ -> ok(apiJson.status()));
+    new ClusterRoutes(driver, apiJson).register(router);
+    new TimestampRoutes(oracle).register(router);
+    new StoreRoutes(this, driver, apiJson).register(server);
+    new RegionRoutes(driver, apiJson).register(router);
+    new HotspotRoutes(driver).register(router);
+    new SchedulingRoutes(driver, commandSender).register(router);
+    new ConfigRoutes(driver, apiJson.clusterVersion()).register(router);
+    new PlacementRuleRoutes(driver).register(router);
+    new RegionLabelRoutes(driver).register(router);
+    new GcRoutes(gc, driver).register(router);
+    new RateLimitRoutes(limits).register(router);
+    new UnsafeRecoveryRoutes(driver, apiJson).register(router);
+    new KeyspaceRoutes(keyspaces).register(new JsonRouter(this, server, API_V2));
     HttpService unknown =
         (ctx, _) ->
             respond(
-                problem(HttpStatus.NOT_FOUND, "no such path: " + ctx.method() + " " + ctx.path()));
+                error(HttpStatus.NOT_FOUND, "no such path: " + ctx.method() + " " + ctx.path()));
     server.service(Route.builder().pathPrefix("/").build(), unknown);
   }
 
   /// Registers a read route. It runs off the event loop, where it could delay TSO by building a
   /// large response or by waiting for another request's commit.
-  void get(ServerBuilder server, String path, Function<ServiceRequestContext, Answer> work) {
+  void addReadRoute(
+      ServerBuilder server, String path, Function<ServiceRequestContext, JsonResponse> handler) {
     server
         .route()
         .path(route(path))
         .methods(HttpMethod.GET, HttpMethod.HEAD)
-        .build((ctx, _) -> later(questions, ctx, work));
+        .build((ctx, _) -> runOnPool(slowQueryPool, ctx, handler));
   }
 
   /// A path that ends in `*` matches by prefix.
@@ -123,12 +124,12 @@ public final class HttpApi {
     return path.endsWith("*") ? "prefix:" + path.substring(0, path.length() - 1) : path;
   }
 
-  /// Registers a mutating route. `work` receives the body and may wait for a metadata commit.
-  void change(
+  /// Registers a mutating route. `handler` receives the body and may wait for a metadata commit.
+  void addWriteRoute(
       ServerBuilder server,
       HttpMethod method,
       String path,
-      BiFunction<ServiceRequestContext, String, Answer> work) {
+      BiFunction<ServiceRequestContext, String, JsonResponse> handler) {
     server
         .route()
         .path(route(path))
@@ -136,52 +137,53 @@ public final class HttpApi {
         .build((ctx, request) ->
             request.headers().contains(HttpHeaderNames.ORIGIN)
                 ? respond(
-                    problem(
+                    error(
                         HttpStatus.FORBIDDEN,
                         "requests from web pages (with an Origin header) may not change PD"))
                 : HttpResponse.of(
                     request
                         .aggregate()
-                        .thenApply(form ->
-                            later(durable, ctx, _ -> work.apply(ctx, form.contentUtf8())))));
+                        .thenApply(body ->
+                            runOnPool(
+                                commitPool, ctx, _ -> handler.apply(ctx, body.contentUtf8())))));
   }
 
-  private HttpResponse later(
+  private HttpResponse runOnPool(
       Loops.Pool pool,
       ServiceRequestContext context,
-      Function<ServiceRequestContext, Answer> work) {
-    var answer = new CompletableFuture<HttpResponse>();
-    boolean taken = pool.tryExecute(() -> answer.complete(respond(guarded(context, work))));
-    return taken
-        ? HttpResponse.of(answer)
-        : respond(problem(HttpStatus.SERVICE_UNAVAILABLE, "PD is busy; try again"));
+      Function<ServiceRequestContext, JsonResponse> handler) {
+    var response = new CompletableFuture<HttpResponse>();
+    boolean accepted = pool.tryExecute(() -> response.complete(respond(handle(context, handler))));
+    return accepted
+        ? HttpResponse.of(response)
+        : respond(error(HttpStatus.SERVICE_UNAVAILABLE, "PD is busy; try again"));
   }
 
-  private Answer guarded(
-      ServiceRequestContext context, Function<ServiceRequestContext, Answer> work) {
-    if (isOfCluster(context.path()) && !driver.isBootstrapped()) {
-      return problem(
+  private JsonResponse handle(
+      ServiceRequestContext context, Function<ServiceRequestContext, JsonResponse> handler) {
+    if (requiresBootstrap(context.path()) && !driver.isBootstrapped()) {
+      return error(
           HttpStatus.INTERNAL_SERVER_ERROR, "cluster not bootstrapped, please start a store first");
     }
     try {
-      return work.apply(context);
+      return handler.apply(context);
     } catch (IllegalArgumentException e) {
-      return problem(HttpStatus.BAD_REQUEST, String.valueOf(e.getMessage()));
+      return error(HttpStatus.BAD_REQUEST, String.valueOf(e.getMessage()));
     } catch (CairnException e) {
       var status =
           e.code() == ErrorCode.CONFIG_INVALID
               ? HttpStatus.BAD_REQUEST
               : HttpStatus.INTERNAL_SERVER_ERROR;
-      return problem(status, String.valueOf(e.getMessage()));
+      return error(status, String.valueOf(e.getMessage()));
     }
   }
 
   /// Whether the path requires a bootstrapped cluster.
-  private static boolean isOfCluster(String path) {
-    return OF_CLUSTER.stream().anyMatch(room -> path.startsWith(API + room));
+  private static boolean requiresBootstrap(String path) {
+    return BOOTSTRAP_REQUIRED_PREFIXES.stream().anyMatch(prefix -> path.startsWith(API + prefix));
   }
 
-  static long number(ServiceRequestContext context, String name) {
+  static long longPathParam(ServiceRequestContext context, String name) {
     var text = context.pathParam(name);
     try {
       return Long.parseUnsignedLong(String.valueOf(text));
@@ -200,22 +202,22 @@ public final class HttpApi {
     return text == null ? null : Duration.ofSeconds(Long.parseLong(text));
   }
 
-  static Answer ok(JsonNode body) {
-    return new Answer(HttpStatus.OK, body);
+  static JsonResponse ok(JsonNode body) {
+    return new JsonResponse(HttpStatus.OK, body);
   }
 
-  static Answer problem(HttpStatus status, String message) {
-    return new Answer(status, TextNode.valueOf(message));
+  static JsonResponse error(HttpStatus status, String message) {
+    return new JsonResponse(status, TextNode.valueOf(message));
   }
 
-  private HttpResponse respond(Answer answer) {
-    var body = answer.body();
+  private HttpResponse respond(JsonResponse response) {
+    var body = response.body();
     if (body == null) {
-      return HttpResponse.of(answer.status(), MediaType.PLAIN_TEXT_UTF_8, "");
+      return HttpResponse.of(response.status(), MediaType.PLAIN_TEXT_UTF_8, "");
     }
     try {
       return HttpResponse.of(
-          answer.status(),
+          response.status(),
           MediaType.JSON_UTF_8,
           json.writerWithDefaultPrettyPrinter().writeValueAsBytes(body));
     } catch (JsonProcessingException e) {
@@ -224,5 +226,5 @@ public final class HttpApi {
   }
 
   /// A response status and its optional JSON body.
-  record Answer(HttpStatus status, @Nullable JsonNode body) {}
+  record JsonResponse(HttpStatus status, @Nullable JsonNode body) {}
 }

@@ -5,9 +5,9 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import dev.cairn.pd.http.HttpApi.Answer;
+import dev.cairn.pd.http.HttpApi.JsonResponse;
 import dev.cairn.pd.keyspace.KeyspaceException;
-import dev.cairn.pd.keyspace.Keyspaces;
+import dev.cairn.pd.keyspace.KeyspaceManager;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -26,19 +26,21 @@ import org.jspecify.annotations.Nullable;
 /// PUT   /keyspaces/{name}/state    {"state": "disabled"}
 /// PATCH /keyspaces/{name}/config   {"config": {"key": null}}
 /// ```
-record KeyspaceRoutes(Keyspaces keyspaces) {
-  void add(JsonDoor door) {
-    door.get("/keyspaces", this::list);
-    door.post(
+record KeyspaceRoutes(KeyspaceManager keyspaces) {
+  void register(JsonRouter router) {
+    router.get("/keyspaces", this::list);
+    router.post(
         "/keyspaces",
-        (_, form) ->
-            shown(() -> keyspaces.create(form.path("name").asText(), texts(form.path("config")))));
-    door.get("/keyspaces/id/{id}", ctx -> shown(() -> keyspaces.get(id(ctx))));
-    door.get("/keyspaces/{name}", ctx -> shown(() -> keyspaces.get(name(ctx))));
-    door.put("/keyspaces/{name}/state", this::change);
-    door.patch(
+        (_, body) ->
+            respond(() ->
+                keyspaces.create(body.path("name").asText(), stringMap(body.path("config")))));
+    router.get("/keyspaces/id/{id}", ctx -> respond(() -> keyspaces.get(id(ctx))));
+    router.get("/keyspaces/{name}", ctx -> respond(() -> keyspaces.get(name(ctx))));
+    router.put("/keyspaces/{name}/state", this::updateState);
+    router.patch(
         "/keyspaces/{name}/config",
-        (ctx, form) -> shown(() -> keyspaces.configure(name(ctx), changes(form.path("config")))));
+        (ctx, body) ->
+            respond(() -> keyspaces.updateConfig(name(ctx), configChanges(body.path("config")))));
   }
 
   private static String name(ServiceRequestContext context) {
@@ -46,63 +48,62 @@ record KeyspaceRoutes(Keyspaces keyspaces) {
   }
 
   private static int id(ServiceRequestContext context) {
-    return Math.toIntExact(Math.clamp(HttpApi.number(context, "id"), -1, Integer.MAX_VALUE));
+    return Math.toIntExact(Math.clamp(HttpApi.longPathParam(context, "id"), -1, Integer.MAX_VALUE));
   }
 
-  private static Answer shown(Supplier<KeyspaceMeta> work) {
+  private static JsonResponse respond(Supplier<KeyspaceMeta> work) {
     try {
-      return HttpApi.ok(shape(work.get()));
-    } catch (KeyspaceException refused) {
-      return HttpApi.problem(
-          HttpStatus.INTERNAL_SERVER_ERROR, String.valueOf(refused.getMessage()));
+      return HttpApi.ok(toJson(work.get()));
+    } catch (KeyspaceException failure) {
+      return HttpApi.error(HttpStatus.INTERNAL_SERVER_ERROR, String.valueOf(failure.getMessage()));
     }
   }
 
-  private Answer list(ServiceRequestContext context) {
+  private JsonResponse list(ServiceRequestContext context) {
     var query = context.queryParams();
     int from = query.getInt("page_token", 0);
     int limit = query.getInt("limit", 0);
     var out = JsonNodeFactory.instance.objectNode();
     var page = out.putArray("keyspaces");
     out.put("next_page_token", "");
-    for (var one : keyspaces.from(from)) {
+    for (var entry : keyspaces.listFrom(from)) {
       if (limit > 0 && page.size() == limit) {
-        out.put("next_page_token", String.valueOf(one.getId()));
+        out.put("next_page_token", String.valueOf(entry.getId()));
         break;
       }
-      page.add(shape(one));
+      page.add(toJson(entry));
     }
     return HttpApi.ok(out);
   }
 
-  private Answer change(ServiceRequestContext context, JsonNode form) {
-    var wanted = form.path("state").asText().toUpperCase(Locale.ROOT);
-    var state = KeyspaceState.getDescriptor().findValueByName(wanted);
+  private JsonResponse updateState(ServiceRequestContext context, JsonNode body) {
+    var requested = body.path("state").asText().toUpperCase(Locale.ROOT);
+    var state = KeyspaceState.getDescriptor().findValueByName(requested);
     if (state == null) {
       throw new IllegalArgumentException(
-          "state must be one of enabled, disabled, archived, tombstone, not '" + wanted + "'");
+          "state must be one of enabled, disabled, archived, tombstone, not '" + requested + "'");
     }
-    return shown(() ->
-        keyspaces.change(
+    return respond(() ->
+        keyspaces.updateState(
             keyspaces.get(name(context)).getId(), KeyspaceState.forNumber(state.getNumber())));
   }
 
-  private static Map<String, String> texts(JsonNode object) {
+  private static Map<String, String> stringMap(JsonNode object) {
     var out = new HashMap<String, String>();
-    object.properties().forEach(one -> out.put(one.getKey(), one.getValue().asText()));
+    object.properties().forEach(entry -> out.put(entry.getKey(), entry.getValue().asText()));
     return out;
   }
 
-  private static Map<String, @Nullable String> changes(JsonNode object) {
+  private static Map<String, @Nullable String> configChanges(JsonNode object) {
     Map<String, @Nullable String> out = new HashMap<>();
     object
         .properties()
-        .forEach(
-            one -> out.put(one.getKey(), one.getValue().isNull() ? null : one.getValue().asText()));
+        .forEach(entry ->
+            out.put(entry.getKey(), entry.getValue().isNull() ? null : entry.getValue().asText()));
     return out;
   }
 
-  private static ObjectNode shape(KeyspaceMeta keyspace) {
+  private static ObjectNode toJson(KeyspaceMeta keyspace) {
     var out =
         JsonNodeFactory.instance
             .objectNode()

@@ -6,43 +6,45 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.pd.format.FormatCoordinator;
 import dev.cairn.pd.format.FormatRefusedException;
-import dev.cairn.pd.http.HttpApi.Answer;
-import dev.cairn.pd.roster.Roster;
-import dev.cairn.pd.roster.RosterException;
+import dev.cairn.pd.http.HttpApi.JsonResponse;
+import dev.cairn.pd.roster.MembershipException;
+import dev.cairn.pd.roster.MembershipService;
 import java.util.function.BiFunction;
 
 /// Routes for PD's members and leader. Tools print the response texts.
 ///
 /// @param formats rejects a joining member whose binary is too old
-record MemberRoutes(Roster roster, Shapes shapes, FormatCoordinator formats) {
-  void add(JsonDoor door) {
-    door.get("/members", _ -> HttpApi.ok(shapes.members()));
-    door.get("/leader", _ -> HttpApi.ok(shapes.leader()));
-    door.get("/health", _ -> HttpApi.ok(shapes.health(roster::isAlive)));
-    door.post("/members", refusable((_, form) -> join(form)));
-    door.post("/members/name/{name}", refusable(this::set));
-    door.delete("/members/name/{name}", ctx -> refusable(this::removeByName).apply(ctx, null));
-    door.delete("/members/id/{id}", ctx -> refusable(this::removeById).apply(ctx, null));
-    door.post("/leader/resign", refusable((_, _) -> resign()));
-    door.post("/leader/transfer/{name}", refusable(this::transfer));
+record MemberRoutes(
+    MembershipService membershipService, ApiJson apiJson, FormatCoordinator formats) {
+  void register(JsonRouter router) {
+    router.get("/members", _ -> HttpApi.ok(apiJson.members()));
+    router.get("/leader", _ -> HttpApi.ok(apiJson.leader()));
+    router.get("/health", _ -> HttpApi.ok(apiJson.health(membershipService::isAlive)));
+    router.post("/members", withErrorMapping((_, body) -> join(body)));
+    router.post("/members/name/{name}", withErrorMapping(this::setLeaderPriority));
+    router.delete(
+        "/members/name/{name}", ctx -> withErrorMapping(this::removeByName).apply(ctx, null));
+    router.delete("/members/id/{id}", ctx -> withErrorMapping(this::removeById).apply(ctx, null));
+    router.post("/leader/resign", withErrorMapping((_, _) -> resign()));
+    router.post("/leader/transfer/{name}", withErrorMapping(this::transfer));
   }
 
-  private static BiFunction<ServiceRequestContext, JsonNode, Answer> refusable(
-      BiFunction<ServiceRequestContext, JsonNode, Answer> work) {
-    return (context, form) -> {
+  private static BiFunction<ServiceRequestContext, JsonNode, JsonResponse> withErrorMapping(
+      BiFunction<ServiceRequestContext, JsonNode, JsonResponse> handler) {
+    return (context, body) -> {
       try {
-        return work.apply(context, form);
+        return handler.apply(context, body);
       } catch (FormatRefusedException e) {
-        return HttpApi.problem(HttpStatus.CONFLICT, String.valueOf(e.getMessage()));
-      } catch (RosterException e) {
-        boolean unknown = e.reason() == RosterException.Reason.UNKNOWN;
-        return HttpApi.problem(
+        return HttpApi.error(HttpStatus.CONFLICT, String.valueOf(e.getMessage()));
+      } catch (MembershipException e) {
+        boolean unknown = e.reason() == MembershipException.Reason.NOT_FOUND;
+        return HttpApi.error(
             unknown ? HttpStatus.NOT_FOUND : HttpStatus.CONFLICT, String.valueOf(e.getMessage()));
       }
     };
   }
 
-  private static Answer said(String text) {
+  private static JsonResponse okMessage(String text) {
     return HttpApi.ok(TextNode.valueOf(text));
   }
 
@@ -51,42 +53,42 @@ record MemberRoutes(Roster roster, Shapes shapes, FormatCoordinator formats) {
   }
 
   /// Called by `cairn pd --join`.
-  private Answer join(JsonNode form) {
-    var peerUrls = EnrolmentShape.texts(form.path("peer-urls"));
-    var name = form.path("name").asText();
-    var enrolment =
+  private JsonResponse join(JsonNode body) {
+    var peerUrls = JoinJson.strings(body.path("peer-urls"));
+    var name = body.path("name").asText();
+    var joinState =
         formats.admitMember(
-            name, EnrolmentShape.formatLevel(form), () -> roster.join(name, peerUrls));
-    return HttpApi.ok(EnrolmentShape.write(enrolment, formats.levels().required()));
+            name, JoinJson.formatLevel(body), () -> membershipService.join(name, peerUrls));
+    return HttpApi.ok(JoinJson.write(joinState, formats.levels().required()));
   }
 
-  private Answer set(ServiceRequestContext context, JsonNode form) {
-    var priority = form.path("leader-priority");
+  private JsonResponse setLeaderPriority(ServiceRequestContext context, JsonNode body) {
+    var priority = body.path("leader-priority");
     if (!priority.isInt()) {
       throw new IllegalArgumentException("leader-priority must be an integer");
     }
-    roster.prefer(name(context), priority.asInt());
-    return said("success");
+    membershipService.setLeaderPriority(name(context), priority.asInt());
+    return okMessage("success");
   }
 
-  private Answer removeByName(ServiceRequestContext context, JsonNode nothing) {
-    var removed = roster.remove(roster.find(name(context)).id());
-    return said("removed, pd: " + removed.name());
+  private JsonResponse removeByName(ServiceRequestContext context, JsonNode unusedBody) {
+    var removed = membershipService.remove(membershipService.find(name(context)).id());
+    return okMessage("removed, pd: " + removed.name());
   }
 
-  private Answer removeById(ServiceRequestContext context, JsonNode nothing) {
-    long id = HttpApi.number(context, "id");
-    roster.remove(id);
-    return said("removed, pd: " + Long.toUnsignedString(id));
+  private JsonResponse removeById(ServiceRequestContext context, JsonNode unusedBody) {
+    long id = HttpApi.longPathParam(context, "id");
+    membershipService.remove(id);
+    return okMessage("removed, pd: " + Long.toUnsignedString(id));
   }
 
-  private Answer resign() {
-    roster.resign();
-    return said("The resign command is submitted.");
+  private JsonResponse resign() {
+    membershipService.resign();
+    return okMessage("The resign command is submitted.");
   }
 
-  private Answer transfer(ServiceRequestContext context, JsonNode nothing) {
-    roster.transferTo(roster.find(name(context)));
-    return said("The transfer command is submitted.");
+  private JsonResponse transfer(ServiceRequestContext context, JsonNode unusedBody) {
+    membershipService.transferTo(membershipService.find(name(context)));
+    return okMessage("The transfer command is submitted.");
   }
 }

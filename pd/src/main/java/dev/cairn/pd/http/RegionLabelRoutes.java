@@ -6,11 +6,11 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.base.bytes.Percent;
-import dev.cairn.pd.driver.Driver;
-import dev.cairn.pd.http.HttpApi.Answer;
+import dev.cairn.pd.driver.PlacementDriver;
+import dev.cairn.pd.http.HttpApi.JsonResponse;
 import dev.cairn.pd.label.LabelJson;
 import dev.cairn.pd.label.LabelRule;
-import dev.cairn.pd.label.RegionLabels;
+import dev.cairn.pd.label.RegionLabeler;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,53 +35,54 @@ final class RegionLabelRoutes {
   private static final String RULES = "/config/region-label/rules";
   private static final String RULE = "/config/region-label/rule";
 
-  private final Driver driver;
+  private final PlacementDriver driver;
 
-  RegionLabelRoutes(Driver driver) {
+  RegionLabelRoutes(PlacementDriver driver) {
     this.driver = driver;
   }
 
-  void add(JsonDoor door) {
-    door.get(RULES, _ -> rules());
-    door.patch(RULES, (_, json) -> patch(json));
-    door.post(RULE, (_, json) -> change(List.of(), List.of(json), "Update region label rule"));
-    door.get(RULE + "/*", this::rule);
-    door.delete(RULE + "/*", this::remove);
-    door.get("/region/id/{id}/labels", ctx -> ofRegion(ctx, RegionLabelRoutes::shape));
-    door.get(
+  void register(JsonRouter router) {
+    router.get(RULES, _ -> rules());
+    router.patch(RULES, (_, json) -> patch(json));
+    router.post(
+        RULE, (_, json) -> applyChanges(List.of(), List.of(json), "Update region label rule"));
+    router.get(RULE + "/*", this::rule);
+    router.delete(RULE + "/*", this::remove);
+    router.get("/region/id/{id}/labels", ctx -> regionLabels(ctx, RegionLabelRoutes::toJson));
+    router.get(
         "/region/id/{id}/label/{key}",
         ctx ->
-            ofRegion(
+            regionLabels(
                 ctx,
                 labels ->
                     TextNode.valueOf(
                         labels.getOrDefault(String.valueOf(ctx.pathParam("key")), ""))));
   }
 
-  private <T> T labels(Function<RegionLabels, T> work) {
-    return driver.scheduling(scheduling -> work.apply(scheduling.labels()));
+  private <T> T withLabels(Function<RegionLabeler, T> work) {
+    return driver.withCoordinator(scheduling -> work.apply(scheduling.labels()));
   }
 
-  private Answer rules() {
+  private JsonResponse rules() {
     var out = JsonNodeFactory.instance.arrayNode();
-    labels(RegionLabels::rules).forEach(rule -> out.add(LabelJson.toJson(rule)));
+    withLabels(RegionLabeler::rules).forEach(rule -> out.add(LabelJson.toJson(rule)));
     return HttpApi.ok(out);
   }
 
-  private Answer patch(JsonNode json) {
-    var gone = new ArrayList<String>();
-    json.path("deletes").forEach(id -> gone.add(id.asText()));
-    return change(gone, json.path("sets"), "Update region label rules");
+  private JsonResponse patch(JsonNode json) {
+    var deleted = new ArrayList<String>();
+    json.path("deletes").forEach(id -> deleted.add(id.asText()));
+    return applyChanges(deleted, json.path("sets"), "Update region label rules");
   }
 
-  private Answer change(List<String> gone, Iterable<JsonNode> sets, String what) {
-    labels(labels -> {
+  private JsonResponse applyChanges(List<String> deleted, Iterable<JsonNode> sets, String action) {
+    withLabels(labels -> {
       var rules = new ArrayList<LabelRule>();
       sets.forEach(json -> rules.add(labels.parse(json)));
-      labels.change(gone, rules);
+      labels.patch(deleted, rules);
       return labels;
     });
-    return HttpApi.ok(TextNode.valueOf(what + " successfully."));
+    return HttpApi.ok(TextNode.valueOf(action + " successfully."));
   }
 
   private static String id(ServiceRequestContext context) {
@@ -90,37 +91,37 @@ final class RegionLabelRoutes {
     return new String(Percent.decode(escaped), StandardCharsets.UTF_8);
   }
 
-  private Answer rule(ServiceRequestContext context) {
+  private JsonResponse rule(ServiceRequestContext context) {
     var id = id(context);
-    var rule = labels(labels -> Optional.ofNullable(labels.rule(id)));
+    var rule = withLabels(labels -> Optional.ofNullable(labels.rule(id)));
     return rule.map(found -> HttpApi.ok(LabelJson.toJson(found))).orElseGet(() -> notFound(id));
   }
 
-  private Answer remove(ServiceRequestContext context) {
+  private JsonResponse remove(ServiceRequestContext context) {
     var id = id(context);
-    boolean was =
-        labels(labels -> {
-          boolean known = labels.rule(id) != null;
-          labels.change(List.of(id), List.of());
-          return known;
+    boolean existed =
+        withLabels(labels -> {
+          boolean exists = labels.rule(id) != null;
+          labels.patch(List.of(id), List.of());
+          return exists;
         });
-    return was ? HttpApi.ok(TextNode.valueOf("Delete rule successfully.")) : notFound(id);
+    return existed ? HttpApi.ok(TextNode.valueOf("Delete rule successfully.")) : notFound(id);
   }
 
-  private static Answer notFound(String id) {
-    return HttpApi.problem(HttpStatus.NOT_FOUND, "region label rule " + id + " not found");
+  private static JsonResponse notFound(String id) {
+    return HttpApi.error(HttpStatus.NOT_FOUND, "region label rule " + id + " not found");
   }
 
-  private Answer ofRegion(
-      ServiceRequestContext context, Function<Map<String, String>, JsonNode> shape) {
-    long id = HttpApi.number(context, "id");
+  private JsonResponse regionLabels(
+      ServiceRequestContext context, Function<Map<String, String>, JsonNode> render) {
+    long id = HttpApi.longPathParam(context, "id");
     var region = driver.region(id);
     return region == null
-        ? HttpApi.problem(HttpStatus.NOT_FOUND, "region " + id + " not found")
-        : HttpApi.ok(shape.apply(labels(labels -> labels.of(region.region().range()))));
+        ? HttpApi.error(HttpStatus.NOT_FOUND, "region " + id + " not found")
+        : HttpApi.ok(render.apply(withLabels(labels -> labels.labelsOf(region.region().range()))));
   }
 
-  private static JsonNode shape(Map<String, String> labels) {
+  private static JsonNode toJson(Map<String, String> labels) {
     var out = JsonNodeFactory.instance.arrayNode();
     labels.forEach((key, value) -> out.addObject().put("key", key).put("value", value));
     return out;

@@ -6,8 +6,8 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.pd.cluster.RegionInfo;
-import dev.cairn.pd.driver.Driver;
-import dev.cairn.pd.http.HttpApi.Answer;
+import dev.cairn.pd.driver.PlacementDriver;
+import dev.cairn.pd.http.HttpApi.JsonResponse;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
@@ -17,151 +17,156 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Routes that look up Regions by id, key, range or store, list unhealthy ones ([RegionChecks]) or
-/// the top ones by a statistic, and report totals. Thread-safe.
+/// Routes that look up Regions by id, key, range or store, list unhealthy ones
+/// ([RegionHealthClassifier]) or the top ones by a statistic, and report totals. Thread-safe.
 final class RegionRoutes {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
   private static final HexFormat HEX = HexFormat.of().withUpperCase();
   private static final String BY_KEY = "/region/key/";
-  private static final int LIMIT_USUAL = 16;
+  private static final int LIMIT_DEFAULT = 16;
   private static final int LIMIT_MAX = 10_240;
 
-  private final Driver driver;
-  private final Shapes shapes;
+  private final PlacementDriver driver;
+  private final ApiJson apiJson;
 
-  RegionRoutes(Driver driver, Shapes shapes) {
+  RegionRoutes(PlacementDriver driver, ApiJson apiJson) {
     this.driver = driver;
-    this.shapes = shapes;
+    this.apiJson = apiJson;
   }
 
-  void add(JsonDoor door) {
-    door.get("/region/id/{id}", this::byId);
-    door.get(BY_KEY + "*", this::byKey);
-    door.get("/regions", _ -> answer(all()));
-    door.get("/regions/count", _ -> count());
-    door.get("/regions/key", this::from);
-    door.get("/regions/store/{id}", this::ofStore);
-    door.get("/regions/sibling/{id}", this::beside);
-    door.get("/regions/range-holes", _ -> holes());
-    door.get("/stats/region", this::sums);
+  void register(JsonRouter router) {
+    router.get("/region/id/{id}", this::byId);
+    router.get(BY_KEY + "*", this::byKey);
+    router.get("/regions", _ -> regionList(all()));
+    router.get("/regions/count", _ -> count());
+    router.get("/regions/key", this::scan);
+    router.get("/regions/store/{id}", this::byStore);
+    router.get("/regions/sibling/{id}", this::siblings);
+    router.get("/regions/range-holes", _ -> holes());
+    router.get("/stats/region", this::stats);
 
-    for (String name : RegionChecks.NAMES) {
-      door.get(
+    for (String name : RegionHealthClassifier.NAMES) {
+      router.get(
           "/regions/check/" + name,
-          _ -> answer(all().stream().filter(RegionChecks.of(driver).named(name)).toList()));
+          _ ->
+              regionList(
+                  all().stream()
+                      .filter(RegionHealthClassifier.of(driver).predicate(name))
+                      .toList()));
     }
-    door.get("/regions/check/hist-size", ctx -> histogram(ctx, 1, RegionRoutes::mebibytes));
-    door.get(
+    router.get("/regions/check/hist-size", ctx -> histogram(ctx, 1, RegionRoutes::mebibytes));
+    router.get(
         "/regions/check/hist-keys",
         ctx -> histogram(ctx, 1000, info -> info.traffic().approximateKeys()));
 
-    most(door, "writeflow", info -> info.traffic().bytesWritten());
-    most(door, "readflow", info -> info.traffic().bytesRead());
-    most(door, "confver", info -> info.region().epoch().confVer());
-    most(door, "version", info -> info.region().epoch().version());
-    most(door, "size", RegionRoutes::mebibytes);
-    most(door, "keys", info -> info.traffic().approximateKeys());
+    registerTopN(router, "writeflow", info -> info.traffic().bytesWritten());
+    registerTopN(router, "readflow", info -> info.traffic().bytesRead());
+    registerTopN(router, "confver", info -> info.region().epoch().confVer());
+    registerTopN(router, "version", info -> info.region().epoch().version());
+    registerTopN(router, "size", RegionRoutes::mebibytes);
+    registerTopN(router, "keys", info -> info.traffic().approximateKeys());
   }
 
-  private void most(JsonDoor door, String what, ToLongFunction<RegionInfo> amount) {
-    door.get(
-        "/regions/" + what,
+  private void registerTopN(JsonRouter router, String name, ToLongFunction<RegionInfo> metric) {
+    router.get(
+        "/regions/" + name,
         ctx ->
-            answer(
+            regionList(
                 all().stream()
-                    .sorted(Comparator.comparingLong(amount).reversed())
+                    .sorted(Comparator.comparingLong(metric).reversed())
                     .limit(limit(ctx))
                     .toList()));
   }
 
   private static long mebibytes(RegionInfo info) {
-    return Sizes.mebibytes(info.traffic().approximateSize());
+    return UnitFormat.mebibytes(info.traffic().approximateSize());
   }
 
   private List<RegionInfo> all() {
     return driver.scan(KeyRange.ALL, 0);
   }
 
-  private Answer answer(List<RegionInfo> regions) {
-    return HttpApi.ok(shapes.regions(regions));
+  private JsonResponse regionList(List<RegionInfo> regions) {
+    return HttpApi.ok(apiJson.regions(regions));
   }
 
-  private Answer count() {
+  private JsonResponse count() {
     return HttpApi.ok(NODES.objectNode().put("count", driver.regionCount()).putNull("regions"));
   }
 
-  private Answer byId(ServiceRequestContext context) {
-    long id = HttpApi.number(context, "id");
+  private JsonResponse byId(ServiceRequestContext context) {
+    long id = HttpApi.longPathParam(context, "id");
     if (id == 0) {
       throw new IllegalArgumentException("invalid region id");
     }
-    return one(driver.region(id), "region " + Long.toUnsignedString(id) + " not found");
+    return regionOrNotFound(
+        driver.region(id), "region " + Long.toUnsignedString(id) + " not found");
   }
 
-  private Answer byKey(ServiceRequestContext context) {
+  private JsonResponse byKey(ServiceRequestContext context) {
     var escaped = context.path().substring((HttpApi.API + BY_KEY).length());
-    var key = QueryKeys.of(context).key(escaped);
-    return one(driver.regionOf(key), "region not found for key " + key);
+    var key = QueryKeyDecoder.of(context).decode(escaped);
+    return regionOrNotFound(driver.regionOf(key), "region not found for key " + key);
   }
 
-  private Answer one(@Nullable RegionInfo info, String otherwise) {
+  private JsonResponse regionOrNotFound(@Nullable RegionInfo info, String notFoundMessage) {
     return info == null
-        ? HttpApi.problem(HttpStatus.NOT_FOUND, otherwise)
-        : HttpApi.ok(shapes.region(info));
+        ? HttpApi.error(HttpStatus.NOT_FOUND, notFoundMessage)
+        : HttpApi.ok(apiJson.region(info));
   }
 
-  private Answer from(ServiceRequestContext context) {
-    var keys = QueryKeys.of(context);
-    var range = new KeyRange(keys.named("key"), keys.named("end_key"));
-    return answer(driver.scan(range, limit(context)));
+  private JsonResponse scan(ServiceRequestContext context) {
+    var keys = QueryKeyDecoder.of(context);
+    var range = new KeyRange(keys.parameter("key"), keys.parameter("end_key"));
+    return regionList(driver.scan(range, limit(context)));
   }
 
   private static int limit(ServiceRequestContext context) {
-    long limit = number(context, "limit", LIMIT_USUAL);
+    long limit = number(context, "limit", LIMIT_DEFAULT);
     return limit < 1 ? LIMIT_MAX : (int) Math.min(limit, LIMIT_MAX);
   }
 
-  private static long number(ServiceRequestContext context, String name, long usual) {
+  private static long number(ServiceRequestContext context, String name, long defaultValue) {
     var text = context.queryParams().get(name, "");
     try {
-      return text.isEmpty() ? usual : Long.parseLong(text);
+      return text.isEmpty() ? defaultValue : Long.parseLong(text);
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException(name + " must be a number, not '" + text + "'", e);
     }
   }
 
-  private Answer ofStore(ServiceRequestContext context) {
-    long store = HttpApi.number(context, "id");
-    return answer(all().stream().filter(info -> info.region().peerOn(store) != null).toList());
+  private JsonResponse byStore(ServiceRequestContext context) {
+    long store = HttpApi.longPathParam(context, "id");
+    return regionList(all().stream().filter(info -> info.region().peerOn(store) != null).toList());
   }
 
-  private Answer beside(ServiceRequestContext context) {
-    long id = HttpApi.number(context, "id");
+  private JsonResponse siblings(ServiceRequestContext context) {
+    long id = HttpApi.longPathParam(context, "id");
     var region = driver.region(id);
     if (region == null) {
-      return HttpApi.problem(
+      return HttpApi.error(
           HttpStatus.NOT_FOUND, "region " + Long.toUnsignedString(id) + " not found");
     }
     var range = region.region().range();
-    var before = driver.regionBefore(range.start());
-    var behind = range.end().isEmpty() ? null : driver.regionOf(range.end());
-    return answer(Stream.of(before, behind).filter(Objects::nonNull).toList());
+    var previous = driver.regionBefore(range.start());
+    var next = range.end().isEmpty() ? null : driver.regionOf(range.end());
+    return regionList(Stream.of(previous, next).filter(Objects::nonNull).toList());
   }
 
   /// The key ranges that no known Region covers, as pairs of keys.
-  private Answer holes() {
+  private JsonResponse holes() {
     var out = NODES.arrayNode();
     var end = Key.EMPTY;
-    boolean endless = false;
+    boolean unbounded = false;
     for (var info : all()) {
       var range = info.region().range();
       if (!range.start().equals(end)) {
         out.addArray().add(hex(end)).add(hex(range.start()));
       }
       end = range.end();
-      endless = end.isEmpty();
+      unbounded = end.isEmpty();
     }
-    if (!endless) {
+    if (!unbounded) {
       out.addArray().add(hex(end)).add("");
     }
     return HttpApi.ok(out);
@@ -171,24 +176,24 @@ final class RegionRoutes {
     return HEX.formatHex(key.bytes());
   }
 
-  /// A histogram of Regions whose bucket width is the `bound` parameter, but at least `least`.
-  private Answer histogram(
-      ServiceRequestContext context, long least, ToLongFunction<RegionInfo> amount) {
-    long bound = Math.max(least, number(context, "bound", least));
+  /// A histogram of Regions whose bucket width is the `bound` parameter, but at least `minBound`.
+  private JsonResponse histogram(
+      ServiceRequestContext context, long minBound, ToLongFunction<RegionInfo> metric) {
+    long bound = Math.max(minBound, number(context, "bound", minBound));
     var counts = new TreeMap<Long, Integer>();
-    all().forEach(info -> counts.merge(amount.applyAsLong(info) / bound, 1, Integer::sum));
+    all().forEach(info -> counts.merge(metric.applyAsLong(info) / bound, 1, Integer::sum));
     var out = NODES.arrayNode();
-    counts.forEach((step, count) ->
+    counts.forEach((bucket, count) ->
         out.addObject()
-            .put("start", step * bound)
-            .put("end", (step + 1) * bound - 1)
+            .put("start", bucket * bound)
+            .put("end", (bucket + 1) * bound - 1)
             .put("count", count));
     return HttpApi.ok(out);
   }
 
-  private Answer sums(ServiceRequestContext context) {
-    var keys = QueryKeys.of(context);
-    var range = new KeyRange(keys.named("start_key"), keys.named("end_key"));
-    return HttpApi.ok(RegionSums.of(driver.scan(range, 0)));
+  private JsonResponse stats(ServiceRequestContext context) {
+    var keys = QueryKeyDecoder.of(context);
+    var range = new KeyRange(keys.parameter("start_key"), keys.parameter("end_key"));
+    return HttpApi.ok(RegionStatsAggregator.of(driver.scan(range, 0)));
   }
 }

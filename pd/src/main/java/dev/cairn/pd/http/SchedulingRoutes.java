@@ -7,11 +7,11 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.base.config.ConfigText;
-import dev.cairn.pd.driver.Driver;
-import dev.cairn.pd.driver.WishOutcome;
-import dev.cairn.pd.http.HttpApi.Answer;
+import dev.cairn.pd.driver.OperatorRequestResult;
+import dev.cairn.pd.driver.PlacementDriver;
+import dev.cairn.pd.http.HttpApi.JsonResponse;
 import dev.cairn.pd.operator.OperatorStatus;
-import dev.cairn.pd.operator.Order;
+import dev.cairn.pd.operator.ScheduleCommand;
 import dev.cairn.pd.scheduler.SchedulerType;
 import java.time.Duration;
 import java.util.List;
@@ -23,54 +23,55 @@ import org.jspecify.annotations.Nullable;
 final class SchedulingRoutes {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
-  private final Driver driver;
-  private final Consumer<List<Order>> orders;
+  private final PlacementDriver driver;
+  private final Consumer<List<ScheduleCommand>> commandSender;
 
-  SchedulingRoutes(Driver driver, Consumer<List<Order>> orders) {
+  SchedulingRoutes(PlacementDriver driver, Consumer<List<ScheduleCommand>> commandSender) {
     this.driver = driver;
-    this.orders = orders;
+    this.commandSender = commandSender;
   }
 
-  void add(JsonDoor door) {
-    door.get("/operators", this::operators);
-    door.get("/operators/{id}", this::operator);
-    door.post("/operators", (_, form) -> operate(form));
-    door.delete("/operators/{id}", this::cancel);
+  void register(JsonRouter router) {
+    router.get("/operators", this::operators);
+    router.get("/operators/{id}", this::operator);
+    router.post("/operators", (_, body) -> addOperator(body));
+    router.delete("/operators/{id}", this::cancel);
 
-    door.get("/schedulers", this::schedulers);
-    door.post("/schedulers", (_, form) -> addScheduler(form));
-    door.post("/schedulers/{name}", this::pause);
-    door.delete("/schedulers/{name}", this::removeScheduler);
+    router.get("/schedulers", this::schedulers);
+    router.post("/schedulers", (_, body) -> addScheduler(body));
+    router.post("/schedulers/{name}", this::pause);
+    router.delete("/schedulers/{name}", this::removeScheduler);
 
     var settings = "/scheduler-config/{name}";
-    door.get(settings, this::settings);
-    door.get(settings + "/list", this::settings);
-    door.post(settings + "/config", this::change);
-    door.delete(settings + "/delete/{id}", ctx -> unchoose(name(ctx), HttpApi.number(ctx, "id")));
+    router.get(settings, this::settings);
+    router.get(settings + "/list", this::settings);
+    router.post(settings + "/config", this::updateSettings);
+    router.delete(
+        settings + "/delete/{id}", ctx -> removeStore(name(ctx), HttpApi.longPathParam(ctx, "id")));
   }
 
   /// The running operators, filtered by the `kind` parameters if there are any.
-  private Answer operators(ServiceRequestContext context) {
+  private JsonResponse operators(ServiceRequestContext context) {
     var query = context.queryParams();
     var kinds = query.getAll("kind");
     var out = NODES.arrayNode();
-    for (var one : driver.scheduling(scheduling -> scheduling.operators().all())) {
-      var ofOne = List.of(one.operator().kind().text().split(","));
-      if (kinds.isEmpty() || kinds.stream().anyMatch(ofOne::contains)) {
-        out.add(query.contains("object") ? object(one) : TextNode.valueOf(text(one)));
+    for (var running : driver.withCoordinator(scheduling -> scheduling.operators().all())) {
+      var operatorKinds = List.of(running.operator().kind().text().split(","));
+      if (kinds.isEmpty() || kinds.stream().anyMatch(operatorKinds::contains)) {
+        out.add(query.contains("object") ? toJson(running) : TextNode.valueOf(text(running)));
       }
     }
     return HttpApi.ok(out);
   }
 
-  private Answer operator(ServiceRequestContext context) {
-    long region = HttpApi.number(context, "id");
+  private JsonResponse operator(ServiceRequestContext context) {
+    long region = HttpApi.longPathParam(context, "id");
     var status = driver.operator(region);
     return status == null
-        ? HttpApi.problem(HttpStatus.NOT_FOUND, "region " + region + " has no recent operator")
+        ? HttpApi.error(HttpStatus.NOT_FOUND, "region " + region + " has no recent operator")
         : HttpApi.ok(
             context.queryParams().contains("object")
-                ? object(status)
+                ? toJson(status)
                 : TextNode.valueOf("status: " + status.state() + ", operator: " + text(status)));
   }
 
@@ -82,16 +83,16 @@ final class SchedulingRoutes {
             steps(status),
             operator.kind().text(),
             operator.regionId(),
-            operator.origin().version(),
-            operator.origin().confVer(),
-            Sizes.duration(operator.timeout()));
+            operator.originEpoch().version(),
+            operator.originEpoch().confVer(),
+            UnitFormat.duration(operator.timeout()));
   }
 
   private static String steps(OperatorStatus status) {
     return String.join(", ", status.operator().steps().stream().map(String::valueOf).toList());
   }
 
-  private static ObjectNode object(OperatorStatus status) {
+  private static ObjectNode toJson(OperatorStatus status) {
     var operator = status.operator();
     var out =
         NODES
@@ -99,48 +100,49 @@ final class SchedulingRoutes {
             .put("desc", operator.description())
             .put("brief", steps(status))
             .put("region_id", operator.regionId())
-            .put("kind", OperatorNumbers.of(operator.kind()))
+            .put("kind", OperatorCodes.of(operator.kind()))
             .put("kind_name", operator.kind().text())
-            .put("timeout", Sizes.duration(operator.timeout()))
-            .put("status", OperatorNumbers.of(status.state()))
+            .put("timeout", UnitFormat.duration(operator.timeout()))
+            .put("status", OperatorCodes.of(status.state()))
             .put("status_name", status.state().name());
     out.putObject("region_epoch")
-        .put("conf_ver", operator.origin().confVer())
-        .put("version", operator.origin().version());
+        .put("conf_ver", operator.originEpoch().confVer())
+        .put("version", operator.originEpoch().version());
     return status.reason().isEmpty() ? out : out.put("reason", status.reason());
   }
 
-  private Answer operate(JsonNode form) {
-    return switch (OperatorForm.carryOut(form, driver)) {
-      case WishOutcome.Taken(var order) -> {
-        if (order != null) {
-          orders.accept(List.of(order));
+  private JsonResponse addOperator(JsonNode body) {
+    return switch (OperatorRequestHandler.execute(body, driver)) {
+      case OperatorRequestResult.Accepted(var command) -> {
+        if (command != null) {
+          commandSender.accept(List.of(command));
         }
-        yield said("The operator is created.");
+        yield okMessage("The operator is created.");
       }
-      case WishOutcome.Refused(var reason) -> HttpApi.problem(HttpStatus.BAD_REQUEST, reason);
-      case WishOutcome.UnknownRegion(var id) ->
-          HttpApi.problem(HttpStatus.NOT_FOUND, "region " + id + " not found");
+      case OperatorRequestResult.Refused(var reason) ->
+          HttpApi.error(HttpStatus.BAD_REQUEST, reason);
+      case OperatorRequestResult.UnknownRegion(var id) ->
+          HttpApi.error(HttpStatus.NOT_FOUND, "region " + id + " not found");
     };
   }
 
-  private Answer cancel(ServiceRequestContext context) {
-    long region = HttpApi.number(context, "id");
-    boolean ran =
-        driver.scheduling(scheduling -> {
-          boolean busy = scheduling.operators().isBusy(region);
+  private JsonResponse cancel(ServiceRequestContext context) {
+    long region = HttpApi.longPathParam(context, "id");
+    boolean wasRunning =
+        driver.withCoordinator(scheduling -> {
+          boolean busy = scheduling.operators().hasOperator(region);
           scheduling.operators().cancel(region, "admin stop");
           return busy;
         });
-    return ran
-        ? said("The pending operator is canceled.")
-        : HttpApi.problem(HttpStatus.NOT_FOUND, "region " + region + " has no operator");
+    return wasRunning
+        ? okMessage("The pending operator is canceled.")
+        : HttpApi.error(HttpStatus.NOT_FOUND, "region " + region + " has no operator");
   }
 
-  private Answer schedulers(ServiceRequestContext context) {
+  private JsonResponse schedulers(ServiceRequestContext context) {
     boolean pausedOnly = "paused".equals(context.queryParams().get("status"));
     return HttpApi.ok(
-        driver.scheduling(scheduling -> {
+        driver.withCoordinator(scheduling -> {
           var schedulers = scheduling.schedulers();
           var out = NODES.arrayNode();
           schedulers.names().stream()
@@ -151,87 +153,89 @@ final class SchedulingRoutes {
         }));
   }
 
-  private Answer addScheduler(JsonNode form) {
-    if (!(form instanceof ObjectNode object)) {
+  private JsonResponse addScheduler(JsonNode body) {
+    if (!(body instanceof ObjectNode object)) {
       throw new IllegalArgumentException("the body must be an object with the scheduler's name");
     }
-    SchedulerForm.switchOn(object, driver);
-    return said("The scheduler is created.");
+    SchedulerRequestHandler.addScheduler(object, driver);
+    return okMessage("The scheduler is created.");
   }
 
   /// For a per-store scheduler, a name that ends in a store id removes only that store.
-  private Answer removeScheduler(ServiceRequestContext context) {
+  private JsonResponse removeScheduler(ServiceRequestContext context) {
     var name = name(context);
     int dash = name.lastIndexOf('-');
     var store = name.substring(dash + 1);
     if (dash > 0 && store.matches("[0-9]{1,18}")) {
-      var stem = name.substring(0, dash);
-      if (SchedulerType.of(stem).isForChosenStores()) {
-        return unchoose(stem, Long.parseLong(store));
+      var baseName = name.substring(0, dash);
+      if (SchedulerType.of(baseName).hasStoreList()) {
+        return removeStore(baseName, Long.parseLong(store));
       }
     }
-    return driver.scheduling(scheduling -> scheduling.schedulers().remove(name))
-        ? said("The scheduler is removed.")
+    return driver.withCoordinator(scheduling -> scheduling.schedulers().remove(name))
+        ? okMessage("The scheduler is removed.")
         : notFound(name);
   }
 
-  private Answer unchoose(String name, long store) {
-    return driver.scheduling(scheduling -> scheduling.schedulers().unchoose(name, store))
-        ? said("The scheduler is removed.")
+  private JsonResponse removeStore(String name, long store) {
+    return driver.withCoordinator(scheduling -> scheduling.schedulers().removeStore(name, store))
+        ? okMessage("The scheduler is removed.")
         : notFound(name + " for store " + store);
   }
 
-  private Answer pause(ServiceRequestContext context, JsonNode form) {
-    var delay = form.path("delay");
+  private JsonResponse pause(ServiceRequestContext context, JsonNode body) {
+    var delay = body.path("delay");
     if (!delay.canConvertToInt() || delay.asLong() < 0) {
       throw new IllegalArgumentException(
           "delay must be a number of seconds; 0 resumes the scheduler");
     }
     var name = name(context);
-    var time = Duration.ofSeconds(delay.asLong());
-    return driver.scheduling(scheduling -> scheduling.schedulers().pause(name, time))
-        ? said("Pause or resume the scheduler successfully.")
+    var duration = Duration.ofSeconds(delay.asLong());
+    return driver.withCoordinator(scheduling -> scheduling.schedulers().pause(name, duration))
+        ? okMessage("Pause or resume the scheduler successfully.")
         : notFound(name);
   }
 
-  private Answer settings(ServiceRequestContext context) {
+  private JsonResponse settings(ServiceRequestContext context) {
     var name = name(context);
     var settings = settings(name);
-    return settings == null ? notFound(name) : HttpApi.ok(SchedulerForm.shape(name, settings));
+    return settings == null
+        ? notFound(name)
+        : HttpApi.ok(SchedulerRequestHandler.configToJson(name, settings));
   }
 
   private @Nullable Record settings(String name) {
     return driver
-        .scheduling(scheduling ->
+        .withCoordinator(scheduling ->
             Optional.ofNullable(scheduling.schedulers().get(name))
                 .<Record>map(scheduler -> scheduler.settings().get()))
         .orElse(null);
   }
 
-  private Answer change(ServiceRequestContext context, JsonNode form) {
+  private JsonResponse updateSettings(ServiceRequestContext context, JsonNode body) {
     var name = name(context);
     var settings = settings(name);
     if (settings == null) {
       return notFound(name);
     }
-    if (form.has("store_id")) {
-      SchedulerForm.choose(name, form, driver);
+    if (body.has("store_id")) {
+      SchedulerRequestHandler.addStore(name, body, driver);
     } else {
-      var changes = SettingShapes.fromJson(form, ConfigText.toMap(settings));
-      driver.scheduling(scheduling -> scheduling.schedulers().add(name, changes));
+      var changes = ConfigJson.fromJson(body, ConfigText.toMap(settings));
+      driver.withCoordinator(scheduling -> scheduling.schedulers().add(name, changes));
     }
-    return said("Config is updated.");
+    return okMessage("Config is updated.");
   }
 
   private static String name(ServiceRequestContext context) {
     return String.valueOf(context.pathParam("name"));
   }
 
-  private static Answer said(String text) {
+  private static JsonResponse okMessage(String text) {
     return HttpApi.ok(TextNode.valueOf(text));
   }
 
-  private static Answer notFound(String scheduler) {
-    return HttpApi.problem(HttpStatus.NOT_FOUND, "scheduler " + scheduler + " is not enabled");
+  private static JsonResponse notFound(String scheduler) {
+    return HttpApi.error(HttpStatus.NOT_FOUND, "scheduler " + scheduler + " is not enabled");
   }
 }

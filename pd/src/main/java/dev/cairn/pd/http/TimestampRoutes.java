@@ -3,36 +3,36 @@ package dev.cairn.pd.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.linecorp.armeria.common.HttpStatus;
-import dev.cairn.pd.http.HttpApi.Answer;
-import dev.cairn.pd.tso.TimestampOracle;
+import dev.cairn.pd.http.HttpApi.JsonResponse;
+import dev.cairn.pd.tso.TsoAllocator;
 
 /// `POST /admin/reset-ts` with `{"tso": "…"}`, which restore tools send so that later timestamps
 /// exceed those in the backup. With `"force-use-larger": true` it may be more than a day ahead.
 /// Thread-safe.
 final class TimestampRoutes {
-  private final TimestampOracle oracle;
+  private final TsoAllocator oracle;
 
-  TimestampRoutes(TimestampOracle oracle) {
+  TimestampRoutes(TsoAllocator oracle) {
     this.oracle = oracle;
   }
 
-  void add(JsonDoor door) {
-    door.post("/admin/reset-ts", (_, form) -> goOn(form));
+  void register(JsonRouter router) {
+    router.post("/admin/reset-ts", (_, body) -> resetTs(body));
   }
 
-  private Answer goOn(JsonNode form) {
-    var tso = form.path("tso").asText();
+  private JsonResponse resetTs(JsonNode body) {
+    var tso = body.path("tso").asText();
     if (!tso.matches("[0-9]{1,19}")) {
       throw new IllegalArgumentException("tso must be a timestamp like \"466616425646915585\"");
     }
-    var force = form.path("force-use-larger");
+    var force = body.path("force-use-larger");
     if (!force.isMissingNode() && !force.isBoolean()) {
       throw new IllegalArgumentException("force-use-larger must be true or false, not " + force);
     }
     // Tools take 403 to mean that no reset is needed.
     return oracle
-        .goOnAfter(Long.parseUnsignedLong(tso), force.asBoolean())
-        .map(reason -> HttpApi.problem(HttpStatus.FORBIDDEN, reason))
+        .resetTimestamp(Long.parseUnsignedLong(tso), force.asBoolean())
+        .map(reason -> HttpApi.error(HttpStatus.FORBIDDEN, reason))
         .orElseGet(() -> HttpApi.ok(TextNode.valueOf("Reset ts successfully.")));
   }
 }

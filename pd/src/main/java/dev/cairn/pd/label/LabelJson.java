@@ -28,7 +28,7 @@ import java.util.Locale;
 public final class LabelJson {
   private static final String TYPE = "key-range";
   private static final HexFormat HEX = HexFormat.of();
-  private static final DateTimeFormatter START =
+  private static final DateTimeFormatter START_AT_FORMAT =
       DateTimeFormatter.ofPattern("EEE MMM ppd HH:mm:ss zzz yyyy", Locale.ENGLISH);
 
   private LabelJson() {}
@@ -37,11 +37,11 @@ public final class LabelJson {
     var out = JsonNodeFactory.instance.objectNode().put("id", rule.id()).put("index", rule.index());
     var labels = out.putArray("labels");
     for (var label : rule.labels()) {
-      var one = labels.addObject().put("key", label.key()).put("value", label.value());
+      var item = labels.addObject().put("key", label.key()).put("value", label.value());
       if (!label.ttl().isZero()) {
         var start = Instant.ofEpochMilli(label.startMillis()).atZone(ZoneOffset.UTC);
-        one.put("ttl", DurationText.of(label.ttl()));
-        one.put("start_at", START.format(start).replace(" Z ", " UTC "));
+        item.put("ttl", DurationText.of(label.ttl()));
+        item.put("start_at", START_AT_FORMAT.format(start).replace(" Z ", " UTC "));
       }
     }
     out.put("rule_type", TYPE);
@@ -61,26 +61,26 @@ public final class LabelJson {
       throw new IllegalArgumentException("invalid rule type '" + type + "': it must be " + TYPE);
     }
     var labels = new ArrayList<LabelRule.Label>();
-    for (var one : json.path("labels")) {
-      var ttl = one.path("ttl").asText();
-      var start = one.path("start_at").asText();
+    for (var item : json.path("labels")) {
+      var ttl = item.path("ttl").asText();
+      var start = item.path("start_at").asText();
       labels.add(
           new LabelRule.Label(
-              one.path("key").asText(),
-              one.path("value").asText(),
-              start.isEmpty() ? nowMillis : millis(start),
+              item.path("key").asText(),
+              item.path("value").asText(),
+              start.isEmpty() ? nowMillis : parseStartMillis(start),
               ttl.isEmpty() ? Duration.ZERO : DurationText.parse(ttl)));
     }
     var ranges = new ArrayList<KeyRange>();
-    for (var one : json.path("data")) {
-      ranges.add(new KeyRange(RuleJson.key(one, "start_key"), RuleJson.key(one, "end_key")));
+    for (var item : json.path("data")) {
+      ranges.add(new KeyRange(RuleJson.key(item, "start_key"), RuleJson.key(item, "end_key")));
     }
     return new LabelRule(json.path("id").asText(), json.path("index").asInt(), labels, ranges);
   }
 
-  private static long millis(String start) {
+  private static long parseStartMillis(String start) {
     try {
-      return ZonedDateTime.parse(start, START).toInstant().toEpochMilli();
+      return ZonedDateTime.parse(start, START_AT_FORMAT).toInstant().toEpochMilli();
     } catch (DateTimeParseException e) {
       throw new IllegalArgumentException(
           "start_at must be like 'Thu Dec 17 13:20:00 UTC 2026', not '" + start + "'", e);

@@ -35,7 +35,7 @@ public record LabelRule(String id, int index, List<Label> labels, List<KeyRange>
       }
     }
 
-    boolean isOver(long nowMillis) {
+    boolean isExpired(long nowMillis) {
       return !ttl.isZero() && nowMillis - startMillis >= ttl.toMillis();
     }
   }

@@ -1,5 +1,5 @@
 /// Region labels, which tools attach to key ranges to exempt Regions from scheduling or merging.
-/// See [dev.cairn.pd.label.RegionLabels].
+/// See [dev.cairn.pd.label.RegionLabeler].
 @NullMarked
 package dev.cairn.pd.label;
 

@@ -24,8 +24,8 @@ public record Member(
     this(id, name, peerUrls, List.of(), 0);
   }
 
-  public Member withName(String other) {
-    return new Member(id, other, peerUrls, clientUrls, leaderPriority);
+  public Member withName(String newName) {
+    return new Member(id, newName, peerUrls, clientUrls, leaderPriority);
   }
 
   public Member withPeerUrls(List<String> urls) {
@@ -51,9 +51,9 @@ public record Member(
         .toByteArray();
   }
 
-  public static Member decode(byte[] kept) {
+  public static Member decode(byte[] encoded) {
     try {
-      var member = kvproto.pdpb.Member.parseFrom(kept);
+      var member = kvproto.pdpb.Member.parseFrom(encoded);
       return new Member(
           member.getMemberId(),
           member.getName(),

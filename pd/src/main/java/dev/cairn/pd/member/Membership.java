@@ -2,7 +2,7 @@ package dev.cairn.pd.member;
 
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.meta.MetaNumbers;
+import dev.cairn.pd.meta.MetaNumberCodec;
 import dev.cairn.pd.meta.MetaView;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -24,34 +24,34 @@ public final class Membership {
 
   /// The cluster id; 0 until the first leader generates it.
   public long clusterId() {
-    return MetaNumbers.read(view, MetaKeys.CLUSTER_ID, 0);
+    return MetaNumberCodec.read(view, MetaKeys.CLUSTER_ID, 0);
   }
 
   /// The voters.
-  public List<Member> members() {
-    return in(MetaKeys.MEMBERS).toList();
+  public List<Member> voters() {
+    return readMembers(MetaKeys.MEMBERS).toList();
   }
 
   /// The joining members, which replicate the metadata but do not vote yet.
   public List<Member> learners() {
-    return in(MetaKeys.LEARNERS).toList();
+    return readMembers(MetaKeys.LEARNERS).toList();
   }
 
   /// Voters and learners.
-  public List<Member> everybody() {
-    return Stream.concat(in(MetaKeys.MEMBERS), in(MetaKeys.LEARNERS)).toList();
+  public List<Member> allMembers() {
+    return Stream.concat(readMembers(MetaKeys.MEMBERS), readMembers(MetaKeys.LEARNERS)).toList();
   }
 
-  private Stream<Member> in(KeyRange room) {
-    return view.range(room, Integer.MAX_VALUE).stream().map(entry -> Member.decode(entry.value()));
+  private Stream<Member> readMembers(KeyRange range) {
+    return view.range(range, Integer.MAX_VALUE).stream().map(entry -> Member.decode(entry.value()));
   }
 
   /// The member with this id, even if removed; null if the id is unknown here.
   public @Nullable Member find(long id) {
     for (var key : List.of(MetaKeys.member(id), MetaKeys.learner(id), MetaKeys.formerMember(id))) {
-      byte[] kept = view.get(key);
-      if (kept != null) {
-        return Member.decode(kept);
+      byte[] stored = view.get(key);
+      if (stored != null) {
+        return Member.decode(stored);
       }
     }
     return null;
@@ -68,7 +68,7 @@ public final class Membership {
   /// The leader, or null if it is unknown or has no client URLs yet.
   public @Nullable Member leader() {
     long id = leader.getAsLong();
-    return members().stream()
+    return voters().stream()
         .filter(member -> member.id() == id && !member.clientUrls().isEmpty())
         .findFirst()
         .orElse(null);

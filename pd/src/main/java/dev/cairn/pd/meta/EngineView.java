@@ -21,7 +21,9 @@ public record EngineView(Reads reads) implements MetaView {
   public List<Entry> range(KeyRange range, int limit) {
     var entries = new ArrayList<Entry>();
     try (var cursor = reads.cursor(FAMILY, range)) {
-      for (boolean on = cursor.seekToFirst(); on && entries.size() < limit; on = cursor.next()) {
+      for (boolean valid = cursor.seekToFirst();
+          valid && entries.size() < limit;
+          valid = cursor.next()) {
         entries.add(new Entry(Key.of(cursor.key()), cursor.value()));
       }
     }

@@ -15,12 +15,12 @@ public final class IdAllocator {
   private final MetaStore meta;
   private long next;
   private long bound;
-  private CompletableFuture<Void> moving = CompletableFuture.completedFuture(null);
+  private CompletableFuture<Void> pendingExtension = CompletableFuture.completedFuture(null);
 
   /// Resumes after the persisted bound. Blocks until a new bound is durable.
   public IdAllocator(MetaStore meta) {
     this.meta = meta;
-    this.bound = MetaNumbers.read(meta, MetaKeys.ID_BOUND, 1);
+    this.bound = MetaNumberCodec.read(meta, MetaKeys.ID_BOUND, 1);
     this.next = bound;
     meta.apply(new MetaBatch().put(MetaKeys.ID_BOUND, next + STEP));
     this.bound = next + STEP;
@@ -37,37 +37,37 @@ public final class IdAllocator {
       throw new IllegalArgumentException("id count must be positive, not " + count);
     }
     while (true) {
-      CompletableFuture<Void> ahead;
+      CompletableFuture<Void> extension;
       synchronized (this) {
-        long after = next + count;
-        if (after < 0) {
+        long end = next + count;
+        if (end < 0) {
           throw new CairnException(ErrorCode.BUG, "id space exhausted at " + next);
         }
-        if (after + STEP / 2 > bound) {
-          moveBound(after);
+        if (end + STEP / 2 > bound) {
+          extendBound(end);
         }
-        if (after <= bound) {
+        if (end <= bound) {
           long first = next;
-          next = after;
+          next = end;
           return first;
         }
-        ahead = moving;
+        extension = pendingExtension;
       }
-      MetaStore.await(ahead);
+      MetaStore.await(extension);
     }
   }
 
-  private void moveBound(long after) {
-    if (moving.isDone()) {
-      long newBound = after + STEP;
-      moving =
+  private void extendBound(long end) {
+    if (pendingExtension.isDone()) {
+      long newBound = end + STEP;
+      pendingExtension =
           meta.submit(new MetaBatch().put(MetaKeys.ID_BOUND, newBound))
-              .thenRun(() -> moved(newBound))
+              .thenRun(() -> onBoundPersisted(newBound))
               .toCompletableFuture();
     }
   }
 
-  private synchronized void moved(long newBound) {
+  private synchronized void onBoundPersisted(long newBound) {
     bound = newBound;
   }
 
@@ -76,7 +76,7 @@ public final class IdAllocator {
     if (id >= next && id < Long.MAX_VALUE - 2 * STEP) {
       next = id + 1;
       if (next + STEP / 2 > bound) {
-        moveBound(next);
+        extendBound(next);
       }
     }
   }

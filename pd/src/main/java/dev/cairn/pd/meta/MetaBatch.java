@@ -15,9 +15,9 @@ public final class MetaBatch {
     return this;
   }
 
-  /// Puts a number encoded by [MetaNumbers].
+  /// Puts a number encoded by [MetaNumberCodec].
   public MetaBatch put(Key key, long number) {
-    return put(key, MetaNumbers.encode(number));
+    return put(key, MetaNumberCodec.encode(number));
   }
 
   public MetaBatch delete(Key key) {

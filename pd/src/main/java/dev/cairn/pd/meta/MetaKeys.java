@@ -65,50 +65,50 @@ public final class MetaKeys {
   public static final Gc CLUSTER_GC = new Gc("gc/");
 
   /// The voting members.
-  public static final KeyRange MEMBERS = under("member");
+  public static final KeyRange MEMBERS = prefixRange("member");
 
-  public static final KeyRange LEARNERS = under("learner");
+  public static final KeyRange LEARNERS = prefixRange("learner");
 
-  public static final KeyRange STORES = under("store");
+  public static final KeyRange STORES = prefixRange("store");
 
   /// Per-store weights and limits.
-  public static final KeyRange STORE_TUNINGS = under("store-tuning");
+  public static final KeyRange STORE_TUNINGS = prefixRange("store-tuning");
 
   /// The ids of stores that were removed and purged.
-  public static final KeyRange PURGED_STORES = under("purged-store");
+  public static final KeyRange PURGED_STORES = prefixRange("purged-store");
 
-  public static final KeyRange REGIONS = under("region");
+  public static final KeyRange REGIONS = prefixRange("region");
 
   /// The oldest readable etcd revision; absent before the first compaction.
   public static final Key ETCD_COMPACTED = Key.of("etcd/compacted");
 
   /// The etcd history retained by compaction.
-  public static final KeyRange ETCD_EVENTS = under("etcd/event");
+  public static final KeyRange ETCD_EVENTS = prefixRange("etcd/event");
 
-  public static final KeyRange ETCD_LEASES = under("etcd/lease");
+  public static final KeyRange ETCD_LEASES = prefixRange("etcd/lease");
 
-  public static final KeyRange RULES = under("rule");
+  public static final KeyRange RULES = prefixRange("rule");
 
-  public static final KeyRange RULE_GROUPS = under("rule-group");
+  public static final KeyRange RULE_GROUPS = prefixRange("rule-group");
 
-  public static final KeyRange KEYSPACES = under("keyspace");
+  public static final KeyRange KEYSPACES = prefixRange("keyspace");
 
-  public static final KeyRange REGION_LABELS = under("region-label");
+  public static final KeyRange REGION_LABELS = prefixRange("region-label");
 
   /// The state of each scheduler.
-  public static final KeyRange SCHEDULERS = under("scheduler");
+  public static final KeyRange SCHEDULERS = prefixRange("scheduler");
 
   /// When the last unsafe recovery finished; absent before the first and while one is running.
-  public static final Key RESCUE_FINISHED = Key.of("rescue/finished");
+  public static final Key RECOVERY_FINISHED = Key.of("rescue/finished");
 
   /// The failed stores of that recovery.
-  public static final KeyRange LOST_STORES = under("rescue/store");
+  public static final KeyRange FAILED_STORES = prefixRange("rescue/store");
 
   /// Its action for each Region.
-  public static final KeyRange RESCUED_REGIONS = under("rescue/region");
+  public static final KeyRange RECOVERED_REGIONS = prefixRange("rescue/region");
 
   /// The empty Regions that it creates.
-  public static final KeyRange NEW_REGIONS = under("rescue/new");
+  public static final KeyRange NEW_REGIONS = prefixRange("rescue/new");
 
   private MetaKeys() {}
 
@@ -137,17 +137,17 @@ public final class MetaKeys {
     }
 
     public KeyRange barriers() {
-      return under(prefix + "service");
+      return prefixRange(prefix + "service");
     }
   }
 
   /// A store declared failed in unsafe recovery.
-  public static Key lostStore(long id) {
+  public static Key failedStore(long id) {
     return Key.of("rescue/store/" + HexFormat.of().toHexDigits(id));
   }
 
   /// A Region that lost its quorum.
-  public static Key rescuedRegion(long id) {
+  public static Key recoveredRegion(long id) {
     return Key.of("rescue/region/" + HexFormat.of().toHexDigits(id));
   }
 
@@ -204,9 +204,9 @@ public final class MetaKeys {
   }
 
   /// The etcd event with the given main and sub revision.
-  public static Key etcdEvent(long revision, int n) {
+  public static Key etcdEvent(long revision, int subRevision) {
     var hex = HexFormat.of();
-    return Key.of("etcd/event/" + hex.toHexDigits(revision) + "/" + hex.toHexDigits(n));
+    return Key.of("etcd/event/" + hex.toHexDigits(revision) + "/" + hex.toHexDigits(subRevision));
   }
 
   public static Key etcdLease(long id) {
@@ -238,10 +238,10 @@ public final class MetaKeys {
   }
 
   public static KeyRange settings(String group) {
-    return under("config/" + group);
+    return prefixRange("config/" + group);
   }
 
-  private static KeyRange under(String room) {
-    return new KeyRange(Key.of(room + "/"), Key.of(room + "0"));
+  private static KeyRange prefixRange(String prefix) {
+    return new KeyRange(Key.of(prefix + "/"), Key.of(prefix + "0"));
   }
 }

@@ -26,12 +26,12 @@ public interface MetaStore extends MetaView {
   }
 
   /// Waits until a submitted batch is durable, or throws its failure.
-  static void await(CompletionStage<Void> handedOver) {
+  static void await(CompletionStage<Void> submitted) {
     try {
-      handedOver.toCompletableFuture().get();
+      submitted.toCompletableFuture().get();
     } catch (ExecutionException e) {
-      if (e.getCause() instanceof CairnException known) {
-        throw new CairnException(known.code(), String.valueOf(known.getMessage()), known);
+      if (e.getCause() instanceof CairnException cause) {
+        throw new CairnException(cause.code(), String.valueOf(cause.getMessage()), cause);
       }
       throw new IllegalStateException("PD metadata write failed", e);
     } catch (InterruptedException e) {

@@ -1,6 +1,6 @@
 package dev.cairn.pd.metrics;
 
-import dev.cairn.pd.driver.Driver;
+import dev.cairn.pd.driver.PlacementDriver;
 import dev.cairn.pd.safepoint.GcOwner;
 import dev.cairn.pd.safepoint.GcState;
 import dev.cairn.pd.tso.Timestamp;
@@ -17,11 +17,11 @@ public final class GcMetrics {
   /// Adds the metrics to `registry`.
   ///
   /// @param states empty while this PD is not the leader
-  /// @param leading null while this PD is not the leader
+  /// @param leaderDriver null while this PD is not the leader
   public static void register(
       PrometheusRegistry registry,
       Supplier<List<GcState>> states,
-      Supplier<@Nullable Driver> leading) {
+      Supplier<@Nullable PlacementDriver> leaderDriver) {
     GaugeWithCallback.builder()
         .name("cairn_gc_owner")
         .help("1 for the owner that runs GC in a scope (pd or client), 0 for the other")
@@ -37,7 +37,7 @@ public final class GcMetrics {
     GaugeWithCallback.builder()
         .name("cairn_gc_life_time_seconds")
         .help("The history kept where PD runs GC (gc-life-time); 0 keeps everything")
-        .callback(gauge -> lifeTime(gauge, leading.get()))
+        .callback(gauge -> lifeTime(gauge, leaderDriver.get()))
         .register(registry);
   }
 
@@ -52,9 +52,10 @@ public final class GcMetrics {
     gauge.call(seconds(state.gcSafePoint()), state.scope().label(), "gc");
   }
 
-  private static void lifeTime(GaugeWithCallback.Callback gauge, @Nullable Driver driver) {
+  private static void lifeTime(GaugeWithCallback.Callback gauge, @Nullable PlacementDriver driver) {
     if (driver != null) {
-      var lifeTime = driver.scheduling(one -> one.settings().schedule().gcLifeTime());
+      var lifeTime =
+          driver.withCoordinator(coordinator -> coordinator.settings().schedule().gcLifeTime());
       gauge.call(lifeTime.toMillis() / 1000.0);
     }
   }

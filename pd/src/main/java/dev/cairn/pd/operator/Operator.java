@@ -7,11 +7,11 @@ import java.util.List;
 
 /// A sequence of steps that changes one Region.
 ///
-/// @param origin the Region's epoch when the operator was created
+/// @param originEpoch the Region's epoch when the operator was created
 /// @param description the name that tools show, such as `make-up-replica`
 /// @param steps at least one
 public record Operator(
-    long regionId, Epoch origin, Kind kind, String description, List<Step> steps) {
+    long regionId, Epoch originEpoch, Kind kind, String description, List<OperatorStep> steps) {
   /// The description of the transfers that evict a slow store.
   public static final String EVICT_SLOW_STORE = "evict-slow-store";
 
@@ -53,7 +53,7 @@ public record Operator(
     }
 
     /// Whether a client or administrator requested the operator and waits for it.
-    public boolean isWished() {
+    public boolean isUserRequested() {
       return switch (this) {
         case REPLICA, MERGE, HOT_REGION, REGION, LEADER -> false;
         case SPLIT, SCATTER, ADMIN -> true;
@@ -70,17 +70,18 @@ public record Operator(
 
     /// Whether this kind preempts a running operator of the other kind on the same Region.
     boolean replaces(Kind other) {
-      return other.isBalancing() && (this == REPLICA || isWished());
+      return other.isBalancing() && (this == REPLICA || isUserRequested());
     }
   }
 
   /// Creates a replica operator at the Region's current epoch.
-  public static Operator on(RegionInfo region, String description, Step... steps) {
+  public static Operator ofReplica(RegionInfo region, String description, OperatorStep... steps) {
     return of(region, Kind.REPLICA, description, List.of(steps));
   }
 
   /// Creates an operator at the Region's current epoch.
-  public static Operator of(RegionInfo region, Kind kind, String description, List<Step> steps) {
+  public static Operator of(
+      RegionInfo region, Kind kind, String description, List<OperatorStep> steps) {
     return new Operator(region.id(), region.region().epoch(), kind, description, steps);
   }
 
@@ -89,23 +90,23 @@ public record Operator(
     if (description.equals(EVICT_SLOW_STORE)) {
       return running.isPreemptible();
     }
-    return kind.replaces(running.kind) && (kind.isWished() || running.isPreemptible());
+    return kind.replaces(running.kind) && (kind.isUserRequested() || running.isPreemptible());
   }
 
   /// Whether slow store eviction replaces this operator, which may be stuck on that store's disk.
   /// PD can plan its own operators again, but not those that a user requested.
   boolean isPreemptible() {
-    return !kind.isWished() && !description.equals(EVICT_SLOW_STORE);
+    return !kind.isUserRequested() && !description.equals(EVICT_SLOW_STORE);
   }
 
   /// The sum of the steps' timeouts.
   public Duration timeout() {
-    return steps.stream().map(Step::timeout).reduce(Duration.ZERO, Duration::plus);
+    return steps.stream().map(OperatorStep::timeout).reduce(Duration.ZERO, Duration::plus);
   }
 
   /// Whether the Region has had a conf change that this operator did not cause.
-  boolean isOvertaken(RegionInfo region) {
-    long changed = region.region().epoch().confVer() - origin.confVer();
+  boolean isStale(RegionInfo region) {
+    long changed = region.region().epoch().confVer() - originEpoch.confVer();
     return changed > steps.stream().mapToInt(step -> step.confVerChanged(region)).sum();
   }
 }

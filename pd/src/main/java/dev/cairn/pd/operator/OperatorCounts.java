@@ -15,11 +15,11 @@ public final class OperatorCounts {
   /// @param event upstream's event name: create, finish, timeout, cancel or replace
   public record Event(String operator, String event) {}
 
-  void begins(Operator operator) {
+  void recordStart(Operator operator) {
     count(operator, "create");
   }
 
-  void ends(Operator operator, OperatorStatus.State state) {
+  void recordEnd(Operator operator, OperatorStatus.State state) {
     count(
         operator,
         switch (state) {

@@ -5,7 +5,7 @@
 /// [dev.cairn.pd.meta.MetaStore] for its term, builds all other state from it, and discards that
 /// state when the term ends.
 ///
-/// Start with [dev.cairn.pd.replica.Replica], then [dev.cairn.pd.replica.ReplicaLogic].
+/// Start with [dev.cairn.pd.replica.MetaReplica], then [dev.cairn.pd.replica.MetaGroupLogic].
 @NullMarked
 package dev.cairn.pd.replica;
 

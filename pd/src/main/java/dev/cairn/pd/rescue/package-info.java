@@ -1,8 +1,8 @@
 /// Unsafe recovery, which restores service to Regions that have permanently lost their quorum. It
 /// can lose committed writes, and loses all data in a range with no surviving replica.
 ///
-/// [dev.cairn.pd.rescue.RescuePlan] decides what to do, and [dev.cairn.pd.rescue.Rescue] carries it
-/// out.
+/// [dev.cairn.pd.rescue.UnsafeRecoveryPlan] decides what to do, and
+/// [dev.cairn.pd.rescue.UnsafeRecoveryController] carries it out.
 @NullMarked
 package dev.cairn.pd.rescue;
 

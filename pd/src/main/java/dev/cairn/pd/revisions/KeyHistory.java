@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The versions of one key since the last compaction, oldest first.
 final class KeyHistory {
-  private List<Version> versions = new ArrayList<>(1);
+  private List<KeyVersion> versions = new ArrayList<>(1);
 
-  void add(Version version) {
+  void add(KeyVersion version) {
     versions.add(version);
   }
 
@@ -19,14 +19,14 @@ final class KeyHistory {
 
   /// The key-value as of `revision`, or null if the key did not exist.
   @Nullable KeyValue at(long revision) {
-    int last = lastUpTo(revision);
+    int last = floorIndex(revision);
     return last < 0 || versions.get(last).isDeletion() ? null : versions.get(last).event().getKv();
   }
 
   /// Moves to `dropped` the versions that no read or watch at `revision` or later can see.
-  void compact(long revision, List<Version> dropped) {
-    int last = lastUpTo(revision);
-    var kept = new ArrayList<Version>(versions.size() - Math.max(0, last));
+  void compact(long revision, List<KeyVersion> dropped) {
+    int last = floorIndex(revision);
+    var kept = new ArrayList<KeyVersion>(versions.size() - Math.max(0, last));
     for (int i = 0; i < versions.size(); i++) {
       var version = versions.get(i);
       boolean current = i == last && !version.isDeletion();
@@ -35,7 +35,7 @@ final class KeyHistory {
     versions = kept;
   }
 
-  private int lastUpTo(long revision) {
+  private int floorIndex(long revision) {
     int low = 0;
     int high = versions.size();
     while (low < high) {

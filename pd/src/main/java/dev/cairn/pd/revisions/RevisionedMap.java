@@ -18,17 +18,17 @@ import org.jspecify.annotations.Nullable;
 /// Not thread-safe.
 final class RevisionedMap {
   /// The revision before the first change.
-  static final long UNTOUCHED = 1;
+  static final long INITIAL_REVISION = 1;
 
   /// The compaction revision before the first compaction.
-  static final long NEVER = -1;
+  static final long NOT_COMPACTED = -1;
 
   private final TreeMap<Key, KeyHistory> keys = new TreeMap<>();
 
-  /// The events of each revision, contiguous from [#logged].
+  /// The events of each revision, contiguous from [#firstLogRevision].
   private final List<List<Event>> log = new ArrayList<>();
 
-  private long logged;
+  private long firstLogRevision;
   private long revision;
   private long compacted;
   private long bytes;
@@ -36,8 +36,8 @@ final class RevisionedMap {
   /// An empty map in which revisions before `compacted` are compacted.
   RevisionedMap(long compacted) {
     this.compacted = compacted;
-    this.logged = Math.max(compacted, UNTOUCHED + 1);
-    this.revision = UNTOUCHED;
+    this.firstLogRevision = Math.max(compacted, INITIAL_REVISION + 1);
+    this.revision = INITIAL_REVISION;
   }
 
   /// The newest revision.
@@ -45,8 +45,8 @@ final class RevisionedMap {
     return revision;
   }
 
-  /// The oldest readable revision, or [#NEVER] before the first compaction.
-  long compacted() {
+  /// The oldest readable revision, or [#NOT_COMPACTED] before the first compaction.
+  long compactRevision() {
     return compacted;
   }
 
@@ -56,38 +56,42 @@ final class RevisionedMap {
   }
 
   /// Adds a version that belongs to the newest revision or starts the next one.
-  void add(Version version) {
-    long to = version.revision();
-    if (to >= logged) {
-      long index = to - logged;
+  void add(KeyVersion version) {
+    long versionRevision = version.revision();
+    if (versionRevision >= firstLogRevision) {
+      long index = versionRevision - firstLogRevision;
       Invariant.check(
           index == log.size() || index == log.size() - 1,
-          () -> "revision " + to + " is out of order after " + (logged + log.size() - 1));
+          () ->
+              "revision "
+                  + versionRevision
+                  + " is out of order after "
+                  + (firstLogRevision + log.size() - 1));
       if (index == log.size()) {
         log.add(new ArrayList<>(1));
       }
       log.getLast().add(version.event());
     }
-    revision = Math.max(revision, to);
+    revision = Math.max(revision, versionRevision);
     bytes += version.bytes();
     keys.computeIfAbsent(key(version.event().getKv().getKey()), _ -> new KeyHistory()).add(version);
   }
 
   /// The key-value at a revision, which must be neither compacted nor in the future.
-  @Nullable KeyValue get(ByteString key, long at) {
+  @Nullable KeyValue get(ByteString key, long atRevision) {
     var history = keys.get(key(key));
-    return history == null ? null : history.at(at);
+    return history == null ? null : history.at(atRevision);
   }
 
   /// The key-values of a range at a revision, in key order.
-  List<KeyValue> range(KeyRange range, long at) {
+  List<KeyValue> range(KeyRange range, long atRevision) {
     NavigableMap<Key, KeyHistory> part =
         range.end().isEmpty()
             ? keys.tailMap(range.start(), true)
             : keys.subMap(range.start(), true, range.end(), false);
     var found = new ArrayList<KeyValue>();
     for (KeyHistory history : part.values()) {
-      var pair = history.at(at);
+      var pair = history.at(atRevision);
       if (pair != null) {
         found.add(pair);
       }
@@ -96,25 +100,27 @@ final class RevisionedMap {
   }
 
   /// The events of a revision, which must not be compacted.
-  List<Event> events(long of) {
-    return of < logged ? List.of() : log.get((int) (of - logged));
+  List<Event> events(long atRevision) {
+    return atRevision < firstLogRevision
+        ? List.of()
+        : log.get((int) (atRevision - firstLogRevision));
   }
 
-  /// Makes `at` the oldest readable revision. Returns the dropped versions, oldest first.
-  List<Version> compact(long at) {
-    var dropped = new ArrayList<Version>();
+  /// Makes `atRevision` the oldest readable revision. Returns the dropped versions, oldest first.
+  List<KeyVersion> compact(long atRevision) {
+    var dropped = new ArrayList<KeyVersion>();
     keys.values()
         .removeIf(history -> {
-          history.compact(at, dropped);
+          history.compact(atRevision, dropped);
           return history.isEmpty();
         });
-    if (at > logged) {
-      log.subList(0, (int) Math.min(log.size(), at - logged)).clear();
-      logged = at;
+    if (atRevision > firstLogRevision) {
+      log.subList(0, (int) Math.min(log.size(), atRevision - firstLogRevision)).clear();
+      firstLogRevision = atRevision;
     }
-    compacted = at;
+    compacted = atRevision;
     dropped.forEach(version -> bytes -= version.bytes());
-    dropped.sort(Comparator.comparing(Version::spot));
+    dropped.sort(Comparator.comparing(KeyVersion::position));
     return dropped;
   }
 

@@ -23,109 +23,113 @@ import kvproto.mvccpb.Event;
 /// Public methods are thread-safe; the others must run on the loop.
 public final class WatchStream {
   /// The idle time after which a watch with `progress_notify` gets a progress notification.
-  private static final long QUIET_NANOS = Duration.ofMinutes(10).toNanos();
+  private static final long PROGRESS_INTERVAL_NANOS = Duration.ofMinutes(10).toNanos();
 
   /// The maximum response size for a watch that accepts fragments.
   private static final int FRAGMENT_BYTES = 2 << 20;
 
   /// The watch id of responses that belong to no watch.
-  private static final long NOBODY = -1;
+  private static final long NO_WATCH_ID = -1;
 
-  private final View view;
-  private final Watching client;
+  private final Dependencies dependencies;
+  private final WatchSink sink;
   private final Consumer<WatchStream> onClosed;
   private final Map<Long, Watcher> watchers = new HashMap<>();
-  private final Map<Long, Long> heardAt = new HashMap<>();
-  private final Deque<Watcher> turns = new ArrayDeque<>();
+  private final Map<Long, Long> lastSentNanos = new HashMap<>();
+  private final Deque<Watcher> roundRobin = new ArrayDeque<>();
   private long nextId;
-  private boolean progressAsked;
+  private boolean progressRequested;
   private boolean closed;
 
   /// The parts of the store that a stream uses.
   ///
   /// @param published the latest durable revision
-  /// @param self the response header, without the revision
-  record View(
-      Loop loop, Clock clock, RevisionedMap map, LongSupplier published, ResponseHeader self) {}
+  /// @param headerTemplate the response header, without the revision
+  record Dependencies(
+      Loop loop,
+      Clock clock,
+      RevisionedMap map,
+      LongSupplier published,
+      ResponseHeader headerTemplate) {}
 
-  WatchStream(View view, Watching client, Consumer<WatchStream> onClosed) {
-    this.view = view;
-    this.client = client;
+  WatchStream(Dependencies dependencies, WatchSink sink, Consumer<WatchStream> onClosed) {
+    this.dependencies = dependencies;
+    this.sink = sink;
     this.onClosed = onClosed;
   }
 
-  /// Handles a client request, then runs `then` on the loop.
-  public void request(WatchRequest request, Runnable then) {
-    view.loop.execute(() -> {
+  /// Handles a client request, then runs `onHandled` on the loop.
+  public void request(WatchRequest request, Runnable onHandled) {
+    dependencies.loop.execute(() -> {
       if (closed) {
         return;
       }
       switch (request.getRequestUnionCase()) {
         case CREATE_REQUEST -> create(request.getCreateRequest());
         case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
-        case PROGRESS_REQUEST -> progressAsked = true;
+        case PROGRESS_REQUEST -> progressRequested = true;
         case REQUESTUNION_NOT_SET -> {}
       }
       send();
-      then.run();
+      onHandled.run();
     });
   }
 
   /// Called when the client is ready for more responses.
   public void resume() {
-    view.loop.execute(this::send);
+    dependencies.loop.execute(this::send);
   }
 
   /// Called when the client has disconnected.
   public void close() {
-    view.loop.execute(() -> {
+    dependencies.loop.execute(() -> {
       closed = true;
       onClosed.accept(this);
     });
   }
 
   /// Ends the stream with an error.
-  void end(Refusal why) {
+  void end(EtcdError error) {
     if (!closed) {
       closed = true;
-      client.end(why);
+      sink.end(error);
     }
   }
 
   /// Sends pending events while the client is ready.
   void send() {
-    int quiet = 0;
-    while (!closed && quiet < turns.size() && client.isReady()) {
-      var watcher = turns.remove();
-      if (watcher.next() < view.map.compacted()) {
-        tooLate(watcher);
+    int idleWatchers = 0;
+    while (!closed && idleWatchers < roundRobin.size() && sink.isReady()) {
+      var watcher = roundRobin.remove();
+      if (watcher.nextRevision() < dependencies.map.compactRevision()) {
+        cancelCompacted(watcher);
         continue;
       }
-      turns.add(watcher);
-      var events = watcher.read(view.map, view.published.getAsLong());
+      roundRobin.add(watcher);
+      var events = watcher.read(dependencies.map, dependencies.published.getAsLong());
       if (events.isEmpty()) {
-        quiet++;
+        idleWatchers++;
       } else {
-        quiet = 0;
+        idleWatchers = 0;
         send(watcher, events);
       }
     }
-    if (progressAsked && !closed && quiet == turns.size()) {
-      progressAsked = false;
-      client.send(progress(NOBODY));
+    if (progressRequested && !closed && idleWatchers == roundRobin.size()) {
+      progressRequested = false;
+      sink.send(progress(NO_WATCH_ID));
     }
   }
 
   /// Sends a progress notification to each idle watch that asked for them.
-  void remind() {
-    long now = view.clock.monotonicNanos();
-    for (Watcher watcher : turns) {
+  void notifyProgress() {
+    long now = dependencies.clock.monotonicNanos();
+    for (Watcher watcher : roundRobin) {
       if (watcher.wantsProgress
-          && now - heardAt.getOrDefault(watcher.id, now) >= QUIET_NANOS
-          && watcher.next() > view.published.getAsLong()
-          && client.isReady()) {
-        heardAt.put(watcher.id, now);
-        client.send(progress(watcher.id));
+          && now - lastSentNanos.getOrDefault(watcher.id, now) >= PROGRESS_INTERVAL_NANOS
+          && watcher.nextRevision() > dependencies.published.getAsLong()
+          && sink.isReady()) {
+        lastSentNanos.put(watcher.id, now);
+        sink.send(progress(watcher.id));
       }
     }
   }
@@ -133,12 +137,12 @@ public final class WatchStream {
   private void create(WatchCreateRequest request) {
     var range = Watcher.rangeOf(request);
     if (range.start().equals(range.end())) {
-      notCreated("mvcc: watcher range is empty");
+      rejectCreate("mvcc: watcher range is empty");
       return;
     }
     long id = request.getWatchId();
     if (id != 0 && watchers.containsKey(id)) {
-      notCreated("mvcc: duplicate watch ID provided on the WatchStream");
+      rejectCreate("mvcc: duplicate watch ID provided on the WatchStream");
       return;
     }
     if (id == 0) {
@@ -147,18 +151,18 @@ public final class WatchStream {
       }
       id = nextId++;
     }
-    long published = view.published.getAsLong();
+    long published = dependencies.published.getAsLong();
     long from = request.getStartRevision() == 0 ? published + 1 : request.getStartRevision();
     var watcher = new Watcher(id, request, from);
     watchers.put(id, watcher);
-    heardAt.put(id, view.clock.monotonicNanos());
-    turns.add(watcher);
-    client.send(answer(id, published).setCreated(true).build());
+    lastSentNanos.put(id, dependencies.clock.monotonicNanos());
+    roundRobin.add(watcher);
+    sink.send(response(id, published).setCreated(true).build());
   }
 
-  private void notCreated(String reason) {
-    client.send(
-        answer(NOBODY, view.published.getAsLong())
+  private void rejectCreate(String reason) {
+    sink.send(
+        response(NO_WATCH_ID, dependencies.published.getAsLong())
             .setCreated(true)
             .setCanceled(true)
             .setCancelReason(reason)
@@ -168,48 +172,51 @@ public final class WatchStream {
   private void cancel(long id) {
     var watcher = watchers.get(id);
     if (watcher != null) {
-      forget(watcher);
-      client.send(answer(id, view.published.getAsLong()).setCanceled(true).build());
+      removeWatcher(watcher);
+      sink.send(response(id, dependencies.published.getAsLong()).setCanceled(true).build());
     }
   }
 
-  private void tooLate(Watcher watcher) {
-    forget(watcher);
-    client.send(
-        answer(watcher.id, 0).setCanceled(true).setCompactRevision(view.map.compacted()).build());
+  private void cancelCompacted(Watcher watcher) {
+    removeWatcher(watcher);
+    sink.send(
+        response(watcher.id, 0)
+            .setCanceled(true)
+            .setCompactRevision(dependencies.map.compactRevision())
+            .build());
   }
 
-  private void forget(Watcher watcher) {
+  private void removeWatcher(Watcher watcher) {
     watchers.remove(watcher.id);
-    heardAt.remove(watcher.id);
-    turns.remove(watcher);
+    lastSentNanos.remove(watcher.id);
+    roundRobin.remove(watcher);
   }
 
   private void send(Watcher watcher, List<Event> events) {
-    heardAt.put(watcher.id, view.clock.monotonicNanos());
-    long read = watcher.next() - 1;
-    var part = new ArrayList<Event>();
+    lastSentNanos.put(watcher.id, dependencies.clock.monotonicNanos());
+    long lastRead = watcher.nextRevision() - 1;
+    var fragment = new ArrayList<Event>();
     long bytes = 0;
     for (Event event : events) {
-      int more = event.getSerializedSize();
-      if (watcher.inFragments && !part.isEmpty() && bytes + more > FRAGMENT_BYTES) {
-        client.send(answer(watcher.id, read).addAllEvents(part).setFragment(true).build());
-        part.clear();
+      int eventBytes = event.getSerializedSize();
+      if (watcher.allowsFragments && !fragment.isEmpty() && bytes + eventBytes > FRAGMENT_BYTES) {
+        sink.send(response(watcher.id, lastRead).addAllEvents(fragment).setFragment(true).build());
+        fragment.clear();
         bytes = 0;
       }
-      part.add(event);
-      bytes += more;
+      fragment.add(event);
+      bytes += eventBytes;
     }
-    client.send(answer(watcher.id, read).addAllEvents(part).build());
+    sink.send(response(watcher.id, lastRead).addAllEvents(fragment).build());
   }
 
   private WatchResponse progress(long id) {
-    return answer(id, view.published.getAsLong()).build();
+    return response(id, dependencies.published.getAsLong()).build();
   }
 
-  private WatchResponse.Builder answer(long id, long revision) {
+  private WatchResponse.Builder response(long id, long revision) {
     return WatchResponse.newBuilder()
-        .setHeader(view.self.toBuilder().setRevision(revision))
+        .setHeader(dependencies.headerTemplate.toBuilder().setRevision(revision))
         .setWatchId(id);
   }
 }

@@ -20,7 +20,7 @@ final class Watcher {
   private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
 
   final long id;
-  final boolean inFragments;
+  final boolean allowsFragments;
   final boolean wantsProgress;
   private final KeyRange range;
   private final boolean withPrevious;
@@ -32,7 +32,7 @@ final class Watcher {
   Watcher(long id, WatchCreateRequest request, long next) {
     this.id = id;
     this.range = rangeOf(request);
-    this.inFragments = request.getFragment();
+    this.allowsFragments = request.getFragment();
     this.wantsProgress = request.getProgressNotify();
     this.withPrevious = request.getPrevKv();
     this.puts = !request.getFiltersList().contains(FilterType.NOPUT);
@@ -47,7 +47,7 @@ final class Watcher {
   }
 
   /// The first unread revision.
-  long next() {
+  long nextRevision() {
     return next;
   }
 
@@ -58,10 +58,10 @@ final class Watcher {
     long bytes = 0;
     while (next <= last && bytes < PAGE_BYTES) {
       for (Event event : map.events(next)) {
-        if (wants(event)) {
-          var shown = withPrevious ? withPrevious(event, map) : event;
-          page.add(shown);
-          bytes += shown.getSerializedSize();
+        if (matches(event)) {
+          var delivered = withPrevious ? withPrevious(event, map) : event;
+          page.add(delivered);
+          bytes += delivered.getSerializedSize();
         }
       }
       next++;
@@ -69,7 +69,7 @@ final class Watcher {
     return page;
   }
 
-  private boolean wants(Event event) {
+  private boolean matches(Event event) {
     return (event.getType() == EventType.DELETE ? deletes : puts)
         && range.contains(RevisionedMap.key(event.getKv().getKey()));
   }
@@ -80,7 +80,7 @@ final class Watcher {
       return event;
     }
     long before = event.getKv().getModRevision() - 1;
-    var old = before < map.compacted() ? null : map.get(event.getKv().getKey(), before);
+    var old = before < map.compactRevision() ? null : map.get(event.getKv().getKey(), before);
     return old == null ? event : event.toBuilder().setPrevKv(old).build();
   }
 }

@@ -11,11 +11,11 @@ public record LabelConstraint(String key, Op op, List<String> values) {
     if (key.isEmpty()) {
       throw new IllegalArgumentException("a label constraint needs a key");
     }
-    boolean compares = op == Op.IN || op == Op.NOT_IN;
-    if (compares == values.isEmpty()) {
+    boolean needsValues = op == Op.IN || op == Op.NOT_IN;
+    if (needsValues == values.isEmpty()) {
       throw new IllegalArgumentException(
           "a label constraint '%s' on '%s' needs %s"
-              .formatted(op.text(), key, compares ? "values" : "no values"));
+              .formatted(op.text(), key, needsValues ? "values" : "no values"));
     }
   }
 
@@ -43,7 +43,7 @@ public record LabelConstraint(String key, Op op, List<String> values) {
   }
 
   boolean matches(StoreMeta store) {
-    var value = label(store, key);
+    var value = labelValue(store, key);
     return switch (op) {
       case IN -> value != null && values.contains(value);
       case NOT_IN -> value == null || !values.contains(value);
@@ -53,7 +53,7 @@ public record LabelConstraint(String key, Op op, List<String> values) {
   }
 
   /// The value of the store's label, matching the key case-insensitively, or null.
-  static @Nullable String label(StoreMeta store, String key) {
+  static @Nullable String labelValue(StoreMeta store, String key) {
     for (var label : store.labels()) {
       if (label.key().equalsIgnoreCase(key) && !label.value().isEmpty()) {
         return label.value();

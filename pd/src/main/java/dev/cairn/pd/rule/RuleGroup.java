@@ -12,7 +12,7 @@ public record RuleGroup(String id, int index, boolean override) {
   }
 
   /// The defaults for a group that has not been configured.
-  static RuleGroup usual(String id) {
+  static RuleGroup withDefaults(String id) {
     return new RuleGroup(id, 0, false);
   }
 }

@@ -26,16 +26,16 @@ public final class RuleJson {
 
   private RuleJson() {}
 
-  public static ObjectNode toJson(Rule rule) {
+  public static ObjectNode toJson(PlacementRule rule) {
     var out =
         JsonNodeFactory.instance
             .objectNode()
             .put("group_id", rule.id().group())
             .put("id", rule.id().name());
-    if (rule.order().index() != 0) {
-      out.put("index", rule.order().index());
+    if (rule.priority().index() != 0) {
+      out.put("index", rule.priority().index());
     }
-    if (rule.order().override()) {
+    if (rule.priority().override()) {
       out.put("override", true);
     }
     out.put("start_key", HEX.formatHex(rule.range().start().bytes()))
@@ -45,10 +45,10 @@ public final class RuleJson {
         .put("count", rule.count());
     if (!rule.constraints().isEmpty()) {
       var constraints = out.putArray("label_constraints");
-      for (var one : rule.constraints()) {
-        var json = constraints.addObject().put("key", one.key()).put("op", one.op().text());
+      for (var item : rule.constraints()) {
+        var json = constraints.addObject().put("key", item.key()).put("op", item.op().text());
         var values = json.putArray("values");
-        one.values().forEach(values::add);
+        item.values().forEach(values::add);
       }
     }
     if (!rule.location().labels().isEmpty()) {
@@ -62,20 +62,20 @@ public final class RuleJson {
   }
 
   /// Parses a rule.
-  public static Rule toRule(JsonNode json) {
-    var id = new Rule.Id(json.path("group_id").asText(), json.path("id").asText());
+  public static PlacementRule toRule(JsonNode json) {
+    var id = new PlacementRule.Id(json.path("group_id").asText(), json.path("id").asText());
     if (json.path("is_witness").asBoolean()) {
       throw new IllegalArgumentException("rule " + id + ": witnesses are not supported");
     }
     try {
-      return new Rule(
+      return new PlacementRule(
           id,
-          new Rule.Order(json.path("index").asInt(), json.path("override").asBoolean()),
+          new PlacementRule.Priority(json.path("index").asInt(), json.path("override").asBoolean()),
           new KeyRange(key(json, "start_key"), key(json, "end_key")),
           role(json.path("role").asText()),
           json.path("count").asInt(),
           constraints(json.path("label_constraints")),
-          new Rule.Location(
+          new PlacementRule.Location(
               texts(json.path("location_labels")), json.path("isolation_level").asText()));
     } catch (IllegalArgumentException e) {
       var reason = String.valueOf(e.getMessage());
@@ -95,8 +95,8 @@ public final class RuleJson {
     }
   }
 
-  private static Rule.Role role(String text) {
-    for (var role : Rule.Role.values()) {
+  private static PlacementRule.Role role(String text) {
+    for (var role : PlacementRule.Role.values()) {
       if (role.name().toLowerCase(Locale.ROOT).equals(text)) {
         return role;
       }
@@ -107,10 +107,10 @@ public final class RuleJson {
 
   private static List<LabelConstraint> constraints(JsonNode json) {
     var out = new ArrayList<LabelConstraint>();
-    for (var one : json) {
+    for (var item : json) {
       out.add(
           new LabelConstraint(
-              one.path("key").asText(), op(one.path("op").asText()), texts(one.path("values"))));
+              item.path("key").asText(), op(item.path("op").asText()), texts(item.path("values"))));
     }
     return out;
   }
@@ -132,7 +132,7 @@ public final class RuleJson {
 
   private static List<String> texts(JsonNode json) {
     var out = new ArrayList<String>();
-    json.forEach(one -> out.add(one.asText()));
+    json.forEach(item -> out.add(item.asText()));
     return out;
   }
 

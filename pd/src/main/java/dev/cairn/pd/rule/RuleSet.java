@@ -17,70 +17,70 @@ import org.jspecify.annotations.Nullable;
 /// id. An overriding rule discards the earlier rules of its group, and an overriding group discards
 /// all earlier groups. The remaining rules apply.
 public final class RuleSet {
-  private final List<Rule> rules;
+  private final List<PlacementRule> rules;
   private final Map<String, RuleGroup> groups;
-  private final TreeMap<Key, List<Rule>> byStart = new TreeMap<>();
+  private final TreeMap<Key, List<PlacementRule>> byStart = new TreeMap<>();
 
   /// Builds the index. Throws [IllegalArgumentException] if the rules are invalid.
-  public RuleSet(List<Rule> rules, Map<String, RuleGroup> groups) {
+  public RuleSet(List<PlacementRule> rules, Map<String, RuleGroup> groups) {
     this.groups = Map.copyOf(groups);
     this.rules =
         rules.stream()
             .sorted(
-                Comparator.comparingInt((Rule rule) -> group(rule).index())
+                Comparator.comparingInt((PlacementRule rule) -> group(rule).index())
                     .thenComparing(rule -> rule.id().group())
-                    .thenComparingInt(rule -> rule.order().index())
+                    .thenComparingInt(rule -> rule.priority().index())
                     .thenComparing(rule -> rule.id().name()))
             .toList();
     var starts = new TreeSet<Key>();
     starts.add(Key.EMPTY);
-    for (Rule rule : rules) {
+    for (PlacementRule rule : rules) {
       starts.add(rule.range().start());
       // An unbounded end is the empty key, which is already in the set.
       starts.add(rule.range().end());
     }
     for (Key start : starts) {
-      var holding = holding(start);
-      check(start, holding);
-      if (byStart.isEmpty() || !byStart.lastEntry().getValue().equals(holding)) {
-        byStart.put(start, holding);
+      var applicable = computeRulesAt(start);
+      validate(start, applicable);
+      if (byStart.isEmpty() || !byStart.lastEntry().getValue().equals(applicable)) {
+        byStart.put(start, applicable);
       }
     }
   }
 
-  private RuleGroup group(Rule rule) {
-    return groups.getOrDefault(rule.id().group(), RuleGroup.usual(rule.id().group()));
+  private RuleGroup group(PlacementRule rule) {
+    return groups.getOrDefault(rule.id().group(), RuleGroup.withDefaults(rule.id().group()));
   }
 
-  private List<Rule> holding(Key key) {
-    var earlier = new ArrayList<Rule>();
-    var ofGroup = new ArrayList<Rule>();
-    for (Rule rule : rules) {
+  private List<PlacementRule> computeRulesAt(Key key) {
+    var earlier = new ArrayList<PlacementRule>();
+    var groupRules = new ArrayList<PlacementRule>();
+    for (PlacementRule rule : rules) {
       if (!rule.range().contains(key)) {
         continue;
       }
-      if (!ofGroup.isEmpty() && !ofGroup.getFirst().id().group().equals(rule.id().group())) {
-        earlier.addAll(ofGroup);
-        ofGroup.clear();
+      if (!groupRules.isEmpty() && !groupRules.getFirst().id().group().equals(rule.id().group())) {
+        earlier.addAll(groupRules);
+        groupRules.clear();
       }
-      if (ofGroup.isEmpty() && group(rule).override()) {
+      if (groupRules.isEmpty() && group(rule).override()) {
         earlier.clear();
       }
-      if (rule.order().override()) {
-        ofGroup.clear();
+      if (rule.priority().override()) {
+        groupRules.clear();
       }
-      ofGroup.add(rule);
+      groupRules.add(rule);
     }
-    earlier.addAll(ofGroup);
+    earlier.addAll(groupRules);
     return List.copyOf(earlier);
   }
 
-  private static void check(Key start, List<Rule> holding) {
+  private static void validate(Key start, List<PlacementRule> applicable) {
     int voters = 0;
     int leaders = 0;
-    for (Rule rule : holding) {
+    for (PlacementRule rule : applicable) {
       voters += rule.role().mayLead() ? rule.count() : 0;
-      leaders += rule.role() == Rule.Role.LEADER ? 1 : 0;
+      leaders += rule.role() == PlacementRule.Role.LEADER ? 1 : 0;
     }
     var where = start.isEmpty() ? "the first keys" : "keys from " + start + " on";
     if (voters == 0) {
@@ -92,7 +92,7 @@ public final class RuleSet {
   }
 
   /// All rules, in the order in which they are applied.
-  public List<Rule> rules() {
+  public List<PlacementRule> rules() {
     return rules;
   }
 
@@ -102,20 +102,20 @@ public final class RuleSet {
   }
 
   /// The rules that apply to a key.
-  public List<Rule> at(Key key) {
+  public List<PlacementRule> rulesAt(Key key) {
     return byStart.floorEntry(key).getValue();
   }
 
   /// The rules that apply to the whole range, or null if they differ within it. The range must then
-  /// be split at [#cuts].
-  public @Nullable List<Rule> over(KeyRange range) {
-    return cuts(range).isEmpty() ? at(range.start()) : null;
+  /// be split at [#splitKeys].
+  public @Nullable List<PlacementRule> rulesFor(KeyRange range) {
+    return splitKeys(range).isEmpty() ? rulesAt(range.start()) : null;
   }
 
   /// The keys inside the range at which the applicable rules change.
-  public List<Key> cuts(KeyRange range) {
-    var behind = byStart.tailMap(range.start(), false);
+  public List<Key> splitKeys(KeyRange range) {
+    var afterStart = byStart.tailMap(range.start(), false);
     return List.copyOf(
-        (range.end().isEmpty() ? behind : behind.headMap(range.end(), false)).keySet());
+        (range.end().isEmpty() ? afterStart : afterStart.headMap(range.end(), false)).keySet());
   }
 }

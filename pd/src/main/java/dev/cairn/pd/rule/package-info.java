@@ -1,5 +1,5 @@
-/// Placement rules: their definition ([dev.cairn.pd.rule.Rule]), which apply to a key
-/// ([dev.cairn.pd.rule.RuleSet]) and how a Region's peers fit them ([dev.cairn.pd.rule.Fit]).
+/// Placement rules: their definition ([dev.cairn.pd.rule.PlacementRule]), which apply to a key
+/// ([dev.cairn.pd.rule.RuleSet]) and how a Region's peers fit them ([dev.cairn.pd.rule.RegionFit]).
 /// [dev.cairn.pd.checker.RuleChecker] enforces them.
 @NullMarked
 package dev.cairn.pd.rule;

@@ -9,13 +9,13 @@ public record GcBarrier(String id, long ttlSeconds, long timestamp) {
   public static final long FOREVER = Long.MAX_VALUE;
 
   /// The id prefix of global barriers, which are stored with the cluster scope's.
-  static final String GLOBAL = "global:";
+  static final String GLOBAL_PREFIX = "global:";
 
   boolean isGlobal() {
-    return id.startsWith(GLOBAL);
+    return id.startsWith(GLOBAL_PREFIX);
   }
 
   GcBarrier withoutGlobalPrefix() {
-    return new GcBarrier(id.substring(GLOBAL.length()), ttlSeconds, timestamp);
+    return new GcBarrier(id.substring(GLOBAL_PREFIX.length()), ttlSeconds, timestamp);
   }
 }

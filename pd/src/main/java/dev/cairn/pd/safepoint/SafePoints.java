@@ -3,7 +3,7 @@ package dev.cairn.pd.safepoint;
 import dev.cairn.base.env.Clock;
 import dev.cairn.pd.meta.MetaBatch;
 import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.meta.MetaNumbers;
+import dev.cairn.pd.meta.MetaNumberCodec;
 import dev.cairn.pd.meta.MetaStore;
 import java.util.Comparator;
 import java.util.List;
@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 /// A client becomes the owner with its first accepted request to advance either point, even if the
 /// target is behind it. A target of 0 only reads. Only [#setOwner] makes PD the owner again.
 ///
-/// Not thread-safe: [GcStates] serializes access. A change is durable when its call returns. An
-/// invalid request throws [IllegalArgumentException] and changes nothing.
+/// Not thread-safe: [GcStateManager] serializes access. A change is durable when its call returns.
+/// An invalid request throws [IllegalArgumentException] and changes nothing.
 public final class SafePoints {
   /// The service whose safe point is the txn safe point, for older clients.
   public static final String GC_WORKER = "gc_worker";
@@ -31,7 +31,7 @@ public final class SafePoints {
   private final Clock clock;
   private final GcScope scope;
   private final MetaKeys.Gc keys;
-  private final GcBarriers barriers;
+  private final GcBarrierStore barriers;
   private final Supplier<List<GcBarrier>> otherBlockers;
   private long gcSafePoint;
   private long txnSafePoint;
@@ -43,7 +43,7 @@ public final class SafePoints {
   /// The result of a request to advance a safe point.
   ///
   /// @param blocker the barrier that kept it from reaching the target; empty if none did
-  public record Moved(long before, long now, String blocker) {}
+  public record AdvanceResult(long oldSafePoint, long newSafePoint, String blocker) {}
 
   /// Loads the state. `otherBlockers` limit the txn safe point as the scope's barriers do.
   SafePoints(MetaStore meta, Clock clock, GcScope scope, Supplier<List<GcBarrier>> otherBlockers) {
@@ -51,16 +51,16 @@ public final class SafePoints {
     this.clock = clock;
     this.scope = scope;
     this.keys = scope.isCluster() ? MetaKeys.CLUSTER_GC : MetaKeys.keyspaceGc(scope.keyspace());
-    this.barriers = new GcBarriers(meta, clock, keys);
+    this.barriers = new GcBarrierStore(meta, clock, keys);
     this.otherBlockers = otherBlockers;
-    this.gcSafePoint = MetaNumbers.read(meta, keys.gcSafePoint(), 0);
-    this.txnSafePoint = later(gcSafePoint, MetaNumbers.read(meta, keys.txnSafePoint(), 0));
+    this.gcSafePoint = MetaNumberCodec.read(meta, keys.gcSafePoint(), 0);
+    this.txnSafePoint = later(gcSafePoint, MetaNumberCodec.read(meta, keys.txnSafePoint(), 0));
     this.owner = meta.get(keys.clientOwned()) == null ? GcOwner.PD : GcOwner.CLIENT;
-    this.takeoverPoint = MetaNumbers.read(meta, keys.takeoverPoint(), 0);
+    this.takeoverPoint = MetaNumberCodec.read(meta, keys.takeoverPoint(), 0);
   }
 
   /// How far towards `target` the barriers let the txn safe point go.
-  public long reachable(long target) {
+  public long limitByBarriers(long target) {
     var blocker = blocker(target);
     return blocker == null ? target : blocker.timestamp();
   }
@@ -70,9 +70,9 @@ public final class SafePoints {
   ///
   /// The GC safe point moves to the previous txn safe point, but not beyond `resolved`: a client
   /// may have advanced the txn safe point without resolving locks.
-  public long proceed(long resolved) {
+  public long finishGcRound(long resolved) {
     if (owner == GcOwner.PD) {
-      move(earlier(txnSafePoint, resolved), reachable(resolved));
+      advance(earlier(txnSafePoint, resolved), limitByBarriers(resolved));
     }
     return txnSafePoint;
   }
@@ -80,14 +80,15 @@ public final class SafePoints {
   /// UpdateGCSafePoint: advances both points as far towards `target` as barriers allow. Returns the
   /// GC safe point.
   public long updateGcSafePoint(long target) {
-    long next = isAfter(target, txnSafePoint) ? later(txnSafePoint, reachable(target)) : target;
-    takeOver(target);
-    move(next, next);
+    long next =
+        isAfter(target, txnSafePoint) ? later(txnSafePoint, limitByBarriers(target)) : target;
+    transferOwnershipToClient(target);
+    advance(next, next);
     return gcSafePoint;
   }
 
   /// AdvanceGCSafePoint: `target` must not be beyond the txn safe point.
-  public Moved advanceGcSafePoint(long target) {
+  public AdvanceResult advanceGcSafePoint(long target) {
     long old = gcSafePoint;
     checkNotDecreasing("GC", old, target);
     if (isAfter(target, txnSafePoint)) {
@@ -95,19 +96,20 @@ public final class SafePoints {
           "the GC safe point cannot advance to %s, beyond the txn safe point %s"
               .formatted(text(target), text(txnSafePoint)));
     }
-    takeOver(target);
-    move(target, txnSafePoint);
-    return new Moved(old, gcSafePoint, "");
+    transferOwnershipToClient(target);
+    advance(target, txnSafePoint);
+    return new AdvanceResult(old, gcSafePoint, "");
   }
 
   /// AdvanceTxnSafePoint: as far towards `target` as barriers allow.
-  public Moved advanceTxnSafePoint(long target) {
+  public AdvanceResult advanceTxnSafePoint(long target) {
     long old = txnSafePoint;
     checkNotDecreasing("txn", old, target);
     var blocker = isAfter(target, old) ? blocker(target) : null;
-    takeOver(target);
-    move(gcSafePoint, blocker == null ? target : blocker.timestamp());
-    return new Moved(old, txnSafePoint, blocker == null ? "" : "GC barrier " + blocker.id());
+    transferOwnershipToClient(target);
+    advance(gcSafePoint, blocker == null ? target : blocker.timestamp());
+    return new AdvanceResult(
+        old, txnSafePoint, blocker == null ? "" : "GC barrier " + blocker.id());
   }
 
   /// Sets the barrier `service`, or removes it if `ttlSeconds` is not positive; a barrier behind
@@ -171,7 +173,7 @@ public final class SafePoints {
   }
 
   GcState state() {
-    var own = barriers.live().stream().filter(one -> !scope.isCluster() || !one.isGlobal());
+    var own = barriers.live().stream().filter(barrier -> !scope.isCluster() || !barrier.isGlobal());
     return new GcState(scope, owner, txnSafePoint, gcSafePoint, own.toList());
   }
 
@@ -179,7 +181,7 @@ public final class SafePoints {
     return txnSafePoint;
   }
 
-  GcBarriers barriers() {
+  GcBarrierStore barriers() {
     return barriers;
   }
 
@@ -210,14 +212,14 @@ public final class SafePoints {
     }
   }
 
-  private void takeOver(long target) {
+  private void transferOwnershipToClient(long target) {
     if (target != 0) {
       setOwner(GcOwner.CLIENT);
     }
   }
 
   /// Raises each point that is behind its target.
-  private void move(long gcTarget, long txnTarget) {
+  private void advance(long gcTarget, long txnTarget) {
     long gc = later(gcSafePoint, gcTarget);
     long txn = later(txnSafePoint, txnTarget);
     if (gc != gcSafePoint || txn != txnSafePoint) {
@@ -236,7 +238,7 @@ public final class SafePoints {
   }
 
   private static void checkBarrierId(String id) {
-    if (id.isEmpty() || id.equals(GcBarrier.GLOBAL) || id.equals(GC_WORKER)) {
+    if (id.isEmpty() || id.equals(GcBarrier.GLOBAL_PREFIX) || id.equals(GC_WORKER)) {
       throw new IllegalArgumentException(
           "a GC barrier must have a name, and '" + GC_WORKER + "' is reserved");
     }

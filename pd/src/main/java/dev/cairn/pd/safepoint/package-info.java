@@ -1,5 +1,5 @@
 /// The safe points, barriers and owner of each GC scope. Start at
-/// [dev.cairn.pd.safepoint.GcStates].
+/// [dev.cairn.pd.safepoint.GcStateManager].
 @NullMarked
 package dev.cairn.pd.safepoint;
 

@@ -1,5 +1,5 @@
-/// Region scattering: [dev.cairn.pd.scatter.Scatterer] spreads a group of Regions over the stores
-/// at a client's request.
+/// Region scattering: [dev.cairn.pd.scatter.RegionScatterer] spreads a group of Regions over the
+/// stores at a client's request.
 @NullMarked
 package dev.cairn.pd.scatter;
 

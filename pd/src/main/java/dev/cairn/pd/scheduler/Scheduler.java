@@ -1,6 +1,6 @@
 package dev.cairn.pd.scheduler;
 
-import dev.cairn.pd.config.LiveSettings;
+import dev.cairn.pd.config.OnlineConfig;
 import dev.cairn.pd.operator.Operator;
 import java.util.Set;
 
@@ -10,4 +10,7 @@ import java.util.Set;
 /// @param kinds the kinds of operator it creates; it does not run while all of them are at their
 ///   limit
 public record Scheduler(
-    String name, Set<Operator.Kind> kinds, LiveSettings<? extends Pace> settings, Search search) {}
+    String name,
+    Set<Operator.Kind> kinds,
+    OnlineConfig<? extends SchedulerConfig> settings,
+    SchedulingStrategy strategy) {}

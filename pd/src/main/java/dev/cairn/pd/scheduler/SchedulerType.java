@@ -21,32 +21,32 @@ public enum SchedulerType {
   SHUFFLE_LEADER(false),
   SHUFFLE_REGION(false);
 
-  private static final String END = "-scheduler";
+  private static final String SUFFIX = "-scheduler";
 
-  private final boolean usual;
+  private final boolean enabledByDefault;
 
-  SchedulerType(boolean usual) {
-    this.usual = usual;
+  SchedulerType(boolean enabledByDefault) {
+    this.enabledByDefault = enabledByDefault;
   }
 
   /// Whether it is enabled in a new cluster.
-  boolean isUsual() {
-    return usual;
+  boolean isEnabledByDefault() {
+    return enabledByDefault;
   }
 
   /// The name without the `-scheduler` suffix.
-  String stem() {
+  String baseName() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   /// The name that tools use.
   public String text() {
-    return stem() + END;
+    return baseName() + SUFFIX;
   }
 
   /// Extracts the range name from the name of a [#SCATTER_RANGE] scheduler.
   static String rangeOf(String name) {
-    var range = name.substring(Math.min(name.length(), SCATTER_RANGE.stem().length() + 1));
+    var range = name.substring(Math.min(name.length(), SCATTER_RANGE.baseName().length() + 1));
     if (!range.matches("[A-Za-z0-9_.-]+")) {
       throw new IllegalArgumentException(
           "a range name must consist of letters, digits and _.-, not '" + range + "'");
@@ -55,7 +55,7 @@ public enum SchedulerType {
   }
 
   /// Whether it is configured with a list of stores.
-  public boolean isForChosenStores() {
+  public boolean hasStoreList() {
     return this == EVICT_LEADER || this == GRANT_LEADER;
   }
 
@@ -63,7 +63,7 @@ public enum SchedulerType {
   public static SchedulerType of(String name) {
     for (SchedulerType type : values()) {
       if (type.text().equals(name)
-          || (type == SCATTER_RANGE && (name + "-").startsWith(type.stem() + "-"))) {
+          || (type == SCATTER_RANGE && (name + "-").startsWith(type.baseName() + "-"))) {
         return type;
       }
     }

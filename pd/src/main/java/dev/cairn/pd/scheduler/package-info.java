@@ -1,10 +1,11 @@
 /// Schedulers, which balance a healthy cluster; repair is left to the checkers. Each
-/// [dev.cairn.pd.scheduler.Search] finds one kind of imbalance and creates operators that reduce
-/// it. [dev.cairn.pd.scheduler.Schedulers] tracks which are enabled and their configuration.
+/// [dev.cairn.pd.scheduler.SchedulingStrategy] finds one kind of imbalance and creates operators
+/// that reduce it. [dev.cairn.pd.scheduler.SchedulerController] tracks which are enabled and their
+/// configuration.
 ///
 /// To add a scheduler, implement the strategy and list it in [dev.cairn.pd.scheduler.SchedulerType]
-/// and [dev.cairn.pd.scheduler.Schedulers]. It must converge: no operator may trigger the opposite
-/// one.
+/// and [dev.cairn.pd.scheduler.SchedulerController]. It must converge: no operator may trigger the
+/// opposite one.
 @NullMarked
 package dev.cairn.pd.scheduler;
 

@@ -56,15 +56,15 @@ public final class PdTls implements AutoCloseable {
   /// A client for the member at `pd`. The URL's scheme is ignored, as a stored URL may predate a
   /// change to TLS.
   public WebClientBuilder client(URI pd) {
-    return with(WebClient.builder(tls.scheme() + "://" + pd.getAuthority()));
+    return withFactory(WebClient.builder(tls.scheme() + "://" + pd.getAuthority()));
   }
 
   /// A client for any of the given members.
   public WebClientBuilder client(EndpointGroup pds) {
-    return with(WebClient.builder(protocol(), pds));
+    return withFactory(WebClient.builder(protocol(), pds));
   }
 
-  private WebClientBuilder with(WebClientBuilder builder) {
+  private WebClientBuilder withFactory(WebClientBuilder builder) {
     return clients == null ? builder : builder.factory(clients);
   }
 
@@ -77,7 +77,7 @@ public final class PdTls implements AutoCloseable {
 
   private static final class Certificates implements TlsProvider {
     private final Tls tls;
-    private @Nullable Credentials known;
+    private @Nullable Credentials cached;
     private @Nullable TlsKeyPair pair;
 
     Certificates(Tls tls) {
@@ -87,11 +87,11 @@ public final class PdTls implements AutoCloseable {
     /// Returns the same instance until the credentials change, as Armeria caches contexts by it.
     @Override
     public synchronized @Nullable TlsKeyPair keyPair(String hostname) {
-      var now = tls.credentials();
-      var key = now.key();
-      if (key != null && !now.equals(known)) {
-        known = now;
-        pair = TlsKeyPair.of(key, now.chain());
+      var current = tls.credentials();
+      var key = current.key();
+      if (key != null && !current.equals(cached)) {
+        cached = current;
+        pair = TlsKeyPair.of(key, current.chain());
       }
       return pair;
     }

@@ -2,7 +2,7 @@ package dev.cairn.pd.tso;
 
 import dev.cairn.pd.meta.MetaBatch;
 import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.meta.MetaNumbers;
+import dev.cairn.pd.meta.MetaNumberCodec;
 import dev.cairn.pd.meta.MetaStore;
 
 /// A timestamp that clients share through PD. A tool that replicates another cluster into this one
@@ -20,7 +20,7 @@ public final class ExternalTimestamp {
 
   /// The current value, or 0 if it was never set.
   public long get() {
-    return MetaNumbers.read(meta, MetaKeys.TSO_EXTERNAL, 0);
+    return MetaNumberCodec.read(meta, MetaKeys.TSO_EXTERNAL, 0);
   }
 
   /// Advances the value to `timestamp`, which must not be in the future. Blocks until it is
@@ -29,7 +29,7 @@ public final class ExternalTimestamp {
   /// @param now a freshly allocated timestamp
   /// @throws IllegalArgumentException if `timestamp` is in the future or not above the current
   ///   value
-  public synchronized void move(long timestamp, long now) {
+  public synchronized void advance(long timestamp, long now) {
     if (Long.compareUnsigned(timestamp, now) > 0) {
       throw new IllegalArgumentException(
           "the external timestamp should not be larger than global ts");

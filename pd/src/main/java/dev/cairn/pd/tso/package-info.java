@@ -1,4 +1,4 @@
-/// The timestamp oracle (TSO). [dev.cairn.pd.tso.TimestampOracle] allocates strictly increasing
+/// The timestamp oracle (TSO). [dev.cairn.pd.tso.TsoAllocator] allocates strictly increasing
 /// timestamps.
 @NullMarked
 package dev.cairn.pd.tso;

@@ -16,7 +16,7 @@ final class MergeLimitsTest {
   }
 
   @Test
-  void howManyPairsAreMergedFollowsFromTheSizeUnlessItIsSaid() {
+  void theKeyLimitIsDerivedFromTheSizeUnlessConfigured() {
     assertThat(maxKeys("192KiB", 0)).isEqualTo(1_875);
     assertThat(maxKeys("54MiB", 0)).isEqualTo(540_000);
     assertThat(maxKeys("54MiB", 7)).isEqualTo(7);

@@ -9,43 +9,43 @@ final class StoreLimitTest {
   private static final long MIB = 1 << 20;
 
   @Test
-  void fifteenAMinuteAreOneBigReplicaAtOnceAndThenOneEveryFourSeconds() {
+  void fifteenPerMinuteAllowsOneLargeReplicaThenOneEveryFourSeconds() {
     assertThat(movedInAMinute(15, 96 * MIB)).isEqualTo(16);
   }
 
   @Test
-  void fiveTimesAsManySmallOnesMayMove() {
+  void smallReplicasCostAFifth() {
     assertThat(movedInAMinute(15, 10 * MIB)).isEqualTo(80);
   }
 
   @Test
-  void emptyOnesCostNothing() {
+  void emptyReplicasAreFree() {
     assertThat(StoreLimit.cost(MIB)).isZero();
   }
 
   @Test
-  void manyAMinuteMayMoveAtOnce() {
+  void aHighRateAllowsABurst() {
     var limit = new StoreLimit(600, 0);
     for (int i = 0; i < 10; i++) {
-      assertThat(limit.allows(StoreLimit.BIG_COST, 0)).isTrue();
-      limit.take(StoreLimit.BIG_COST, 0);
+      assertThat(limit.allows(StoreLimit.LARGE_COST, 0)).isTrue();
+      limit.take(StoreLimit.LARGE_COST, 0);
     }
-    assertThat(limit.allows(StoreLimit.BIG_COST, 0)).isFalse();
+    assertThat(limit.allows(StoreLimit.LARGE_COST, 0)).isFalse();
   }
 
   @Test
-  void aLimitThatIsLoweredHoldsAtOnce() {
+  void aLoweredLimitAppliesImmediately() {
     var limit = new StoreLimit(600, 0);
-    limit.set(15, 0);
-    limit.take(StoreLimit.BIG_COST, 0);
+    limit.setRate(15, 0);
+    limit.take(StoreLimit.LARGE_COST, 0);
     assertThat(limit.allows(StoreLimit.SMALL_COST, 0)).isFalse();
   }
 
   @Test
-  void beyondAHundredMillionThereIsNone() {
+  void aRateOfAHundredMillionIsUnlimited() {
     var limit = new StoreLimit(1e8, 0);
     limit.take(Long.MAX_VALUE, 0);
-    assertThat(limit.allows(StoreLimit.BIG_COST, 0)).isTrue();
+    assertThat(limit.allows(StoreLimit.LARGE_COST, 0)).isTrue();
   }
 
   private static int movedInAMinute(double perMinute, long bytes) {

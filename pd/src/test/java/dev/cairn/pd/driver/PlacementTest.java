@@ -8,8 +8,8 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.pd.label.LabelRule;
 import dev.cairn.pd.rule.LabelConstraint;
-import dev.cairn.pd.rule.PlacementRules.Draft;
-import dev.cairn.pd.rule.Rule;
+import dev.cairn.pd.rule.PlacementRule;
+import dev.cairn.pd.rule.RuleManager.Draft;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -23,32 +23,35 @@ import org.junit.jupiter.api.Test;
 final class PlacementTest {
   private static final Duration A_WHILE = Duration.ofMinutes(20);
 
-  private static void change(Fleet fleet, Consumer<Draft> work) {
+  private static void change(MultiRegionCluster fleet, Consumer<Draft> work) {
     fleet
         .driver()
-        .scheduling(scheduling -> {
-          scheduling.rules().change(work);
+        .withCoordinator(scheduling -> {
+          scheduling.rules().update(work);
           return work;
         });
   }
 
-  private static List<Rule> rules(Fleet fleet) {
-    return fleet.driver().scheduling(scheduling -> scheduling.rules().inForce().rules());
+  private static List<PlacementRule> rules(MultiRegionCluster fleet) {
+    return fleet
+        .driver()
+        .withCoordinator(scheduling -> scheduling.rules().effectiveRules().rules());
   }
 
-  private static Rule rule(String name, Rule.Role role, int count, String label, String... values) {
-    return new Rule(
-        new Rule.Id("test", name),
-        new Rule.Order(0, false),
+  private static PlacementRule rule(
+      String name, PlacementRule.Role role, int count, String label, String... values) {
+    return new PlacementRule(
+        new PlacementRule.Id("test", name),
+        new PlacementRule.Priority(0, false),
         KeyRange.ALL,
         role,
         count,
         List.of(new LabelConstraint(label, LabelConstraint.Op.IN, List.of(values))),
-        Rule.Location.NONE);
+        PlacementRule.Location.NONE);
   }
 
-  private static Fleet twoStoresInEachOfThreeZones(int regions) {
-    var fleet = new Fleet(6, regions, 10);
+  private static MultiRegionCluster twoStoresInEachOfThreeZones(int regions) {
+    var fleet = new MultiRegionCluster(6, regions, 10);
     for (long store = 1; store <= 6; store++) {
       // Each Region starts on stores 1, 2 and 3: two in zone a, one in zone b.
       fleet.label(store, "zone=" + "aabbcc".charAt((int) store - 1), "host=h" + store);
@@ -56,7 +59,7 @@ final class PlacementTest {
     return fleet;
   }
 
-  private static void areInThreeZones(Fleet fleet) {
+  private static void assertInThreeZones(MultiRegionCluster fleet) {
     for (var stores : fleet.stores(Peer.Role.VOTER)) {
       var zones = new HashSet<Long>();
       stores.forEach(store -> zones.add((store - 1) / 2));
@@ -66,21 +69,21 @@ final class PlacementTest {
   }
 
   @Test
-  void replicasAreKeptApartByTheLabelsThatTellWhereStoresAre() {
+  void replicasAreIsolatedByLocationLabels() {
     var fleet = twoStoresInEachOfThreeZones(20);
     fleet.configure(Map.of("location-labels", "zone,host"));
     fleet.run(A_WHILE);
-    areInThreeZones(fleet);
+    assertInThreeZones(fleet);
     assertThat(fleet.peers()).allSatisfy(count -> assertThat(count).isBetween(8, 12));
-    fleet.rests();
+    fleet.assertConverged();
     fleet.kill(5).run(Duration.ofMinutes(50));
-    areInThreeZones(fleet);
+    assertInThreeZones(fleet);
     assertThat(fleet.peers().get(4)).as("on the dead store").isZero();
   }
 
   @Test
-  void whatMustBeApartIsRatherMissing() {
-    var fleet = new Fleet(4, 5, 10);
+  void aReplicaStaysMissingRatherThanViolateTheIsolationLevel() {
+    var fleet = new MultiRegionCluster(4, 5, 10);
     fleet.label(1, "zone=a").label(2, "zone=b").label(3, "zone=c").label(4, "zone=a");
     fleet.configure(Map.of("location-labels", "zone", "isolation-level", "zone"));
     fleet.kill(3).restartPd().run(Duration.ofMinutes(50));
@@ -93,8 +96,8 @@ final class PlacementTest {
   }
 
   @Test
-  void rulesSayWhoVotesWhoListensAndWhoLeads() {
-    var fleet = new Fleet(6, 10, 10);
+  void rulesPlaceVotersLearnersAndLeaders() {
+    var fleet = new MultiRegionCluster(6, 10, 10);
     fleet.label(1, "disk=hdd").label(2, "disk=hdd").label(3, "disk=ssd");
     fleet.label(4, "disk=ssd").label(5, "disk=ssd").label(6, "engine=tiflash");
     fleet.run(A_WHILE);
@@ -102,10 +105,10 @@ final class PlacementTest {
     change(
         fleet,
         draft -> {
-          draft.remove(Rule.DEFAULT);
-          draft.put(rule("lead", Rule.Role.LEADER, 1, "disk", "ssd"));
-          draft.put(rule("more", Rule.Role.FOLLOWER, 2, "disk", "ssd", "hdd"));
-          draft.put(rule("read", Rule.Role.LEARNER, 1, "engine", "tiflash"));
+          draft.remove(PlacementRule.DEFAULT);
+          draft.put(rule("lead", PlacementRule.Role.LEADER, 1, "disk", "ssd"));
+          draft.put(rule("more", PlacementRule.Role.FOLLOWER, 2, "disk", "ssd", "hdd"));
+          draft.put(rule("read", PlacementRule.Role.LEARNER, 1, "engine", "tiflash"));
         });
     fleet.run(A_WHILE);
     for (var info : fleet.regions()) {
@@ -113,10 +116,11 @@ final class PlacementTest {
       assertThat(info.voters()).hasSize(3);
       assertThat(info.learners()).extracting(Peer::store).containsExactly(6L);
     }
-    fleet.rests();
+    fleet.assertConverged();
     fleet.restartPd().run(A_WHILE);
     assertThat(rules(fleet)).hasSize(3);
-    Rule standard = fleet.driver().scheduling(scheduling -> scheduling.settings().defaultRule());
+    PlacementRule standard =
+        fleet.driver().withCoordinator(scheduling -> scheduling.settings().defaultRule());
     change(
         fleet,
         draft -> {
@@ -128,54 +132,54 @@ final class PlacementTest {
   }
 
   @Test
-  void aStoreGivesItsLeadersAwayWhereARuleSaysWhoLeadsToo() {
-    var fleet = new Fleet(3, 10, 10);
+  void leaderEvictionAlsoWorksUnderALeaderRule() {
+    var fleet = new MultiRegionCluster(3, 10, 10);
     fleet.label(1, "disk=ssd").label(2, "disk=ssd").label(3, "disk=ssd");
     change(
         fleet,
         draft -> {
-          draft.remove(Rule.DEFAULT);
-          draft.put(rule("lead", Rule.Role.LEADER, 1, "disk", "ssd"));
-          draft.put(rule("more", Rule.Role.FOLLOWER, 2, "disk", "ssd"));
+          draft.remove(PlacementRule.DEFAULT);
+          draft.put(rule("lead", PlacementRule.Role.LEADER, 1, "disk", "ssd"));
+          draft.put(rule("more", PlacementRule.Role.FOLLOWER, 2, "disk", "ssd"));
         });
     fleet
         .driver()
-        .scheduling(scheduling -> {
-          scheduling.schedulers().choose("evict-leader-scheduler", 1);
+        .withCoordinator(scheduling -> {
+          scheduling.schedulers().addStore("evict-leader-scheduler", 1);
           return scheduling;
         });
     fleet.run(A_WHILE);
     assertThat(fleet.leaders().getFirst()).isZero();
-    fleet.rests();
+    fleet.assertConverged();
   }
 
   @Test
-  void theNumberOfReplicasSaysNothingOfHowManyLead() {
-    var fleet = new Fleet(3, 3, 10);
+  void maxReplicasDoesNotChangeTheCountOfALeaderRule() {
+    var fleet = new MultiRegionCluster(3, 3, 10);
     fleet.label(1, "disk=ssd").label(2, "disk=ssd").label(3, "disk=ssd");
     change(
         fleet,
         draft -> {
           draft.put(
-              new Rule(
-                  Rule.DEFAULT,
-                  new Rule.Order(0, false),
+              new PlacementRule(
+                  PlacementRule.DEFAULT,
+                  new PlacementRule.Priority(0, false),
                   KeyRange.ALL,
-                  Rule.Role.LEADER,
+                  PlacementRule.Role.LEADER,
                   1,
                   List.of(),
-                  Rule.Location.NONE));
-          draft.put(rule("more", Rule.Role.FOLLOWER, 2, "disk", "ssd"));
+                  PlacementRule.Location.NONE));
+          draft.put(rule("more", PlacementRule.Role.FOLLOWER, 2, "disk", "ssd"));
         });
     fleet.configure(Map.of("max-replicas", "5"));
     fleet.restartPd().run(A_WHILE);
-    assertThat(rules(fleet)).extracting(Rule::count).containsExactlyInAnyOrder(1, 2);
+    assertThat(rules(fleet)).extracting(PlacementRule::count).containsExactlyInAnyOrder(1, 2);
   }
 
   @Test
   @Tag("full")
-  void whatHasLostItsQuorumKeepsNothingElseFromBeingMended() {
-    var fleet = new Fleet(5, 300, 10);
+  void aRegionWithoutAQuorumDoesNotBlockOtherRepairs() {
+    var fleet = new MultiRegionCluster(5, 300, 10);
     fleet.run(Duration.ofHours(1));
     fleet.kill(4).kill(5).run(Duration.ofHours(2));
     var live =
@@ -186,54 +190,54 @@ final class PlacementTest {
   }
 
   @Test
-  void rulesThatCannotBeAreRefusedAndTheOldOnesStay() {
-    var fleet = new Fleet(3, 3, 10);
-    assertThatThrownBy(() -> change(fleet, draft -> draft.remove(Rule.DEFAULT)))
+  void invalidRulesAreRejectedAndTheOldOnesStay() {
+    var fleet = new MultiRegionCluster(3, 3, 10);
+    assertThatThrownBy(() -> change(fleet, draft -> draft.remove(PlacementRule.DEFAULT)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("no replica that can lead");
     assertThatThrownBy(() ->
             change(
                 fleet,
                 draft -> {
-                  draft.put(rule("a", Rule.Role.LEADER, 1, "disk", "ssd"));
-                  draft.put(rule("b", Rule.Role.LEADER, 1, "disk", "ssd"));
+                  draft.put(rule("a", PlacementRule.Role.LEADER, 1, "disk", "ssd"));
+                  draft.put(rule("b", PlacementRule.Role.LEADER, 1, "disk", "ssd"));
                 }))
         .hasMessageContaining("2 leaders");
-    assertThat(rules(fleet)).extracting(Rule::id).containsExactly(Rule.DEFAULT);
+    assertThat(rules(fleet)).extracting(PlacementRule::id).containsExactly(PlacementRule.DEFAULT);
   }
 
   @Test
-  void aRegionIsDividedWhereOtherRulesBegin() {
-    var fleet = new Fleet(4, 2, 10);
+  void aRegionIsSplitAtARuleBoundary() {
+    var fleet = new MultiRegionCluster(4, 2, 10);
     var inside = Key.of("00000x");
     change(
         fleet,
         draft ->
             draft.put(
-                new Rule(
-                    new Rule.Id("test", "part"),
-                    new Rule.Order(0, false),
+                new PlacementRule(
+                    new PlacementRule.Id("test", "part"),
+                    new PlacementRule.Priority(0, false),
                     new KeyRange(inside, Key.of("00001")),
-                    Rule.Role.VOTER,
+                    PlacementRule.Role.VOTER,
                     1,
                     List.of(),
-                    Rule.Location.NONE)));
+                    PlacementRule.Location.NONE)));
     fleet.run(Duration.ofMinutes(2));
     assertThat(fleet.splits).containsExactly(inside);
   }
 
   @Test
-  void aRegionIsDividedWhereALabelBegins() {
-    var fleet = new Fleet(4, 2, 10);
+  void aRegionIsSplitAtALabelBoundary() {
+    var fleet = new MultiRegionCluster(4, 2, 10);
     var inside = Key.of("00000x");
     var label = new LabelRule.Label("schedule", "deny", 0, Duration.ZERO);
     var range = new KeyRange(inside, Key.of("00001"));
     fleet
         .driver()
-        .scheduling(scheduling -> {
+        .withCoordinator(scheduling -> {
           scheduling
               .labels()
-              .change(List.of(), List.of(new LabelRule("t", 0, List.of(label), List.of(range))));
+              .patch(List.of(), List.of(new LabelRule("t", 0, List.of(label), List.of(range))));
           return label;
         });
     fleet.run(Duration.ofMinutes(2));
@@ -242,7 +246,7 @@ final class PlacementTest {
 
   @Test
   void theRegionNearestToLosingItsQuorumComesFirst() {
-    var broken = new BrokenRegions();
+    var broken = new RegionRepairQueue();
     broken.put(1, 1);
     broken.put(2, 0);
     broken.put(3, 1);
@@ -251,10 +255,10 @@ final class PlacementTest {
     broken.remove(4);
     assertThat(
             List.of(
-                Objects.requireNonNull(broken.take()),
-                Objects.requireNonNull(broken.take()),
-                Objects.requireNonNull(broken.take())))
+                Objects.requireNonNull(broken.poll()),
+                Objects.requireNonNull(broken.poll()),
+                Objects.requireNonNull(broken.poll())))
         .containsExactly(2L, 3L, 1L);
-    assertThat(broken.take()).isNull();
+    assertThat(broken.poll()).isNull();
   }
 }

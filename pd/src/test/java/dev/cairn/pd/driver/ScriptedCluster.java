@@ -7,16 +7,16 @@ import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.pd.cluster.BootstrapOutcome;
+import dev.cairn.pd.cluster.PutStoreResult;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreMeta;
-import dev.cairn.pd.cluster.StorePut;
 import dev.cairn.pd.cluster.StoreStats;
 import dev.cairn.pd.config.ReplicationConfig;
 import dev.cairn.pd.config.ScheduleConfig;
 import dev.cairn.pd.meta.IdAllocator;
 import dev.cairn.pd.meta.MapMetaStore;
 import dev.cairn.pd.meta.TestClock;
-import dev.cairn.pd.operator.Order;
+import dev.cairn.pd.operator.ScheduleCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -38,7 +38,7 @@ final class ScriptedCluster {
   private final Set<Long> dead = new TreeSet<>();
   private final Set<Long> pending = new LinkedHashSet<>();
   private boolean snapshotsArrive = true;
-  private Driver driver;
+  private PlacementDriver driver;
   private IdAllocator ids;
   private Region region;
   private Peer leader;
@@ -54,8 +54,8 @@ final class ScriptedCluster {
     stores.put(first.id(), first);
   }
 
-  private Driver start(int maxReplicas) {
-    return new Driver(
+  private PlacementDriver start(int maxReplicas) {
+    return new PlacementDriver(
         meta,
         clock,
         ids,
@@ -76,7 +76,7 @@ final class ScriptedCluster {
         0);
   }
 
-  Driver driver() {
+  PlacementDriver driver() {
     return driver;
   }
 
@@ -91,14 +91,14 @@ final class ScriptedCluster {
   /// Registers a new store and returns its id.
   long join(String address) {
     long id = ids.next();
-    assertThat(tryJoin(id, address)).isInstanceOf(StorePut.Accepted.class);
+    assertThat(tryJoin(id, address)).isInstanceOf(PutStoreResult.Accepted.class);
     return id;
   }
 
-  StorePut tryJoin(long id, String address) {
+  PutStoreResult tryJoin(long id, String address) {
     var store = store(id, address);
     var outcome = driver.putStore(store);
-    if (outcome instanceof StorePut.Accepted) {
+    if (outcome instanceof PutStoreResult.Accepted) {
       stores.put(id, store);
     }
     return outcome;
@@ -117,7 +117,7 @@ final class ScriptedCluster {
   }
 
   /// Partitions a store from PD. It keeps running and keeps its leaders.
-  ScriptedCluster silence(long store) {
+  ScriptedCluster partitionFromPd(long store) {
     dead.add(store);
     return this;
   }
@@ -150,7 +150,7 @@ final class ScriptedCluster {
   /// Advances time in steps of five seconds, with heartbeats and commands.
   ScriptedCluster run(Duration time) {
     for (long s = 0; s < time.toSeconds(); s += 5) {
-      clock.pass(Duration.ofSeconds(5));
+      clock.advance(Duration.ofSeconds(5));
       if (s % 10 == 0) {
         for (long id : stores.keySet()) {
           if (!dead.contains(id)) {
@@ -159,7 +159,7 @@ final class ScriptedCluster {
         }
         report();
       }
-      driver.tick().forEach(this::obey);
+      driver.tick().forEach(this::execute);
       if (snapshotsArrive && !pending.isEmpty()) {
         pending.clear();
         report();
@@ -174,8 +174,8 @@ final class ScriptedCluster {
       return this;
     }
     var outcome = driver.regionHeartbeat(info());
-    if (outcome instanceof RegionBeat.Taken taken) {
-      obey(taken.order());
+    if (outcome instanceof RegionHeartbeatResult.Accepted taken) {
+      execute(taken.command());
     }
     return this;
   }
@@ -190,50 +190,51 @@ final class ScriptedCluster {
     return new RegionInfo(region, leader, term, late, down, RegionInfo.Traffic.NONE);
   }
 
-  private void obey(@Nullable Order order) {
-    if (order == null || dead.contains(leader.store())) {
+  private void execute(@Nullable ScheduleCommand command) {
+    if (command == null || dead.contains(leader.store())) {
       return;
     }
-    assertThat(order.leader()).isEqualTo(leader);
-    if (!order.epoch().equals(region.epoch())) {
+    assertThat(command.leader()).isEqualTo(leader);
+    if (!command.epoch().equals(region.epoch())) {
       return;
     }
-    switch (order.command()) {
-      case Order.Command.AddLearner add -> {
+    switch (command.action()) {
+      case ScheduleCommand.Action.AddLearner add -> {
         assertThat(region.peerOn(add.peer().store())).isNull();
-        tell("learner", add.peer());
+        recordCommand("learner", add.peer());
         pending.add(add.peer().id());
-        members(with(add.peer()));
+        setPeers(with(add.peer()));
       }
-      case Order.Command.AddVoter add -> {
+      case ScheduleCommand.Action.AddVoter add -> {
         assertThat(pending).doesNotContain(add.peer().id());
-        tell("voter", add.peer());
-        members(with(add.peer()));
+        recordCommand("voter", add.peer());
+        setPeers(with(add.peer()));
       }
-      case Order.Command.Remove remove -> {
+      case ScheduleCommand.Action.RemovePeer remove -> {
         assertThat(remove.peer()).isNotEqualTo(leader);
-        tell("remove", remove.peer());
-        members(without(remove.peer()));
+        recordCommand("remove", remove.peer());
+        setPeers(without(remove.peer()));
       }
-      case Order.Command.Swap _ -> throw new AssertionError("nothing is balanced here");
-      case Order.Command.Merge _ -> throw new AssertionError("there is one Region only");
-      case Order.Command.Transfer transfer -> {
-        tell("leader", transfer.peer());
+      case ScheduleCommand.Action.ChangePeerV2 _ ->
+          throw new AssertionError("nothing is balanced here");
+      case ScheduleCommand.Action.Merge _ -> throw new AssertionError("there is one Region only");
+      case ScheduleCommand.Action.TransferLeader transfer -> {
+        recordCommand("leader", transfer.peer());
         leader = transfer.peer();
         term++;
       }
-      case Order.Command.Split _ -> throw new AssertionError("unexpected split");
+      case ScheduleCommand.Action.Split _ -> throw new AssertionError("unexpected split");
     }
     long voters = region.peers().stream().filter(peer -> !peer.isLearner()).count();
     assertThat(liveVoters()).isGreaterThanOrEqualTo(voters / 2 + 1);
     report();
   }
 
-  private void tell(String what, Peer peer) {
+  private void recordCommand(String what, Peer peer) {
     story.add(what + " " + peer.store());
   }
 
-  private void members(List<Peer> peers) {
+  private void setPeers(List<Peer> peers) {
     var epoch = new Epoch(region.epoch().confVer() + 1, region.epoch().version());
     region = new Region(region.id(), region.range(), epoch, peers);
   }

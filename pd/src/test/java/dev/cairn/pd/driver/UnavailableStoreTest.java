@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.pd.operator.Operator;
 import dev.cairn.pd.operator.OperatorStatus;
-import dev.cairn.pd.operator.Step;
+import dev.cairn.pd.operator.OperatorStep;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +20,7 @@ final class UnavailableStoreTest {
   @ParameterizedTest
   @CsvSource({"true, false", "true, true", "false, false", "false, true"})
   void aMoveToAStoreThatDiesOrHangsIsPlannedAgain(boolean dies, boolean byRules) {
-    var fleet = new Fleet(4, 1, 1).holdSnapshots(true).run(MINUTE);
+    var fleet = new MultiRegionCluster(4, 1, 1).holdSnapshots(true).run(MINUTE);
     if (byRules) {
       fleet.configure(Map.of("location-labels", "zone"));
       fleet.label(1, "zone=a").label(2, "zone=b").label(3, "zone=c").label(4, "zone=b");
@@ -39,15 +39,15 @@ final class UnavailableStoreTest {
 
   @Test
   void evictingASlowStoreReplacesAStuckHotRegionMove() {
-    var fleet = new Fleet(4, 1, 1).holdSnapshots(true).run(MINUTE);
+    var fleet = new MultiRegionCluster(4, 1, 1).holdSnapshots(true).run(MINUTE);
     var region = fleet.regions().getFirst();
     var move =
         Operator.of(
             region,
             Operator.Kind.HOT_REGION,
             "move-hot-write-peer",
-            Step.move(region.voters().getLast(), 9_000, 4));
-    fleet.driver().scheduling(scheduling -> scheduling.operators().start(move));
+            OperatorStep.movePeer(region.voters().getLast(), 9_000, 4));
+    fleet.driver().withCoordinator(scheduling -> scheduling.operators().start(move));
     assertThat(fleet.run(MINUTE).driver().operator(region.id()))
         .isEqualTo(new OperatorStatus(move, OperatorStatus.State.RUNNING, ""));
     assertThat(fleet.leaders().getFirst()).isOne();
@@ -58,7 +58,8 @@ final class UnavailableStoreTest {
 
   @Test
   void balancersSendNothingToSlowStoresThatAreNotEvicted() {
-    var fleet = new Fleet(4, 60, 96).report(3, 90, false).report(4, 90, false).run(MINUTE);
+    var fleet =
+        new MultiRegionCluster(4, 60, 96).report(3, 90, false).report(4, 90, false).run(MINUTE);
     assertThat(fleet.leaders().get(1)).isPositive();
     assertThat(fleet.leaders().get(2)).isZero();
     assertThat(fleet.peers().get(3)).isZero();
@@ -66,19 +67,23 @@ final class UnavailableStoreTest {
 
   @Test
   void theFirstOfSeveralSlowingStoresIsNotEvicted() {
-    var fleet = new Fleet(3, 3, 1).report(2, 60, false).report(3, 60, false).report(1, 100, false);
+    var fleet =
+        new MultiRegionCluster(3, 3, 1)
+            .report(2, 60, false)
+            .report(3, 60, false)
+            .report(1, 100, false);
     assertThat(fleet.run(MINUTE).leaders().getFirst()).isPositive();
   }
 
   @Test
   void aBriefStallIsNoReasonToEvict() {
-    var fleet = new Fleet(3, 3, 1).report(1, 100, false).run(Duration.ofSeconds(2));
+    var fleet = new MultiRegionCluster(3, 3, 1).report(1, 100, false).run(Duration.ofSeconds(2));
     assertThat(fleet.report(1, 1, false).run(MINUTE).leaders().getFirst()).isPositive();
   }
 
   @Test
-  void aSlowStoreTakesTheEvictionOverFromOneThatHasRecovered() {
-    var fleet = new Fleet(3, 6, 1).report(1, 100, false).run(MINUTE);
+  void evictionMovesFromARecoveredStoreToASlowOne() {
+    var fleet = new MultiRegionCluster(3, 6, 1).report(1, 100, false).run(MINUTE);
     assertThat(fleet.leaders().get(1)).isPositive();
     assertThat(fleet.report(1, 1, false).report(2, 100, false).run(MINUTE).leaders().get(1))
         .isZero();
@@ -87,7 +92,7 @@ final class UnavailableStoreTest {
   @ParameterizedTest
   @CsvSource({"55, true", "85, false"})
   void onlyARelapseRestartsTheRecoveryTime(int peakScore, boolean leadsAgain) {
-    var fleet = new Fleet(3, 60, 1).report(1, 100, false).run(MINUTE);
+    var fleet = new MultiRegionCluster(3, 60, 1).report(1, 100, false).run(MINUTE);
     for (int i = 0; i < 7; i++) {
       fleet.report(1, peakScore, false).run(MINUTE).report(1, 10, false).run(MINUTE);
     }

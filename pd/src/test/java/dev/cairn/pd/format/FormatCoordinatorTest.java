@@ -10,9 +10,9 @@ import dev.cairn.base.format.FormatLevel;
 import dev.cairn.base.format.MarkedDirectory;
 import dev.cairn.base.format.MemberFormat;
 import dev.cairn.pd.cluster.MetapbCodec;
+import dev.cairn.pd.cluster.PutStoreResult;
 import dev.cairn.pd.cluster.StoreMeta;
-import dev.cairn.pd.cluster.StorePut;
-import dev.cairn.pd.cluster.Stores;
+import dev.cairn.pd.cluster.StoresInfo;
 import dev.cairn.pd.meta.MapMetaStore;
 import dev.cairn.pd.meta.MetaBatch;
 import dev.cairn.pd.meta.MetaKeys;
@@ -100,7 +100,7 @@ final class FormatCoordinatorTest {
   @Test
   void aDowngradedStoreWithdrawsItsSupport() {
     report(OLD, UPGRADED);
-    formats.admitStore(STORE, OLD, () -> new StorePut.Accepted(List.of()));
+    formats.admitStore(STORE, OLD, () -> new PutStoreResult.Accepted(List.of()));
     formats.onMemberReport(FOLLOWER, UPGRADED);
     assertLevels(LEVEL_1, LEVEL_1);
   }
@@ -108,7 +108,7 @@ final class FormatCoordinatorTest {
   @Test
   void aRejectedRegistrationDoesNotCount() {
     report(UPGRADED, OLD);
-    formats.admitStore(STORE, UPGRADED, () -> new StorePut.Invalid("no address"));
+    formats.admitStore(STORE, UPGRADED, () -> new PutStoreResult.Invalid("no address"));
     assertLevels(LEVEL_1, LEVEL_1);
   }
 
@@ -167,7 +167,7 @@ final class FormatCoordinatorTest {
               .put(
                   MetaKeys.store(STORE),
                   MetapbCodec.toProto(described.withState(state, false)).toByteArray()));
-      var stores = new Stores(meta, new TestClock(), Duration.ZERO).all();
+      var stores = new StoresInfo(meta, new TestClock(), Duration.ZERO).all();
       assertThat(ClusterNode.of(List.of(), stores))
           .hasSize(state == StoreMeta.State.TOMBSTONE ? 0 : 1);
     }

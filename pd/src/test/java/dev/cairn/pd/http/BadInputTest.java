@@ -1,7 +1,7 @@
 package dev.cairn.pd.http;
 
-import static dev.cairn.pd.http.SmallCluster.region;
-import static dev.cairn.pd.http.SmallCluster.voters;
+import static dev.cairn.pd.http.PdFixture.region;
+import static dev.cairn.pd.http.PdFixture.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
@@ -19,12 +19,12 @@ import org.junit.jupiter.api.io.TempDir;
 /// Invalid reports from stores, and clock jumps: PD keeps its state and reports the reason.
 final class BadInputTest {
   @TempDir private Path dir;
-  private SmallCluster cluster;
+  private PdFixture cluster;
 
   @BeforeEach
   void start() {
-    cluster = new SmallCluster(dir);
-    cluster.beat(1);
+    cluster = new PdFixture(dir);
+    cluster.storeHeartbeat(1);
   }
 
   @AfterEach
@@ -33,7 +33,7 @@ final class BadInputTest {
   }
 
   @Test
-  void oldReportsOfRegionsChangeNothing() throws IOException, InterruptedException {
+  void staleRegionHeartbeatsChangeNothing() throws IOException, InterruptedException {
     cluster.report(cluster.heartbeat(region(2, "m", "", 3, voters(1))));
     cluster.report(cluster.heartbeat(region(10, "", "m", 3, voters(1))));
     cluster.report(cluster.heartbeat(region(2, "", "", 2, voters(1))));
@@ -47,23 +47,24 @@ final class BadInputTest {
   }
 
   @Test
-  void aStoreThatNobodyKnowsIsTurnedAway() throws InterruptedException {
-    var answer = cluster.beat(9).getHeader().getError();
+  void unknownStoreIsRejected() throws InterruptedException {
+    var answer = cluster.storeHeartbeat(9).getHeader().getError();
     assertThat(answer.getMessage()).isEqualTo("store 9 not found");
-    var end = cluster.reportToTheEnd(cluster.heartbeat(region(2, "", "", 9, voters(9))));
+    var end = cluster.reportExpectingError(cluster.heartbeat(region(2, "", "", 9, voters(9))));
     assertThat(Status.fromThrowable(end).getDescription())
         .isEqualTo("invalid store ID 9, not found");
   }
 
   @Test
-  void aTombstoneIsToldSoAndItsRegionsAreNotBelieved() throws IOException, InterruptedException {
+  void tombstoneStoreIsNotifiedAndItsRegionHeartbeatsAreIgnored()
+      throws IOException, InterruptedException {
     cluster.put(2, "h2:20160");
-    cluster.beat(2);
+    cluster.storeHeartbeat(2);
     assertThat(cluster.send("DELETE", "/store/2?force", "").statusCode()).isEqualTo(200);
-    while (!cluster.beat(2).getHeader().hasError()) {
+    while (!cluster.storeHeartbeat(2).getHeader().hasError()) {
       Thread.onSpinWait();
     }
-    assertThat(cluster.beat(2).getHeader().getError().getType())
+    assertThat(cluster.storeHeartbeat(2).getHeader().getError().getType())
         .isEqualTo(ErrorType.STORE_TOMBSTONE);
     cluster.report(cluster.heartbeat(region(2, "", "", 9, voters(2))));
     assertThat(cluster.get("/region/id/2").path("epoch").path("version").intValue()).isOne();
@@ -78,12 +79,12 @@ final class BadInputTest {
     assertThat(refusal.getType()).isEqualTo(ErrorType.DUPLICATED_ENTRY);
     assertThat(refusal.getMessage())
         .startsWith("duplicated store address: store 3 at h2:20160, already registered by store 2");
-    cluster.clock.pass(Duration.ofSeconds(21));
+    cluster.clock.advance(Duration.ofSeconds(21));
     assertThat(cluster.put(3, "h2:20160").hasError()).isFalse();
   }
 
   @Test
-  void aStoreOnACopyOfAnothersDirectoryIsNotLetInWhileThatOneRuns()
+  void storeOnACopiedDirectoryIsRejectedWhileTheOriginalRuns()
       throws IOException, InterruptedException {
     var refusal = cluster.put(1, "copy:20160").getError();
     assertThat(refusal.getType()).isEqualTo(ErrorType.DUPLICATED_ENTRY);
@@ -95,19 +96,19 @@ final class BadInputTest {
         .isEqualTo("h1:20160");
     assertThat(cluster.put(1, "h1:20160").hasError()).isFalse();
     // The store has moved if it no longer sends heartbeats from its old address.
-    cluster.clock.pass(Duration.ofSeconds(21));
+    cluster.clock.advance(Duration.ofSeconds(21));
     assertThat(cluster.put(1, "moved:20160").hasError()).isFalse();
   }
 
   @Test
-  void aWallClockThatIsSetBackByAnHourSpoilsNothing() throws IOException, InterruptedException {
+  void wallClockSetBackByAnHourDoesNoHarm() throws IOException, InterruptedException {
     long before = timestamp();
-    cluster.clock.set(Duration.ofHours(-1));
+    cluster.clock.shiftWallClock(Duration.ofHours(-1));
     long after = timestamp();
     assertThat(after).isGreaterThan(before);
-    cluster.beat(1);
+    cluster.storeHeartbeat(1);
     assertThat(cluster.get("/store/1").path("store").path("state_name").asText()).isEqualTo("Up");
-    cluster.clock.set(Duration.ofHours(1));
+    cluster.clock.shiftWallClock(Duration.ofHours(1));
     assertThat(timestamp()).isGreaterThan(after);
   }
 
@@ -121,7 +122,7 @@ final class BadInputTest {
   void anotherClustersStoreIsRefusedOnTheHeartbeatStreamToo() throws InterruptedException {
     var foreign = RequestHeader.newBuilder().setClusterId(cluster.header.getClusterId() + 1);
     var end =
-        cluster.reportToTheEnd(
+        cluster.reportExpectingError(
             cluster.heartbeat(region(2, "", "", 9, voters(1))).setHeader(foreign));
     assertThat(Status.fromThrowable(end).getDescription()).startsWith("mismatch cluster id, need ");
   }

@@ -25,13 +25,13 @@ final class MovableClock implements Clock {
   }
 
   /// Advances both the monotonic and the wall clock.
-  void pass(Duration time) {
+  void advance(Duration time) {
     passedNanos.addAndGet(time.toNanos());
-    set(time);
+    shiftWallClock(time);
   }
 
   /// Moves only the wall clock, forwards or back.
-  void set(Duration by) {
+  void shiftWallClock(Duration by) {
     setMillis.addAndGet(by.toMillis());
   }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class IdAllocatorTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void noIdIsGivenOutTwiceOverRestartsAndFailedWrites(long seed) {
+  void idsAreUniqueAcrossRestartsAndFailedWrites(long seed) {
     var random = new Random(seed);
     var meta = new MapMetaStore();
     var seen = new HashSet<Long>();
@@ -43,7 +43,7 @@ final class IdAllocatorTest {
   }
 
   @Test
-  void fewIdsCostAWrite() {
+  void allocationRarelyWrites() {
     var meta = new MapMetaStore();
     var ids = new IdAllocator(meta);
     for (int i = 0; i < 10_000; i++) {
@@ -53,7 +53,7 @@ final class IdAllocatorTest {
   }
 
   @Test
-  void anIdFromElsewhereIsNotGivenOutAgain() {
+  void reservedIdIsNotAllocated() {
     var meta = new MapMetaStore();
     new IdAllocator(meta).reserve(5_000);
     assertThat(new IdAllocator(meta).next()).isGreaterThan(5_000);
@@ -63,7 +63,7 @@ final class IdAllocatorTest {
   }
 
   @Test
-  void nothingIsNoCount() {
+  void zeroCountIsRejected() {
     assertThatThrownBy(() -> new IdAllocator(new MapMetaStore()).next(0))
         .isInstanceOf(IllegalArgumentException.class);
   }

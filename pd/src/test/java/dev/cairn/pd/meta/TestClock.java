@@ -19,7 +19,7 @@ public final class TestClock implements Clock {
   }
 
   /// Advances both the monotonic and the wall clock.
-  public synchronized void pass(Duration time) {
+  public synchronized void advance(Duration time) {
     nanos += time.toNanos();
     wall += time.toMillis();
   }

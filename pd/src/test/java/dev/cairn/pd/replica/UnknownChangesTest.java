@@ -14,14 +14,14 @@ final class UnknownChangesTest {
     try (var engine =
             new MemoryEngine(SystemEnv.create().disk(), new MemoryOptions(false, 1 << 20));
         var batch = engine.batch()) {
-      assertThatThrownBy(() -> Changes.apply(ByteBuffer.wrap(new byte[] {9}), batch))
+      assertThatThrownBy(() -> MetaBatchCodec.apply(ByteBuffer.wrap(new byte[] {9}), batch))
           .hasMessageContainingAll("unknown kind 9", "newer version of Cairn");
     }
   }
 
   @Test
   void aMembershipChangeOfAnUnknownKindNamesTheCause() {
-    assertThatThrownBy(() -> MemberChange.decode(new byte[] {9}))
+    assertThatThrownBy(() -> MemberChangeEntry.decode(new byte[] {9}))
         .hasMessageContainingAll("unknown kind 9", "newer version of Cairn");
   }
 }

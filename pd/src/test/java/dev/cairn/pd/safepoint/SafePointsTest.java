@@ -20,7 +20,7 @@ final class SafePointsTest {
   }
 
   @Test
-  void theSafePointOnlyGrowsAlsoOverARestart() {
+  void theSafePointOnlyIncreasesAcrossRestarts() {
     assertThat(points.updateGcSafePoint(10)).isEqualTo(10);
     assertThat(points.updateGcSafePoint(5)).isEqualTo(10);
     points = load();
@@ -28,19 +28,19 @@ final class SafePointsTest {
   }
 
   @Test
-  void aServiceHoldsTheCollectorBackUntilItExpires() {
+  void aServiceSafePointBlocksGcUntilItExpires() {
     points.updateServiceSafePoint(SafePoints.GC_WORKER, 10, Long.MAX_VALUE);
     points.updateServiceSafePoint("backup", 15, 60);
     points = load();
     assertThat(points.updateServiceSafePoint(SafePoints.GC_WORKER, 20, Long.MAX_VALUE))
         .isEqualTo(new GcBarrier("backup", 60, 15));
-    clock.pass(Duration.ofSeconds(61));
+    clock.advance(Duration.ofSeconds(61));
     assertThat(points.updateServiceSafePoint(SafePoints.GC_WORKER, 21, Long.MAX_VALUE).timestamp())
         .isEqualTo(21);
   }
 
   @Test
-  void aServiceThatComesTooLateIsToldAndNotHeeded() {
+  void aLateServiceSafePointIsIgnoredAndGetsTheMinimum() {
     points.updateServiceSafePoint(SafePoints.GC_WORKER, 10, Long.MAX_VALUE);
     assertThat(points.updateServiceSafePoint("late", 9, 60).timestamp()).isEqualTo(10);
     assertThat(points.updateServiceSafePoint(SafePoints.GC_WORKER, 12, Long.MAX_VALUE).timestamp())
@@ -48,7 +48,7 @@ final class SafePointsTest {
   }
 
   @Test
-  void aServiceLetsGo() {
+  void aServiceSafePointCanBeRemoved() {
     points.updateServiceSafePoint(SafePoints.GC_WORKER, 10, Long.MAX_VALUE);
     points.updateServiceSafePoint("backup", 10, 60);
     points.updateServiceSafePoint("backup", 0, 0);
@@ -57,26 +57,26 @@ final class SafePointsTest {
   }
 
   @Test
-  void theCollectorDoesNotExpire() {
+  void theGcWorkerSafePointDoesNotExpire() {
     assertThatThrownBy(() -> points.updateServiceSafePoint(SafePoints.GC_WORKER, 1, 60))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test
-  void nobodyMovesTheSafePointBeyondABarrier() {
+  void theSafePointNeverPassesABarrier() {
     points.setBarrier("backup", 15, 60);
     assertThat(points.updateGcSafePoint(20)).isEqualTo(15);
     assertThat(points.advanceTxnSafePoint(20))
-        .isEqualTo(new SafePoints.Moved(15, 15, "GC barrier backup"));
+        .isEqualTo(new SafePoints.AdvanceResult(15, 15, "GC barrier backup"));
     assertThat(points.deleteBarrier("backup")).isEqualTo(new GcBarrier("backup", 60, 15));
     assertThat(points.deleteBarrier("backup")).isNull();
-    assertThat(points.advanceTxnSafePoint(20)).isEqualTo(new SafePoints.Moved(15, 20, ""));
+    assertThat(points.advanceTxnSafePoint(20)).isEqualTo(new SafePoints.AdvanceResult(15, 20, ""));
   }
 
   @Test
-  void everyKindOfAdvanceTakesGcOverEvenFromBehind() {
-    points.proceed(20);
-    points.proceed(30);
+  void everyKindOfAdvanceTakesOwnershipEvenWithAnOlderTarget() {
+    points.finishGcRound(20);
+    points.finishGcRound(30);
     List<LongConsumer> advances =
         List.of(
             target -> points.advanceTxnSafePoint(target),
@@ -87,13 +87,13 @@ final class SafePointsTest {
       points.setOwner(GcOwner.PD);
       advance.accept(10);
       points = load();
-      points.proceed(40);
+      points.finishGcRound(40);
       advance.accept(11);
       assertThat(points.state())
           .isEqualTo(new GcState(GcScope.CLUSTER, GcOwner.CLIENT, 30, 20, List.of()));
     }
-    assertThat(points.advanceTxnSafePoint(12)).isEqualTo(new SafePoints.Moved(30, 30, ""));
-    assertThat(points.advanceTxnSafePoint(31)).isEqualTo(new SafePoints.Moved(30, 31, ""));
+    assertThat(points.advanceTxnSafePoint(12)).isEqualTo(new SafePoints.AdvanceResult(30, 30, ""));
+    assertThat(points.advanceTxnSafePoint(31)).isEqualTo(new SafePoints.AdvanceResult(30, 31, ""));
   }
 
   @Test
@@ -101,15 +101,15 @@ final class SafePointsTest {
     points.advanceTxnSafePoint(50);
     points.setOwner(GcOwner.PD);
     points = load();
-    points.proceed(30);
+    points.finishGcRound(30);
     assertThat(points.state().gcSafePoint()).isEqualTo(30);
   }
 
   @Test
-  void whatIsCollectedStaysBehindWhatCanBeRead() {
+  void theGcSafePointNeverPassesTheTxnSafePoint() {
     points.advanceTxnSafePoint(20);
     assertThatThrownBy(() -> points.advanceGcSafePoint(21)).hasMessageContaining("beyond");
-    assertThat(points.advanceGcSafePoint(18)).isEqualTo(new SafePoints.Moved(0, 18, ""));
+    assertThat(points.advanceGcSafePoint(18)).isEqualTo(new SafePoints.AdvanceResult(0, 18, ""));
     assertThatThrownBy(() -> points.advanceGcSafePoint(17)).hasMessageContaining("go back");
     assertThatThrownBy(() -> points.advanceTxnSafePoint(19)).hasMessageContaining("go back");
     points = load();
@@ -118,7 +118,7 @@ final class SafePointsTest {
   }
 
   @Test
-  void aBarrierMustHaveANameAndComeInTime() {
+  void aBarrierNeedsAnIdAndMustNotBeBehindTheTxnSafePoint() {
     points.advanceTxnSafePoint(20);
     assertThatThrownBy(() -> points.setBarrier("late", 19, 60)).hasMessageContaining("too late");
     assertThatThrownBy(() -> points.setBarrier("", 20, 60)).hasMessageContaining("name");
@@ -131,21 +131,21 @@ final class SafePointsTest {
 
   @Test
   void pdMovesBothPointsUntilAClientDoes() {
-    assertThat(points.proceed(10)).isEqualTo(10);
+    assertThat(points.finishGcRound(10)).isEqualTo(10);
     assertThat(points.state().gcSafePoint()).isZero();
-    assertThat(points.proceed(20)).isEqualTo(20);
+    assertThat(points.finishGcRound(20)).isEqualTo(20);
     assertThat(points.state().gcSafePoint()).isEqualTo(10);
     points.updateServiceSafePoint("backup", 25, 60);
     assertThat(points.state().owner()).isEqualTo(GcOwner.PD);
     points.updateGcSafePoint(20);
     points = load();
     assertThat(points.state().owner()).isEqualTo(GcOwner.CLIENT);
-    assertThat(points.proceed(30)).isEqualTo(20);
+    assertThat(points.finishGcRound(30)).isEqualTo(20);
   }
 
   @Test
-  void whoOnlyAsksForTheSafePointDoesNotBecomeItsKeeper() {
-    points.proceed(10);
+  void readingTheSafePointDoesNotTakeOwnership() {
+    points.finishGcRound(10);
     assertThat(points.updateGcSafePoint(0)).isZero();
     points.advanceTxnSafePoint(0);
     points.updateServiceSafePoint(SafePoints.GC_WORKER, 0, Long.MAX_VALUE);

@@ -3,10 +3,10 @@ package dev.cairn.sim.fault;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.replicated.Peer;
-import dev.cairn.pd.cluster.Cluster;
+import dev.cairn.pd.cluster.RaftCluster;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreMeta;
-import dev.cairn.pd.scheduler.Schedulers;
+import dev.cairn.pd.scheduler.SchedulerController;
 import dev.cairn.sim.node.Cover;
 import dev.cairn.sim.node.StoreNode;
 import dev.cairn.store.command.ChangePeers;
@@ -313,13 +313,14 @@ final class ClusterFaults {
     }
   }
 
-  private void askSchedulers(Function<Schedulers, Object> wish, Runnable done) {
+  private void askSchedulers(Function<SchedulerController, Object> wish, Runnable done) {
     scene
         .cluster()
         .pd()
         .ask(
             scene.cluster().clients().getFirst(),
-            room -> room.driver().scheduling(scheduling -> wish.apply(scheduling.schedulers())),
+            room ->
+                room.driver().withCoordinator(scheduling -> wish.apply(scheduling.schedulers())),
             _ -> done.run());
   }
 
@@ -425,7 +426,7 @@ final class ClusterFaults {
       scene
           .cluster()
           .pd()
-          .ask(from, room -> room.driver().withCluster(Cluster::purgeTombstones), _ -> {});
+          .ask(from, room -> room.driver().withCluster(RaftCluster::purgeTombstones), _ -> {});
     }
   }
 }

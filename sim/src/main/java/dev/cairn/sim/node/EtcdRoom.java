@@ -12,10 +12,10 @@ import dev.cairn.pd.member.Membership;
 import dev.cairn.pd.meta.MetaBatch;
 import dev.cairn.pd.meta.MetaStore;
 import dev.cairn.pd.meta.MetaView;
-import dev.cairn.pd.replica.Tenure;
-import dev.cairn.pd.revisions.Revisions;
+import dev.cairn.pd.replica.LeaderTerm;
+import dev.cairn.pd.revisions.EtcdStore;
+import dev.cairn.pd.revisions.WatchSink;
 import dev.cairn.pd.revisions.WatchStream;
-import dev.cairn.pd.revisions.Watching;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -30,23 +30,23 @@ import org.jspecify.annotations.Nullable;
 /// @param revisions serves the requests
 /// @param loop the thread that it runs on
 /// @param forgets whether watches ignore their start revision: [Mutation#WATCH_FORGETS]
-public record EtcdRoom(Revisions revisions, Loop loop, boolean forgets) {
+public record EtcdRoom(EtcdStore revisions, Loop loop, boolean forgets) {
   private static final int HASTE = 3;
 
   static EtcdRoom open(
       Env env,
-      Tenure tenure,
+      LeaderTerm tenure,
       Membership membership,
       Mutation mutation,
       Consumer<Throwable> onFatal) {
     var loop = env.loops().open("pd-etcd", onFatal);
     var clock = mutation == Mutation.ETCD_LEASE_SHORT ? new HastyClock(env.clock()) : env.clock();
     var header = EtcdServices.header(membership, tenure.term());
-    var around = new Revisions.Surroundings(clock, env.dice(), loop, header, tenure::holds);
+    var around = new EtcdStore.Dependencies(clock, env.dice(), loop, header, tenure::hasLease);
     var meta = mutation == Mutation.ETCD_BEFORE_QUORUM ? new HastyStore(tenure) : tenure;
     boolean forgets = mutation == Mutation.WATCH_FORGETS;
     try {
-      return new EtcdRoom(new Revisions(meta, around, onFatal::accept), loop, forgets);
+      return new EtcdRoom(new EtcdStore(meta, around, onFatal::accept), loop, forgets);
     } catch (CairnException e) {
       loop.close();
       throw e;
@@ -56,12 +56,12 @@ public record EtcdRoom(Revisions revisions, Loop loop, boolean forgets) {
   /// A read-only service over a follower's state, for [Mutation#ETCD_WITHOUT_LEASE].
   static EtcdRoom ofFollower(Env env, MetaView view, Loop loop) {
     var header = ResponseHeader.getDefaultInstance();
-    var around = new Revisions.Surroundings(env.clock(), env.dice(), loop, header, () -> true);
-    return new EtcdRoom(new Revisions(new ReadOnly(view), around, _ -> {}), loop, false);
+    var around = new EtcdStore.Dependencies(env.clock(), env.dice(), loop, header, () -> true);
+    return new EtcdRoom(new EtcdStore(new ReadOnly(view), around, _ -> {}), loop, false);
   }
 
   /// Opens a stream with one watch.
-  public WatchStream watch(Watching client, WatchCreateRequest request) {
+  public WatchStream watch(WatchSink client, WatchCreateRequest request) {
     var stream = revisions.watch(client);
     var asked = forgets ? request.toBuilder().setStartRevision(0).build() : request;
     stream.request(WatchRequest.newBuilder().setCreateRequest(asked).build(), () -> {});

@@ -2,7 +2,7 @@ package dev.cairn.sim.node;
 
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
-import dev.cairn.pd.operator.Order;
+import dev.cairn.pd.operator.ScheduleCommand;
 import dev.cairn.pd.operator.SplitPolicy;
 import dev.cairn.store.command.ChangePeers;
 import dev.cairn.store.report.RegionScheduleCommand;
@@ -12,15 +12,15 @@ import java.util.List;
 final class Orders {
   private Orders() {}
 
-  static RegionScheduleCommand fromPd(Order order) {
+  static RegionScheduleCommand fromPd(ScheduleCommand order) {
     long region = order.regionId();
     var epoch = order.epoch();
-    return switch (order.command()) {
-      case Order.Command.AddLearner(var peer) ->
+    return switch (order.action()) {
+      case ScheduleCommand.Action.AddLearner(var peer) ->
           change(region, epoch, ChangePeers.Kind.ADD_LEARNER, peer);
-      case Order.Command.AddVoter(var peer) ->
+      case ScheduleCommand.Action.AddVoter(var peer) ->
           change(region, epoch, ChangePeers.Kind.ADD_VOTER, peer);
-      case Order.Command.Swap(var voter, var learner) ->
+      case ScheduleCommand.Action.ChangePeerV2(var voter, var learner) ->
           new RegionScheduleCommand.ConfChange(
               region,
               epoch,
@@ -28,12 +28,13 @@ final class Orders {
                   new ChangePeers.PeerChange(ChangePeers.Kind.ADD_VOTER, voter.id(), voter.store()),
                   new ChangePeers.PeerChange(
                       ChangePeers.Kind.ADD_LEARNER, learner.id(), learner.store())));
-      case Order.Command.Remove(var peer) -> change(region, epoch, ChangePeers.Kind.REMOVE, peer);
-      case Order.Command.Merge(var target) ->
+      case ScheduleCommand.Action.RemovePeer(var peer) ->
+          change(region, epoch, ChangePeers.Kind.REMOVE, peer);
+      case ScheduleCommand.Action.Merge(var target) ->
           new RegionScheduleCommand.Merge(region, epoch, target);
-      case Order.Command.Transfer(var peer) ->
+      case ScheduleCommand.Action.TransferLeader(var peer) ->
           new RegionScheduleCommand.TransferLeader(region, epoch, peer);
-      case Order.Command.Split(var policy, var keys) ->
+      case ScheduleCommand.Action.Split(var policy, var keys) ->
           new RegionScheduleCommand.Split(
               region, epoch, policy == SplitPolicy.USE_KEYS ? keys : List.of());
     };

@@ -7,13 +7,13 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.pd.cluster.BootstrapOutcome;
 import dev.cairn.pd.cluster.Buckets;
+import dev.cairn.pd.cluster.PutStoreResult;
 import dev.cairn.pd.cluster.RegionInfo;
-import dev.cairn.pd.cluster.Store;
+import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.cluster.StoreLoad;
 import dev.cairn.pd.cluster.StoreMeta;
-import dev.cairn.pd.cluster.StorePut;
 import dev.cairn.pd.cluster.StoreStats;
-import dev.cairn.pd.driver.SplitIds;
+import dev.cairn.pd.driver.AskSplitResult;
 import dev.cairn.sim.runtime.SimProcess;
 import dev.cairn.store.report.PdGateway;
 import dev.cairn.store.report.PeerReport;
@@ -178,9 +178,9 @@ final class PdLink implements PdGateway {
     tell(
         room ->
             switch (room.driver().askSplit(region, count)) {
-              case SplitIds.Given(var regions) ->
+              case AskSplitResult.Allocated(var regions) ->
                   regions.stream().map(one -> new SplitRegionIds(one.id(), one.peers())).toList();
-              case SplitIds.Refused _ -> List.<SplitRegionIds>of();
+              case AskSplitResult.Refused _ -> List.<SplitRegionIds>of();
             },
         answer);
   }
@@ -249,8 +249,8 @@ final class PdLink implements PdGateway {
   private static boolean isTombstone(PdRoom room, long id) {
     return room.driver()
         .withCluster(cluster -> {
-          var known = cluster.stores().orPurged(id);
-          return known != null && known.condition() == Store.Condition.TOMBSTONE;
+          var known = cluster.stores().getIncludingPurged(id);
+          return known != null && known.condition() == StoreInfo.Condition.TOMBSTONE;
         });
   }
 
@@ -258,17 +258,17 @@ final class PdLink implements PdGateway {
   public void putStore(long store) {
     for (int attempt = 0; attempt < ANNOUNCEMENTS_MAX; attempt++) {
       switch (ask(room -> room.driver().putStore(describe(store)))) {
-        case StorePut.Accepted _ -> {
+        case PutStoreResult.Accepted _ -> {
           return;
         }
-        case StorePut.AddressTaken _,
-            StorePut.RunsElsewhere _,
-            StorePut.StillNeeded _,
-            StorePut.StillLeads _ ->
+        case PutStoreResult.AddressTaken _,
+            PutStoreResult.DuplicateStoreId _,
+            PutStoreResult.OwnerNeededForQuorum _,
+            PutStoreResult.OwnerMayBeLeader _ ->
             process.machine().world().fiber().pause(PAUSE_NANOS);
-        case StorePut.IsTombstone _ ->
+        case PutStoreResult.IsTombstone _ ->
             throw new CairnException(ErrorCode.DATA_DIR_FOREIGN, "store " + store + " was removed");
-        case StorePut.Invalid(var reason) ->
+        case PutStoreResult.Invalid(var reason) ->
             throw new CairnException(ErrorCode.REQUEST_FAILED, reason);
       }
     }

@@ -14,20 +14,20 @@ import dev.cairn.engine.raftlog.segment.SegmentRaftLogConfig;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.Transport;
 import dev.cairn.pd.config.ReplicationConfig;
-import dev.cairn.pd.driver.Driver;
+import dev.cairn.pd.driver.PlacementDriver;
 import dev.cairn.pd.member.Membership;
 import dev.cairn.pd.meta.IdAllocator;
 import dev.cairn.pd.meta.MetaBatch;
 import dev.cairn.pd.meta.MetaKeys;
-import dev.cairn.pd.operator.Order;
-import dev.cairn.pd.replica.Founding;
-import dev.cairn.pd.replica.Identity;
-import dev.cairn.pd.replica.Office;
-import dev.cairn.pd.replica.Replica;
-import dev.cairn.pd.replica.ReplicaPace;
-import dev.cairn.pd.replica.Tenure;
-import dev.cairn.pd.roster.Roster;
-import dev.cairn.pd.tso.TimestampOracle;
+import dev.cairn.pd.operator.ScheduleCommand;
+import dev.cairn.pd.replica.InitialCluster;
+import dev.cairn.pd.replica.LeaderTerm;
+import dev.cairn.pd.replica.LeadershipListener;
+import dev.cairn.pd.replica.MemberIdentity;
+import dev.cairn.pd.replica.MetaReplica;
+import dev.cairn.pd.replica.RaftTimingConfig;
+import dev.cairn.pd.roster.MembershipService;
+import dev.cairn.pd.tso.TsoAllocator;
 import dev.cairn.sim.runtime.Machine;
 import dev.cairn.sim.runtime.SimNetwork.Fate;
 import dev.cairn.sim.runtime.SimProcess;
@@ -64,7 +64,7 @@ public final class PdNode implements Addressee {
   private static final class Life {
     private final SimProcess process;
     private @Nullable Loop net;
-    private @Nullable Replica replica;
+    private @Nullable MetaReplica replica;
     private @Nullable PdRoom room;
     private @Nullable EtcdRoom etcd;
     private @Nullable Loop serving;
@@ -141,14 +141,17 @@ public final class PdNode implements Addressee {
             });
   }
 
-  private Identity identity(Engine engine, RaftLog log, Disk disk) {
-    var founding = new Founding(machine.name(), all.urls());
-    var known = joins ? Identity.read(engine, machine.name()) : founding.open(engine, log, disk);
+  private MemberIdentity identity(Engine engine, RaftLog log, Disk disk) {
+    var founding = new InitialCluster(machine.name(), all.urls());
+    var known =
+        joins
+            ? MemberIdentity.read(engine, machine.name())
+            : founding.loadOrBootstrap(engine, log, disk);
     while (known == null) {
       var url = List.of(PdNodes.url(machine));
       var enrolment =
           all.await(machine, room -> room.roster().join(machine.name(), url), PATIENCE_NANOS);
-      known = enrolment == null ? null : enrolment.begin(engine, log, disk);
+      known = enrolment == null ? null : enrolment.initializeStorage(engine, log, disk);
     }
     return known;
   }
@@ -165,8 +168,9 @@ public final class PdNode implements Addressee {
       all.belongs(identity.self(), this);
       var transport = new SimTransport(cluster, this, all::find, process);
       var parts =
-          new Replica.Parts(env, engine, log, transport, HOME.resolve("snap"), this::failed);
-      var replica = new Replica(parts, identity, pace());
+          new MetaReplica.Dependencies(
+              env, engine, log, transport, HOME.resolve("snap"), this::failed);
+      var replica = new MetaReplica(parts, identity, pace());
       var membership = new Membership(replica.view(), identity.self(), replica::leader);
       started.net = env.loops().open("net", this::failed);
       started.replica = replica;
@@ -176,11 +180,11 @@ public final class PdNode implements Addressee {
     }
   }
 
-  private static ReplicaPace pace() {
-    return ReplicaPace.DEFAULT;
+  private static RaftTimingConfig pace() {
+    return RaftTimingConfig.DEFAULT;
   }
 
-  private final class Leading implements Office {
+  private final class Leading implements LeadershipListener {
     private final Life life;
     private final Membership membership;
 
@@ -190,7 +194,7 @@ public final class PdNode implements Addressee {
     }
 
     @Override
-    public void begin(Tenure tenure) {
+    public void onBecomeLeader(LeaderTerm tenure) {
       try {
         open(tenure);
       } catch (CairnException e) {
@@ -198,7 +202,7 @@ public final class PdNode implements Addressee {
       }
     }
 
-    private void open(Tenure tenure) {
+    private void open(LeaderTerm tenure) {
       var env = life.process.env();
       if (membership.clusterId() == 0) {
         tenure.apply(new MetaBatch().put(MetaKeys.CLUSTER_ID, 1));
@@ -207,22 +211,22 @@ public final class PdNode implements Addressee {
         tenure.apply(new MetaBatch().delete(MetaKeys.TSO_BOUND));
       }
       var ids = new IdAllocator(tenure);
-      var oracle = new TimestampOracle(tenure, env.clock(), TSO_WINDOW, tenure::holds);
+      var oracle = new TsoAllocator(tenure, env.clock(), TSO_WINDOW, tenure::hasLease);
       var shape = cluster.shape();
       var clock =
           cluster.mutation() == Mutation.NEVER_GIVEN_UP
               ? new StandingClock(env.clock().monotonicNanos(), env.clock().wallMillis())
               : env.clock();
       var driver =
-          new Driver(
+          new PlacementDriver(
               tenure,
               clock,
               ids,
-              shape.merges().config(shape.storeDown()),
+              shape.merges().toScheduleConfig(shape.storeDown()),
               ReplicationConfig.DEFAULT.withMaxReplicas(shape.replicas()));
       life.etcd = EtcdRoom.open(env, tenure, membership, cluster.mutation(), this::over);
       var serving = env.loops().open("pd", this::over);
-      var roster = new Roster(tenure, membership, env.dice());
+      var roster = new MembershipService(tenure, membership, env.dice());
       int term = Math.toIntExact(tenure.term());
       var room = new PdRoom(term, membership, roster, driver, oracle, ids, this::send);
       serving.execute(() -> tick(room, serving));
@@ -234,12 +238,12 @@ public final class PdNode implements Addressee {
     private void tick(PdRoom room, Loop serving) {
       send(room.driver().tick());
       room.driver().save();
-      room.oracle().keepAhead();
+      room.oracle().updateBoundIfNeeded();
       room.roster().tick();
       var _ = serving.schedule(TICK, () -> tick(room, serving));
     }
 
-    private void send(List<Order> orders) {
+    private void send(List<ScheduleCommand> orders) {
       for (var order : orders) {
         cluster.watch().ordered(order);
         cluster.order(machine, Orders.fromPd(order), order.leader().store());
@@ -253,7 +257,7 @@ public final class PdNode implements Addressee {
     }
 
     @Override
-    public void end() {
+    public void onStepDown() {
       var serving = life.serving;
       var etcd = life.etcd;
       life.room = null;
@@ -355,7 +359,7 @@ public final class PdNode implements Addressee {
     onNet(replica -> replica.inbound().onUnreachable(group, peer));
   }
 
-  private boolean onNet(Consumer<Replica> work) {
+  private boolean onNet(Consumer<MetaReplica> work) {
     var now = life;
     if (now == null || !now.process.isAlive() || now.net == null || now.replica == null) {
       return false;

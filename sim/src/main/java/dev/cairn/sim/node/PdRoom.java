@@ -1,16 +1,16 @@
 package dev.cairn.sim.node;
 
 import dev.cairn.pd.cluster.RegionInfo;
-import dev.cairn.pd.driver.Driver;
-import dev.cairn.pd.driver.RegionBeat;
-import dev.cairn.pd.driver.WishOutcome;
+import dev.cairn.pd.driver.OperatorRequestResult;
+import dev.cairn.pd.driver.PlacementDriver;
+import dev.cairn.pd.driver.RegionHeartbeatResult;
 import dev.cairn.pd.member.Membership;
 import dev.cairn.pd.meta.IdAllocator;
-import dev.cairn.pd.operator.Order;
+import dev.cairn.pd.operator.ScheduleCommand;
 import dev.cairn.pd.operator.SplitPolicy;
-import dev.cairn.pd.roster.Roster;
-import dev.cairn.pd.roster.RosterException;
-import dev.cairn.pd.tso.TimestampOracle;
+import dev.cairn.pd.roster.MembershipException;
+import dev.cairn.pd.roster.MembershipService;
+import dev.cairn.pd.tso.TsoAllocator;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -21,17 +21,17 @@ import java.util.function.Consumer;
 public record PdRoom(
     int life,
     Membership membership,
-    Roster roster,
-    Driver driver,
-    TimestampOracle oracle,
+    MembershipService roster,
+    PlacementDriver driver,
+    TsoAllocator oracle,
     IdAllocator ids,
-    Consumer<List<Order>> orders) {
+    Consumer<List<ScheduleCommand>> orders) {
   private static final String GROUP = "g";
 
   /// Handles a Region heartbeat and sends the resulting command, if any.
   void regionHeartbeat(RegionInfo info) {
     if (driver.isBootstrapped()
-        && driver.regionHeartbeat(info) instanceof RegionBeat.Taken(var order)
+        && driver.regionHeartbeat(info) instanceof RegionHeartbeatResult.Accepted(var order)
         && order != null) {
       orders.accept(List.of(order));
     }
@@ -42,7 +42,7 @@ public record PdRoom(
     try {
       roster.remove(roster.find(name).id());
       return name + " is removed";
-    } catch (RosterException e) {
+    } catch (MembershipException e) {
       return String.valueOf(e.getMessage());
     }
   }
@@ -57,16 +57,16 @@ public record PdRoom(
     return begun(region, driver.split(region, SplitPolicy.APPROXIMATE, List.of()));
   }
 
-  private String begun(long region, WishOutcome outcome) {
+  private String begun(long region, OperatorRequestResult outcome) {
     return switch (outcome) {
-      case WishOutcome.Taken(var order) -> {
+      case OperatorRequestResult.Accepted(var order) -> {
         if (order != null) {
           orders.accept(List.of(order));
         }
         yield "Region " + region + ": " + (order == null ? "nothing to do at once" : order);
       }
-      case WishOutcome.Refused(var reason) -> reason;
-      case WishOutcome.UnknownRegion _ -> "Region " + region + " is not known";
+      case OperatorRequestResult.Refused(var reason) -> reason;
+      case OperatorRequestResult.UnknownRegion _ -> "Region " + region + " is not known";
     };
   }
 }

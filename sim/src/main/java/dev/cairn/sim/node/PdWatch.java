@@ -2,12 +2,12 @@ package dev.cairn.sim.node;
 
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.replicated.Peer;
-import dev.cairn.pd.cluster.Quorum;
 import dev.cairn.pd.cluster.RegionInfo;
+import dev.cairn.pd.cluster.RegionQuorum;
 import dev.cairn.pd.operator.Operator;
 import dev.cairn.pd.operator.OperatorStatus;
-import dev.cairn.pd.operator.Order;
-import dev.cairn.pd.operator.Step;
+import dev.cairn.pd.operator.OperatorStep;
+import dev.cairn.pd.operator.ScheduleCommand;
 import dev.cairn.sim.trace.TraceEvent.Kind;
 import dev.cairn.store.region.LocalPeerState;
 import dev.cairn.store.region.LocalStateStorage;
@@ -41,7 +41,7 @@ final class PdWatch {
   }
 
   /// Checks a command as PD sends it. Callable from any fiber.
-  void ordered(Order order) {
+  void ordered(ScheduleCommand order) {
     var leader = cluster.nodeOf(order.leader().store());
     var state =
         leader == null
@@ -54,31 +54,31 @@ final class PdWatch {
     }
     var voters =
         new ArrayList<>(state.region().peers().stream().filter(peer -> !peer.isLearner()).toList());
-    switch (order.command()) {
-      case Order.Command.AddVoter(var peer) -> judgeVoter(order, peer);
-      case Order.Command.Swap(var voter, _) -> judgeVoter(order, voter);
-      case Order.Command.Remove(var peer) -> {
+    switch (order.action()) {
+      case ScheduleCommand.Action.AddVoter(var peer) -> judgeVoter(order, peer);
+      case ScheduleCommand.Action.ChangePeerV2(var voter, _) -> judgeVoter(order, voter);
+      case ScheduleCommand.Action.RemovePeer(var peer) -> {
         if (voters.removeIf(voter -> voter.id() == peer.id())) {
           judgeRemoval(order, voters);
         }
       }
-      case Order.Command.AddLearner _,
-          Order.Command.Transfer _,
-          Order.Command.Merge _,
-          Order.Command.Split _ -> {}
+      case ScheduleCommand.Action.AddLearner _,
+          ScheduleCommand.Action.TransferLeader _,
+          ScheduleCommand.Action.Merge _,
+          ScheduleCommand.Action.Split _ -> {}
     }
   }
 
-  private void judgeVoter(Order order, Peer peer) {
+  private void judgeVoter(ScheduleCommand order, Peer peer) {
     if (!cluster.isLost(peer.store()) && !isComplete(order.regionId(), peer)) {
       cluster.violated(
           "PD promotes only peers that have data", "%s, but the peer has no data".formatted(order));
     }
   }
 
-  private void judgeRemoval(Order order, List<Peer> left) {
+  private void judgeRemoval(ScheduleCommand order, List<Peer> left) {
     long having = left.stream().filter(peer -> isComplete(order.regionId(), peer)).count();
-    if (!Quorum.isMajority((int) having, left.size())) {
+    if (!RegionQuorum.isMajority((int) having, left.size())) {
       cluster.violated(
           "PD preserves every Region's quorum",
           "%s leaves voters %s, of which %d have data".formatted(order, left, having));
@@ -151,13 +151,17 @@ final class PdWatch {
     return (vain ? cluster.shape().storeDown() : one.operator().timeout()).plus(SLACK);
   }
 
-  private boolean isVain(Step step) {
+  private boolean isVain(OperatorStep step) {
     return switch (step) {
-      case Step.AddLearner add -> isLongGone(add.store());
-      case Step.Promote promote -> isLongGone(promote.store());
-      case Step.Swap swap -> isLongGone(swap.voter().store());
-      case Step.TransferLeader transfer -> isLongGone(transfer.store());
-      case Step.RemovePeer _, Step.Merge _, Step.TakeOver _, Step.Split _ -> false;
+      case OperatorStep.AddLearner add -> isLongGone(add.store());
+      case OperatorStep.PromoteLearner promote -> isLongGone(promote.store());
+      case OperatorStep.ChangePeerV2 swap -> isLongGone(swap.voter().store());
+      case OperatorStep.TransferLeader transfer -> isLongGone(transfer.store());
+      case OperatorStep.RemovePeer _,
+          OperatorStep.Merge _,
+          OperatorStep.AwaitMerge _,
+          OperatorStep.Split _ ->
+          false;
     };
   }
 

@@ -23,7 +23,7 @@ final class Settling {
     if (room == null) {
       return "PD has no leader";
     }
-    int voters = room.membership().members().size();
+    int voters = room.membership().voters().size();
     if (voters != cluster.pd().members().size()) {
       return "PD has %d voters and the learners %s".formatted(voters, room.membership().learners());
     }

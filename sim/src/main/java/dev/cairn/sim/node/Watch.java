@@ -7,7 +7,7 @@ import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.operator.Operator;
-import dev.cairn.pd.operator.Order;
+import dev.cairn.pd.operator.ScheduleCommand;
 import dev.cairn.sim.trace.TraceEvent.Kind;
 import dev.cairn.store.inspect.RegionChecksum;
 import dev.cairn.store.region.ApplyState;
@@ -45,7 +45,7 @@ public final class Watch {
   }
 
   /// Called when PD sends a command.
-  void ordered(Order order) {
+  void ordered(ScheduleCommand order) {
     decisions.ordered(order);
   }
 

@@ -1,7 +1,7 @@
 package dev.cairn.sim.workload;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.pd.revisions.Refusal;
+import dev.cairn.pd.revisions.EtcdError;
 import dev.cairn.sim.check.LeaseCheck.Ending;
 import dev.cairn.sim.workload.EtcdSession.Heard;
 import java.util.List;
@@ -85,7 +85,8 @@ final class EtcdLeases implements Workload {
     boolean put() {
       var request = PutRequest.newBuilder().setKey(key).setLease(id).build();
       Heard<PutResponse> heard = session.ask((revisions, reply) -> revisions.put(request, reply));
-      if (heard instanceof Heard.Refused<PutResponse>(var why) && why == Refusal.LEASE_NOT_FOUND) {
+      if (heard instanceof Heard.Refused<PutResponse>(var why)
+          && why == EtcdError.LEASE_NOT_FOUND) {
         ended(true);
       }
       return heard instanceof Heard.Answered<PutResponse>;

@@ -1,8 +1,8 @@
 package dev.cairn.sim.workload;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.pd.revisions.Reply;
-import dev.cairn.pd.revisions.Revisions;
+import dev.cairn.pd.revisions.EtcdCallback;
+import dev.cairn.pd.revisions.EtcdStore;
 import dev.cairn.sim.check.RevisionCheck.Answer;
 import dev.cairn.sim.check.RevisionCheck.Change;
 import dev.cairn.sim.history.Call;
@@ -82,7 +82,7 @@ final class EtcdRegisters implements Workload {
 
   private <T> void run(
       List<? extends Call> calls,
-      BiConsumer<Revisions, Reply<T>> question,
+      BiConsumer<EtcdStore, EtcdCallback<T>> question,
       Function<T, Sight> meaning) {
     long asked = client.cluster().world().now();
     var numbers =

@@ -1,9 +1,9 @@
 package dev.cairn.sim.workload;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.pd.revisions.Refusal;
-import dev.cairn.pd.revisions.Reply;
-import dev.cairn.pd.revisions.Revisions;
+import dev.cairn.pd.revisions.EtcdCallback;
+import dev.cairn.pd.revisions.EtcdError;
+import dev.cairn.pd.revisions.EtcdStore;
 import dev.cairn.sim.check.RevisionCheck.Change;
 import dev.cairn.sim.node.PdNode;
 import dev.cairn.sim.runtime.Fiber;
@@ -44,7 +44,7 @@ final class EtcdSession {
     record Answered<T>(T message) implements Heard<T> {}
 
     /// The request certainly had no effect.
-    record Refused<T>(Refusal why) implements Heard<T> {}
+    record Refused<T>(EtcdError why) implements Heard<T> {}
 
     /// The request may have taken effect, or still may.
     record Unknown<T>() implements Heard<T> {}
@@ -67,11 +67,11 @@ final class EtcdSession {
   }
 
   /// Sends a request, retrying until the deadline while there is no leader.
-  <T> Heard<T> ask(BiConsumer<Revisions, Reply<T>> question) {
+  <T> Heard<T> ask(BiConsumer<EtcdStore, EtcdCallback<T>> question) {
     long deadline = client.cluster().world().now() + OPERATION_NANOS;
     Heard<T> heard = attempt(question);
     while (heard instanceof Heard.Refused<T>(var why)
-        && why == Refusal.NO_LEADER
+        && why == EtcdError.NO_LEADER
         && client.cluster().world().now() < deadline) {
       backOff();
       heard = attempt(question);
@@ -79,7 +79,7 @@ final class EtcdSession {
     return heard;
   }
 
-  private <T> Heard<T> attempt(BiConsumer<Revisions, Reply<T>> question) {
+  private <T> Heard<T> attempt(BiConsumer<EtcdStore, EtcdCallback<T>> question) {
     var asking = fiber();
     var asked = connected();
     var heard = new AtomicReference<@Nullable Heard<T>>();
@@ -96,7 +96,7 @@ final class EtcdSession {
             client.machine(),
             room -> {
               if (room == null) {
-                back.accept(new Heard.Refused<>(Refusal.NO_LEADER));
+                back.accept(new Heard.Refused<>(EtcdError.NO_LEADER));
               } else {
                 question.accept(room.revisions(), new Way<>(back));
               }
@@ -104,7 +104,7 @@ final class EtcdSession {
     if (connects) {
       asking.await(() -> heard.get() != null, ATTEMPT_NANOS);
     } else {
-      heard.set(new Heard.Refused<>(Refusal.NO_LEADER));
+      heard.set(new Heard.Refused<>(EtcdError.NO_LEADER));
     }
     return settled(heard.get());
   }
@@ -114,8 +114,8 @@ final class EtcdSession {
     if (heard instanceof Heard.Answered<T>) {
       return heard;
     }
-    if (heard instanceof Heard.Refused<T>(var why) && why != Refusal.LEADER_LOST) {
-      if (why == Refusal.NO_LEADER) {
+    if (heard instanceof Heard.Refused<T>(var why) && why != EtcdError.LEADER_LOST) {
+      if (why == EtcdError.NO_LEADER) {
         goElsewhere();
       }
       return heard;
@@ -124,14 +124,14 @@ final class EtcdSession {
     return new Heard.Unknown<>();
   }
 
-  private record Way<T>(Consumer<Heard<T>> back) implements Reply<T> {
+  private record Way<T>(Consumer<Heard<T>> back) implements EtcdCallback<T> {
     @Override
-    public void answer(T message) {
+    public void onResponse(T message) {
       back.accept(new Heard.Answered<>(message));
     }
 
     @Override
-    public void refuse(Refusal why) {
+    public void sendError(EtcdError why) {
       back.accept(new Heard.Refused<>(why));
     }
   }

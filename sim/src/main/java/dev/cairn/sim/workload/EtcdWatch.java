@@ -1,9 +1,9 @@
 package dev.cairn.sim.workload;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.pd.revisions.Refusal;
+import dev.cairn.pd.revisions.EtcdError;
+import dev.cairn.pd.revisions.WatchSink;
 import dev.cairn.pd.revisions.WatchStream;
-import dev.cairn.pd.revisions.Watching;
 import dev.cairn.sim.check.RevisionCheck.Change;
 import dev.cairn.sim.check.WatchCheck.Watched;
 import dev.cairn.sim.node.PdNode;
@@ -133,7 +133,7 @@ final class EtcdWatch implements Workload {
   }
 
   /// Both ends of a connection with one watch. A lost response breaks it, like a real one.
-  private final class Stream implements Watching {
+  private final class Stream implements WatchSink {
     private final PdNode server;
     private final Fiber reader = client.cluster().world().fiber();
     private final Deque<WatchResponse> unread = new ArrayDeque<>();
@@ -160,7 +160,7 @@ final class EtcdWatch implements Workload {
               client.machine(),
               room -> {
                 if (room == null) {
-                  end(Refusal.NO_LEADER);
+                  end(EtcdError.NO_LEADER);
                 } else {
                   watch = room.watch(this, request);
                 }
@@ -220,7 +220,7 @@ final class EtcdWatch implements Workload {
     }
 
     @Override
-    public void end(Refusal why) {
+    public void end(EtcdError why) {
       server.answer(
           client.machine(),
           () -> {

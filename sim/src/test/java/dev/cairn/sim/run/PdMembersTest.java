@@ -67,7 +67,7 @@ final class PdMembersTest {
         .ask(
             cluster.clients().getFirst(),
             room -> {
-              room.roster().prefer(name, priority);
+              room.roster().setLeaderPriority(name, priority);
               return name;
             },
             _ -> {});

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.engine.replicated.Region;
+import dev.cairn.pd.cluster.PutStoreResult;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreMeta;
-import dev.cairn.pd.cluster.StorePut;
 import dev.cairn.sim.node.Mutation;
 import dev.cairn.sim.node.PdRoom;
 import dev.cairn.sim.node.Shape;
@@ -78,19 +78,19 @@ final class StolenAddressTest {
   }
 
   /// Cuts the store off from PD for 30 seconds, then registers a new store with its address.
-  private StorePut steal(StoreNode victim) {
+  private PutStoreResult steal(StoreNode victim) {
     int number = victim.machine().number();
     var links = List.of(cluster.network().link(number, PD), cluster.network().link(PD, number));
     links.forEach(link -> link.cut());
     world.runUntil(world.now() + 30 * SECOND);
-    var outcome = new AtomicReference<StorePut>();
+    var outcome = new AtomicReference<PutStoreResult>();
     cluster.pd().ask(cluster.clients().getFirst(), room -> claim(room, victim), outcome::set);
     await(() -> outcome.get() != null, 10);
     links.forEach(link -> link.mend());
     return outcome.get();
   }
 
-  private static StorePut claim(PdRoom room, StoreNode victim) {
+  private static PutStoreResult claim(PdRoom room, StoreNode victim) {
     var owner = Objects.requireNonNull(room.driver().store(id(victim))).meta();
     return room.driver()
         .putStore(
@@ -109,7 +109,7 @@ final class StolenAddressTest {
   @Test
   void whoMayStillLeadKeepsIt() {
     var victim = leader();
-    assertThat(steal(victim)).isInstanceOf(StorePut.StillLeads.class);
+    assertThat(steal(victim)).isInstanceOf(PutStoreResult.OwnerMayBeLeader.class);
     await(cluster.watch()::isSettled, 60);
     assertThat(id(leader())).isEqualTo(id(victim));
   }
@@ -123,7 +123,7 @@ final class StolenAddressTest {
             .findFirst()
             .orElseThrow();
     long id = id(victim);
-    assertThat(steal(victim)).isInstanceOf(StorePut.Accepted.class);
+    assertThat(steal(victim)).isInstanceOf(PutStoreResult.Accepted.class);
     cluster.order(
         new RegionScheduleCommand.TransferLeader(
             region.id(), region.epoch(), Objects.requireNonNull(region.peerOn(id))),

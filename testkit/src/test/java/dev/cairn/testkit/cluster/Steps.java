@@ -3,8 +3,8 @@ package dev.cairn.testkit.cluster;
 import static org.awaitility.Awaitility.await;
 
 import dev.cairn.engine.replicated.Peer;
-import dev.cairn.pd.rescue.Remains;
-import dev.cairn.pd.rescue.RescuePlan;
+import dev.cairn.pd.rescue.SurvivingPeerReport;
+import dev.cairn.pd.rescue.UnsafeRecoveryPlan;
 import dev.cairn.store.command.ChangePeers.Kind;
 import dev.cairn.store.command.ChangePeers.PeerChange;
 import dev.cairn.store.report.LocalRecoveryPlan;
@@ -45,10 +45,13 @@ final class Steps {
     long store = cluster.idOf(survivor);
     var remains =
         cluster.store(survivor).inspection().peers().stream()
-            .map(peer -> new Remains(store, peer.region(), peer.lastTerm(), peer.lastIndex()))
+            .map(peer ->
+                new SurvivingPeerReport(store, peer.region(), peer.lastTerm(), peer.lastIndex()))
             .toList();
     var lead =
-        RescuePlan.of(lost, remains).survivors().stream().map(one -> one.region().id()).toList();
+        UnsafeRecoveryPlan.of(lost, remains).survivors().stream()
+            .map(one -> one.region().id())
+            .toList();
     cluster.order(survivor, new LocalRecoveryPlan(lost, lead, List.of()));
   }
 

@@ -2,8 +2,8 @@ package dev.cairn.pd.grpc.etcd;
 
 import dev.cairn.base.env.Loops;
 import dev.cairn.pd.member.Membership;
-import dev.cairn.pd.revisions.Revisions;
-import dev.cairn.pd.roster.Roster;
+import dev.cairn.pd.revisions.EtcdStore;
+import dev.cairn.pd.roster.MembershipService;
 import io.grpc.BindableService;
 import java.util.List;
 import java.util.function.Supplier;
@@ -12,23 +12,23 @@ import org.jspecify.annotations.Nullable;
 
 /// The etcd gRPC services that PD implements.
 public record EtcdServices(List<BindableService> all) {
-  /// `leading` is read on every call and returns null unless this member is the leader; calls that
-  /// need the store then fail with "no leader". Membership changes run on `durable`.
+  /// `currentStore` is read on every call and returns null unless this member is the leader; calls
+  /// that need the store then fail with "no leader". Membership changes run on `commitPool`.
   public static EtcdServices of(
-      Supplier<@Nullable Revisions> leading,
+      Supplier<@Nullable EtcdStore> currentStore,
       Membership membership,
-      Roster roster,
-      Loops.Pool durable) {
-    var lead = new Lead(leading);
+      MembershipService membershipService,
+      Loops.Pool commitPool) {
+    var guard = new LeaderGuard(currentStore);
     return new EtcdServices(
         List.of(
-            new KvCalls(lead),
-            new MetaStorageCalls(lead),
-            new WatchCalls(lead),
-            new LeaseCalls(lead),
-            new ClusterCalls(membership, roster, durable),
-            new MaintenanceCalls(lead, membership, roster),
-            new AuthCalls()));
+            new EtcdKvService(guard),
+            new MetaStorageService(guard),
+            new EtcdWatchService(guard),
+            new EtcdLeaseService(guard),
+            new EtcdClusterService(membership, membershipService, commitPool),
+            new EtcdMaintenanceService(guard, membership, membershipService),
+            new EtcdAuthService()));
   }
 
   /// The response header for the given leader term, without the revision.

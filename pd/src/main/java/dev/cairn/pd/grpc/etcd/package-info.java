@@ -1,7 +1,7 @@
 /// etcd's gRPC services on PD's client port. They pass calls to the leader's
-/// [dev.cairn.pd.revisions.Revisions] and map errors to etcd's status codes.
-/// [dev.cairn.pd.grpc.etcd.EtcdServices] lists them; [dev.cairn.pd.grpc.etcd.Lead] rejects calls
-/// when this member is not the leader.
+/// [dev.cairn.pd.revisions.EtcdStore] and map errors to etcd's status codes.
+/// [dev.cairn.pd.grpc.etcd.EtcdServices] lists them; [dev.cairn.pd.grpc.etcd.LeaderGuard] rejects
+/// calls when this member is not the leader.
 @NullMarked
 package dev.cairn.pd.grpc.etcd;
 

@@ -1,0 +1,315 @@
+package dev.cairn.pd;
+
+import dev.cairn.base.env.Env;
+import dev.cairn.base.env.Loop;
+import dev.cairn.base.env.Loops;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.pd.admission.MethodLimitRegistry;
+import dev.cairn.pd.collection.GcWorker;
+import dev.cairn.pd.driver.PlacementDriver;
+import dev.cairn.pd.format.ClusterNode;
+import dev.cairn.pd.format.FormatCoordinator;
+import dev.cairn.pd.format.StoredFormatLevels;
+import dev.cairn.pd.grpc.ClientPort;
+import dev.cairn.pd.grpc.KeyspaceService;
+import dev.cairn.pd.grpc.MemberInfoFetcher;
+import dev.cairn.pd.grpc.PdService;
+import dev.cairn.pd.grpc.StoreHealthProber;
+import dev.cairn.pd.grpc.etcd.EtcdServices;
+import dev.cairn.pd.http.ApiJson;
+import dev.cairn.pd.http.HttpApi;
+import dev.cairn.pd.keyspace.KeyspaceManager;
+import dev.cairn.pd.member.Member;
+import dev.cairn.pd.member.Membership;
+import dev.cairn.pd.meta.IdAllocator;
+import dev.cairn.pd.meta.MetaBatch;
+import dev.cairn.pd.meta.MetaKeys;
+import dev.cairn.pd.replica.LeaderTerm;
+import dev.cairn.pd.replica.LeadershipListener;
+import dev.cairn.pd.roster.MembershipService;
+import dev.cairn.pd.safepoint.GcState;
+import dev.cairn.pd.safepoint.GcStateManager;
+import dev.cairn.pd.tso.ExternalTimestamp;
+import dev.cairn.pd.tso.TsoAllocator;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Starts and stops the services that run only on the PD leader. [#startServices] builds them from
+/// the metadata at the start of each term; they are discarded when the term ends.
+///
+/// Thread: the replica's leadership loop.
+final class PdLeaderServices implements LeadershipListener {
+  private static final Logger log = LoggerFactory.getLogger(PdLeaderServices.class);
+  private static final Duration TICK = Duration.ofSeconds(1);
+  private static final Duration FAST_TICK = Duration.ofMillis(100);
+  private static final Duration TSO_TICK = Duration.ofMillis(500);
+  private static final long ID_MASK = Long.MAX_VALUE;
+
+  private final Dependencies dependencies;
+  private final CompletableFuture<Void> firstLeadership = new CompletableFuture<>();
+  private @Nullable RunningServices running;
+
+  /// Non-null while this member is the leader; read by other threads.
+  private volatile @Nullable PlacementDriver currentDriver;
+
+  private volatile @Nullable GcStateManager gcStates;
+
+  /// The objects that outlive a term.
+  ///
+  /// @param self this member, with its current URLs
+  /// @param memberInfoFetcher fetches the other members' names, client URLs and format levels
+  /// @param commitPool runs requests that wait for a metadata commit
+  /// @param slowQueryPool runs slow queries
+  /// @param onFatal receives failures that must stop PD
+  record Dependencies(
+      Env env,
+      PdConfig config,
+      Membership membership,
+      Member self,
+      ClientPort port,
+      MemberInfoFetcher memberInfoFetcher,
+      StoreHealthProber probes,
+      DataDirectory directory,
+      Loops.Pool commitPool,
+      Loops.Pool slowQueryPool,
+      Consumer<Throwable> onFatal) {}
+
+  private record RunningServices(
+      PdService service, EtcdRuntime etcd, GcWorker gcController, List<Loop> loops) {}
+
+  PdLeaderServices(Dependencies dependencies) {
+    this.dependencies = dependencies;
+  }
+
+  @Override
+  public void onBecomeLeader(LeaderTerm leaderTerm) {
+    try {
+      running = startServices(leaderTerm);
+      firstLeadership.complete(null);
+    } catch (CairnException e) {
+      onFailure(e);
+    }
+  }
+
+  /// Completes when this member first serves as leader.
+  CompletableFuture<Void> firstLeadership() {
+    return firstLeadership;
+  }
+
+  /// The scheduling driver, or null unless this member is the leader. Any thread.
+  @Nullable PlacementDriver driver() {
+    return currentDriver;
+  }
+
+  /// The state of every GC scope; empty unless this member is the leader. Any thread.
+  List<GcState> gcStates() {
+    var current = gcStates;
+    return current == null ? List.of() : current.recentStates();
+  }
+
+  private RunningServices startServices(LeaderTerm leaderTerm) {
+    var env = dependencies.env();
+    var config = dependencies.config();
+    var membership = dependencies.membership();
+    if (membership.clusterId() == 0) {
+      long id = Math.max(1, env.dice().nextLong() & ID_MASK);
+      leaderTerm.apply(new MetaBatch().put(MetaKeys.CLUSTER_ID, id));
+    }
+    dependencies.directory().bindToCluster(membership.clusterId());
+    var membershipService = openMembershipService(leaderTerm);
+
+    var ids = new IdAllocator(leaderTerm);
+    var oracle =
+        new TsoAllocator(leaderTerm, env.clock(), config.tsoWindow(), leaderTerm::hasLease);
+    oracle.updateBoundIfNeeded();
+    var threads = new PdService.Threads(dependencies.commitPool(), dependencies.slowQueryPool());
+    dependencies.port().serveTimestamps(oracle, threads, dependencies.onFatal());
+    log.atInfo().addKeyValue("term", leaderTerm.term()).log("PD leader is serving timestamps");
+    var driver =
+        new PlacementDriver(leaderTerm, env.clock(), ids, config.schedule(), config.replication());
+    currentDriver = driver;
+    var formats = openFormats(leaderTerm, driver);
+    var keyspaces = new KeyspaceManager(leaderTerm, env.clock());
+    var etcd = EtcdRuntime.open(env, leaderTerm, membership, this::onFailure);
+    var gc = openGc(leaderTerm, keyspaces, etcd);
+
+    var jobLoop = env.loops().open("pd-region-jobs", this::onFailure);
+    var components =
+        new PdService.Components(
+            env.clock(),
+            membership,
+            driver,
+            oracle,
+            new ExternalTimestamp(leaderTerm),
+            ids,
+            gc,
+            formats,
+            PdServer.VERSION);
+    var service = new PdService(components, threads, jobLoop, dependencies.onFatal());
+    var json = new ApiJson(membership, driver, env.clock(), PdServer.VERSION);
+    var http =
+        new HttpApi(
+            membershipService,
+            formats,
+            driver,
+            json,
+            dependencies.commitPool(),
+            dependencies.slowQueryPool(),
+            service.heartbeats()::send);
+    var extraServices =
+        new ArrayList<>(
+            EtcdServices.of(etcd::store, membership, membershipService, dependencies.commitPool())
+                .all());
+    extraServices.add(
+        new KeyspaceService(
+            keyspaces, service, components, threads, jobLoop, dependencies.onFatal()));
+    var limits = new MethodLimitRegistry(leaderTerm, env.clock(), ClientPort.methods());
+    var port = dependencies.port();
+    port.serveAsLeader(
+        service,
+        limits,
+        extraServices,
+        server -> http.registerRoutes(server, limits, keyspaces, gc, oracle));
+
+    var timer = env.loops().open("pd-timer", this::onFailure);
+    scheduleRepeating(timer, TICK, () -> tick(service, driver, membershipService, timer));
+    scheduleRepeating(timer, config.health().interval(), () -> probeStores(driver, timer));
+    scheduleRepeating(
+        timer, FAST_TICK, () -> service.heartbeats().send(driver.continueScheduling()));
+    scheduleRepeating(timer, TICK, () -> tickFormats(formats));
+    scheduleRepeating(timer, TSO_TICK, oracle::updateBoundIfNeeded);
+    var gcController = openGcController(driver, gc, oracle);
+    scheduleRepeating(timer, TICK, gcController::tick);
+    log.atInfo()
+        .addKeyValue("cluster", Long.toUnsignedString(membership.clusterId()))
+        .addKeyValue("term", leaderTerm.term())
+        .addKeyValue("client_url", dependencies.self().clientUrls().getFirst())
+        .log("PD leader is ready to serve");
+    return new RunningServices(service, etcd, gcController, List.of(jobLoop, timer));
+  }
+
+  private GcStateManager openGc(
+      LeaderTerm leaderTerm, KeyspaceManager keyspaces, EtcdRuntime etcd) {
+    var gate = new StoredFormatLevels(leaderTerm);
+    var keys = new EtcdGcKeys(etcd.store());
+    try {
+      var opened =
+          new GcStateManager(leaderTerm, dependencies.env().clock(), keyspaces, gate, keys);
+      gcStates = opened;
+      return opened;
+    } catch (CairnException e) {
+      etcd.close();
+      throw e;
+    }
+  }
+
+  private GcWorker openGcController(
+      PlacementDriver driver, GcStateManager safePoints, TsoAllocator oracle) {
+    return new GcWorker(
+        new GcWorker.Dependencies(
+            dependencies.env().clock(),
+            dependencies.env().loops(),
+            safePoints,
+            dependencies.probes().lockResolverClient(driver),
+            () ->
+                driver.withCoordinator(scheduling -> scheduling.settings().schedule().gcLifeTime()),
+            () -> oracle.next(1).value(),
+            this::onFailure));
+  }
+
+  private FormatCoordinator openFormats(LeaderTerm leaderTerm, PlacementDriver driver) {
+    return new FormatCoordinator(
+        leaderTerm,
+        () -> ClusterNode.of(dependencies.membership().allMembers(), driver.stores()),
+        dependencies.self().id(),
+        dependencies.directory());
+  }
+
+  private void tick(
+      PdService service, PlacementDriver driver, MembershipService membershipService, Loop timer) {
+    service.heartbeats().send(driver.tick());
+    driver.save();
+    driver.tickUnsafeRecovery();
+    dependencies
+        .memberInfoFetcher()
+        .fetchMembers(
+            reported -> timer.execute(() -> membershipService.updateAttributes(reported)));
+    membershipService.tick();
+  }
+
+  private void tickFormats(FormatCoordinator formats) {
+    formats.tick();
+    dependencies.memberInfoFetcher().fetchFormats(formats);
+  }
+
+  private void probeStores(PlacementDriver driver, Loop timer) {
+    var config = dependencies.config().health();
+    var stores = driver.healthCheckTargets();
+    dependencies
+        .probes()
+        .probe(
+            stores,
+            config.timeout(),
+            responded ->
+                timer.execute(() -> driver.recordHealthCheck(stores.keySet(), responded, config)));
+  }
+
+  private MembershipService openMembershipService(LeaderTerm leaderTerm) {
+    var self = dependencies.self();
+    var membershipService =
+        new MembershipService(leaderTerm, dependencies.membership(), dependencies.env().dice());
+    membershipService.updateAttributes(self);
+    if (membershipService.isPeerUrlTaken(self.id(), self.peerUrls())) {
+      log.atWarn()
+          .addKeyValue("peer_urls", self.peerUrls())
+          .log(
+              "--advertise-peer-urls is in use by another member; this member keeps its previous"
+                  + " peer URL until it is restarted with a unique one");
+    } else if (!self.peerUrls().isEmpty()) {
+      membershipService.updatePeerUrls(self.id(), self.peerUrls());
+    }
+    return membershipService;
+  }
+
+  private static void scheduleRepeating(Loop loop, Duration interval, Runnable work) {
+    loop.execute(() -> {
+      work.run();
+      loop.schedule(interval, () -> scheduleRepeating(loop, interval, work));
+    });
+  }
+
+  /// Losing leadership is not fatal, whichever thread notices it first.
+  private void onFailure(Throwable thrown) {
+    if (thrown instanceof CairnException failure && failure.code() == ErrorCode.PD_NOT_LEADING) {
+      log.atInfo()
+          .addKeyValue("reason", failure.getMessage())
+          .log("leader task aborted: leadership lost");
+    } else {
+      dependencies.onFatal().accept(thrown);
+    }
+  }
+
+  @Override
+  public void onStepDown() {
+    dependencies.port().serveAsFollower();
+    currentDriver = null;
+    gcStates = null;
+    var stopping = running;
+    running = null;
+    if (stopping != null) {
+      stopping.gcController().close();
+      stopping.service().heartbeats().close();
+      stopping.etcd().close();
+      stopping.loops().forEach(Loop::close);
+      stopping.service().close();
+      log.atInfo().log("PD leader stepped down");
+    }
+  }
+}

@@ -1,0 +1,546 @@
+package dev.cairn.pd.driver;
+
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.env.Clock;
+import dev.cairn.engine.replicated.Peer;
+import dev.cairn.engine.replicated.Region;
+import dev.cairn.pd.cluster.BootstrapOutcome;
+import dev.cairn.pd.cluster.Buckets;
+import dev.cairn.pd.cluster.PutStoreResult;
+import dev.cairn.pd.cluster.RaftCluster;
+import dev.cairn.pd.cluster.RegionInfo;
+import dev.cairn.pd.cluster.RegionUpdate;
+import dev.cairn.pd.cluster.RegionsInfo;
+import dev.cairn.pd.cluster.StoreChangeResult;
+import dev.cairn.pd.cluster.StoreEvent;
+import dev.cairn.pd.cluster.StoreHeartbeatResult;
+import dev.cairn.pd.cluster.StoreInfo;
+import dev.cairn.pd.cluster.StoreLoad;
+import dev.cairn.pd.cluster.StoreMeta;
+import dev.cairn.pd.cluster.StoreStats;
+import dev.cairn.pd.config.ReplicationConfig;
+import dev.cairn.pd.config.ScheduleConfig;
+import dev.cairn.pd.health.HealthConfig;
+import dev.cairn.pd.health.StoreHealthStatus;
+import dev.cairn.pd.meta.IdAllocator;
+import dev.cairn.pd.meta.MetaBatch;
+import dev.cairn.pd.meta.MetaStore;
+import dev.cairn.pd.operator.Operator;
+import dev.cairn.pd.operator.OperatorStatus;
+import dev.cairn.pd.operator.OperatorStep;
+import dev.cairn.pd.operator.ScheduleCommand;
+import dev.cairn.pd.operator.SplitPolicy;
+import dev.cairn.pd.rescue.StoreRecoveryPlan;
+import dev.cairn.pd.rescue.SurvivingPeerReport;
+import dev.cairn.pd.rescue.UnsafeRecoveryController;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The core of the placement driver, without networking: handles heartbeats, answers Region lookups
+/// and decides which commands to send to leaders. One lock guards all state. No I/O is awaited
+/// under it; calls that must be durable wait after releasing it.
+///
+/// A Region is checked on each of its heartbeats and by the patrol in [#tick].
+public final class PlacementDriver {
+  private static final int SPLIT_MAX = 2048;
+
+  private final AsyncMetaStore asyncMeta;
+  private final RaftCluster cluster;
+  private final IdAllocator ids;
+  private final SchedulingCoordinator coordinator;
+  private final Clock clock;
+  private final UnsafeRecoveryController unsafeRecovery;
+  private final Map<Long, Long> minResolvedTsByStore = new TreeMap<>();
+  private volatile Map<Long, StoreRecoveryPlan> recoveryPlans = Map.of();
+
+  /// Loads the cluster from `meta`. Persisted online changes take precedence over `schedule` and
+  /// `replication`.
+  public PlacementDriver(
+      MetaStore meta,
+      Clock clock,
+      IdAllocator ids,
+      ScheduleConfig schedule,
+      ReplicationConfig replication) {
+    this.asyncMeta = new AsyncMetaStore(meta);
+    this.ids = ids;
+    this.cluster =
+        new RaftCluster(
+            asyncMeta, clock, ids, replication.maxReplicas(), schedule.maxStoreDownTime());
+    this.clock = clock;
+    this.unsafeRecovery = new UnsafeRecoveryController(asyncMeta, clock, ids, cluster);
+    this.coordinator =
+        new SchedulingCoordinator(asyncMeta, clock, ids, cluster, schedule, replication);
+  }
+
+  /// Runs `work` on the scheduling state under the lock. Durable when this returns.
+  public <T> T withCoordinator(Function<SchedulingCoordinator, T> work) {
+    return runDurably(() -> work.apply(coordinator));
+  }
+
+  /// Runs `work` under the lock, then waits outside the lock until its changes are durable.
+  private <T> T runDurably(Supplier<T> work) {
+    T result;
+    synchronized (this) {
+      result = work.get();
+    }
+    asyncMeta.awaitDurable();
+    return result;
+  }
+
+  /// Whether most Regions have been reported since this PD became leader. True before bootstrap.
+  public synchronized boolean isPrepared() {
+    return !cluster.isBootstrapped() || coordinator.isPrepared();
+  }
+
+  public synchronized boolean isBootstrapped() {
+    return cluster.isBootstrapped();
+  }
+
+  /// Bootstraps the cluster.
+  public BootstrapOutcome bootstrap(StoreMeta store, Region region) {
+    return runDurably(() -> cluster.bootstrap(store, region));
+  }
+
+  /// The required number of voters per Region.
+  public synchronized int maxReplicas() {
+    return cluster.maxReplicas();
+  }
+
+  /// Sets the required number of voters per Region.
+  public void setMaxReplicas(int count) {
+    runDurably(() -> {
+      cluster.setMaxReplicas(count);
+      return count;
+    });
+  }
+
+  /// The store with that id, or null.
+  public synchronized @Nullable StoreInfo store(long id) {
+    return cluster.stores().get(id);
+  }
+
+  /// Whether the store was removed and its record purged.
+  public synchronized boolean isPurged(long id) {
+    return cluster.stores().isPurged(id);
+  }
+
+  /// All stores including tombstones, ordered by id.
+  public synchronized List<StoreInfo> stores() {
+    return cluster.stores().all();
+  }
+
+  /// Registers a store or updates its metadata.
+  public PutStoreResult putStore(StoreMeta store) {
+    return runDurably(() -> cluster.putStore(store));
+  }
+
+  /// The addresses of the stores to health-check, by store id.
+  public synchronized Map<Long, String> healthCheckTargets() {
+    var out = new TreeMap<Long, String>();
+    for (var store : cluster.stores().all()) {
+      if (store.heartbeatSeen() && store.condition() != StoreInfo.Condition.TOMBSTONE) {
+        out.put(store.id(), store.meta().address());
+      }
+    }
+    return out;
+  }
+
+  /// Records a store's min resolved ts: no later commit in the Regions it leads is at or below it.
+  public synchronized void minResolvedTs(long store, long timestamp) {
+    if (cluster.stores().get(store) != null) {
+      minResolvedTsByStore.merge(store, timestamp, Math::max);
+    }
+  }
+
+  /// The min resolved ts of each store that leads Regions; 0 if it has not reported one since this
+  /// PD became leader.
+  public synchronized Map<Long, Long> minResolvedTs() {
+    var out = new TreeMap<Long, Long>();
+    for (var store : cluster.stores().all()) {
+      if (store.condition() != StoreInfo.Condition.TOMBSTONE
+          && storeTotals(store.id()).leaders() > 0) {
+        out.put(store.id(), minResolvedTsByStore.getOrDefault(store.id(), 0L));
+      }
+    }
+    return out;
+  }
+
+  /// Records one round of health checks, in which the stores in `serving` reported that they are
+  /// serving.
+  public synchronized void recordHealthCheck(
+      Set<Long> all, Set<Long> serving, HealthConfig config) {
+    var healthy = new TreeSet<Long>();
+    for (long id : serving) {
+      var store = cluster.stores().get(id);
+      if (store != null && store.millisSinceHeartbeat() <= config.leaseTtl().toMillis()) {
+        healthy.add(id);
+      }
+    }
+    var loads = new TreeMap<Long, StoreLoad>();
+    for (var store : cluster.stores().all()) {
+      boolean hasRecentHeartbeat = store.millisSinceHeartbeat() <= config.leaseTtl().toMillis();
+      loads.put(store.id(), hasRecentHeartbeat ? store.stats().load() : StoreLoad.UNKNOWN);
+    }
+    loads.keySet().retainAll(all);
+    long now = TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos());
+    coordinator.health().recordChecks(all, healthy, loads, config, now);
+  }
+
+  /// Why the store is not healthy; empty if it is.
+  public synchronized List<String> healthReasons(long store) {
+    return coordinator.health().reasons(store);
+  }
+
+  /// The store's health according to recent checks.
+  public synchronized StoreHealthStatus health(long store) {
+    return coordinator.health().healthOf(store);
+  }
+
+  /// Handles a store heartbeat.
+  public synchronized StoreHeartbeatResult storeHeartbeat(long id, StoreStats stats) {
+    return cluster.stores().heartbeat(id, stats);
+  }
+
+  /// Marks a store Offline without checking that enough stores remain. Returns false if it is
+  /// unknown or cannot make that transition.
+  public boolean takeOffline(long id, boolean destroyed) {
+    var event = destroyed ? StoreEvent.DESTROYED : StoreEvent.DELETED;
+    return runDurably(
+        () -> cluster.stores().applyEvent(id, event) instanceof StoreChangeResult.Done);
+  }
+
+  /// Runs `work` on the cluster under the lock. Durable when this returns.
+  public <T> T withCluster(Function<RaftCluster, T> work) {
+    return runDurably(() -> work.apply(cluster));
+  }
+
+  /// Runs `work` on the unsafe recovery controller under the lock. Durable when this returns.
+  public <T> T withUnsafeRecovery(Function<UnsafeRecoveryController, T> work) {
+    return runDurably(() -> work.apply(unsafeRecovery));
+  }
+
+  /// Advances unsafe recovery, if one is running. Called every second by the thread that calls
+  /// [#save]; blocks on disk I/O.
+  public void tickUnsafeRecovery() {
+    recoveryPlans = withUnsafeRecovery(UnsafeRecoveryController::step);
+  }
+
+  /// The store's unsafe recovery plan, or null.
+  public @Nullable StoreRecoveryPlan recoveryPlan(long store) {
+    return recoveryPlans.get(store);
+  }
+
+  /// Handles the peer reports that unsafe recovery requested from a store.
+  public synchronized void handleStoreReport(long store, List<SurvivingPeerReport> peerReports) {
+    unsafeRecovery.onStoreReport(store, peerReports);
+  }
+
+  /// The Regions that have lost their quorum, temporarily or permanently, judging by store
+  /// heartbeats.
+  public List<RegionInfo> regionsWithoutQuorum() {
+    // Filter outside the lock, because this visits every Region.
+    var unreachable = new HashMap<Long, Boolean>();
+    return scan(KeyRange.ALL, 0).stream()
+        .filter(info ->
+            !info.region()
+                .hasQuorumWithout(store -> unreachable.computeIfAbsent(store, this::isUnreachable)))
+        .map(this::withCurrentLiveness)
+        .toList();
+  }
+
+  private synchronized boolean isUnreachable(long store) {
+    return cluster.stores().isUnreachable(store);
+  }
+
+  private boolean hasQuorum(RegionInfo info) {
+    return info.region().hasQuorumWithout(cluster.stores()::isUnreachable);
+  }
+
+  /// The Region as reported or, if it has since lost its quorum, with no leader and with the peers
+  /// on unreachable stores marked down.
+  public synchronized RegionInfo withCurrentLiveness(RegionInfo info) {
+    if (hasQuorum(info)) {
+      return info;
+    }
+    var down = new ArrayList<RegionInfo.DownPeer>();
+    for (var peer : info.region().peers()) {
+      if (cluster.stores().isUnreachable(peer.store())) {
+        var store = cluster.stores().get(peer.store());
+        long seconds = store == null ? 0 : store.millisSinceHeartbeat() / 1000;
+        down.add(new RegionInfo.DownPeer(peer, seconds));
+      }
+    }
+    return new RegionInfo(
+        info.region(), null, info.term(), info.pendingPeers(), down, info.traffic());
+  }
+
+  /// Like [#withCurrentLiveness], but clients need a peer to contact. If no leader is known, names
+  /// a reachable voter, which responds with the actual leader or the reason there is none.
+  public synchronized RegionInfo withRoutingLeader(RegionInfo info) {
+    var current = withCurrentLiveness(info);
+    return current.leader() != null
+        ? current
+        : current.voters().stream()
+            .filter(peer -> !cluster.stores().isUnreachable(peer.store()))
+            .findFirst()
+            .map(current::withLeader)
+            .orElse(info);
+  }
+
+  /// The store's peer and leader totals.
+  public synchronized RegionsInfo.StoreTotals storeTotals(long store) {
+    return cluster.regions().storeTotals(store);
+  }
+
+  public synchronized int regionCount() {
+    return cluster.regions().size();
+  }
+
+  /// The Region with that id, or null.
+  public synchronized @Nullable RegionInfo region(long id) {
+    return cluster.regions().byId(id);
+  }
+
+  /// The Region that holds `key`, or null.
+  public synchronized @Nullable RegionInfo regionOf(Key key) {
+    return cluster.regions().byKey(key);
+  }
+
+  /// The left neighbour of the Region that contains `key`, or null.
+  public synchronized @Nullable RegionInfo regionBefore(Key key) {
+    return cluster.regions().previous(key);
+  }
+
+  /// Up to `limit` Regions that overlap `range`, in key order. A limit of 0 or less means no limit.
+  public synchronized List<RegionInfo> scan(KeyRange range, int limit) {
+    return cluster.regions().scan(range, limit);
+  }
+
+  /// The status of the Region's running or most recent operator, or null.
+  public synchronized @Nullable OperatorStatus operator(long regionId) {
+    return coordinator.operator(regionId);
+  }
+
+  /// Handles a Region heartbeat.
+  public synchronized RegionHeartbeatResult regionHeartbeat(RegionInfo info) {
+    var error = RegionsInfo.validate(info.region());
+    if (error != null) {
+      return new RegionHeartbeatResult.Invalid(error);
+    }
+    var leader = info.leader();
+    if (leader == null || info.region().peer(leader.id()) == null) {
+      return new RegionHeartbeatResult.Invalid(
+          "region " + info.id() + " is reported without its leader");
+    }
+    var store = cluster.stores().getIncludingPurged(leader.store());
+    if (store == null) {
+      return new RegionHeartbeatResult.UnknownStore(leader.store());
+    }
+    if (store.condition() == StoreInfo.Condition.TOMBSTONE
+        && !hasReplica(leader.store(), info.id())) {
+      return new RegionHeartbeatResult.TombstoneStore(leader.store());
+    }
+    return switch (cluster.regions().put(info)) {
+      case RegionUpdate.Stale stale -> new RegionHeartbeatResult.Stale(stale.reason());
+      case RegionUpdate.Accepted accepted -> {
+        for (RegionInfo overlap : accepted.overlaps()) {
+          coordinator.operators().onRegionRemoved(overlap.id());
+        }
+        yield new RegionHeartbeatResult.Accepted(coordinator.onRegionHeartbeat(info));
+      }
+    };
+  }
+
+  /// A store presumed dead may be alive and leading. Only it can then report the Region and hand
+  /// over its replica, so its heartbeats are accepted.
+  private boolean hasReplica(long store, long regionId) {
+    var known = cluster.regions().byId(regionId);
+    return known != null && known.region().peerOn(store) != null;
+  }
+
+  /// Handles a leader's bucket report.
+  public synchronized void reportBuckets(Buckets buckets) {
+    cluster.regions().put(buckets);
+  }
+
+  /// The Region's buckets, or null.
+  public synchronized @Nullable Buckets buckets(RegionInfo info) {
+    return cluster.regions().buckets(info);
+  }
+
+  /// Allocates Region and peer ids for a split into `count` additional Regions.
+  public synchronized AskSplitResult askSplit(Region region, int count) {
+    if (count < 1 || count > SPLIT_MAX) {
+      return new AskSplitResult.Refused(
+          "a split must create 1 to %d new regions, not %d".formatted(SPLIT_MAX, count));
+    }
+    var known = cluster.regions().byId(region.id());
+    if (known == null) {
+      return new AskSplitResult.Refused("region " + region.id() + " is not known");
+    }
+    if (region.epoch().isOlderThan(known.region().epoch())) {
+      return new AskSplitResult.Refused(
+          "region %d is at epoch %s, but the split request has epoch %s"
+              .formatted(region.id(), known.region().epoch(), region.epoch()));
+    }
+    int peers = region.peers().size();
+    var newRegions = new ArrayList<AskSplitResult.NewRegion>(count);
+    long next = ids.next(count * (1 + peers));
+    for (int i = 0; i < count; i++) {
+      long id = next++;
+      var peerIds = new ArrayList<Long>(peers);
+      for (int j = 0; j < peers; j++) {
+        peerIds.add(next++);
+      }
+      newRegions.add(new AskSplitResult.NewRegion(id, peerIds));
+    }
+    return new AskSplitResult.Allocated(newRegions);
+  }
+
+  /// Records the Regions that result from a split, given in key order, so that every key has a
+  /// Region until the new leaders report. Returns an error message, or null.
+  public synchronized @Nullable String reportSplit(List<Region> regions) {
+    for (int i = 0; i < regions.size(); i++) {
+      var error = RegionsInfo.validate(regions.get(i));
+      if (error == null
+          && i > 0
+          && !regions.get(i).range().start().equals(regions.get(i - 1).range().end())) {
+        error = "region " + regions.get(i).id() + " does not start where the previous region ends";
+      }
+      if (error != null) {
+        return error;
+      }
+    }
+    var parent =
+        regions.stream()
+            .map(region -> cluster.regions().byId(region.id()))
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse(null);
+    regions.forEach(splitRegion -> coordinator.recordRegionSplit(splitRegion.id()));
+    if (parent != null) {
+      // Update the parent first, so that it no longer overlaps the new Regions.
+      regions.stream()
+          .filter(splitRegion -> splitRegion.id() == parent.id())
+          .forEach(splitRegion -> putSplitRegion(splitRegion, parent));
+      regions.stream()
+          .filter(splitRegion -> splitRegion.id() != parent.id())
+          .forEach(splitRegion -> putSplitRegion(splitRegion, parent));
+    }
+    return null;
+  }
+
+  /// Infers a split Region's leader and peer states from the parent's peers on the same stores,
+  /// unless the Region has already been reported.
+  private void putSplitRegion(Region splitRegion, RegionInfo parent) {
+    var known = cluster.regions().byId(splitRegion.id());
+    if (known != null && !known.region().epoch().isOlderThan(splitRegion.epoch())) {
+      return;
+    }
+    var leader = parent.leader();
+    var pending =
+        splitRegion.peers().stream()
+            .filter(peer -> parent.pendingPeers().stream().anyMatch(isOnStore(peer.store())))
+            .toList();
+    var down = new ArrayList<RegionInfo.DownPeer>();
+    for (var downPeer : parent.downPeers()) {
+      var peer = splitRegion.peerOn(downPeer.peer().store());
+      if (peer != null) {
+        down.add(new RegionInfo.DownPeer(peer, downPeer.seconds()));
+      }
+    }
+    cluster
+        .regions()
+        .put(
+            new RegionInfo(
+                splitRegion,
+                leader == null ? null : splitRegion.peerOn(leader.store()),
+                splitRegion.id() == parent.id() ? parent.term() : 0,
+                pending,
+                down,
+                RegionInfo.Traffic.NONE));
+  }
+
+  private static Predicate<Peer> isOnStore(long store) {
+    return peer -> peer.store() == store;
+  }
+
+  /// Starts an operator that splits a Region at `keys`, or in the middle if the policy does not use
+  /// keys.
+  public synchronized OperatorRequestResult split(
+      long regionId, SplitPolicy policy, List<Key> keys) {
+    var region = cluster.regions().byId(regionId);
+    if (region == null) {
+      return new OperatorRequestResult.UnknownRegion(regionId);
+    }
+    var range = region.region().range();
+    for (Key key : keys) {
+      if (key.equals(range.start()) || !range.contains(key)) {
+        return new OperatorRequestResult.Refused(
+            "key %s does not lie inside region %d %s".formatted(key, regionId, range));
+      }
+    }
+    if (policy == SplitPolicy.USE_KEYS && keys.isEmpty()) {
+      return new OperatorRequestResult.Refused("no keys to split region " + regionId + " at");
+    }
+    return coordinator.startOperator(
+        region,
+        Operator.of(
+            region,
+            Operator.Kind.SPLIT,
+            "region-splitter",
+            List.of(new OperatorStep.Split(range, policy, keys))));
+  }
+
+  /// Scatters a Region as a member of `group`; see [dev.cairn.pd.scatter.RegionScatterer].
+  public synchronized OperatorRequestResult scatter(long regionId, String group) {
+    var region = cluster.regions().byId(regionId);
+    if (region == null) {
+      return new OperatorRequestResult.UnknownRegion(regionId);
+    }
+    return coordinator.scatter(region, group);
+  }
+
+  /// Whether the Region has a running operator.
+  synchronized boolean hasOperator(long regionId) {
+    return coordinator.operators().hasOperator(regionId);
+  }
+
+  /// Runs the periodic work: checks the stores, patrols some Regions and runs the schedulers.
+  /// Returns the commands to send.
+  public synchronized List<ScheduleCommand> tick() {
+    cluster.stores().logConditionChanges();
+    cluster.checkStores();
+    return coordinator.tick();
+  }
+
+  /// Runs the schedulers again between ticks, if their last run created operators.
+  public synchronized List<ScheduleCommand> continueScheduling() {
+    return coordinator.continueScheduling();
+  }
+
+  /// Persists the changes from heartbeats. Must be called by a single thread.
+  public void save() {
+    MetaBatch regions;
+    synchronized (this) {
+      cluster.saveStores();
+      regions = cluster.takeUnsavedRegions();
+    }
+    // After bootstrap only this thread writes Regions, here and for unsafe recovery, so the writes
+    // stay in order.
+    asyncMeta.apply(regions);
+    asyncMeta.awaitDurable();
+  }
+}

@@ -1,0 +1,39 @@
+package dev.cairn.pd.grpc;
+
+import dev.cairn.pd.driver.PlacementDriver;
+import dev.cairn.pd.member.Membership;
+import kvproto.metapb.Cluster;
+import kvproto.pdpb.GetClusterConfigResponse;
+import kvproto.pdpb.PutClusterConfigRequest;
+import kvproto.pdpb.PutClusterConfigResponse;
+
+/// Handles `GetClusterConfig` and `PutClusterConfig`.
+final class ClusterConfigHandler {
+  private final RpcDispatcher dispatcher;
+  private final PlacementDriver driver;
+  private final Membership membership;
+
+  ClusterConfigHandler(RpcDispatcher dispatcher, PlacementDriver driver, Membership membership) {
+    this.dispatcher = dispatcher;
+    this.driver = driver;
+    this.membership = membership;
+  }
+
+  GetClusterConfigResponse getConfig() {
+    return GetClusterConfigResponse.newBuilder()
+        .setHeader(dispatcher.bootstrapCheckedHeader())
+        .setCluster(
+            Cluster.newBuilder()
+                .setId(membership.clusterId())
+                .setMaxPeerCount(driver.maxReplicas()))
+        .build();
+  }
+
+  PutClusterConfigResponse putConfig(PutClusterConfigRequest request) {
+    var header = dispatcher.bootstrapCheckedHeader();
+    if (!header.hasError()) {
+      driver.setMaxReplicas(request.getCluster().getMaxPeerCount());
+    }
+    return PutClusterConfigResponse.newBuilder().setHeader(header).build();
+  }
+}

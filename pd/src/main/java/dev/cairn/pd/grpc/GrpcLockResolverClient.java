@@ -1,0 +1,161 @@
+package dev.cairn.pd.grpc;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.base.bytes.Key;
+import dev.cairn.net.channel.ChannelPool;
+import dev.cairn.pd.cluster.MetapbCodec;
+import dev.cairn.pd.collection.LockResolverClient;
+import dev.cairn.pd.driver.PlacementDriver;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import kvproto.errorpb.Error;
+import kvproto.kvrpcpb.APIVersion;
+import kvproto.kvrpcpb.CheckSecondaryLocksRequest;
+import kvproto.kvrpcpb.CheckSecondaryLocksResponse;
+import kvproto.kvrpcpb.CheckTxnStatusRequest;
+import kvproto.kvrpcpb.CheckTxnStatusResponse;
+import kvproto.kvrpcpb.Context;
+import kvproto.kvrpcpb.ResolveLockRequest;
+import kvproto.kvrpcpb.ResolveLockResponse;
+import kvproto.kvrpcpb.ScanLockRequest;
+import kvproto.kvrpcpb.ScanLockResponse;
+import kvproto.tikvpb.TikvGrpc;
+import kvproto.tikvpb.TikvGrpc.TikvBlockingStub;
+
+/// Sends the lock resolution RPCs of GC to Region leaders. Thread-safe.
+final class GrpcLockResolverClient implements LockResolverClient {
+  private static final long TIMEOUT_SECONDS = 5;
+
+  private final ChannelPool channels;
+  private final PlacementDriver driver;
+
+  /// The cluster's API version: the one that its stores last accepted.
+  private volatile APIVersion version = APIVersion.V1;
+
+  /// `driver` locates the Region leaders.
+  GrpcLockResolverClient(ChannelPool channels, PlacementDriver driver) {
+    this.channels = channels;
+    this.driver = driver;
+  }
+
+  @Override
+  public RegionLocation locate(Key stored) throws IOException {
+    var info = driver.regionOf(stored);
+    var leader = info == null ? null : driver.withCurrentLiveness(info).leader();
+    var store = leader == null ? null : driver.store(leader.store());
+    if (info == null || store == null) {
+      throw new IOException("no known leader for the Region of key " + stored);
+    }
+    return new RegionLocation(info, store.meta().address());
+  }
+
+  @Override
+  public ScanLockResponse scanLock(RegionLocation location, ScanLockRequest request)
+      throws IOException {
+    var first = scan(location, request, version);
+    if (!isApiVersionMismatch(first)) {
+      return first;
+    }
+    var other = version == APIVersion.V1 ? APIVersion.V2 : APIVersion.V1;
+    var second = scan(location, request, other);
+    if (isApiVersionMismatch(second)) {
+      // The store is raw-only with TTL, so it has no locks.
+      return ScanLockResponse.getDefaultInstance();
+    }
+    version = other;
+    return second;
+  }
+
+  private ScanLockResponse scan(
+      RegionLocation location, ScanLockRequest request, APIVersion apiVersion) throws IOException {
+    var sent = request.toBuilder().setContext(context(location, apiVersion)).build();
+    var response = call(location, stub -> stub.kvScanLock(sent));
+    check(location, response.hasRegionError(), response.getRegionError());
+    return response;
+  }
+
+  /// A store reveals its API version only by rejecting requests. These texts must match the
+  /// store's.
+  private static boolean isApiVersionMismatch(ScanLockResponse response) {
+    var abort = response.getError().getAbort();
+    return abort.startsWith("Api version in request does not match")
+        || abort.contains("to a store of API V2 takes keys of");
+  }
+
+  @Override
+  public CheckTxnStatusResponse check(RegionLocation location, CheckTxnStatusRequest request)
+      throws IOException {
+    var sent =
+        request.toBuilder()
+            .setContext(context(location, versionOf(request.getPrimaryKey())))
+            .build();
+    var response = call(location, stub -> stub.kvCheckTxnStatus(sent));
+    check(location, response.hasRegionError(), response.getRegionError());
+    return response;
+  }
+
+  @Override
+  public CheckSecondaryLocksResponse check(
+      RegionLocation location, CheckSecondaryLocksRequest request) throws IOException {
+    var sent =
+        request.toBuilder().setContext(context(location, versionOf(request.getKeys(0)))).build();
+    var response = call(location, stub -> stub.kvCheckSecondaryLocks(sent));
+    check(location, response.hasRegionError(), response.getRegionError());
+    return response;
+  }
+
+  @Override
+  public ResolveLockResponse resolveLock(RegionLocation location, ResolveLockRequest request)
+      throws IOException {
+    var sent = request.toBuilder().setContext(context(location, version)).build();
+    var response = call(location, stub -> stub.kvResolveLock(sent));
+    check(location, response.hasRegionError(), response.getRegionError());
+    return response;
+  }
+
+  /// API V2 stores accept TiDB's keys only in V1 requests, and all other keys only in V2 requests.
+  private APIVersion versionOf(ByteString key) {
+    boolean isTidbKey = !key.isEmpty() && (key.byteAt(0) == 'm' || key.byteAt(0) == 't');
+    return isTidbKey ? APIVersion.V1 : version;
+  }
+
+  private static Context context(RegionLocation location, APIVersion apiVersion) {
+    var region = location.region().region();
+    var context =
+        Context.newBuilder()
+            .setRegionId(region.id())
+            .setRegionEpoch(MetapbCodec.toProto(region.epoch()))
+            .setApiVersion(apiVersion);
+    var leader = location.region().leader();
+    if (leader != null) {
+      context.setPeer(MetapbCodec.toProto(leader));
+    }
+    return context.build();
+  }
+
+  private <T> T call(RegionLocation location, Function<TikvBlockingStub, T> call)
+      throws IOException {
+    try {
+      return call.apply(
+          TikvGrpc.newBlockingStub(channels.channel(location.address()))
+              .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+    } catch (StatusRuntimeException e) {
+      throw new IOException(location.address() + ": RPC failed: " + e.getMessage(), e);
+    } catch (IllegalArgumentException | IllegalStateException e) {
+      // The store's address may be malformed, or PD may be shutting down.
+      throw new IOException(
+          "cannot connect to store " + location.address() + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static void check(RegionLocation location, boolean hasRegionError, Error error)
+      throws IOException {
+    if (hasRegionError) {
+      throw new IOException(
+          "region %d on %s: %s"
+              .formatted(location.region().id(), location.address(), error.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,45 @@
+package dev.cairn.pd.grpc;
+
+import com.linecorp.armeria.common.HttpRequest;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.MediaType;
+import com.linecorp.armeria.server.HttpService;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.cairn.pd.member.Membership;
+import dev.cairn.pd.tls.PdTls;
+import java.net.URI;
+
+/// Forwards a request to the PD leader and streams the response back.
+final class LeaderForwarder implements HttpService {
+  /// Marks a forwarded request, so that two members that each consider the other the leader do not
+  /// forward it in a loop.
+  private static final String FORWARDED_BY_HEADER = "pd-forwarded-by";
+
+  private final Membership membership;
+  private final PdTls tls;
+
+  LeaderForwarder(Membership membership, PdTls tls) {
+    this.membership = membership;
+    this.tls = tls;
+  }
+
+  @Override
+  public HttpResponse serve(ServiceRequestContext context, HttpRequest request) {
+    var leader = membership.leader();
+    if (leader == null || request.headers().contains(FORWARDED_BY_HEADER)) {
+      return HttpResponse.of(
+          HttpStatus.SERVICE_UNAVAILABLE,
+          MediaType.PLAIN_TEXT_UTF_8,
+          "no leader: this PD member knows no leader with a client URL; retry later");
+    }
+    var headers =
+        request.headers().toBuilder().set(FORWARDED_BY_HEADER, membership.self().name()).build();
+    // The client sets the deadline; watch and lease streams have none.
+    return tls.client(URI.create(leader.clientUrls().getFirst()))
+        .responseTimeoutMillis(0)
+        .maxResponseLength(0)
+        .build()
+        .execute(request.withHeaders(headers));
+  }
+}

@@ -1,0 +1,141 @@
+package dev.cairn.pd.grpc;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.pd.keyspace.KeyspaceException;
+import dev.cairn.pd.safepoint.GcScope;
+import dev.cairn.pd.safepoint.GcStateManager;
+import io.grpc.Status;
+import java.io.UncheckedIOException;
+import java.util.function.Supplier;
+import kvproto.pdpb.GCSafePointV2;
+import kvproto.pdpb.GetAllGCSafePointV2Response;
+import kvproto.pdpb.GetGCSafePointResponse;
+import kvproto.pdpb.GetGCSafePointV2Request;
+import kvproto.pdpb.GetGCSafePointV2Response;
+import kvproto.pdpb.UpdateGCSafePointRequest;
+import kvproto.pdpb.UpdateGCSafePointResponse;
+import kvproto.pdpb.UpdateGCSafePointV2Request;
+import kvproto.pdpb.UpdateGCSafePointV2Response;
+import kvproto.pdpb.UpdateServiceGCSafePointRequest;
+import kvproto.pdpb.UpdateServiceGCSafePointResponse;
+import kvproto.pdpb.UpdateServiceSafePointV2Request;
+import kvproto.pdpb.UpdateServiceSafePointV2Response;
+
+/// Handles the GC RPCs that upstream has deprecated. Those ending in V2 name a keyspace; the others
+/// apply to the cluster scope. Errors are returned as gRPC statuses.
+record LegacyGcHandler(RpcDispatcher dispatcher, GcStateManager states) {
+  GetGCSafePointResponse get() {
+    var out = GetGCSafePointResponse.newBuilder().setHeader(dispatcher.bootstrapCheckedHeader());
+    if (!out.getHeader().hasError()) {
+      out.setSafePoint(states.state(GcScope.CLUSTER).gcSafePoint());
+    }
+    return out.build();
+  }
+
+  GetGCSafePointV2Response getV2(GetGCSafePointV2Request request) {
+    var out = GetGCSafePointV2Response.newBuilder().setHeader(dispatcher.bootstrapCheckedHeader());
+    if (!out.getHeader().hasError()) {
+      int keyspace =
+          request.hasKeyspaceIdentity()
+              ? request.getKeyspaceIdentity().getKeyspaceId()
+              : request.getKeyspaceId();
+      out.setSafePoint(orStatus(() -> states.state(states.ownScopeOf(keyspace))).gcSafePoint());
+    }
+    return out.build();
+  }
+
+  GetAllGCSafePointV2Response getAllV2() {
+    var out =
+        GetAllGCSafePointV2Response.newBuilder().setHeader(dispatcher.bootstrapCheckedHeader());
+    if (!out.getHeader().hasError()) {
+      for (var state : GcHandler.listStates(states, false)) {
+        int keyspace = state.getKeyspaceScope().getKeyspaceId();
+        if (keyspace != GcScope.CLUSTER.keyspace()) {
+          out.addGcSafePoints(
+              GCSafePointV2.newBuilder()
+                  .setKeyspaceId(keyspace)
+                  .setGcSafePoint(state.getGcSafePoint()));
+        }
+      }
+    }
+    return out.build();
+  }
+
+  UpdateGCSafePointResponse update(UpdateGCSafePointRequest request) {
+    var out = UpdateGCSafePointResponse.newBuilder().setHeader(dispatcher.bootstrapCheckedHeader());
+    if (!out.getHeader().hasError()) {
+      out.setNewSafePoint(advance(GcScope.CLUSTER.keyspace(), request.getSafePoint()));
+    }
+    return out.build();
+  }
+
+  UpdateGCSafePointV2Response updateV2(UpdateGCSafePointV2Request request) {
+    var out =
+        UpdateGCSafePointV2Response.newBuilder().setHeader(dispatcher.bootstrapCheckedHeader());
+    if (!out.getHeader().hasError()) {
+      int keyspace =
+          request.hasKeyspaceIdentity()
+              ? request.getKeyspaceIdentity().getKeyspaceId()
+              : request.getKeyspaceId();
+      out.setNewSafePoint(advance(keyspace, request.getSafePoint()));
+    }
+    return out.build();
+  }
+
+  UpdateServiceGCSafePointResponse updateService(UpdateServiceGCSafePointRequest request) {
+    var out =
+        UpdateServiceGCSafePointResponse.newBuilder()
+            .setHeader(dispatcher.bootstrapCheckedHeader());
+    if (!out.getHeader().hasError()) {
+      var min =
+          orStatus(() ->
+              states.updateServiceSafePoint(
+                  GcScope.CLUSTER.keyspace(),
+                  request.getServiceId().toStringUtf8(),
+                  request.getSafePoint(),
+                  request.getTTL()));
+      out.setServiceId(ByteString.copyFromUtf8(min.id()))
+          .setTTL(min.ttlSeconds())
+          .setMinSafePoint(min.timestamp());
+    }
+    return out.build();
+  }
+
+  UpdateServiceSafePointV2Response updateServiceV2(UpdateServiceSafePointV2Request request) {
+    var out =
+        UpdateServiceSafePointV2Response.newBuilder()
+            .setHeader(dispatcher.bootstrapCheckedHeader());
+    if (!out.getHeader().hasError()) {
+      int keyspace =
+          request.hasKeyspaceIdentity()
+              ? request.getKeyspaceIdentity().getKeyspaceId()
+              : request.getKeyspaceId();
+      var min =
+          orStatus(() ->
+              states.updateServiceSafePoint(
+                  keyspace,
+                  request.getServiceId().toStringUtf8(),
+                  request.getSafePoint(),
+                  request.getTtl()));
+      out.setServiceId(ByteString.copyFromUtf8(min.id()))
+          .setTtl(min.ttlSeconds())
+          .setMinSafePoint(min.timestamp());
+    }
+    return out.build();
+  }
+
+  private long advance(int keyspace, long target) {
+    return orStatus(() ->
+        states.update(states.ownScopeOf(keyspace), points -> points.updateGcSafePoint(target)));
+  }
+
+  private static <T> T orStatus(Supplier<T> work) {
+    try {
+      return work.get();
+    } catch (KeyspaceException e) {
+      throw Status.NOT_FOUND.withDescription(e.getMessage()).withCause(e).asRuntimeException();
+    } catch (UncheckedIOException e) {
+      throw Status.UNAVAILABLE.withDescription(e.getMessage()).withCause(e).asRuntimeException();
+    }
+  }
+}

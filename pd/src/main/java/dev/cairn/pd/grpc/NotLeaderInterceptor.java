@@ -1,0 +1,35 @@
+package dev.cairn.pd.grpc;
+
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import java.util.Set;
+import kvproto.pdpb.PDGrpc;
+
+/// Rejects leader-only RPCs on a follower. Clients match the text and then look up the leader.
+final class NotLeaderInterceptor implements ServerInterceptor {
+  private static final Set<String> FOLLOWER_METHODS =
+      Set.of(
+          PDGrpc.getGetMembersMethod().getFullMethodName(),
+          PDGrpc.getGetClusterInfoMethod().getFullMethodName());
+  private static final String TSO_METHOD = PDGrpc.getTsoMethod().getFullMethodName();
+
+  private final boolean servesTso;
+
+  NotLeaderInterceptor(boolean servesTso) {
+    this.servesTso = servesTso;
+  }
+
+  @Override
+  public <Q, A> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    var method = call.getMethodDescriptor().getFullMethodName();
+    if (FOLLOWER_METHODS.contains(method) || (servesTso && method.equals(TSO_METHOD))) {
+      return next.startCall(call, headers);
+    }
+    call.close(Status.UNAVAILABLE.withDescription("not leader"), new Metadata());
+    return new ServerCall.Listener<>() {};
+  }
+}

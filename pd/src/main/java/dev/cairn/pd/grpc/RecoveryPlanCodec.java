@@ -1,0 +1,36 @@
+package dev.cairn.pd.grpc;
+
+import dev.cairn.pd.cluster.MetapbCodec;
+import dev.cairn.pd.rescue.StoreRecoveryPlan;
+import dev.cairn.pd.rescue.SurvivingPeerReport;
+import java.util.List;
+import kvproto.pdpb.ForceLeader;
+import kvproto.pdpb.RecoveryPlan;
+import kvproto.pdpb.StoreReport;
+
+/// Converts unsafe recovery reports and plans to and from `pdpb`. The term in a peer's hard state
+/// is that of its last log entry.
+final class RecoveryPlanCodec {
+  private RecoveryPlanCodec() {}
+
+  static List<SurvivingPeerReport> fromProto(long store, StoreReport report) {
+    return report.getPeerReportsList().stream()
+        .map(peer ->
+            new SurvivingPeerReport(
+                store,
+                MetapbCodec.fromProto(peer.getRegionState().getRegion()),
+                peer.getRaftState().getHardState().getTerm(),
+                peer.getRaftState().getLastIndex()))
+        .toList();
+  }
+
+  static RecoveryPlan toProto(StoreRecoveryPlan plan) {
+    return RecoveryPlan.newBuilder()
+        .setForceLeader(
+            ForceLeader.newBuilder()
+                .addAllFailedStores(plan.failedStores())
+                .addAllEnterForceLeaders(plan.forceLeaderRegions()))
+        .addAllCreates(plan.emptyRegions().stream().map(MetapbCodec::toProto).toList())
+        .build();
+  }
+}

@@ -1,0 +1,155 @@
+package dev.cairn.pd.grpc;
+
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import kvproto.pdpb.Error;
+import kvproto.pdpb.ErrorType;
+import kvproto.pdpb.RequestHeader;
+import kvproto.pdpb.ResponseHeader;
+
+/// Runs PD's RPC handlers: checks the request header, picks the thread, and converts results and
+/// exceptions to responses and gRPC statuses. Thread-safe.
+final class RpcDispatcher {
+  private final long clusterId;
+  private final BooleanSupplier bootstrapped;
+  private final PdService.Threads threads;
+  private final Consumer<Throwable> onFatal;
+
+  /// `onFatal` receives failures that must stop PD.
+  RpcDispatcher(
+      long clusterId,
+      BooleanSupplier bootstrapped,
+      PdService.Threads threads,
+      Consumer<Throwable> onFatal) {
+    this.clusterId = clusterId;
+    this.bootstrapped = bootstrapped;
+    this.threads = threads;
+    this.onFatal = onFatal;
+  }
+
+  /// Runs `work` on the calling thread; it must not block.
+  <T> void respond(RequestHeader header, StreamObserver<T> out, Supplier<T> work) {
+    if (checkClusterId(header, out)) {
+      run(out, work);
+    }
+  }
+
+  /// Runs `work`, which may wait for a metadata commit, on the commit pool.
+  <T> void respondOnCommitPool(RequestHeader header, StreamObserver<T> out, Supplier<T> work) {
+    if (checkClusterId(header, out) && !threads.commitPool().tryExecute(() -> run(out, work))) {
+      out.onError(
+          Status.UNAVAILABLE
+              .withDescription(
+                  "PD is busy: too many requests are waiting for metadata commits; retry later")
+              .asRuntimeException());
+    }
+  }
+
+  /// Runs `work` on the slow query pool.
+  <T> void respondOnSlowQueryPool(RequestHeader header, StreamObserver<T> out, Supplier<T> work) {
+    if (checkClusterId(header, out) && !threads.slowQueryPool().tryExecute(() -> run(out, work))) {
+      out.onError(
+          Status.RESOURCE_EXHAUSTED
+              .withDescription(RateLimitDecorator.RATE_LIMIT_MESSAGE)
+              .asRuntimeException());
+    }
+  }
+
+  /// Submits `work` to the commit pool; false if its queue is full.
+  boolean trySubmitToCommitPool(Runnable work) {
+    return threads.commitPool().tryExecute(work);
+  }
+
+  /// Whether the request is for this cluster; fails `out` if not.
+  boolean checkClusterId(RequestHeader header, StreamObserver<?> out) {
+    if (header.getClusterId() == clusterId) {
+      return true;
+    }
+    out.onError(
+        Status.FAILED_PRECONDITION
+            .withDescription(
+                "mismatch cluster id, need "
+                    + Long.toUnsignedString(clusterId)
+                    + " but got "
+                    + Long.toUnsignedString(header.getClusterId()))
+            .asRuntimeException());
+    return false;
+  }
+
+  /// A success header.
+  ResponseHeader okHeader() {
+    return ResponseHeader.newBuilder().setClusterId(clusterId).build();
+  }
+
+  ResponseHeader errorHeader(ErrorType type, String message) {
+    return ResponseHeader.newBuilder()
+        .setClusterId(clusterId)
+        .setError(Error.newBuilder().setType(type).setMessage(message))
+        .build();
+  }
+
+  /// A success header, or NOT_BOOTSTRAPPED before bootstrap.
+  ResponseHeader bootstrapCheckedHeader() {
+    return bootstrapped.getAsBoolean()
+        ? okHeader()
+        : errorHeader(ErrorType.NOT_BOOTSTRAPPED, "cluster is not bootstrapped");
+  }
+
+  /// Converts an internal failure to a status, and reports it to `onFatal` if it is fatal.
+  StatusRuntimeException onFailure(CairnException e) {
+    switch (e.code()) {
+      case DISK_FULL, DISK_FAILED, FILE_CORRUPT, BUG -> onFatal.accept(e);
+      case CONFIG_INVALID,
+          ADDRESS_IN_USE,
+          DATA_DIR_IN_USE,
+          DATA_DIR_FOREIGN,
+          DATA_VERSION_UNKNOWN,
+          PD_UNREACHABLE,
+          CLUSTER_MISMATCH,
+          PD_NOT_LEADING,
+          MEMBER_REMOVED,
+          MEMBER_OUTDATED,
+          REQUEST_FAILED -> {}
+    }
+    return status(e.code()).withDescription(e.getMessage()).withCause(e).asRuntimeException();
+  }
+
+  private static Status status(ErrorCode code) {
+    return switch (code) {
+      case REQUEST_FAILED -> Status.FAILED_PRECONDITION;
+      case PD_NOT_LEADING -> Status.UNAVAILABLE;
+      default -> Status.INTERNAL;
+    };
+  }
+
+  private <T> void run(StreamObserver<T> out, Supplier<T> work) {
+    T response;
+    try {
+      response = work.get();
+    } catch (StatusRuntimeException e) {
+      out.onError(e);
+      return;
+    } catch (IllegalArgumentException e) {
+      out.onError(invalidArgument(e));
+      return;
+    } catch (CairnException e) {
+      out.onError(onFailure(e));
+      return;
+    }
+    out.onNext(response);
+    out.onCompleted();
+  }
+
+  static StatusRuntimeException invalidArgument(IllegalArgumentException e) {
+    return Status.INVALID_ARGUMENT
+        .withDescription(e.getMessage())
+        .withCause(e)
+        .asRuntimeException();
+  }
+}

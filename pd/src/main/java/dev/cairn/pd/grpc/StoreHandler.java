@@ -1,0 +1,212 @@
+package dev.cairn.pd.grpc;
+
+import dev.cairn.base.format.MemberFormat;
+import dev.cairn.net.placement.FormatFields;
+import dev.cairn.pd.cluster.BootstrapOutcome;
+import dev.cairn.pd.cluster.MetapbCodec;
+import dev.cairn.pd.cluster.PutStoreResult;
+import dev.cairn.pd.cluster.StoreInfo;
+import dev.cairn.pd.cluster.StoreMeta;
+import dev.cairn.pd.driver.PlacementDriver;
+import dev.cairn.pd.format.FormatCoordinator;
+import dev.cairn.pd.format.FormatRefusedException;
+import dev.cairn.pd.meta.IdAllocator;
+import io.grpc.Status;
+import kvproto.metapb.NodeState;
+import kvproto.pdpb.AllocIDRequest;
+import kvproto.pdpb.AllocIDResponse;
+import kvproto.pdpb.BootstrapRequest;
+import kvproto.pdpb.BootstrapResponse;
+import kvproto.pdpb.ErrorType;
+import kvproto.pdpb.GetAllStoresRequest;
+import kvproto.pdpb.GetAllStoresResponse;
+import kvproto.pdpb.GetStoreRequest;
+import kvproto.pdpb.GetStoreResponse;
+import kvproto.pdpb.IsBootstrappedResponse;
+import kvproto.pdpb.PutStoreRequest;
+import kvproto.pdpb.PutStoreResponse;
+import kvproto.pdpb.ReportMinResolvedTsRequest;
+import kvproto.pdpb.ReportMinResolvedTsResponse;
+import kvproto.pdpb.ResponseHeader;
+import kvproto.pdpb.StoreHeartbeatRequest;
+import kvproto.pdpb.StoreHeartbeatResponse;
+
+/// Handles the bootstrap, id allocation and store RPCs.
+final class StoreHandler {
+  private static final int IDS_MAX = 100_000;
+
+  private final RpcDispatcher dispatcher;
+  private final PlacementDriver driver;
+  private final IdAllocator ids;
+  private final String version;
+  private final FormatCoordinator formats;
+
+  StoreHandler(
+      RpcDispatcher dispatcher,
+      PlacementDriver driver,
+      IdAllocator ids,
+      String version,
+      FormatCoordinator formats) {
+    this.dispatcher = dispatcher;
+    this.driver = driver;
+    this.ids = ids;
+    this.version = version;
+    this.formats = formats;
+  }
+
+  BootstrapResponse bootstrap(BootstrapRequest request) {
+    var outcome =
+        driver.bootstrap(
+            MetapbCodec.fromProto(request.getStore()), MetapbCodec.fromProto(request.getRegion()));
+    ResponseHeader header =
+        switch (outcome) {
+          case BootstrapOutcome.Done _ -> dispatcher.okHeader();
+          case BootstrapOutcome.AlreadyBootstrapped _ ->
+              dispatcher.errorHeader(
+                  ErrorType.ALREADY_BOOTSTRAPPED, "cluster is already bootstrapped");
+          case BootstrapOutcome.Invalid invalid ->
+              throw Status.INVALID_ARGUMENT.withDescription(invalid.reason()).asRuntimeException();
+        };
+    return BootstrapResponse.newBuilder().setHeader(header).build();
+  }
+
+  IsBootstrappedResponse isBootstrapped() {
+    return IsBootstrappedResponse.newBuilder()
+        .setHeader(dispatcher.okHeader())
+        .setBootstrapped(driver.isBootstrapped())
+        .build();
+  }
+
+  AllocIDResponse allocId(AllocIDRequest request) {
+    // Older clients send no count and expect one id.
+    int count = Math.max(1, request.getCount());
+    if (count > IDS_MAX) {
+      throw new IllegalArgumentException("id count must not exceed " + IDS_MAX + ", got " + count);
+    }
+    // The response carries the last id of the batch.
+    long last = ids.next(count) + count - 1;
+    return AllocIDResponse.newBuilder()
+        .setHeader(dispatcher.okHeader())
+        .setId(last)
+        .setCount(count)
+        .build();
+  }
+
+  GetStoreResponse get(GetStoreRequest request) {
+    var header = dispatcher.bootstrapCheckedHeader();
+    if (header.hasError()) {
+      return GetStoreResponse.newBuilder().setHeader(header).build();
+    }
+    long id = request.getStoreId();
+    var store = driver.store(id);
+    if (store == null) {
+      // Clients match the text up to "not found"; the suffix lets other stores stop retrying.
+      boolean purged = driver.isPurged(id);
+      throw Status.UNKNOWN
+          .withDescription(
+              "invalid store ID "
+                  + Long.toUnsignedString(id)
+                  + ", not found"
+                  + (purged ? ": removed (tombstone)" : ""))
+          .asRuntimeException();
+    }
+    return GetStoreResponse.newBuilder()
+        .setHeader(header)
+        .setStore(MetapbCodec.toProto(store.meta()))
+        .setStats(PdpbCodec.toProto(store.id(), store.stats()))
+        .build();
+  }
+
+  GetAllStoresResponse getAll(GetAllStoresRequest request) {
+    var header = dispatcher.bootstrapCheckedHeader();
+    var out = GetAllStoresResponse.newBuilder().setHeader(header);
+    if (!header.hasError()) {
+      for (StoreInfo store : driver.stores()) {
+        boolean removed = store.condition() == StoreInfo.Condition.TOMBSTONE;
+        if (!removed || !request.getExcludeTombstoneStores()) {
+          out.addStores(MetapbCodec.toProto(store.meta()));
+        }
+      }
+    }
+    return out.build();
+  }
+
+  PutStoreResponse put(PutStoreRequest request) {
+    var header = dispatcher.bootstrapCheckedHeader();
+    if (!header.hasError()) {
+      try {
+        header =
+            register(
+                MetapbCodec.fromProto(request.getStore()), FormatFields.member(request.getStore()));
+      } catch (FormatRefusedException e) {
+        header =
+            dispatcher.errorHeader(ErrorType.INCOMPATIBLE_VERSION, String.valueOf(e.getMessage()));
+      }
+    }
+    return PutStoreResponse.newBuilder()
+        .setHeader(header)
+        .setUnknownFields(FormatFields.of(formats.levels()))
+        .build();
+  }
+
+  private ResponseHeader register(StoreMeta store, MemberFormat format) {
+    return switch (formats.admitStore(store.id(), format, () -> driver.putStore(store))) {
+      case PutStoreResult.Accepted _ -> dispatcher.okHeader();
+      case PutStoreResult.AddressTaken taken ->
+          dispatcher.errorHeader(ErrorType.DUPLICATED_ENTRY, taken.message());
+      case PutStoreResult.DuplicateStoreId elsewhere ->
+          dispatcher.errorHeader(ErrorType.DUPLICATED_ENTRY, elsewhere.message());
+      case PutStoreResult.OwnerNeededForQuorum needed ->
+          dispatcher.errorHeader(ErrorType.DUPLICATED_ENTRY, needed.message());
+      case PutStoreResult.OwnerMayBeLeader leads ->
+          dispatcher.errorHeader(ErrorType.DUPLICATED_ENTRY, leads.message());
+      case PutStoreResult.IsTombstone _ ->
+          dispatcher.errorHeader(ErrorType.STORE_TOMBSTONE, "store is tombstone");
+      case PutStoreResult.Invalid invalid ->
+          throw Status.INVALID_ARGUMENT.withDescription(invalid.reason()).asRuntimeException();
+    };
+  }
+
+  StoreHeartbeatResponse heartbeat(StoreHeartbeatRequest request) {
+    var header = dispatcher.bootstrapCheckedHeader();
+    var out = StoreHeartbeatResponse.newBuilder();
+    if (header.hasError()) {
+      return out.setHeader(header).build();
+    }
+    long id = request.getStats().getStoreId();
+    if (request.hasStoreReport()) {
+      driver.handleStoreReport(id, RecoveryPlanCodec.fromProto(id, request.getStoreReport()));
+    }
+    switch (driver.storeHeartbeat(id, PdpbCodec.fromProto(request.getStats()))) {
+      case ACCEPTED -> {
+        formats.onStoreReport(id, FormatFields.member(request.getStats()));
+        var store = driver.store(id);
+        out.setHeader(header)
+            .setClusterVersion(version)
+            .setUnknownFields(FormatFields.of(formats.levels()))
+            .setState(
+                store == null ? NodeState.Removed : MetapbCodec.nodeState(store.meta().state()));
+        var recoveryPlan = driver.recoveryPlan(id);
+        if (recoveryPlan != null) {
+          out.setRecoveryPlan(RecoveryPlanCodec.toProto(recoveryPlan));
+        }
+      }
+      case UNKNOWN ->
+          out.setHeader(
+              dispatcher.errorHeader(
+                  ErrorType.UNKNOWN, "store " + Long.toUnsignedString(id) + " not found"));
+      case TOMBSTONE ->
+          out.setHeader(dispatcher.errorHeader(ErrorType.STORE_TOMBSTONE, "store is tombstone"))
+              .setState(NodeState.Removed);
+    }
+    return out.build();
+  }
+
+  ReportMinResolvedTsResponse reportMinResolvedTs(ReportMinResolvedTsRequest request) {
+    var header = dispatcher.bootstrapCheckedHeader();
+    if (!header.hasError()) {
+      driver.minResolvedTs(request.getStoreId(), request.getMinResolvedTs());
+    }
+    return ReportMinResolvedTsResponse.newBuilder().setHeader(header).build();
+  }
+}

@@ -1,0 +1,138 @@
+package dev.cairn.pd.http;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.linecorp.armeria.client.Endpoint;
+import com.linecorp.armeria.client.UnprocessedRequestException;
+import com.linecorp.armeria.client.endpoint.EndpointGroup;
+import com.linecorp.armeria.client.endpoint.EndpointSelectionStrategy;
+import com.linecorp.armeria.client.retry.Backoff;
+import com.linecorp.armeria.client.retry.RetryRule;
+import com.linecorp.armeria.client.retry.RetryingClient;
+import com.linecorp.armeria.common.AggregatedHttpResponse;
+import com.linecorp.armeria.common.HttpMethod;
+import com.linecorp.armeria.common.HttpRequest;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.MediaType;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.base.format.FormatLevel;
+import dev.cairn.pd.replica.JoinState;
+import dev.cairn.pd.tls.PdTls;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/// The blocking client with which a new member joins a cluster. It may contact any member, which
+/// forwards the request to the leader. Retrying is safe.
+///
+/// @param memberUrls client URLs of running members
+/// @param tls owned by the caller
+public record JoinClient(List<URI> memberUrls, PdTls tls) {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+  private static final Duration CLUSTER_ID_TIMEOUT = Duration.ofSeconds(2);
+
+  /// The leader's response.
+  ///
+  /// @param joinState the new member's id and the current membership
+  /// @param required the format level to mark the data directory with before anything is replicated
+  public record Accepted(JoinState joinState, FormatLevel required) {}
+
+  /// Joins the cluster. Throws [CairnException]: CONFIG_INVALID if the leader rejects the request,
+  /// PD_UNREACHABLE if no leader responds within 30 seconds.
+  public Accepted join(String name, String peerUrl) {
+    var backoff = Backoff.fixed(RETRY_DELAY.toMillis());
+    var retryRule =
+        RetryRule.of(RetryRule.onException(backoff), RetryRule.onServerErrorStatus(backoff));
+    var attempts = (int) TIMEOUT.dividedBy(RETRY_DELAY);
+    var client =
+        tls.client(endpointGroup())
+            .responseTimeout(TIMEOUT)
+            .decorator(
+                RetryingClient.builder(retryRule)
+                    .maxTotalAttempts(attempts)
+                    .responseTimeoutMillisForEachAttempt(ATTEMPT_TIMEOUT.toMillis())
+                    .newDecorator())
+            .build();
+    var request =
+        HttpRequest.of(
+            HttpMethod.POST,
+            HttpApi.API + "/members",
+            MediaType.JSON_UTF_8,
+            JoinJson.request(name, peerUrl).toString());
+    AggregatedHttpResponse response;
+    try {
+      response = client.execute(request).aggregate().join();
+    } catch (CompletionException e) {
+      throw unreachable(String.valueOf(rootCause(e)), e);
+    }
+    if (response.status().equals(HttpStatus.OK)) {
+      var body = parseBody(response);
+      return new Accepted(JoinJson.read(body), JoinJson.formatLevel(body));
+    }
+    if (response.status().isServerError()) {
+      throw unreachable(response.contentUtf8(), null);
+    }
+    throw new CairnException(
+        ErrorCode.CONFIG_INVALID,
+        "PD '%s' cannot join: %s".formatted(name, parseBody(response).asText()));
+  }
+
+  private EndpointGroup endpointGroup() {
+    var endpoints = memberUrls.stream().map(pd -> Endpoint.of(pd.getHost(), pd.getPort())).toList();
+    return EndpointGroup.of(EndpointSelectionStrategy.roundRobin(), endpoints);
+  }
+
+  private static Throwable rootCause(CompletionException e) {
+    var cause = e.getCause() == null ? e : e.getCause();
+    return cause instanceof UnprocessedRequestException && cause.getCause() != null
+        ? cause.getCause()
+        : cause;
+  }
+
+  private CairnException unreachable(String detail, @Nullable Throwable e) {
+    return new CairnException(
+        ErrorCode.PD_UNREACHABLE,
+        "cannot reach a PD leader through --join " + memberUrls + ": " + detail,
+        e);
+  }
+
+  private static JsonNode parseBody(AggregatedHttpResponse response) {
+    try {
+      return JSON.readTree(response.contentUtf8());
+    } catch (JsonProcessingException e) {
+      throw new CairnException(
+          ErrorCode.CONFIG_INVALID,
+          "--join does not point to a PD: the response (%s) is not JSON"
+              .formatted(response.status()),
+          e);
+    }
+  }
+
+  /// The cluster id of those members, or 0 if none responds promptly.
+  public long clusterId() {
+    for (var pd : memberUrls) {
+      try {
+        var response =
+            tls.client(pd)
+                .responseTimeout(CLUSTER_ID_TIMEOUT)
+                .build()
+                .get(HttpApi.API + "/members")
+                .aggregate()
+                .join();
+        if (response.status().equals(HttpStatus.OK)) {
+          return parseBody(response).path("header").path("cluster_id").asLong();
+        }
+      } catch (CompletionException _) {
+        // A restarting member need not wait for an unreachable one.
+      }
+    }
+    return 0;
+  }
+}

@@ -1,0 +1,49 @@
+package dev.cairn.pd.http;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.linecorp.armeria.common.HttpMethod;
+import com.linecorp.armeria.server.ServerBuilder;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.cairn.pd.http.HttpApi.JsonResponse;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/// Registers JSON routes under a root path such as `/pd/api/v1`.
+record JsonRouter(HttpApi api, ServerBuilder server, String root) {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  void get(String path, Function<ServiceRequestContext, JsonResponse> handler) {
+    api.addReadRoute(server, root + path, handler);
+  }
+
+  /// An empty body is passed to `handler` as JSON null.
+  void post(String path, BiFunction<ServiceRequestContext, JsonNode, JsonResponse> handler) {
+    api.addWriteRoute(
+        server, HttpMethod.POST, root + path, (ctx, body) -> handler.apply(ctx, parse(body)));
+  }
+
+  void put(String path, BiFunction<ServiceRequestContext, JsonNode, JsonResponse> handler) {
+    api.addWriteRoute(
+        server, HttpMethod.PUT, root + path, (ctx, body) -> handler.apply(ctx, parse(body)));
+  }
+
+  void patch(String path, BiFunction<ServiceRequestContext, JsonNode, JsonResponse> handler) {
+    api.addWriteRoute(
+        server, HttpMethod.PATCH, root + path, (ctx, body) -> handler.apply(ctx, parse(body)));
+  }
+
+  void delete(String path, Function<ServiceRequestContext, JsonResponse> handler) {
+    api.addWriteRoute(server, HttpMethod.DELETE, root + path, (ctx, _) -> handler.apply(ctx));
+  }
+
+  private static JsonNode parse(String body) {
+    try {
+      return body.isBlank() ? NullNode.instance : JSON.readTree(body);
+    } catch (JsonProcessingException e) {
+      throw new IllegalArgumentException("the body must be JSON: " + e.getOriginalMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,284 @@
+package dev.cairn.pd.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.pd.driver.PlacementDriver;
+import dev.cairn.pd.driver.SchedulingCoordinator;
+import dev.cairn.pd.http.HttpApi.JsonResponse;
+import dev.cairn.pd.rule.PlacementRule;
+import dev.cairn.pd.rule.RuleGroup;
+import dev.cairn.pd.rule.RuleJson;
+import dev.cairn.pd.rule.RuleManager.Draft;
+import dev.cairn.pd.rule.RuleSet;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.LinkedHashSet;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// Routes for placement rules: single rules, batches, and bundles (a group with all its rules). A
+/// rejected request changes nothing. Thread-safe.
+final class PlacementRuleRoutes {
+  private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+
+  private final PlacementDriver driver;
+
+  PlacementRuleRoutes(PlacementDriver driver) {
+    this.driver = driver;
+  }
+
+  void register(JsonRouter router) {
+    get(router, "/config/rules", _ -> rules(currentRules().rules()));
+    get(router, "/config/rules/group/{group}", ctx -> rules(rulesOfGroup(pathParam(ctx, "group"))));
+    get(router, "/config/rules/region/{id}", this::rulesOfRegion);
+    get(
+        router,
+        "/config/rules/key/{key}",
+        ctx -> rules(currentRules().rulesAt(key(pathParam(ctx, "key")))));
+    get(router, "/config/rule/{group}/{id}", this::rule);
+    get(router, "/config/rule_groups", _ -> groups());
+    get(router, "/config/rule_group/{id}", this::group);
+    get(router, "/config/placement-rule", _ -> HttpApi.ok(bundles()));
+    get(
+        router,
+        "/config/placement-rule/{group}",
+        ctx -> HttpApi.ok(bundle(pathParam(ctx, "group"))));
+
+    post(router, "/config/rules", "Update rules successfully.", PlacementRuleRoutes::replaceAll);
+    post(
+        router,
+        "/config/rules/batch",
+        "Batch operations successfully.",
+        PlacementRuleRoutes::batch);
+    post(
+        router,
+        "/config/rule",
+        "Update rule successfully.",
+        (draft, json) -> draft.put(RuleJson.toRule(json)));
+    post(
+        router,
+        "/config/rule_group",
+        "Update rule group successfully.",
+        (draft, json) -> draft.put(RuleJson.toGroup(json)));
+    post(
+        router,
+        "/config/placement-rule",
+        "Update rules successfully.",
+        (draft, json) -> {
+          draft.rules().forEach(rule -> draft.remove(rule.id()));
+          json.forEach(bundle -> putBundle(draft, bundle.path("group_id").asText(), bundle));
+        });
+    router.post(
+        "/config/placement-rule/{group}",
+        (ctx, json) ->
+            change(
+                "Update group and rules successfully.",
+                draft -> putBundle(draft, pathParam(ctx, "group"), json)));
+    delete(
+        router,
+        "/config/rule/{group}/{id}",
+        "Delete rule successfully.",
+        (draft, ctx) ->
+            draft.remove(new PlacementRule.Id(pathParam(ctx, "group"), pathParam(ctx, "id"))));
+    delete(
+        router,
+        "/config/rule_group/{id}",
+        "Delete rule group successfully.",
+        (draft, ctx) -> draft.removeGroup(pathParam(ctx, "id")));
+    delete(
+        router,
+        "/config/placement-rule/{group}",
+        "Delete group and rules successfully.",
+        (draft, ctx) -> removeBundle(draft, pathParam(ctx, "group")));
+  }
+
+  private void get(
+      JsonRouter router, String path, Function<ServiceRequestContext, JsonResponse> work) {
+    router.get(
+        path,
+        ctx ->
+            driver.withCoordinator(PlacementRuleRoutes::rulesEnabled)
+                ? work.apply(ctx)
+                : disabledResponse());
+  }
+
+  private static boolean rulesEnabled(SchedulingCoordinator scheduling) {
+    return scheduling.settings().replication().enablePlacementRules();
+  }
+
+  private static JsonResponse disabledResponse() {
+    return HttpApi.error(HttpStatus.PRECONDITION_FAILED, "placement rules feature is disabled");
+  }
+
+  private void post(
+      JsonRouter router, String path, String successMessage, BiConsumer<Draft, JsonNode> work) {
+    router.post(path, (_, json) -> change(successMessage, draft -> work.accept(draft, json)));
+  }
+
+  private void delete(
+      JsonRouter router,
+      String path,
+      String successMessage,
+      BiConsumer<Draft, ServiceRequestContext> work) {
+    router.delete(path, ctx -> change(successMessage, draft -> work.accept(draft, ctx)));
+  }
+
+  private JsonResponse change(String successMessage, Consumer<Draft> work) {
+    return driver.withCoordinator(scheduling -> {
+      if (!rulesEnabled(scheduling)) {
+        return disabledResponse();
+      }
+      scheduling.rules().update(work);
+      return HttpApi.ok(TextNode.valueOf(successMessage));
+    });
+  }
+
+  private static void replaceAll(Draft draft, JsonNode json) {
+    if (!json.isArray()) {
+      throw new IllegalArgumentException("the body must be a list of rules");
+    }
+    draft.rules().forEach(rule -> draft.remove(rule.id()));
+    json.forEach(rule -> draft.put(RuleJson.toRule(rule)));
+  }
+
+  private static void batch(Draft draft, JsonNode json) {
+    for (var operation : json) {
+      var action = operation.path("action").asText();
+      var id =
+          new PlacementRule.Id(operation.path("group_id").asText(), operation.path("id").asText());
+      switch (action) {
+        case "add" -> draft.put(RuleJson.toRule(operation));
+        case "del" -> {
+          boolean byPrefix = operation.path("delete_by_id_prefix").asBoolean();
+          draft.rules().stream()
+              .map(PlacementRule::id)
+              .filter(rule -> rule.group().equals(id.group()))
+              .filter(rule ->
+                  byPrefix ? rule.name().startsWith(id.name()) : rule.name().equals(id.name()))
+              .forEach(draft::remove);
+        }
+        default ->
+            throw new IllegalArgumentException(
+                "unknown action '" + action + "'; must be one of add, del");
+      }
+    }
+  }
+
+  /// Replaces the group and all its rules.
+  private static void putBundle(Draft draft, String group, JsonNode json) {
+    removeBundle(draft, group);
+    draft.put(
+        new RuleGroup(
+            group, json.path("group_index").asInt(), json.path("group_override").asBoolean()));
+    for (var rule : json.path("rules")) {
+      var copy = (ObjectNode) rule.deepCopy();
+      draft.put(RuleJson.toRule(copy.put("group_id", group)));
+    }
+  }
+
+  private static void removeBundle(Draft draft, String group) {
+    draft.removeGroup(group);
+    draft.rules().stream()
+        .map(PlacementRule::id)
+        .filter(id -> id.group().equals(group))
+        .forEach(draft::remove);
+  }
+
+  private RuleSet currentRules() {
+    return driver.withCoordinator(scheduling -> scheduling.rules().effectiveRules());
+  }
+
+  private Collection<PlacementRule> rulesOfGroup(String group) {
+    return currentRules().rules().stream().filter(rule -> rule.id().group().equals(group)).toList();
+  }
+
+  private JsonResponse rule(ServiceRequestContext context) {
+    var id = new PlacementRule.Id(pathParam(context, "group"), pathParam(context, "id"));
+    return currentRules().rules().stream()
+        .filter(rule -> rule.id().equals(id))
+        .findFirst()
+        .map(rule -> HttpApi.ok(RuleJson.toJson(rule)))
+        .orElseGet(() -> HttpApi.error(HttpStatus.NOT_FOUND, "rule " + id + " not found"));
+  }
+
+  /// All rules that apply to any key of the Region.
+  private JsonResponse rulesOfRegion(ServiceRequestContext context) {
+    long id = HttpApi.longPathParam(context, "id");
+    var region = driver.region(id);
+    if (region == null) {
+      return HttpApi.error(HttpStatus.NOT_FOUND, "region " + id + " not found");
+    }
+    KeyRange range = region.region().range();
+    var set = currentRules();
+    var found = new LinkedHashSet<>(set.rulesAt(range.start()));
+    set.splitKeys(range).forEach(boundary -> found.addAll(set.rulesAt(boundary)));
+    return rules(found);
+  }
+
+  private static JsonResponse rules(Collection<PlacementRule> rules) {
+    var out = NODES.arrayNode();
+    rules.forEach(rule -> out.add(RuleJson.toJson(rule)));
+    return HttpApi.ok(out);
+  }
+
+  private JsonResponse groups() {
+    var out = NODES.arrayNode();
+    groupNames(currentRules()).forEach(name -> out.add(group(name)));
+    return HttpApi.ok(out);
+  }
+
+  private static Collection<String> groupNames(RuleSet set) {
+    var names = new TreeSet<>(set.groups().keySet());
+    set.rules().forEach(rule -> names.add(rule.id().group()));
+    return names;
+  }
+
+  private JsonResponse group(ServiceRequestContext context) {
+    var name = pathParam(context, "id");
+    return groupNames(currentRules()).contains(name)
+        ? HttpApi.ok(group(name))
+        : HttpApi.error(HttpStatus.NOT_FOUND, "rule group " + name + " not found");
+  }
+
+  private ObjectNode group(String name) {
+    var configured = currentRules().groups().get(name);
+    return RuleJson.toJson(configured == null ? new RuleGroup(name, 0, false) : configured);
+  }
+
+  private ArrayNode bundles() {
+    var out = NODES.arrayNode();
+    groupNames(currentRules()).forEach(name -> out.add(bundle(name)));
+    return out;
+  }
+
+  private ObjectNode bundle(String name) {
+    var group = group(name);
+    var out = NODES.objectNode().put("group_id", name);
+    out.set("group_index", group.get("index"));
+    out.set("group_override", group.get("override"));
+    var rules = out.putArray("rules");
+    rulesOfGroup(name).forEach(rule -> rules.add(RuleJson.toJson(rule)));
+    return out;
+  }
+
+  private static String pathParam(ServiceRequestContext context, String name) {
+    return String.valueOf(context.pathParam(name));
+  }
+
+  private static Key key(String hex) {
+    try {
+      return Key.of(HexFormat.of().parseHex(hex));
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("key should be in hex format, not '" + hex + "'", e);
+    }
+  }
+}

@@ -1,0 +1,151 @@
+package dev.cairn.pd.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.pd.driver.PlacementDriver;
+import dev.cairn.pd.http.HttpApi.JsonResponse;
+import dev.cairn.pd.rescue.RecoveryPlanFormatter;
+import dev.cairn.pd.rescue.UnsafeRecoveryController;
+import dev.cairn.pd.rescue.UnsafeRecoveryProgress;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Routes for unsafe recovery and for listing Regions without a quorum:
+///
+/// ```
+/// GET  /regions/check/no-quorum
+/// GET  /admin/unsafe/remove-failed-stores/plan ?stores=4,5    dry run; poll until it is ready
+/// POST /admin/unsafe/remove-failed-stores                     {"stores": [4, 5]}: starts recovery
+/// GET  /admin/unsafe/remove-failed-stores/show                progress
+/// ```
+///
+/// Thread-safe.
+final class UnsafeRecoveryRoutes {
+  private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+  private static final String UNSAFE = "/admin/unsafe/remove-failed-stores";
+
+  private final PlacementDriver driver;
+  private final ApiJson apiJson;
+
+  UnsafeRecoveryRoutes(PlacementDriver driver, ApiJson apiJson) {
+    this.driver = driver;
+    this.apiJson = apiJson;
+  }
+
+  void register(JsonRouter router) {
+    router.get(
+        "/regions/check/no-quorum",
+        _ -> HttpApi.ok(apiJson.regions(driver.regionsWithoutQuorum())));
+    router.get(UNSAFE + "/plan", this::plan);
+    router.get(
+        UNSAFE + "/show",
+        _ -> HttpApi.ok(stages(driver.withUnsafeRecovery(UnsafeRecoveryController::progress))));
+    router.post(UNSAFE, (_, body) -> start(body));
+  }
+
+  private JsonResponse plan(ServiceRequestContext context) {
+    var text = context.queryParams().get("stores", "");
+    if (text.isEmpty()) {
+      return HttpApi.ok(toJson(driver.withUnsafeRecovery(UnsafeRecoveryController::progress)));
+    }
+    var stores = new TreeSet<Long>();
+    for (var item : text.split(",", -1)) {
+      if (!item.matches("[0-9]{1,18}")) {
+        throw new IllegalArgumentException("stores must be ids like 4,5, not '" + text + "'");
+      }
+      stores.add(Long.parseLong(item));
+    }
+    return HttpApi.ok(
+        driver.withUnsafeRecovery(recovery -> {
+          validate(recovery, stores);
+          recovery.startDryRun(stores);
+          return toJson(recovery.progress());
+        }));
+  }
+
+  private JsonResponse start(JsonNode body) {
+    var stores = new TreeSet<Long>();
+    for (var item : body.path("stores")) {
+      if (!item.canConvertToLong()) {
+        throw new IllegalArgumentException("stores must be ids like [4, 5], not " + item);
+      }
+      stores.add(item.asLong());
+    }
+    driver.withUnsafeRecovery(recovery -> {
+      validate(recovery, stores);
+      recovery.start(stores);
+      return stores;
+    });
+    return HttpApi.ok(TextNode.valueOf("Request has been accepted."));
+  }
+
+  private static void validate(UnsafeRecoveryController recovery, Set<Long> stores) {
+    recovery
+        .validateFailedStores(stores)
+        .ifPresent(reason -> {
+          throw new IllegalArgumentException(reason);
+        });
+  }
+
+  private static ObjectNode toJson(UnsafeRecoveryProgress progress) {
+    var out = NODES.objectNode().put("state", progress.state().name().toLowerCase(Locale.ROOT));
+    progress.failedStores().stream().sorted().forEach(out.putArray("stores")::add);
+    progress.awaited().stream().sorted().forEach(out.putArray("awaited")::add);
+    progress.done().forEach(out.putArray("done")::add);
+    var plan = progress.plan();
+    if (plan == null) {
+      return out;
+    }
+    var regions = out.putArray("regions");
+    for (var survivor : plan.survivors()) {
+      range(regions.addObject(), survivor.region().range())
+          .put("id", survivor.region().id())
+          .put("store_id", survivor.chosen().store())
+          .put("last_term", survivor.chosen().lastTerm())
+          .put("last_index", survivor.chosen().lastIndex())
+          .put("what", RecoveryPlanFormatter.describe(survivor));
+    }
+    var empty = out.putArray("empty");
+    plan.holes().forEach(hole -> range(empty.addObject(), hole));
+    return out;
+  }
+
+  private static ObjectNode range(ObjectNode out, KeyRange range) {
+    var hex = HexFormat.of().withUpperCase();
+    return out.put("start_key", hex.formatHex(range.start().bytes()))
+        .put("end_key", hex.formatHex(range.end().bytes()));
+  }
+
+  /// Upstream's format: stages with a title, a time and detail lines.
+  private ArrayNode stages(UnsafeRecoveryProgress progress) {
+    var out = NODES.arrayNode();
+    var plan = progress.plan();
+    var title =
+        switch (progress.state()) {
+          case NONE, PLANNED -> "No on-going recovery.";
+          case RUNNING ->
+              plan == null
+                  ? "Unsafe recovery enters collect report stage"
+                  : "Unsafe recovery in progress: %d Regions remaining".formatted(plan.size());
+          case FINISHED -> "Unsafe recovery finished";
+        };
+    var stage = out.addObject().put("info", title).put("time", apiJson.now());
+    if (progress.state() == UnsafeRecoveryProgress.State.RUNNING
+        || progress.state() == UnsafeRecoveryProgress.State.FINISHED) {
+      var details = stage.putArray("details");
+      details.add("failed stores: " + new TreeSet<>(progress.failedStores()));
+      progress.awaited().stream()
+          .sorted()
+          .forEach(store -> details.add("store " + store + " has yet to report"));
+      progress.done().forEach(details::add);
+    }
+    return out;
+  }
+}

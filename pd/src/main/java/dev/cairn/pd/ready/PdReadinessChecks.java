@@ -1,0 +1,90 @@
+package dev.cairn.pd.ready;
+
+import static dev.cairn.net.ready.Grade.BASIC;
+import static dev.cairn.net.ready.Grade.FULL;
+import static dev.cairn.net.ready.Subsystem.RAFT;
+import static dev.cairn.net.ready.Subsystem.SCHEDULING;
+import static dev.cairn.net.ready.Subsystem.STORAGE;
+
+import dev.cairn.base.env.WatchedLoops;
+import dev.cairn.net.ready.Finding;
+import dev.cairn.net.ready.MachineChecks;
+import dev.cairn.net.ready.NamedCheck;
+import dev.cairn.net.ready.ReadyCheck;
+import dev.cairn.net.ready.ThreadsCheck;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The readiness checks of a PD member.
+///
+/// | check | grade | not ready when |
+/// |---|---|---|
+/// | `service` | basic | it has stopped after a disk failure or a bug |
+/// | `leader` | basic | it knows no leader |
+/// | `caught-up` | full | it lags far behind the leader |
+/// | `regions` | full | it is the leader and lacks heartbeats from most Regions |
+/// | `threads` | full | a thread is stalled |
+/// | `file-descriptors`, `heap` | full | the resource is nearly exhausted |
+public final class PdReadinessChecks {
+  /// A smaller lag is normal.
+  private static final int LAG_ENTRIES_MAX = 128;
+
+  private PdReadinessChecks() {}
+
+  /// The state that the checks read.
+  ///
+  /// @param stopped the fatal failure, or null
+  /// @param leader the leader's id, 0 if unknown
+  /// @param lag how many entries this member has yet to apply
+  /// @param knowsRegions false if this member is the leader and lacks heartbeats from most Regions
+  public record Dependencies(
+      Supplier<@Nullable Throwable> stopped,
+      LongSupplier leader,
+      LongSupplier lag,
+      BooleanSupplier knowsRegions,
+      WatchedLoops threads) {}
+
+  public static List<ReadyCheck> of(Dependencies dependencies) {
+    var checks = new ArrayList<>(MachineChecks.all());
+    checks.add(
+        new NamedCheck("service", STORAGE, BASIC, () -> service(dependencies.stopped.get())));
+    checks.add(
+        new NamedCheck(
+            "leader",
+            RAFT,
+            BASIC,
+            () -> readyIf(dependencies.leader.getAsLong() != 0, "no known PD leader")));
+    checks.add(
+        new NamedCheck(
+            "caught-up",
+            RAFT,
+            FULL,
+            () ->
+                readyIf(
+                    dependencies.lag.getAsLong() < LAG_ENTRIES_MAX,
+                    "this member is still catching up with the PD leader")));
+    checks.add(
+        new NamedCheck(
+            "regions",
+            SCHEDULING,
+            FULL,
+            () ->
+                readyIf(
+                    dependencies.knowsRegions.getAsBoolean(),
+                    "the new PD leader is still waiting for heartbeats from most Regions")));
+    checks.add(ThreadsCheck.of(dependencies.threads));
+    return checks;
+  }
+
+  private static Finding service(@Nullable Throwable stopped) {
+    return readyIf(stopped == null, "PD has stopped: " + stopped);
+  }
+
+  private static Finding readyIf(boolean isReady, String reason) {
+    return isReady ? Finding.READY : Finding.notReady(reason);
+  }
+}

@@ -1,0 +1,15 @@
+package dev.cairn.pd.scatter;
+
+import dev.cairn.pd.operator.Operator;
+
+/// The result of planning the scatter of one Region.
+public sealed interface ScatterResult {
+  /// The caller must start this operator.
+  record OperatorNeeded(Operator operator) implements ScatterResult {}
+
+  /// The Region is already in place or being scattered.
+  record Done() implements ScatterResult {}
+
+  /// The Region cannot be scattered now.
+  record Refused(String reason) implements ScatterResult {}
+}

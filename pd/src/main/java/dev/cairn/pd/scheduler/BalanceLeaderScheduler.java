@@ -1,0 +1,112 @@
+package dev.cairn.pd.scheduler;
+
+import dev.cairn.engine.replicated.Peer;
+import dev.cairn.pd.cluster.RegionInfo;
+import dev.cairn.pd.cluster.StoreInfo;
+import dev.cairn.pd.operator.Operator;
+import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
+
+/// Balances leaders by [LeaderScorer]: first out of the stores with the highest scores, then into
+/// those with the lowest.
+final class BalanceLeaderScheduler implements SchedulingStrategy {
+
+  private final String description;
+  private final RoundRobinRegionPicker outPicker = new RoundRobinRegionPicker();
+  private final RoundRobinRegionPicker inPicker = new RoundRobinRegionPicker();
+
+  /// @param description the description of its operators
+  BalanceLeaderScheduler(String description) {
+    this.description = description;
+  }
+
+  @Override
+  public @Nullable Operator schedule(SchedulerClusterView view) {
+    var scorer = new LeaderScorer(view);
+    var storesByScore =
+        view.stores().stream()
+            .filter(store -> !store.isLeaving() && store.heartbeatSeen())
+            .sorted(Comparator.comparingDouble(scorer::score).thenComparingLong(StoreInfo::id))
+            .toList();
+    if (storesByScore.isEmpty()) {
+      return null;
+    }
+    for (StoreInfo source : storesByScore.reversed()) {
+      if (!scorer.shouldBalance(source, storesByScore.getFirst())) {
+        break;
+      }
+      var operator =
+          view.allowsLeaderTransferOut(source) ? transferLeaderOut(source, view, scorer) : null;
+      if (operator != null) {
+        return operator;
+      }
+    }
+    for (StoreInfo target : storesByScore) {
+      if (!scorer.shouldBalance(storesByScore.getLast(), target)) {
+        break;
+      }
+      var operator =
+          view.allowsLeaderTransferIn(target) ? transferLeaderIn(target, view, scorer) : null;
+      if (operator != null) {
+        return operator;
+      }
+    }
+    return null;
+  }
+
+  private @Nullable Operator transferLeaderOut(
+      StoreInfo source, SchedulerClusterView view, LeaderScorer scorer) {
+    var region =
+        outPicker.next(
+            source.id(),
+            view.leaderRegionIds(source.id()),
+            view,
+            candidate ->
+                isSchedulableAndCold(candidate, view)
+                    && pickTransferTarget(candidate, source, view, scorer) != null);
+    var targetPeer = region == null ? null : pickTransferTarget(region, source, view, scorer);
+    return region == null || targetPeer == null
+        ? null
+        : OperatorFactory.transferLeader(
+            region, targetPeer.store(), Operator.Kind.LEADER, description);
+  }
+
+  /// Hot Regions are left to [BalanceHotRegionScheduler].
+  private static boolean isSchedulableAndCold(RegionInfo region, SchedulerClusterView view) {
+    return view.isSchedulable(region) && !view.hotRates().containsKey(region.id());
+  }
+
+  private static @Nullable Peer pickTransferTarget(
+      RegionInfo region, StoreInfo source, SchedulerClusterView view, LeaderScorer scorer) {
+    var targetPeer = OperatorFactory.pickTransferTarget(view, region);
+    var target = targetPeer == null ? null : view.store(targetPeer.store());
+    return target != null && scorer.shouldBalance(source, target) ? targetPeer : null;
+  }
+
+  private @Nullable Operator transferLeaderIn(
+      StoreInfo target, SchedulerClusterView view, LeaderScorer scorer) {
+    var region =
+        inPicker.next(
+            target.id(),
+            view.followerRegionIds(target.id()),
+            view,
+            candidate ->
+                isSchedulableAndCold(candidate, view)
+                    && shouldTransferTo(target, candidate, view, scorer));
+    return region == null
+        ? null
+        : OperatorFactory.transferLeader(region, target.id(), Operator.Kind.LEADER, description);
+  }
+
+  private static boolean shouldTransferTo(
+      StoreInfo target, RegionInfo region, SchedulerClusterView view, LeaderScorer scorer) {
+    var peer = region.region().peerOn(target.id());
+    var leader = region.leader();
+    var source = leader == null ? null : view.store(leader.store());
+    return peer != null
+        && source != null
+        && view.allowsLeaderTransferOut(source)
+        && OperatorFactory.canLead(view, region, peer)
+        && scorer.shouldBalance(source, target);
+  }
+}

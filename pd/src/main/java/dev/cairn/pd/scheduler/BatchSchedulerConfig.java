@@ -1,0 +1,14 @@
+package dev.cairn.pd.scheduler;
+
+/// The configuration of a scheduler whose only option is the batch size.
+///
+/// @param batch the maximum number of operators per scheduling run
+public record BatchSchedulerConfig(int batch) implements SchedulerConfig {
+  private static final int MAX = 100;
+
+  public BatchSchedulerConfig {
+    if (batch < 1 || batch > MAX) {
+      throw new IllegalArgumentException("batch must lie between 1 and " + MAX + ", not " + batch);
+    }
+  }
+}

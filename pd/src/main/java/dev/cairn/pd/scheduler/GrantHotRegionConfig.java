@@ -1,0 +1,24 @@
+package dev.cairn.pd.scheduler;
+
+import java.util.List;
+
+/// The configuration of `grant-hot-region-scheduler`.
+///
+/// @param storeLeaderId the store that leads the hot Regions, or 0 if not set
+/// @param storeId the stores that hold their replicas
+public record GrantHotRegionConfig(long storeLeaderId, List<String> storeId)
+    implements SchedulerConfig {
+  static final GrantHotRegionConfig NONE = new GrantHotRegionConfig(0, List.of());
+
+  public GrantHotRegionConfig {
+    storeId = List.copyOf(storeId);
+    if (storeLeaderId != 0 && !StoreListConfig.ids(storeId).contains(storeLeaderId)) {
+      throw new IllegalArgumentException(
+          "store-leader-id %d is not one of store-id %s".formatted(storeLeaderId, storeId));
+    }
+  }
+
+  List<Long> stores() {
+    return StoreListConfig.ids(storeId);
+  }
+}

@@ -1,9 +1,0 @@
-package dev.cairn.pd.scheduler;
-
-/// The options common to all schedulers, with defaults for those that do not expose them.
-public interface Pace {
-  /// The maximum number of operators per scheduling run.
-  default int batch() {
-    return 1;
-  }
-}

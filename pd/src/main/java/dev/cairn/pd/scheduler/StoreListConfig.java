@@ -1,0 +1,45 @@
+package dev.cairn.pd.scheduler;
+
+import java.util.List;
+import java.util.TreeSet;
+
+/// The configuration of a scheduler that applies to a list of stores.
+///
+/// @param stores the store ids, as strings
+/// @param batch the maximum number of operators per scheduling run
+public record StoreListConfig(List<String> stores, int batch) implements SchedulerConfig {
+  /// No stores.
+  static final StoreListConfig NONE = new StoreListConfig(List.of(), 3);
+
+  public StoreListConfig {
+    stores = List.copyOf(stores);
+    var _ = new BatchSchedulerConfig(batch);
+    var _ = ids(stores);
+  }
+
+  /// The store ids.
+  List<Long> ids() {
+    return ids(stores);
+  }
+
+  /// Parses store ids.
+  static List<Long> ids(List<String> stores) {
+    for (String store : stores) {
+      if (!store.matches("[1-9][0-9]{0,17}")) {
+        throw new IllegalArgumentException("'" + store + "' is not a valid store id");
+      }
+    }
+    return stores.stream().map(Long::valueOf).toList();
+  }
+
+  /// The value of the `stores` option with `store` added or removed.
+  String with(long store, boolean included) {
+    var all = new TreeSet<>(ids());
+    if (included) {
+      all.add(store);
+    } else {
+      all.remove(store);
+    }
+    return String.join(",", all.stream().map(String::valueOf).toList());
+  }
+}

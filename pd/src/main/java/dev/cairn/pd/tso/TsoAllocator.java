@@ -1,0 +1,190 @@
+package dev.cairn.pd.tso;
+
+import dev.cairn.base.env.Clock;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.pd.meta.MetaBatch;
+import dev.cairn.pd.meta.MetaKeys;
+import dev.cairn.pd.meta.MetaNumberCodec;
+import dev.cairn.pd.meta.MetaStore;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The TSO allocator. Its timestamps strictly increase across restarts, PD leader changes and wall
+/// clock jumps.
+///
+/// A physical time is used only while it is below a durable bound, which is kept a window ahead. A
+/// new allocator starts at the bound. While the wall clock is behind (after a restart or a step
+/// backwards), the physical part stays fixed and the logical part increases; when that overflows,
+/// the physical part is incremented.
+///
+/// Two PDs therefore never allocate the same timestamp. Ordering also needs a leadership check
+/// after each allocation, so that a deposed leader returns nothing once its successor may have
+/// started at the bound. Thread-safe.
+public final class TsoAllocator {
+  private static final Logger log = LoggerFactory.getLogger(TsoAllocator.class);
+
+  private static final long PHYSICAL_LIMIT = 1L << (Long.SIZE - 1 - Timestamp.LOGICAL_BITS);
+  private static final Duration RESET_GAP_MAX = Duration.ofDays(1);
+  private static final long CLOCK_LAG_WARN_MILLIS = 10_000;
+
+  private final MetaStore meta;
+  private final Clock clock;
+  private final long windowMillis;
+  private final BooleanSupplier isLeader;
+
+  private long physical;
+  private long nextLogical;
+  private long bound;
+  private CompletableFuture<Void> boundUpdate = CompletableFuture.completedFuture(null);
+  private boolean aheadLogged;
+
+  /// Creates an allocator that starts above all earlier timestamps. `window` is how far ahead the
+  /// bound is kept, and `isLeader` returns whether this PD is certainly still the leader.
+  public TsoAllocator(MetaStore meta, Clock clock, Duration window, BooleanSupplier isLeader) {
+    this.meta = meta;
+    this.clock = clock;
+    this.windowMillis = Math.max(1, window.toMillis());
+    this.isLeader = isLeader;
+    this.bound = MetaNumberCodec.read(meta, MetaKeys.TSO_BOUND, 0);
+    this.physical = bound;
+  }
+
+  /// Allocates `count` consecutive timestamps and returns the last. They share the physical part,
+  /// and the first has `logical - count + 1`. Blocks if the bound must be advanced first. Throws
+  /// [IllegalArgumentException] if `count` is not between 1 and 2^18, and [CairnException] if the
+  /// bound cannot be saved, timestamps are exhausted, or another PD may be leader; no timestamp is
+  /// issued then.
+  public Timestamp next(int count) {
+    while (true) {
+      var timestamp = tryNext(count);
+      if (timestamp != null) {
+        return timestamp;
+      }
+      MetaStore.await(advanceBound());
+    }
+  }
+
+  /// Like [#next], but returns null instead of blocking.
+  public @Nullable Timestamp tryNext(int count) {
+    if (count < 1 || count > Timestamp.LOGICAL_LIMIT) {
+      throw new IllegalArgumentException(
+          count < 1
+              ? "tso count should be positive"
+              : "tso count " + count + " exceeds " + Timestamp.LOGICAL_LIMIT);
+    }
+    var timestamp = generate(count);
+    if (timestamp != null && !isLeader.getAsBoolean()) {
+      throw new CairnException(
+          ErrorCode.PD_NOT_LEADING, "not leader: this PD cannot confirm its leadership");
+    }
+    return timestamp;
+  }
+
+  private synchronized @Nullable Timestamp generate(int count) {
+    long physicalMillis = physical;
+    long first = nextLogical;
+    long now = clock.wallMillis();
+    if (now > physicalMillis) {
+      physicalMillis = now;
+      first = 0;
+    }
+    if (first + count > Timestamp.LOGICAL_LIMIT) {
+      physicalMillis++;
+      first = 0;
+    }
+    if (physicalMillis >= bound) {
+      return null;
+    }
+    physical = physicalMillis;
+    nextLogical = first + count;
+    return new Timestamp(physicalMillis, nextLogical - 1);
+  }
+
+  /// Durably ensures that all future timestamps, under any leader, are greater than `timestamp`.
+  /// Returns an error message if `timestamp` has already passed or is more than a day ahead, unless
+  /// `isForced`, or if it is too large to leave any timestamps. Throws like [#next].
+  public Optional<String> resetTimestamp(long timestamp, boolean isForced) {
+    var latest = next(1);
+    if (Long.compareUnsigned(timestamp, latest.value()) <= 0) {
+      return isForced
+          ? Optional.empty()
+          : Optional.of(
+              "timestamp " + timestamp + " has already passed; all new timestamps are greater");
+    }
+    long physicalMillis = timestamp >>> Timestamp.LOGICAL_BITS;
+    if (physicalMillis + 1 >= PHYSICAL_LIMIT - windowMillis) {
+      return Optional.of("no timestamps are left after " + Long.toUnsignedString(timestamp));
+    }
+    var ahead = Duration.ofMillis(physicalMillis - latest.physical());
+    if (!isForced && ahead.compareTo(RESET_GAP_MAX) > 0) {
+      return Optional.of(
+          "timestamp %d is %d hours ahead, and the reset cannot be undone; if it is correct, send force-use-larger"
+              .formatted(timestamp, ahead.toHours()));
+    }
+    skipTo(physicalMillis, timestamp & (Timestamp.LOGICAL_LIMIT - 1));
+    // Allocate and discard one, which forces the durable bound past the new time.
+    var _ = next(1);
+    return Optional.empty();
+  }
+
+  private synchronized void skipTo(long physicalMillis, long logical) {
+    if (physicalMillis > physical || (physicalMillis == physical && logical >= nextLogical)) {
+      physical = physicalMillis;
+      nextLogical = logical + 1;
+    }
+  }
+
+  /// Advances the bound before it is reached, so that allocations do not block. Call several times
+  /// per window.
+  public synchronized void updateBoundIfNeeded() {
+    if (bound - Math.max(physical, clock.wallMillis()) < windowMillis / 2) {
+      var _ = advanceBound();
+    }
+  }
+
+  private synchronized CompletableFuture<Void> advanceBound() {
+    if (!boundUpdate.isDone()) {
+      return boundUpdate;
+    }
+    long now = clock.wallMillis();
+    // A logical overflow needs the next millisecond.
+    long physicalMillis = Math.max(physical + 1, now);
+    if (physicalMillis >= PHYSICAL_LIMIT - windowMillis) {
+      return CompletableFuture.failedFuture(
+          new CairnException(
+              ErrorCode.REQUEST_FAILED,
+              "timestamps are exhausted: the wall clock reads "
+                  + now
+                  + " ms since the Unix epoch"));
+    }
+    long newBound = Math.max(bound, physicalMillis + windowMillis);
+    boundUpdate =
+        meta.submit(new MetaBatch().put(MetaKeys.TSO_BOUND, newBound))
+            .thenRun(() -> onBoundSaved(newBound))
+            .toCompletableFuture();
+    warnIfAhead(physicalMillis - now);
+    return boundUpdate;
+  }
+
+  private synchronized void onBoundSaved(long newBound) {
+    bound = newBound;
+  }
+
+  private void warnIfAhead(long millis) {
+    boolean ahead = millis > CLOCK_LAG_WARN_MILLIS;
+    if (ahead && !aheadLogged) {
+      log.atWarn()
+          .addKeyValue("ahead_ms", millis)
+          .log(
+              "the wall clock is behind the allocated timestamps; they still increase, but check this"
+                  + " machine's clock");
+    }
+    aheadLogged = ahead;
+  }
+}

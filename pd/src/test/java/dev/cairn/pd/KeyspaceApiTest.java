@@ -1,0 +1,102 @@
+package dev.cairn.pd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.base.env.SystemEnv;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import kvproto.keyspacepb.GetAllKeyspacesRequest;
+import kvproto.keyspacepb.KeyspaceGrpc;
+import kvproto.keyspacepb.KeyspaceState;
+import kvproto.keyspacepb.LoadKeyspaceByIDRequest;
+import kvproto.keyspacepb.LoadKeyspaceRequest;
+import kvproto.keyspacepb.UpdateKeyspaceStateRequest;
+import kvproto.pdpb.ErrorType;
+import kvproto.pdpb.RequestHeader;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Keyspace lookup over gRPC and keyspace management over HTTP.
+final class KeyspaceApiTest {
+  @TempDir private Path dir;
+  private PdServer pd;
+  private ManagedChannel channel;
+  private KeyspaceGrpc.KeyspaceBlockingStub calls;
+  private RequestHeader header;
+
+  @BeforeEach
+  void start() {
+    pd = PdServer.start(SystemEnv.create(), PdConfig.of(dir.resolve("pd"), "http://127.0.0.1:0"));
+    channel = NettyChannelBuilder.forTarget(pd.clientAddress()).usePlaintext().build();
+    calls = KeyspaceGrpc.newBlockingStub(channel);
+    header = RequestHeader.newBuilder().setClusterId(pd.clusterId()).build();
+  }
+
+  @AfterEach
+  void stop() {
+    channel.shutdownNow();
+    pd.close();
+  }
+
+  private HttpResponse<String> send(String method, String path, String body)
+      throws IOException, InterruptedException {
+    try (var client = HttpClient.newHttpClient()) {
+      var uri = URI.create("http://" + pd.clientAddress() + "/pd/api/v2" + path);
+      var request = HttpRequest.newBuilder(uri).method(method, BodyPublishers.ofString(body));
+      return client.send(request.build(), BodyHandlers.ofString());
+    }
+  }
+
+  @Test
+  void clientsLearnTheIdOfTheirKeyspace() throws IOException, InterruptedException {
+    var ask = LoadKeyspaceRequest.newBuilder().setHeader(header);
+    var found = calls.loadKeyspace(ask.setName("DEFAULT").build());
+    assertThat(found.getHeader().hasError()).isFalse();
+    assertThat(found.getKeyspace().getId()).isZero();
+    assertThat(found.getKeyspace().getState()).isEqualTo(KeyspaceState.ENABLED);
+
+    var missing = calls.loadKeyspace(ask.setName("shop").build());
+    assertThat(missing.hasKeyspace()).isFalse();
+    assertThat(missing.getHeader().getError().getType()).isEqualTo(ErrorType.ENTRY_NOT_FOUND);
+
+    assertThat(send("POST", "/keyspaces", "{\"name\": \"shop\"}").body()).contains("\"id\" : 1");
+    assertThat(calls.loadKeyspace(ask.build()).getKeyspace().getId()).isEqualTo(1);
+    var byId = LoadKeyspaceByIDRequest.newBuilder().setHeader(header).setId(1).build();
+    assertThat(calls.loadKeyspaceByID(byId).getKeyspace().getName()).isEqualTo("shop");
+    var all = GetAllKeyspacesRequest.newBuilder().setHeader(header).build();
+    assertThat(calls.getAllKeyspaces(all).getKeyspacesCount()).isEqualTo(2);
+  }
+
+  @Test
+  void keyspacesAreManagedThroughUpstreamsPaths() throws IOException, InterruptedException {
+    send("POST", "/keyspaces", "{\"name\": \"shop\", \"config\": {\"a\": \"1\"}}");
+    assertThat(send("POST", "/keyspaces", "{\"name\": \"shop\"}").statusCode()).isEqualTo(500);
+    assertThat(send("PATCH", "/keyspaces/shop/config", "{\"config\": {\"a\": null}}").body())
+        .doesNotContain("\"a\"");
+    assertThat(send("PUT", "/keyspaces/shop/state", "{\"state\": \"disabled\"}").body())
+        .contains("\"state\" : \"DISABLED\"");
+    assertThat(send("PUT", "/keyspaces/shop/state", "{\"state\": \"gone\"}").statusCode())
+        .isEqualTo(400);
+    assertThat(send("GET", "/keyspaces/id/1", "").body()).contains("\"name\" : \"shop\"");
+    assertThat(send("GET", "/keyspaces?limit=1", "").body())
+        .contains("DEFAULT", "\"next_page_token\" : \"1\"")
+        .doesNotContain("shop");
+    var change =
+        UpdateKeyspaceStateRequest.newBuilder()
+            .setHeader(header)
+            .setId(1)
+            .setState(KeyspaceState.TOMBSTONE);
+    assertThat(calls.updateKeyspaceState(change.build()).getHeader().getError().getMessage())
+        .contains("cannot become tombstone");
+  }
+}

@@ -1,0 +1,72 @@
+package dev.cairn.pd.driver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.base.error.CairnException;
+import dev.cairn.pd.config.ReplicationConfig;
+import dev.cairn.pd.config.ScheduleConfig;
+import dev.cairn.pd.meta.IdAllocator;
+import dev.cairn.pd.meta.MapMetaStore;
+import dev.cairn.pd.revisions.ManualLoop;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class RegionJobRunnerTest {
+  private static final Duration SECOND = Duration.ofSeconds(1);
+
+  private final ManualLoop loop = new ManualLoop();
+  private boolean ended;
+
+  /// Scatters an unknown Region.
+  private void scatterUnknownRegion(long retries) {
+    var meta = new MapMetaStore();
+    var driver =
+        new PlacementDriver(
+            meta,
+            loop.clock(),
+            new IdAllocator(meta),
+            ScheduleConfig.DEFAULT,
+            ReplicationConfig.DEFAULT);
+    RegionJobRunner.start(
+        loop,
+        _ -> {},
+        new ScatterJob(driver, List.of(99L), "group"),
+        retries,
+        new RegionJobRunner.Callback() {
+          @Override
+          public boolean isCancelled() {
+            return false;
+          }
+
+          @Override
+          public void onFinished() {
+            ended = true;
+          }
+
+          @Override
+          public void onFailed(CairnException cause) {
+            throw new AssertionError(cause);
+          }
+        });
+    loop.run();
+  }
+
+  @Test
+  void withoutRetriesTheJobEndsImmediately() {
+    scatterUnknownRegion(0);
+    assertThat(ended).isTrue();
+  }
+
+  @Test
+  void theJobRetriesEverySecondUntilTheExponentialBackoffTimeout() {
+    scatterUnknownRegion(6);
+    // 100 ms, 200, 400, 800, 1600, 3200: 6.3 s.
+    for (int looks = 0; looks < 8; looks++) {
+      assertThat(ended).as("after %d looks", looks).isFalse();
+      loop.advance(SECOND);
+    }
+    loop.advance(SECOND);
+    assertThat(ended).isTrue();
+  }
+}

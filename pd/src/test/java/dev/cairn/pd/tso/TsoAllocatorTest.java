@@ -1,0 +1,157 @@
+package dev.cairn.pd.tso;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.cairn.base.error.CairnException;
+import dev.cairn.pd.meta.MapMetaStore;
+import dev.cairn.pd.meta.MetaKeys;
+import dev.cairn.pd.meta.MetaNumberCodec;
+import dev.cairn.pd.meta.TestClock;
+import java.time.Duration;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class TsoAllocatorTest {
+  private static final Duration WINDOW = Duration.ofSeconds(3);
+
+  private final MapMetaStore meta = new MapMetaStore();
+  private final TestClock clock = new TestClock();
+  private boolean leads = true;
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5})
+  void timestampsIncreaseAcrossRestartsClockJumpsBurstsAndFailedWrites(long seed) {
+    var random = new Random(seed);
+    var oracle = new TsoAllocator(meta, clock, WINDOW, () -> leads);
+    long last = 0;
+    for (int i = 0; i < 100_000; i++) {
+      switch (random.nextInt(200)) {
+        case 0 -> oracle = new TsoAllocator(meta, clock, WINDOW, () -> leads);
+        case 1 -> clock.jump(random.nextInt(7_200_000) - 3_600_000);
+        case 2 -> meta.breakDisk(random.nextBoolean());
+        case 3 -> clock.advance(Duration.ofMillis(random.nextInt(5_000)));
+        case 4 -> {
+          long wanted = last + random.nextInt(1 << 30);
+          try {
+            if (oracle.resetTimestamp(wanted, random.nextBoolean()).isEmpty()) {
+              last = Math.max(last, wanted);
+            }
+          } catch (CairnException e) {
+            assertThat(e).hasMessageContaining("no room");
+          }
+        }
+        default -> {
+          int count = random.nextInt(10) == 0 ? 1 << random.nextInt(19) : 1 + random.nextInt(64);
+          try {
+            var got = oracle.next(count);
+            long first = got.value() - count + 1;
+            assertThat(first).as("step %d, seed %d", i, seed).isGreaterThan(last);
+            assertThat(got.logical()).isBetween((long) count - 1, Timestamp.LOGICAL_LIMIT - 1);
+            assertThat(got.physical())
+                .isLessThan(MetaNumberCodec.read(meta, MetaKeys.TSO_BOUND, 0));
+            last = got.value();
+          } catch (CairnException e) {
+            assertThat(e).hasMessageContaining("no room");
+          }
+          clock.advance(Duration.ofNanos(random.nextInt(2_000_000)));
+        }
+      }
+    }
+  }
+
+  @Test
+  void theFirstTimestampUsesTheWallClock() {
+    var oracle = new TsoAllocator(meta, clock, WINDOW, () -> leads);
+    assertThat(oracle.next(1)).isEqualTo(new Timestamp(clock.wallMillis(), 0));
+    assertThat(oracle.next(10)).isEqualTo(new Timestamp(clock.wallMillis(), 10));
+  }
+
+  @Test
+  void aLogicalOverflowAdvancesThePhysicalTime() {
+    var oracle = new TsoAllocator(meta, clock, WINDOW, () -> leads);
+    long now = clock.wallMillis();
+    oracle.next(1 << 18);
+    assertThat(oracle.next(1)).isEqualTo(new Timestamp(now + 1, 0));
+    // A batch never spans two milliseconds.
+    assertThat(oracle.next(1 << 18)).isEqualTo(new Timestamp(now + 2, (1 << 18) - 1));
+  }
+
+  @Test
+  void aWindowCostsOneWrite() {
+    var oracle = new TsoAllocator(meta, clock, WINDOW, () -> leads);
+    for (int i = 0; i < 3_000; i++) {
+      oracle.next(100);
+      clock.advance(Duration.ofMillis(1));
+    }
+    assertThat(meta.writes()).isLessThanOrEqualTo(2);
+  }
+
+  @Test
+  void anInvalidCountIsRejected() {
+    var oracle = new TsoAllocator(meta, clock, WINDOW, () -> leads);
+    assertThatThrownBy(() -> oracle.next(0)).hasMessage("tso count should be positive");
+    assertThatThrownBy(() -> oracle.next((1 << 18) + 1)).hasMessageContaining("exceeds");
+  }
+
+  @Test
+  void aPossiblyDeposedLeaderAllocatesNothing() {
+    var oracle = new TsoAllocator(meta, clock, WINDOW, () -> leads);
+    var before = oracle.next(1);
+    leads = false;
+    assertThatThrownBy(() -> oracle.next(1)).hasMessageContaining("not leader");
+    leads = true;
+    assertThat(oracle.next(1).value()).isGreaterThan(before.value());
+  }
+
+  @Test
+  void timestampsAfterAResetAreGreaterThanTheResetValue() {
+    var oracle = new TsoAllocator(meta, clock, WINDOW, () -> leads);
+    long restored = new Timestamp(clock.wallMillis() + 3_600_000, 7).value();
+    assertThat(oracle.resetTimestamp(restored, false)).isEmpty();
+    var successor = new TsoAllocator(meta, clock, WINDOW, () -> leads);
+    assertThat(successor.next(1).value()).isGreaterThan(restored);
+    assertThat(oracle.next(1).value()).isGreaterThan(restored);
+    assertThat(oracle.resetTimestamp(restored, false))
+        .get()
+        .asString()
+        .contains("has already passed");
+    assertThat(oracle.resetTimestamp(restored, true)).isEmpty();
+  }
+
+  @Test
+  void aResetOverADayAheadNeedsForceAndCannotExhaustTimestamps() {
+    var oracle = new TsoAllocator(meta, clock, WINDOW, () -> leads);
+    var before = oracle.next(1);
+    long farAhead = new Timestamp(clock.wallMillis() + 48 * 3_600_000, 0).value();
+    assertThat(oracle.resetTimestamp(farAhead, false)).get().asString().contains("48 hours ahead");
+    assertThat(oracle.resetTimestamp(-1, true)).get().asString().contains("no timestamps are left");
+    assertThat(oracle.next(1).physical()).isEqualTo(before.physical());
+    assertThat(oracle.resetTimestamp(farAhead, true)).isEmpty();
+    assertThat(oracle.next(1).value()).isGreaterThan(farAhead);
+  }
+
+  @Test
+  void allocationNeverBlocksWhileTheBoundIsKeptAhead() {
+    var oracle = new TsoAllocator(meta, clock, WINDOW, () -> leads);
+    oracle.updateBoundIfNeeded();
+    for (int i = 0; i < 100; i++) {
+      clock.advance(Duration.ofMillis(500));
+      assertThat(oracle.tryNext(1)).isNotNull();
+      oracle.updateBoundIfNeeded();
+    }
+    assertThat(meta.writes()).isLessThan(40);
+  }
+
+  @Test
+  void aClockBeyondThePhysicalLimitIsRejectedWithoutDamage() {
+    var oracle = new TsoAllocator(meta, clock, WINDOW, () -> leads);
+    var before = oracle.next(1);
+    clock.jump(1L << 46);
+    assertThatThrownBy(() -> oracle.next(1)).hasMessageContaining("exhausted");
+    clock.jump(-(1L << 46));
+    assertThat(oracle.next(1).value()).isEqualTo(before.value() + 1);
+  }
+}
