@@ -7,7 +7,7 @@ import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.mvcc.gc.GcRunner;
 import dev.cairn.mvcc.resolved.ResolvedTsAdvancer;
 import dev.cairn.net.placement.PdClient;
-import dev.cairn.server.expiry.ExpirySweep;
+import dev.cairn.server.expiry.TtlChecker;
 import dev.cairn.store.Store;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -43,8 +43,8 @@ final class BackgroundWorkers implements AutoCloseable {
     var storage = context.config().storage();
     var loop = openLoop(context, store, "expiry");
     var checker =
-        new ExpirySweep(
-            new ExpirySweep.Parts(store::leaderRegions, store, context.env().clock(), loop),
+        new TtlChecker(
+            new TtlChecker.Dependencies(store::leaderRegions, store, context.env().clock(), loop),
             storage.rawFormat(),
             storage.ttlCheckPollInterval());
     opened.push("TTL checker", checker::close);

@@ -35,7 +35,8 @@ final class DataDir implements MarkedDirectory, AutoCloseable {
 
   /// Entries that an empty directory may contain: the lock, a half-written marker and a mount
   /// point's `lost+found`.
-  private static final List<String> HARMLESS = List.of("LOCK.cairn", MARKER + ".new", "lost+found");
+  private static final List<String> IGNORED_ENTRIES =
+      List.of("LOCK.cairn", MARKER + ".new", "lost+found");
 
   private final Disk disk;
   private final Path path;
@@ -58,25 +59,25 @@ final class DataDir implements MarkedDirectory, AutoCloseable {
     try {
       disk.createDirectories(path);
       var directory = new DataDir(disk, path, disk.lock(path));
-      boolean good = false;
+      boolean checked = false;
       try {
         directory.check();
-        good = true;
+        checked = true;
       } finally {
-        if (!good) {
+        if (!checked) {
           directory.lock.close();
         }
       }
       return directory;
     } catch (IOException e) {
-      throw failed(path, e);
+      throw diskFailure(path, e);
     }
   }
 
   private void check() throws IOException {
     if (!marker.exists()) {
       for (String name : disk.list(path)) {
-        if (!HARMLESS.contains(name)) {
+        if (!IGNORED_ENTRIES.contains(name)) {
           throw new CairnException(
               ErrorCode.DATA_DIR_FOREIGN,
               "data directory "
@@ -103,10 +104,10 @@ final class DataDir implements MarkedDirectory, AutoCloseable {
 
   /// Records the raw format. Rejects a change of format if there is data; `holdsData` is called
   /// only on a change.
-  synchronized void checkRawFormat(RawFormat wanted, BooleanSupplier holdsData) {
+  synchronized void checkRawFormat(RawFormat configured, BooleanSupplier holdsData) {
     try {
-      String made = marker.read().getOrDefault(RAW, RawFormat.V1.toString());
-      if (made.equals(wanted.toString())) {
+      String stored = marker.read().getOrDefault(RAW, RawFormat.V1.toString());
+      if (stored.equals(configured.toString())) {
         return;
       }
       if (holdsData.getAsBoolean()) {
@@ -115,18 +116,18 @@ final class DataDir implements MarkedDirectory, AutoCloseable {
             "data directory "
                 + path
                 + " contains data in format "
-                + settings(made)
+                + describeFormat(stored)
                 + ", but [storage] is set to "
-                + settings(wanted.toString())
+                + describeFormat(configured.toString())
                 + "; restore the setting, or load the data into a new cluster");
       }
-      marker.amend(Map.of(RAW, wanted.toString()));
+      marker.amend(Map.of(RAW, configured.toString()));
     } catch (IOException e) {
-      throw failed(path, e);
+      throw diskFailure(path, e);
     }
   }
 
-  private static String settings(String format) {
+  private static String describeFormat(String format) {
     return switch (format) {
       case "V1" -> "V1 (api-version = 1, enable-ttl = false)";
       case "V1TTL" -> "V1TTL (api-version = 1, enable-ttl = true)";
@@ -150,7 +151,7 @@ final class DataDir implements MarkedDirectory, AutoCloseable {
                 + Long.toUnsignedString(cluster));
       }
     } catch (IOException e) {
-      throw failed(path, e);
+      throw diskFailure(path, e);
     }
   }
 
@@ -175,7 +176,7 @@ final class DataDir implements MarkedDirectory, AutoCloseable {
                 "cluster", Long.toUnsignedString(cluster), "store", Long.toUnsignedString(store)));
       }
     } catch (IOException e) {
-      throw failed(path, e);
+      throw diskFailure(path, e);
     }
   }
 
@@ -192,12 +193,12 @@ final class DataDir implements MarkedDirectory, AutoCloseable {
     try {
       marker.amend(format.lines(level));
     } catch (IOException e) {
-      throw failed(path, e);
+      throw diskFailure(path, e);
     }
     markedLevel = level;
   }
 
-  private static CairnException failed(Path path, IOException e) {
+  private static CairnException diskFailure(Path path, IOException e) {
     return new CairnException(
         ErrorCode.DISK_FAILED, "data directory " + path + ": " + e.getMessage(), e);
   }
@@ -207,7 +208,7 @@ final class DataDir implements MarkedDirectory, AutoCloseable {
     try {
       lock.close();
     } catch (IOException e) {
-      throw failed(path, e);
+      throw diskFailure(path, e);
     }
   }
 }

@@ -21,7 +21,7 @@ record GcSafePointSource(PdClient pd) implements Supplier<CompletableFuture<GcSa
 
   /// Caps the safe point at `now`. PD accepts one in the future, which would reject every
   /// transaction until then.
-  private static long atMost(long now, GCState state) {
+  private static long cappedSafePoint(long now, GCState state) {
     return Long.compareUnsigned(state.getGcSafePoint(), now) < 0 ? state.getGcSafePoint() : now;
   }
 
@@ -31,9 +31,9 @@ record GcSafePointSource(PdClient pd) implements Supplier<CompletableFuture<GcSa
     for (var state : states) {
       int keyspace = state.getKeyspaceScope().getKeyspaceId();
       if (keyspace == NULL_KEYSPACE) {
-        clusterWide = atMost(now, state);
+        clusterWide = cappedSafePoint(now, state);
       } else if (state.getIsKeyspaceLevelGc()) {
-        keyspaces.put(keyspace, atMost(now, state));
+        keyspaces.put(keyspace, cappedSafePoint(now, state));
       }
     }
     return new GcSafePoints(clusterWide, keyspaces);

@@ -6,30 +6,30 @@ import dev.cairn.engine.replicated.DiskUsage;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.tls.Tls;
-import dev.cairn.server.admission.Admission;
-import dev.cairn.server.bulk.BulkLoad;
-import dev.cairn.server.config.Derived;
+import dev.cairn.server.admission.MemoryQuota;
+import dev.cairn.server.bulk.Importer;
+import dev.cairn.server.config.ComponentConfigs;
 import dev.cairn.server.grpc.DeadlockService;
 import dev.cairn.server.grpc.DebugService;
-import dev.cairn.server.grpc.Door;
-import dev.cairn.server.grpc.GrpcFront;
+import dev.cairn.server.grpc.ForwardingProxy;
 import dev.cairn.server.grpc.GrpcMetrics;
+import dev.cairn.server.grpc.GrpcServer;
 import dev.cairn.server.grpc.ImportService;
 import dev.cairn.server.grpc.InFlightRequests;
-import dev.cairn.server.grpc.Outgoing;
-import dev.cairn.server.grpc.Relay;
+import dev.cairn.server.grpc.ResponseMemoryQuota;
+import dev.cairn.server.grpc.StartupGate;
 import dev.cairn.server.grpc.TikvService;
-import dev.cairn.server.operation.Reading;
-import dev.cairn.server.raw.RawKind;
-import dev.cairn.server.raw.RawOperations;
+import dev.cairn.server.operation.ReadExecutor;
+import dev.cairn.server.raw.RawHandlers;
+import dev.cairn.server.raw.RawImportFormat;
 import dev.cairn.server.region.HealthFeedbackSource;
-import dev.cairn.server.region.RegionOperations;
-import dev.cairn.server.trace.AnsweredRequest;
-import dev.cairn.server.trace.Collector;
+import dev.cairn.server.region.RegionHandlers;
+import dev.cairn.server.trace.CompletedRequest;
+import dev.cairn.server.trace.OtlpTraceExporter;
+import dev.cairn.server.trace.RequestTracer;
 import dev.cairn.server.trace.SlowLog;
-import dev.cairn.server.trace.Spans;
-import dev.cairn.server.txn.TxnOperations;
-import dev.cairn.server.txn.VersionKind;
+import dev.cairn.server.txn.TxnHandlers;
+import dev.cairn.server.txn.TxnImportFormat;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -37,22 +37,22 @@ import java.util.function.LongSupplier;
 
 /// Owns a store's gRPC port and the services, read pool and request tracing behind it.
 ///
-/// Opens before the Raft store, because PD must be given the bound address first. Until then [Door]
-/// rejects requests.
+/// Opens before the Raft store, because PD must be given the bound address first. Until then
+/// [StartupGate] rejects requests.
 final class GrpcComponent implements AutoCloseable {
-  private final GrpcFront server;
+  private final GrpcServer server;
   private final Teardown teardown;
 
   /// What the services use from other components.
   ///
-  /// @param admission limits the memory of requests in flight
+  /// @param quota limits the memory of requests in flight
   /// @param diskPool runs point reads that miss the block cache
   /// @param safeTimestamp the store-wide safe ts for stale reads
   record Dependencies(
       long clusterId,
-      Relay relay,
+      ForwardingProxy relay,
       TransactionComponent txn,
-      Admission admission,
+      MemoryQuota quota,
       Loops.Pool diskPool,
       InFlightRequests inFlight,
       LongSupplier safeTimestamp) {}
@@ -81,21 +81,22 @@ final class GrpcComponent implements AutoCloseable {
               readPool,
               context.onRequestFailure());
       var deadlock = new DeadlockService(txn.detector(), txn.transactions()::lockWaits);
-      var importer = openImportService(context, readPool, dependencies.admission(), opened);
-      var inbound = new Admission("partly received requests", memory.arriving(), env.clock());
+      var importer = openImportService(context, readPool, dependencies.quota(), opened);
+      var inbound = new MemoryQuota("partly received requests", memory.arriving(), env.clock());
       var limits =
-          new GrpcFront.Limits(
+          new GrpcServer.Limits(
               Math.toIntExact(memory.messageMax()),
               config.server().grpcConcurrentStream(),
               inbound);
       var listen =
-          new GrpcFront.Place(HostPort.parse(config.server().addr(), "--addr"), "--addr", tls);
+          new GrpcServer.ListenConfig(
+              HostPort.parse(config.server().addr(), "--addr"), "--addr", tls);
       server =
-          GrpcFront.start(
+          GrpcServer.start(
               eventLoops,
               listen,
               limits,
-              List.of(dependencies.relay().before(tikv), debug, deadlock, importer));
+              List.of(dependencies.relay().wrap(tikv), debug, deadlock, importer));
       opened.push("gRPC port", server::close);
       teardown = opened.transfer();
     }
@@ -105,29 +106,32 @@ final class GrpcComponent implements AutoCloseable {
       ServerContext context,
       Dependencies dependencies,
       Loops.Pool readPool,
-      AnsweredRequest.Listener tracing) {
+      CompletedRequest.Listener tracing) {
     var clock = context.env().clock();
     var config = context.config();
     var memory = context.memory();
     var gate = context.gate();
-    var admission = dependencies.admission();
+    var quota = dependencies.quota();
     var readLoad = new QueueLoad(clock, config.readpool().maxThreadCount());
-    var reads = new Reading(gate, dependencies.diskPool(), readPool, readLoad, admission, clock);
-    var responses = new Admission("responses that clients have not read", memory.answers(), clock);
+    var reads = new ReadExecutor(gate, dependencies.diskPool(), readPool, readLoad, quota, clock);
+    var responses =
+        new MemoryQuota("responses that clients have not read", memory.answers(), clock);
     var feedback = new HealthFeedbackSource(() -> storeIdOrZero(gate), () -> slowScore(gate));
     return new TikvService(
         dependencies.clusterId(),
-        new TikvService.Operations(
-            RawOperations.over(reads, Derived.rawRules(config, memory, clock)),
-            TxnOperations.over(
-                reads, dependencies.txn().handlerDependencies(), Derived.txnRules(config, memory)),
-            RegionOperations.over(
+        new TikvService.Handlers(
+            RawHandlers.create(reads, ComponentConfigs.rawRules(config, memory, clock)),
+            TxnHandlers.create(
+                reads,
+                dependencies.txn().handlerDependencies(),
+                ComponentConfigs.txnRules(config, memory)),
+            RegionHandlers.create(
                 gate, gate, config.storage().rawFormat(), dependencies.safeTimestamp(), feedback)),
         gate,
         new GrpcMetrics(context.metrics(), clock, tracing),
-        new TikvService.Load(
-            admission::loadPercent,
-            new Outgoing(responses),
+        new TikvService.LoadTracking(
+            quota::loadPercent,
+            new ResponseMemoryQuota(responses),
             feedback,
             dependencies.inFlight(),
             clock),
@@ -135,7 +139,7 @@ final class GrpcComponent implements AutoCloseable {
   }
 
   private static ImportService openImportService(
-      ServerContext context, Loops.Pool readPool, Admission admission, Teardown opened)
+      ServerContext context, Loops.Pool readPool, MemoryQuota quota, Teardown opened)
       throws IOException {
     var env = context.env();
     var config = context.config();
@@ -144,18 +148,18 @@ final class GrpcComponent implements AutoCloseable {
     opened.push("import thread", loop::close);
     var directory = config.storage().dataDir().resolve("import");
     var importer =
-        BulkLoad.open(
-            new BulkLoad.Parts(
-                gate, readPool, loop, admission, () -> hasDiskSpace(gate), env, directory));
+        Importer.open(
+            new Importer.Dependencies(
+                gate, readPool, loop, quota, () -> hasDiskSpace(gate), env, directory));
     var formats =
-        new ImportService.Kinds(
-            new VersionKind(Derived.txnRules(config, context.memory())),
-            new RawKind(Derived.rawRules(config, context.memory(), env.clock())));
+        new ImportService.Formats(
+            new TxnImportFormat(ComponentConfigs.txnRules(config, context.memory())),
+            new RawImportFormat(ComponentConfigs.rawRules(config, context.memory(), env.clock())));
     return new ImportService(importer, formats, context.onRequestFailure());
   }
 
   /// Returns the listener that feeds the slow log and, if configured, the trace collector.
-  private static AnsweredRequest.Listener openTracing(ServerContext context, Teardown opened) {
+  private static CompletedRequest.Listener openTracing(ServerContext context, Teardown opened) {
     var env = context.env();
     var settings = context.settings();
     var slowLog = new SlowLog(() -> settings.get().slowLogThreshold());
@@ -163,32 +167,33 @@ final class GrpcComponent implements AutoCloseable {
     if (endpoint.isEmpty()) {
       return slowLog;
     }
-    var collector = new Collector(endpoint, "cairn-store", context.config().server().addr());
+    var collector =
+        new OtlpTraceExporter(endpoint, "cairn-store", context.config().server().addr());
     opened.push("trace exporter", collector::close);
     var spans =
-        new Spans(
+        new RequestTracer(
             collector,
             slowLog,
             () -> settings.get().tracing().sampleRatio(),
             env.clock(),
             env.dice());
     return request -> {
-      slowLog.answered(request);
-      spans.answered(request);
+      slowLog.onCompleted(request);
+      spans.onCompleted(request);
     };
   }
 
-  private static boolean hasDiskSpace(Door gate) {
+  private static boolean hasDiskSpace(StartupGate gate) {
     var store = gate.store();
     return store == null || store.diskUsage() == DiskUsage.NORMAL;
   }
 
-  private static int slowScore(Door gate) {
+  private static int slowScore(StartupGate gate) {
     var store = gate.store();
     return store == null ? 1 : store.health().state().score();
   }
 
-  private static long storeIdOrZero(Door gate) {
+  private static long storeIdOrZero(StartupGate gate) {
     var store = gate.store();
     return store == null ? 0 : store.id();
   }
@@ -199,7 +204,7 @@ final class GrpcComponent implements AutoCloseable {
 
   /// Sets the status that the gRPC health service reports.
   void setServing(boolean serving) {
-    server.serving(serving);
+    server.setServing(serving);
   }
 
   /// Closes the port after giving calls in flight `grace` to finish. The rest stays open.

@@ -6,10 +6,10 @@ import dev.cairn.multiraft.transport.grpc.GrpcTransport;
 import dev.cairn.multiraft.transport.grpc.RaftReceiver;
 import dev.cairn.mvcc.replica.ReplicaReadLockChecker;
 import dev.cairn.net.placement.PdClient;
-import dev.cairn.server.config.Derived;
+import dev.cairn.server.config.ComponentConfigs;
 import dev.cairn.server.grpc.InFlightRequests;
 import dev.cairn.server.placement.PdAddressBook;
-import dev.cairn.server.placement.PdPlacement;
+import dev.cairn.server.placement.StorePdClient;
 import dev.cairn.store.Store;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +26,7 @@ final class RaftstoreComponent implements AutoCloseable {
       ClusterConnections cluster,
       StorageComponent storage,
       TransactionComponent txn,
-      PdPlacement placement,
+      StorePdClient placement,
       InFlightRequests inFlight) {}
 
   /// Starts the store and lets requests through to it.
@@ -37,14 +37,14 @@ final class RaftstoreComponent implements AutoCloseable {
     var pd = dependencies.cluster().pd();
     var storage = dependencies.storage();
     try (var opened = new Teardown()) {
-      var snapshots = Derived.snapshots(settings::get);
+      var snapshots = ComponentConfigs.snapshots(settings::get);
       var transport =
           new GrpcTransport(
               new PdAddressBook(pd, env.clock()),
               dependencies.cluster().channels(),
               snapshots.rateLimiter(),
               env,
-              Derived.links(settings::get));
+              ComponentConfigs.links(settings::get));
       opened.push("Raft transport", transport::close);
       store =
           new Store(
@@ -56,7 +56,7 @@ final class RaftstoreComponent implements AutoCloseable {
                   transport,
                   dependencies.placement(),
                   context.onFatal()),
-              Derived.store(settings::get, context.memory()));
+              ComponentConfigs.store(settings::get, context.memory()));
       opened.push("store", store::close);
       store.setReadGuard(new ReplicaReadLockChecker(dependencies.txn().locks()));
       transport.attach(store.inbound());

@@ -3,7 +3,7 @@ package dev.cairn.server;
 import dev.cairn.base.env.Env;
 import dev.cairn.server.config.LiveSettings;
 import dev.cairn.server.config.StoreServerConfig;
-import dev.cairn.server.grpc.Door;
+import dev.cairn.server.grpc.StartupGate;
 import dev.cairn.server.memory.MemoryPlan;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.function.Consumer;
@@ -21,6 +21,6 @@ record ServerContext(
     LiveSettings settings,
     MemoryPlan memory,
     PrometheusRegistry metrics,
-    Door gate,
+    StartupGate gate,
     Consumer<Throwable> onFatal,
     Consumer<RuntimeException> onRequestFailure) {}

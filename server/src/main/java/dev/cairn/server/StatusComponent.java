@@ -29,7 +29,7 @@ final class StatusComponent implements AutoCloseable {
   StatusComponent(
       ServerContext context,
       Env unwatched,
-      StoreChecks.Parts checked,
+      StoreChecks.Dependencies checked,
       Tls tls,
       Supplier<List<String>> livenessProblems) {
     try (var opened = new Teardown()) {

@@ -4,7 +4,7 @@ import dev.cairn.engine.Engine;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.engine.raftlog.segment.SegmentRaftLog;
 import dev.cairn.engine.rocks.RocksEngine;
-import dev.cairn.server.config.Derived;
+import dev.cairn.server.config.ComponentConfigs;
 import dev.cairn.store.lifecycle.StoredData;
 import dev.cairn.store.region.EngineProbe;
 import java.io.IOException;
@@ -25,15 +25,17 @@ final class StorageComponent implements AutoCloseable {
     var config = context.config();
     var memory = context.memory();
     try (var opened = new Teardown()) {
-      var rocks = RocksEngine.open(Derived.engineDirectory(config), Derived.engine(config, memory));
+      var rocks =
+          RocksEngine.open(
+              ComponentConfigs.engineDirectory(config), ComponentConfigs.engine(config, memory));
       opened.push("engine", () -> closeEngine(rocks, hasFailed));
       probe = new EngineProbe(rocks);
       opened.push("engine probe", probe::close);
       var log =
           SegmentRaftLog.open(
               context.env().disk(),
-              Derived.raftLogDirectory(config),
-              Derived.raftLog(config, memory));
+              ComponentConfigs.raftLogDirectory(config),
+              ComponentConfigs.raftLog(config, memory));
       opened.push("Raft log", log::close);
       dataDir.checkRawFormat(config.storage().rawFormat(), () -> StoredData.exists(rocks, log));
       engine = rocks;

@@ -5,8 +5,8 @@ import dev.cairn.engine.Engine;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.mvcc.TxnScheduler;
 import dev.cairn.mvcc.gc.GcRunner;
-import dev.cairn.server.admission.Admission;
-import dev.cairn.server.expiry.ExpirySweep;
+import dev.cairn.server.admission.MemoryQuota;
+import dev.cairn.server.expiry.TtlChecker;
 import dev.cairn.store.Store;
 import dev.cairn.store.health.StoreHealth;
 import dev.cairn.store.replication.SemiSync;
@@ -22,7 +22,7 @@ final class StoreMetrics {
   private StoreMetrics() {}
 
   static void register(
-      PrometheusRegistry registry, Store store, Engine engine, RaftLog log, Admission admission) {
+      PrometheusRegistry registry, Store store, Engine engine, RaftLog log, MemoryQuota quota) {
     GaugeWithCallback.builder()
         .name("tikv_raftstore_region_count")
         .help("Number of Regions and of leaders on this store")
@@ -37,9 +37,9 @@ final class StoreMetrics {
         .help("Number of hibernated and awake peers on this store")
         .labelNames("state")
         .callback(gauge -> {
-          int resting = store.hibernatedCount();
-          gauge.call(resting, "hibernated");
-          gauge.call(Math.max(0, store.regionCount() - resting), "awaken");
+          int hibernated = store.hibernatedCount();
+          gauge.call(hibernated, "hibernated");
+          gauge.call(Math.max(0, store.regionCount() - hibernated), "awaken");
         })
         .register(registry);
     GaugeWithCallback.builder()
@@ -61,7 +61,7 @@ final class StoreMetrics {
     GaugeWithCallback.builder()
         .name("cairn_writes_in_flight_bytes")
         .help("Memory reserved for requests in flight, in bytes")
-        .callback(gauge -> gauge.call((double) admission.inFlightBytes()))
+        .callback(gauge -> gauge.call((double) quota.inFlightBytes()))
         .register(registry);
   }
 
@@ -112,24 +112,24 @@ final class StoreMetrics {
         .register(registry);
   }
 
-  static void register(PrometheusRegistry registry, ExpirySweep sweep) {
+  static void register(PrometheusRegistry registry, TtlChecker worker) {
     CounterWithCallback.builder()
         .name("cairn_expired_pairs_deleted_total")
         .help("Expired raw pairs deleted by this store's TTL checker")
-        .callback(counter -> counter.call((double) sweep.reclaimed()))
+        .callback(counter -> counter.call((double) worker.reclaimed()))
         .register(registry);
   }
 
-  static void register(PrometheusRegistry registry, GcRunner sweep) {
+  static void register(PrometheusRegistry registry, GcRunner worker) {
     CounterWithCallback.builder()
         .name("cairn_garbage_records_deleted_total")
         .help("MVCC records deleted by GC on this store")
-        .callback(counter -> counter.call((double) sweep.reclaimed()))
+        .callback(counter -> counter.call((double) worker.reclaimed()))
         .register(registry);
     GaugeWithCallback.builder()
         .name("tikv_gcworker_autogc_safe_point")
         .help("Safe point of this store's current or last GC round")
-        .callback(gauge -> gauge.call((double) sweep.safePoint()))
+        .callback(gauge -> gauge.call((double) worker.safePoint()))
         .register(registry);
   }
 }

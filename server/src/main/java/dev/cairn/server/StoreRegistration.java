@@ -22,9 +22,9 @@ final class StoreRegistration {
     var server = config.server();
     var store =
         kvproto.metapb.Store.newBuilder()
-            .setAddress(advertised(server.advertiseAddr(), address, "--advertise-addr"))
+            .setAddress(advertisedAddress(server.advertiseAddr(), address, "--advertise-addr"))
             .setStatusAddress(
-                advertised(server.advertiseStatusAddr(), status, "--advertise-status-addr"))
+                advertisedAddress(server.advertiseStatusAddr(), status, "--advertise-status-addr"))
             .setVersion(StoreServer.REPORTED_VERSION)
             .setDeployPath(config.storage().dataDir().toString());
     new TreeMap<>(server.labels())
@@ -33,9 +33,9 @@ final class StoreRegistration {
     return store.build();
   }
 
-  private static String advertised(String chosen, HostPort listening, String flag) {
-    if (!chosen.isEmpty()) {
-      return HostPort.parse(chosen, flag).toString();
+  private static String advertisedAddress(String configured, HostPort listening, String flag) {
+    if (!configured.isEmpty()) {
+      return HostPort.parse(configured, flag).toString();
     }
     if (listening.host().equals("0.0.0.0") || listening.host().equals("::")) {
       throw new CairnException(
@@ -64,7 +64,7 @@ final class StoreRegistration {
   /// Loads the default keyspace, which makes PD split Regions at its bounds. Must run before
   /// clients connect: API V2 clients cannot handle a Region that extends beyond their keyspace,
   /// least of all if it is split there later.
-  static void divideKeyspaces(PdClient pd) {
+  static void splitAtKeyspaces(PdClient pd) {
     var _ =
         pd.keyspace("DEFAULT")
             .handle((_, failed) -> {

@@ -14,17 +14,17 @@ import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.status.RuntimeMetrics;
-import dev.cairn.server.config.Derived;
+import dev.cairn.server.config.ComponentConfigs;
 import dev.cairn.server.config.LiveSettings;
 import dev.cairn.server.config.StoreServerConfig;
-import dev.cairn.server.grpc.Door;
+import dev.cairn.server.grpc.ForwardingProxy;
 import dev.cairn.server.grpc.InFlightRequests;
-import dev.cairn.server.grpc.Relay;
+import dev.cairn.server.grpc.StartupGate;
 import dev.cairn.server.memory.MemoryPlan;
-import dev.cairn.server.placement.PdContact;
-import dev.cairn.server.placement.PdPlacement;
-import dev.cairn.server.placement.StoreAddresses;
+import dev.cairn.server.placement.PdHeartbeatStatus;
+import dev.cairn.server.placement.StoreAddressCache;
 import dev.cairn.server.placement.StoreFormat;
+import dev.cairn.server.placement.StorePdClient;
 import dev.cairn.server.ready.StoreChecks;
 import dev.cairn.store.Store;
 import dev.cairn.store.lifecycle.Bootstrap;
@@ -70,12 +70,12 @@ public final class StoreServer implements AutoCloseable {
       Store store, EngineProbe probe, GrpcComponent grpc, HostPort statusAddress) {}
 
   /// What the first phase of the start opens and finds out.
-  private record Membership(
+  private record ClusterHandles(
       DataDir dataDir,
       StoreFormat format,
       ClusterConnections cluster,
       long clusterId,
-      PdContact pdContact,
+      PdHeartbeatStatus pdContact,
       HostPort statusAddress) {}
 
   private StoreServer(Env unwatched, MemoryPlan memory, LiveSettings settings) {
@@ -88,7 +88,7 @@ public final class StoreServer implements AutoCloseable {
             settings,
             memory,
             new PrometheusRegistry(),
-            new Door(),
+            new StartupGate(),
             this::fail,
             this::onRequestFailure);
   }
@@ -145,7 +145,7 @@ public final class StoreServer implements AutoCloseable {
   }
 
   /// Locks the data directory, opens the status port and waits for PD.
-  private Membership findCluster(EventLoops eventLoops) throws IOException {
+  private ClusterHandles findCluster(EventLoops eventLoops) throws IOException {
     var env = context.env();
     var config = context.config();
     // Loading the native library takes about as long as reaching PD, so the two overlap.
@@ -158,9 +158,9 @@ public final class StoreServer implements AutoCloseable {
     teardown.push("cluster connections", cluster::close);
 
     // The status port opens early, so that it can report what the start is waiting for.
-    var pdContact = new PdContact(env.clock(), this::recheckReadiness);
+    var pdContact = new PdHeartbeatStatus(env.clock(), this::recheckReadiness);
     var checked =
-        new StoreChecks.Parts(
+        new StoreChecks.Dependencies(
             () -> running == null ? null : running().store,
             this::stopReason,
             () -> running().probe,
@@ -178,43 +178,36 @@ public final class StoreServer implements AutoCloseable {
     LOG.atInfo().addKeyValue("pd", config.pd().endpoints()).log("Store is connecting to PD");
     long clusterId = PdClient.await(cluster.pd().clusterId());
     dataDir.checkCluster(clusterId);
-    return new Membership(dataDir, format, cluster, clusterId, pdContact, statusPort.address());
+    return new ClusterHandles(dataDir, format, cluster, clusterId, pdContact, statusPort.address());
   }
 
   /// Opens the data and the gRPC port, registers with PD, and starts the Raft store and workers.
-  private void startServing(EventLoops eventLoops, Membership membership) throws IOException {
-    var cluster = membership.cluster;
+  private void startServing(EventLoops eventLoops, ClusterHandles handles) throws IOException {
+    var cluster = handles.cluster;
     var pd = cluster.pd();
-    var storage = new StorageComponent(context, membership.dataDir, fatal::isDone);
+    var storage = new StorageComponent(context, handles.dataDir, fatal::isDone);
     teardown.push("storage", storage::close);
     var diskPool = openDiskPool();
     var txn = new TransactionComponent(context, cluster, storage.engine(), diskPool);
     teardown.push("transactions", txn::close);
 
-    var admission = Derived.admission(context.config(), context.memory(), context.env().clock());
+    var quota =
+        ComponentConfigs.requestQuota(context.config(), context.memory(), context.env().clock());
     var inFlight = new InFlightRequests();
-    var addresses = new StoreAddresses(pd);
-    var relay = new Relay(cluster.channels(), addresses::contain, admission);
+    var addresses = new StoreAddressCache(pd);
+    var relay = new ForwardingProxy(cluster.channels(), addresses::contains, quota);
     var grpc =
         new GrpcComponent(
             context,
             eventLoops,
             cluster.tls(),
             new GrpcComponent.Dependencies(
-                membership.clusterId,
-                relay,
-                txn,
-                admission,
-                diskPool,
-                inFlight,
-                this::safeTimestamp));
+                handles.clusterId, relay, txn, quota, diskPool, inFlight, this::safeTimestamp));
     teardown.push("gRPC", grpc::close);
 
-    var self =
-        StoreRegistration.describe(context.config(), grpc.address(), membership.statusAddress);
-    var placement =
-        new PdPlacement(pd, self, context.env(), membership.pdContact, membership.format);
-    long storeId = registerStore(membership, storage, placement);
+    var self = StoreRegistration.describe(context.config(), grpc.address(), handles.statusAddress);
+    var placement = new StorePdClient(pd, self, context.env(), handles.pdContact, handles.format);
+    long storeId = registerStore(handles, storage, placement);
     var raftstore =
         new RaftstoreComponent(
             context,
@@ -232,23 +225,24 @@ public final class StoreServer implements AutoCloseable {
     var metrics = context.metrics();
     RuntimeMetrics.register(metrics);
     store.metrics().register(metrics);
-    StoreMetrics.register(metrics, store, storage.engine(), storage.raftLog(), admission);
+    StoreMetrics.register(metrics, store, storage.engine(), storage.raftLog(), quota);
     StoreMetrics.register(metrics, context.env().disk());
     StoreMetrics.register(metrics, txn.transactions());
     if (context.config().storage().rawFormat() == RawFormat.V2) {
-      StoreRegistration.divideKeyspaces(pd);
+      StoreRegistration.splitAtKeyspaces(pd);
     }
     addresses.refresh();
     markRunning(
-        new Running(store, storage.probe(), grpc, membership.statusAddress), membership.clusterId);
+        new Running(store, storage.probe(), grpc, handles.statusAddress), handles.clusterId);
   }
 
   /// Bootstraps the store if it is new, registers it with PD and returns its id.
-  private long registerStore(Membership membership, StorageComponent storage, PdPlacement placement)
+  private long registerStore(
+      ClusterHandles handles, StorageComponent storage, StorePdClient placement)
       throws IOException {
     long storeId = new Bootstrap(storage.engine(), storage.raftLog(), placement).run();
-    membership.dataDir.claim(membership.clusterId, storeId);
-    StoreRegistration.checkNotRemoved(context.config(), membership.cluster.pd(), storeId);
+    handles.dataDir.claim(handles.clusterId, storeId);
+    StoreRegistration.checkNotRemoved(context.config(), handles.cluster.pd(), storeId);
     placement.putStore(storeId);
     return storeId;
   }
@@ -384,7 +378,7 @@ public final class StoreServer implements AutoCloseable {
     recheckReadiness();
     if (!fatal.isDone()) {
       var timeout = context.settings().get().server().shutdownWait();
-      int left = LeadershipHandover.run(started.store, context.env(), timeout);
+      int left = ShutdownLeaderTransfer.run(started.store, context.env(), timeout);
       LOG.atInfo()
           .addKeyValue("store", started.store.id())
           .addKeyValue("leadershipsLeft", left)

@@ -15,13 +15,13 @@ final class Teardown implements AutoCloseable {
     void run() throws IOException;
   }
 
-  private record Named(String name, Step step) {}
+  private record NamedStep(String name, Step step) {}
 
-  private final Deque<Named> steps = new ArrayDeque<>();
+  private final Deque<NamedStep> steps = new ArrayDeque<>();
 
   /// Registers the resource that was opened last.
   void push(String name, Step step) {
-    steps.push(new Named(name, step));
+    steps.push(new NamedStep(name, step));
   }
 
   /// Moves all steps to a new instance. A constructor opens its resources under try-with-resources
@@ -37,7 +37,7 @@ final class Teardown implements AutoCloseable {
   @Override
   public void close() {
     while (!steps.isEmpty()) {
-      Named next = steps.pop();
+      NamedStep next = steps.pop();
       try {
         next.step.run();
       } catch (IOException | RuntimeException failed) {

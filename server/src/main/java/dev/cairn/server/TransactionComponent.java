@@ -13,13 +13,13 @@ import dev.cairn.mvcc.read.LatestWriteCache;
 import dev.cairn.mvcc.read.LatestWriteCacheLoader;
 import dev.cairn.mvcc.read.LockedKeyFilter;
 import dev.cairn.mvcc.record.Timestamps;
-import dev.cairn.server.config.Derived;
+import dev.cairn.server.config.ComponentConfigs;
 import dev.cairn.server.grpc.DeadlockDetector;
-import dev.cairn.server.grpc.DeadlockLookout;
-import dev.cairn.server.grpc.Door;
-import dev.cairn.server.placement.FirstLeader;
+import dev.cairn.server.grpc.DeadlockDetectorClient;
+import dev.cairn.server.grpc.StartupGate;
+import dev.cairn.server.placement.DetectorLeaderResolver;
 import dev.cairn.server.placement.PdAddressBook;
-import dev.cairn.server.txn.TxnOperations;
+import dev.cairn.server.txn.TxnHandlers;
 import dev.cairn.store.region.DataKeys;
 
 /// Owns a store's transaction scheduler with its threads, key indexes and deadlock detection.
@@ -31,7 +31,7 @@ final class TransactionComponent implements AutoCloseable {
   private final ConcurrencyManager locks;
   private final LatestWriteCache newest;
   private final DeadlockDetector detector;
-  private final TxnOperations.Parts dependencies;
+  private final TxnHandlers.Dependencies dependencies;
   private final Teardown teardown;
 
   /// Attaches the key indexes to `engine` and starts the scheduler.
@@ -59,9 +59,9 @@ final class TransactionComponent implements AutoCloseable {
       opened.push("transaction pool", pool::close);
       var timers = env.loops().open("txn-wait", context.onFatal());
       opened.push("lock wait timers", timers::close);
-      var detectorLeader = new FirstLeader(pd, new PdAddressBook(pd, env.clock()));
+      var detectorLeader = new DetectorLeaderResolver(pd, new PdAddressBook(pd, env.clock()));
       var detectorClient =
-          new DeadlockLookout(detector, detectorLeader::find, cluster.channels(), timers);
+          new DeadlockDetectorClient(detector, detectorLeader::find, cluster.channels(), timers);
       var transactions =
           new TxnScheduler(
               new TxnScheduler.Dependencies(
@@ -72,12 +72,12 @@ final class TransactionComponent implements AutoCloseable {
                   timers,
                   locks,
                   newest,
-                  Derived.pessimisticLocks(config, memory),
+                  ComponentConfigs.pessimisticLocks(config, memory),
                   detectorClient,
                   pd::timestamp));
       detectorClient.attach(transactions);
       var maxTsLimit = new MaxTsLimit(env.clock(), pd::timestamp);
-      dependencies = new TxnOperations.Parts(transactions, locks, pool, maxTsLimit);
+      dependencies = new TxnHandlers.Dependencies(transactions, locks, pool, maxTsLimit);
       teardown = opened.transfer();
     }
   }
@@ -86,7 +86,7 @@ final class TransactionComponent implements AutoCloseable {
     return key -> newest.onWrite(DataKeys.decode(key));
   }
 
-  private static long termOfFirstRegion(Door gate) {
+  private static long termOfFirstRegion(StartupGate gate) {
     var store = gate.store();
     return store == null ? 0 : store.termOfFirstRegion();
   }
@@ -113,7 +113,7 @@ final class TransactionComponent implements AutoCloseable {
   }
 
   /// What the transactional request handlers need.
-  TxnOperations.Parts handlerDependencies() {
+  TxnHandlers.Dependencies handlerDependencies() {
     return dependencies;
   }
 

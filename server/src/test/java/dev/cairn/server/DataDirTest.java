@@ -34,7 +34,7 @@ final class DataDirTest {
   }
 
   @Test
-  void aDirectoryIsTakenOnceAtATime() {
+  void aDirectoryIsLockedExclusively() {
     var first = DataDir.open(disk, root);
     assertRefused(ErrorCode.DATA_DIR_IN_USE, () -> DataDir.open(disk, root));
     first.close();
@@ -42,14 +42,14 @@ final class DataDirTest {
   }
 
   @Test
-  void filesOfNobodyKnowsWhomAreLeftAlone() throws IOException {
+  void unknownFilesAreLeftUntouched() throws IOException {
     Files.writeString(root.resolve("thesis.tex"), "chapter one");
     assertRefused(ErrorCode.DATA_DIR_FOREIGN, () -> DataDir.open(disk, root));
     assertThat(root.resolve("CAIRN")).doesNotExist();
   }
 
   @Test
-  void anotherKindOfProcessAndAnotherVersionAreNamed() throws IOException {
+  void aForeignKindOrVersionIsReported() throws IOException {
     Files.writeString(root.resolve("CAIRN"), "kind=pd\nversion=1\ncluster=5\n");
     assertRefused(ErrorCode.DATA_DIR_FOREIGN, () -> DataDir.open(disk, root));
     Files.writeString(root.resolve("CAIRN"), "kind=store\nversion=2\n");
@@ -72,7 +72,7 @@ final class DataDirTest {
   }
 
   @Test
-  void pairsStayKeptAsTheyWereWritten() {
+  void theRawFormatCannotChangeOnceThereIsData() {
     try (var dir = DataDir.open(disk, root)) {
       dir.checkRawFormat(RawFormat.V1, () -> true);
       assertRefused(
@@ -93,7 +93,7 @@ final class DataDirTest {
   }
 
   @Test
-  void aStartThatWasCutOffInBetweenGoesOn() throws IOException {
+  void anInterruptedFirstStartIsResumed() throws IOException {
     Files.writeString(root.resolve("CAIRN.new"), "kin");
     try (var dir = DataDir.open(disk, root)) {
       dir.claim(7, 3);

@@ -27,7 +27,7 @@ final class FaultyDisk implements Disk {
 
   @Override
   public File openForWrite(Path path) throws IOException {
-    return new Breaking(real.openForWrite(path));
+    return new FaultyFile(real.openForWrite(path));
   }
 
   @Override
@@ -80,10 +80,10 @@ final class FaultyDisk implements Disk {
     return real.lock(directory);
   }
 
-  private final class Breaking implements File {
+  private final class FaultyFile implements File {
     private final File file;
 
-    Breaking(File file) {
+    FaultyFile(File file) {
       this.file = file;
     }
 

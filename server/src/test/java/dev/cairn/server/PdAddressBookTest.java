@@ -25,7 +25,7 @@ final class PdAddressBookTest {
   private final EventLoops eventLoops = EventLoops.open("test", 1);
   private final ChannelPool channels =
       new ChannelPool(eventLoops, env.loops(), ChannelPool.Config.DEFAULT);
-  private final OnePd pd = new OnePd(eventLoops);
+  private final FakePdServer pd = new FakePdServer(eventLoops);
   private final PdClient client =
       PdClient.open(
           env,
@@ -63,7 +63,7 @@ final class PdAddressBookTest {
     return found.join();
   }
 
-  private void passAMinute() {
+  private void advanceOneMinute() {
     nanos.addAndGet(Duration.ofMinutes(1).toNanos());
   }
 
@@ -72,36 +72,36 @@ final class PdAddressBookTest {
   }
 
   @Test
-  void aStoreIsFoundWhereItWentAndWhereItWasWhilePdIsAway() {
+  void aMovedStoreIsFoundAndTheLastAddressIsUsedWhilePdIsDown() {
     put(4, "h4:1");
     assertThat(find(4)).isEqualTo(new StoreAddress.At("h4:1"));
     put(4, "h5:1");
-    passAMinute();
+    advanceOneMinute();
     assertThat(find(4)).isEqualTo(new StoreAddress.At("h5:1"));
     pd.close();
-    passAMinute();
+    advanceOneMinute();
     assertThat(find(4)).isEqualTo(new StoreAddress.At("h5:1"));
     assertThat(find(5)).isInstanceOf(StoreAddress.Unknown.class);
   }
 
   @Test
-  void anAddressForStoresIsPreferred() {
+  void thePeerAddressIsPreferred() {
     pd.stores.put(
         4L, Store.newBuilder().setId(4).setAddress("h4:1").setPeerAddress("inner:1").build());
     assertThat(find(4)).isEqualTo(new StoreAddress.At("inner:1"));
   }
 
   @Test
-  void whoIsNotRegisteredMayBeLaterAndWhoWasRemovedStaysSo() {
+  void anUnknownStoreIsLookedUpAgainButATombstoneIsNot() {
     assertThat(find(4)).isEqualTo(new StoreAddress.Unregistered(4));
     put(4, "h4:1");
-    passAMinute();
+    advanceOneMinute();
     assertThat(find(4)).isEqualTo(new StoreAddress.At("h4:1"));
     pd.remove(4);
-    passAMinute();
+    advanceOneMinute();
     assertThat(find(4)).isEqualTo(new StoreAddress.Removed());
     put(4, "h4:1");
-    passAMinute();
+    advanceOneMinute();
     assertThat(find(4)).isEqualTo(new StoreAddress.Removed());
   }
 }

@@ -42,19 +42,19 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("full")
 final class StoreReadinessTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final HostPort ANY_PORT = new HostPort("127.0.0.1", 0);
 
   private final Env real = SystemEnv.create();
   private final FaultyDisk disk = new FaultyDisk(real.disk());
-  private final HeldLoops loops = new HeldLoops(real.loops());
+  private final BlockableLoops loops = new BlockableLoops(real.loops());
   private final JumpingClock clock = new JumpingClock(real.clock());
   private final Env env = new Env(clock, real.dice(), disk, loops);
   private final EventLoops eventLoops = EventLoops.open("test", 2);
   private final ChannelPool channels =
       new ChannelPool(eventLoops, real.loops(), ChannelPool.Config.DEFAULT);
   private final HttpClient http = HttpClient.newHttpClient();
-  private final OnePd pd = new OnePd(eventLoops);
+  private final FakePdServer pd = new FakePdServer(eventLoops);
   private final StoreServerConfig config;
   private StoreServer store;
 
@@ -105,7 +105,7 @@ final class StoreReadinessTest {
     }
   }
 
-  private HttpResponse<String> ask(String path) {
+  private HttpResponse<String> httpGet(String path) {
     try {
       var uri = URI.create("http://" + store.statusAddress() + path);
       return http.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString());
@@ -116,9 +116,9 @@ final class StoreReadinessTest {
 
   private void awaitStatus(String path, int status) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(() -> {
-          var answer = ask(path);
+          var answer = httpGet(path);
           assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
         });
   }
@@ -130,14 +130,14 @@ final class StoreReadinessTest {
   }
 
   /// Asserts that the check fails with `reason` during the fault and passes afterwards.
-  private void assertTurns(String check, String reason, Fault fault) {
+  private void assertFailsAndRecovers(String check, String reason, Fault fault) {
     awaitStatus("/ready/" + check, 200);
     var remedy = fault.begin();
     try {
       awaitStatus("/ready/" + check, 503);
-      assertThat(ask("/ready/" + check).body()).contains(reason);
-      assertThat(ask("/ready?level=full").statusCode()).isEqualTo(503);
-      assertThat(ask("/livez").statusCode()).isEqualTo(200);
+      assertThat(httpGet("/ready/" + check).body()).contains(reason);
+      assertThat(httpGet("/ready?level=full").statusCode()).isEqualTo(503);
+      assertThat(httpGet("/livez").statusCode()).isEqualTo(200);
     } finally {
       remedy.run();
     }
@@ -152,7 +152,7 @@ final class StoreReadinessTest {
 
   @Test
   void aHungDisk() {
-    assertTurns(
+    assertFailsAndRecovers(
         "disk-responsive",
         "disk is hung",
         () -> {
@@ -163,7 +163,7 @@ final class StoreReadinessTest {
 
   @Test
   void aBlockedEventLoop() {
-    assertTurns(
+    assertFailsAndRecovers(
         "threads",
         "grpc-",
         () -> {
@@ -175,7 +175,7 @@ final class StoreReadinessTest {
 
   @Test
   void aFullDisk() {
-    assertTurns(
+    assertFailsAndRecovers(
         "disk-space",
         "the disk is full",
         () -> {
@@ -185,8 +185,8 @@ final class StoreReadinessTest {
   }
 
   @Test
-  void aPdThatTakesNoHeartbeats() {
-    assertTurns(
+  void aPdThatRejectsHeartbeats() {
+    assertFailsAndRecovers(
         "pd",
         "PD has accepted no heartbeat",
         () -> {
@@ -194,14 +194,14 @@ final class StoreReadinessTest {
           clock.pass(Duration.ofSeconds(40));
           // Startup checks stay passed, unless the request asks for the current state.
           awaitStatus("/ready?live", 503);
-          assertThat(ask("/ready").statusCode()).isEqualTo(200);
+          assertThat(httpGet("/ready").statusCode()).isEqualTo(200);
           return () -> pd.isDeaf = false;
         });
   }
 
   @Test
   void aClockThatDiffersFromPds() {
-    assertTurns(
+    assertFailsAndRecovers(
         "clock",
         "differs from PD's by",
         () -> {
@@ -211,8 +211,8 @@ final class StoreReadinessTest {
   }
 
   @Test
-  void neighboursOfAnotherAge() {
-    assertTurns(
+  void incompatibleVersionsInTheCluster() {
+    assertFailsAndRecovers(
         "versions",
         "is 10.0.1",
         () -> {
@@ -222,17 +222,17 @@ final class StoreReadinessTest {
   }
 
   @Test
-  void aDiskUnderTheLogThatDoesNotAnswer() {
-    assertTurns("raft-log", "has not responded", () -> loops.hold("-log")::countDown);
+  void anUnresponsiveRaftLogDisk() {
+    assertFailsAndRecovers("raft-log", "has not responded", () -> loops.block("-log")::countDown);
   }
 
   @Test
-  void whatIsCommittedButNotApplied() {
-    assertTurns(
+  void applyLag() {
+    assertFailsAndRecovers(
         "raft-apply",
         "lag in applying",
         () -> {
-          var held = loops.hold("-apply-0");
+          var held = loops.block("-apply-0");
           for (int i = 0; i < 200; i++) {
             writeEntry();
           }
@@ -241,12 +241,12 @@ final class StoreReadinessTest {
   }
 
   @Test
-  void aThreadThatDoesNothing() {
-    assertTurns(
+  void aStuckThread() {
+    assertFailsAndRecovers(
         "threads",
         "-expiry for ",
         () -> {
-          var held = loops.hold("-expiry");
+          var held = loops.block("-expiry");
           // The watchdog must first send the thread a probe task.
           awaitStatus("/ready/threads", 200);
           clock.pass(Duration.ofSeconds(20));
@@ -255,11 +255,11 @@ final class StoreReadinessTest {
   }
 
   @Test
-  void anEngineThatIsBehind() {
+  void aCompactionBacklog() {
     store.close();
     store = start();
     // The previous run left one file at that level.
-    assertTurns(
+    assertFailsAndRecovers(
         "compaction",
         "L0 files awaiting compaction",
         () -> {
@@ -274,8 +274,8 @@ final class StoreReadinessTest {
     writeEntry();
     awaitStatus("/ready/storage-engine", 503);
     awaitStatus("/ready", 503);
-    assertThat(ask("/livez").statusCode()).isEqualTo(503);
-    assertThat(ask("/livez").body()).contains("Input/output error");
+    assertThat(httpGet("/livez").statusCode()).isEqualTo(503);
+    assertThat(httpGet("/livez").body()).contains("Input/output error");
     store.close();
     disk.isBroken = false;
     store = start();
@@ -283,13 +283,14 @@ final class StoreReadinessTest {
   }
 
   @Test
-  void aPdThatHasNeverTakenAHeartbeat() {
+  void aPdThatHasNeverAcceptedAHeartbeat() {
     store.close();
     pd.isDeaf = true;
     store = start();
     awaitStatus("/ready/storage-engine", 200);
-    assertThat(ask("/ready").statusCode()).isEqualTo(503);
-    assertThat(ask("/ready").body()).contains("connected-to-pd: PD has not accepted a heartbeat");
+    assertThat(httpGet("/ready").statusCode()).isEqualTo(503);
+    assertThat(httpGet("/ready").body())
+        .contains("connected-to-pd: PD has not accepted a heartbeat");
     pd.isDeaf = false;
     awaitStatus("/ready", 200);
   }

@@ -52,7 +52,7 @@ final class StoreServerTest {
   private final EventLoops eventLoops = EventLoops.open("test", 2);
   private final ChannelPool channels =
       new ChannelPool(eventLoops, env.loops(), ChannelPool.Config.DEFAULT);
-  private final OnePd pd = new OnePd(eventLoops);
+  private final FakePdServer pd = new FakePdServer(eventLoops);
   private final Path root;
 
   StoreServerTest(@TempDir Path root) throws IOException {
@@ -118,7 +118,7 @@ final class StoreServerTest {
     assertThat(answer.hasRegionError()).as(answer.getRegionError().getMessage()).isFalse();
   }
 
-  private void assertThere(StoreServer server) {
+  private void assertValuePresent(StoreServer server) {
     kvproto.kvrpcpb.RawGetResponse answer;
     do {
       answer =
@@ -141,12 +141,12 @@ final class StoreServerTest {
   }
 
   @Test
-  void aStoreFoundsItsClusterServesAndKeepsItsData() {
+  void aStoreBootstrapsItsClusterServesAndKeepsItsData() {
     long id;
     try (var server = start()) {
       id = server.storeId();
       put(server);
-      assertThere(server);
+      assertValuePresent(server);
       var health =
           HealthGrpc.newBlockingStub(channels.channel(server.address().toString()))
               .check(HealthCheckRequest.getDefaultInstance());
@@ -154,13 +154,13 @@ final class StoreServerTest {
     }
     try (var server = start()) {
       assertThat(server.storeId()).isEqualTo(id);
-      assertThere(server);
+      assertValuePresent(server);
       assertThat(server.fatal()).isNotDone();
     }
   }
 
   @Test
-  void pdAndItsClientsAreToldWhatTheyNeed() throws IOException, InterruptedException {
+  void theStoreDescribesItselfToPdAndClients() throws IOException, InterruptedException {
     try (var server = start()) {
       var told = Objects.requireNonNull(pd.stores.get(server.storeId()));
       assertThat(told.getAddress()).isEqualTo(server.address().toString());
@@ -181,7 +181,7 @@ final class StoreServerTest {
   }
 
   @Test
-  void toolsAreToldWhatItHolds() {
+  void theDebugServiceDescribesItsRegions() {
     try (var server = start()) {
       put(server);
       var debug = DebugGrpc.newBlockingStub(channels.channel(server.address().toString()));
@@ -204,7 +204,7 @@ final class StoreServerTest {
       do {
         properties = PeerProperties.fromProto(debug.getRegionProperties(asked));
       } while (properties.checksums().isEmpty());
-      assertThat(properties.leads()).isTrue();
+      assertThat(properties.isLeader()).isTrue();
       assertThat(properties.checksums().getFirst().pairs()).isEqualTo(1);
       assertThat(properties.checksums().getFirst().bytes()).isEqualTo(KEY.size() + VALUE.size());
 
@@ -217,24 +217,24 @@ final class StoreServerTest {
   }
 
   @Test
-  void anotherWayToKeepPairsIsTakenOnlyWhileThereAreNone() {
+  void theRawFormatCanChangeOnlyWithoutData() {
     try (var server = start()) {
       assertThat(server.fatal()).isNotDone();
     }
     var withTtl = config().withStorage(config().storage().withRawFormat(RawFormat.V1TTL));
     try (var server = StoreServer.start(env, eventLoops, StoreServer.plan(withTtl), withTtl)) {
       put(server);
-      assertThere(server);
+      assertValuePresent(server);
     }
     assertStartRefused(
         config(), ErrorCode.CONFIG_INVALID, root.toString(), "V1TTL", "V1 (api-version = 1");
     try (var server = StoreServer.start(env, eventLoops, StoreServer.plan(withTtl), withTtl)) {
-      assertThere(server);
+      assertValuePresent(server);
     }
   }
 
   @Test
-  void aPortInUseIsNamedAndEverythingIsLetGo() {
+  void aPortInUseIsReportedAndAllResourcesAreReleased() {
     try (var server = start()) {
       var elsewhere = config().withDataDir(root.resolve("other"));
       var taken =
@@ -253,7 +253,7 @@ final class StoreServerTest {
   }
 
   @Test
-  void aDirectoryInUseIsNamed() {
+  void aDirectoryInUseIsReported() {
     try (var _ = start()) {
       assertStartRefused(
           config(), ErrorCode.DATA_DIR_IN_USE, root.resolve("store").toString(), "--data-dir");
@@ -276,7 +276,7 @@ final class StoreServerTest {
   }
 
   @Test
-  void aStoreThatWasRemovedDoesNotComeBack() {
+  void aTombstoneStoreDoesNotStart() {
     long id;
     try (var server = start()) {
       id = server.storeId();
@@ -286,7 +286,7 @@ final class StoreServerTest {
   }
 
   @Test
-  void aPdThatDoesNotAnswerIsNamed() {
+  void anUnreachablePdIsReported() {
     pd.close();
     var impatient =
         new StoreServerConfig(
@@ -309,7 +309,7 @@ final class StoreServerTest {
   }
 
   @Test
-  void anAddressThatNobodyCanConnectToMustBeAdvertisedOtherwise() {
+  void aWildcardAddressRequiresAnAdvertiseAddress() {
     var everywhere =
         config()
             .withServer(StoreServerConfig.Server.DEFAULT.at(new HostPort("0.0.0.0", 0), ANY_PORT));

@@ -14,7 +14,7 @@ import dev.cairn.client.txn.Snapshot;
 import dev.cairn.client.txn.Transaction;
 import dev.cairn.client.txn.TxnClient;
 import dev.cairn.client.txn.TxnConfig;
-import dev.cairn.server.trace.Collector;
+import dev.cairn.server.trace.OtlpTraceExporter;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -84,7 +84,7 @@ public final class TxnCommand extends CommandGroup {
     }
 
     private <T> T traced(RemoteTxnCluster port, TxnConfig config, Function<TxnClient, T> work) {
-      try (var collector = new Collector(otlpEndpoint, "cairn-txn", "")) {
+      try (var collector = new OtlpTraceExporter(otlpEndpoint, "cairn-txn", "")) {
         var whole = collector.tracer().spanBuilder("cairn txn").startSpan();
         try (var _ = whole.makeCurrent()) {
           return work.apply(RemoteTxnCluster.client(port, config, collector.tracer()));

@@ -9,32 +9,32 @@ final class ServiceRate {
   private static final double NANOS_PER_MILLI = 1e6;
 
   private final Clock clock;
-  private final LongAdder done = new LongAdder();
-  private long doneBefore;
-  private long since;
+  private final LongAdder completed = new LongAdder();
+  private long completedBefore;
+  private long windowStartNanos;
   private double perMilli;
 
   ServiceRate(Clock clock) {
     this.clock = clock;
-    this.since = clock.monotonicNanos();
+    this.windowStartNanos = clock.monotonicNanos();
   }
 
-  void done(long amount) {
-    done.add(amount);
+  void recordCompleted(long amount) {
+    completed.add(amount);
   }
 
   /// Estimates the milliseconds that `amount` takes at the recent rate; 0 if the rate is not known
   /// yet.
-  synchronized long millisFor(long amount) {
+  synchronized long estimateMillis(long amount) {
     long now = clock.monotonicNanos();
-    long passed = now - since;
-    if (passed >= WINDOW_NANOS) {
-      long sum = done.sum();
-      double latest = (sum - doneBefore) / (passed / NANOS_PER_MILLI);
+    long elapsed = now - windowStartNanos;
+    if (elapsed >= WINDOW_NANOS) {
+      long sum = completed.sum();
+      double latest = (sum - completedBefore) / (elapsed / NANOS_PER_MILLI);
       // After a long gap between queries the old rate is discarded.
-      perMilli = perMilli == 0 || passed > 10 * WINDOW_NANOS ? latest : (perMilli + latest) / 2;
-      doneBefore = sum;
-      since = now;
+      perMilli = perMilli == 0 || elapsed > 10 * WINDOW_NANOS ? latest : (perMilli + latest) / 2;
+      completedBefore = sum;
+      windowStartNanos = now;
     }
     return perMilli == 0 ? 0 : (long) Math.ceil(amount / perMilli);
   }

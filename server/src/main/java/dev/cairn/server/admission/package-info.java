@@ -1,4 +1,4 @@
-/// Admission control: [dev.cairn.server.admission.Admission] limits the memory of requests.
+/// Admission control: [dev.cairn.server.admission.MemoryQuota] limits the memory of requests.
 @NullMarked
 package dev.cairn.server.admission;
 

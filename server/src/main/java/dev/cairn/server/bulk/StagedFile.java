@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// Not thread-safe.
 public final class StagedFile implements AutoCloseable {
   /// A batch ends once it reaches this size.
-  static final int PIECE_BYTES = 1 << 20;
+  static final int BATCH_BYTES = 1 << 20;
 
   private static final List<ColumnFamily> FAMILIES =
       List.of(ColumnFamily.DEFAULT, ColumnFamily.WRITE);
@@ -33,8 +33,8 @@ public final class StagedFile implements AutoCloseable {
   private static final byte DELETE = 2;
 
   private final Disk.File file;
-  private final ByteArrayOutputStream piece = new ByteArrayOutputStream();
-  private final DataOutputStream out = new DataOutputStream(piece);
+  private final ByteArrayOutputStream batch = new ByteArrayOutputStream();
+  private final DataOutputStream out = new DataOutputStream(batch);
   private long end;
 
   StagedFile(Disk.File file) {
@@ -46,39 +46,39 @@ public final class StagedFile implements AutoCloseable {
     for (var change : changes) {
       switch (change) {
         case Mutation.Put(var family, var key, var value) -> {
-          begin(PUT, family, key);
+          writeHeader(PUT, family, key);
           out.writeInt(value.length);
           out.write(value);
         }
-        case Mutation.Delete(var family, var key) -> begin(DELETE, family, key);
+        case Mutation.Delete(var family, var key) -> writeHeader(DELETE, family, key);
         case Mutation.DeleteRange _ ->
             throw new IllegalArgumentException("range deletions cannot be imported");
       }
     }
-    if (piece.size() >= PIECE_BYTES) {
-      endPiece();
+    if (batch.size() >= BATCH_BYTES) {
+      flushBatch();
     }
   }
 
-  private void begin(byte kind, ColumnFamily family, byte[] key) throws IOException {
+  private void writeHeader(byte kind, ColumnFamily family, byte[] key) throws IOException {
     out.writeByte(kind);
     out.writeByte(FAMILIES.indexOf(family));
     out.writeInt(key.length);
     out.write(key);
   }
 
-  private void endPiece() throws IOException {
-    var header = ByteBuffer.allocate(Integer.BYTES).putInt(piece.size()).flip();
+  private void flushBatch() throws IOException {
+    var header = ByteBuffer.allocate(Integer.BYTES).putInt(batch.size()).flip();
     file.write(header, end);
-    file.write(ByteBuffer.wrap(piece.toByteArray()), end + Integer.BYTES);
-    end += Integer.BYTES + piece.size();
-    piece.reset();
+    file.write(ByteBuffer.wrap(batch.toByteArray()), end + Integer.BYTES);
+    end += Integer.BYTES + batch.size();
+    batch.reset();
   }
 
   /// Writes the last batch.
   void finish() throws IOException {
-    if (piece.size() > 0) {
-      endPiece();
+    if (batch.size() > 0) {
+      flushBatch();
     }
   }
 
@@ -88,10 +88,10 @@ public final class StagedFile implements AutoCloseable {
   }
 
   /// The mutations of one write, and the offset of the next batch.
-  record Piece(List<Mutation> changes, long next) {}
+  record StagedBatch(List<Mutation> changes, long next) {}
 
   /// Reads the batch at `position`; null at the end of the file.
-  static @Nullable Piece read(Disk.File file, long position) throws IOException {
+  static @Nullable StagedBatch read(Disk.File file, long position) throws IOException {
     var header = ByteBuffer.allocate(Integer.BYTES);
     if (file.read(header, position) < Integer.BYTES) {
       return null;
@@ -103,16 +103,16 @@ public final class StagedFile implements AutoCloseable {
     while (bytes.hasRemaining()) {
       byte kind = bytes.get();
       var family = FAMILIES.get(bytes.get());
-      byte[] key = bytes(bytes);
+      byte[] key = readBytes(bytes);
       changes.add(
           kind == PUT
-              ? new Mutation.Put(family, key, bytes(bytes))
+              ? new Mutation.Put(family, key, readBytes(bytes))
               : new Mutation.Delete(family, key));
     }
-    return new Piece(changes, position + Integer.BYTES + bytes.limit());
+    return new StagedBatch(changes, position + Integer.BYTES + bytes.limit());
   }
 
-  private static byte[] bytes(ByteBuffer buffer) {
+  private static byte[] readBytes(ByteBuffer buffer) {
     byte[] bytes = new byte[buffer.getInt()];
     buffer.get(bytes);
     return bytes;

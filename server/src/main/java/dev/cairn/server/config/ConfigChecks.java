@@ -93,8 +93,8 @@ final class ConfigChecks {
       int raftElectionTimeoutTicks) {
     // One tick less, because a voter's first tick may come right after the leader's message.
     // Uses nanoseconds because multiplying a Duration adds 40 ms to a store's start.
-    long ofOneTick = raftStoreMaxLeaderLease.toNanos() / (raftElectionTimeoutTicks - 1);
-    if (ofOneTick >= raftBaseTickInterval.toNanos()) {
+    long leaseNanosPerTick = raftStoreMaxLeaderLease.toNanos() / (raftElectionTimeoutTicks - 1);
+    if (leaseNanosPerTick >= raftBaseTickInterval.toNanos()) {
       throw new IllegalArgumentException(
           "raft-store-max-leader-lease must be shorter than an election timeout ("
               + raftBaseTickInterval.multipliedBy(raftElectionTimeoutTicks).toMillis()

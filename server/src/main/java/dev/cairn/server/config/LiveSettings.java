@@ -28,7 +28,7 @@ public final class LiveSettings {
   private static final String FILE = "SETTINGS";
 
   /// Prefixes of the keys that take effect at once. Their users call [#get] each time.
-  private static final List<String> AT_ONCE =
+  private static final List<String> ONLINE_PREFIXES =
       List.of(
           "slow-log-threshold",
           "log.level",
@@ -53,7 +53,7 @@ public final class LiveSettings {
           "replication.mode",
           "replication.semi-sync-timeout");
 
-  private static final List<String> NOT_HERE =
+  private static final List<String> STARTUP_ONLY_PREFIXES =
       List.of(
           "memory-usage-limit",
           "storage.data-dir",
@@ -69,42 +69,43 @@ public final class LiveSettings {
           "security.key-path",
           "tracing.otlp-endpoint");
 
-  private final StoreServerConfig started;
+  private final StoreServerConfig startup;
   private final MemoryPlan memory;
   private final LineFile file;
-  private final List<Consumer<StoreServerConfig>> followers = new ArrayList<>();
+  private final List<Consumer<StoreServerConfig>> listeners = new ArrayList<>();
   private SortedMap<String, String> changed;
-  private volatile StoreServerConfig inUse;
+  private volatile StoreServerConfig effective;
 
-  private LiveSettings(StoreServerConfig started, MemoryPlan memory, LineFile file)
+  private LiveSettings(StoreServerConfig startup, MemoryPlan memory, LineFile file)
       throws IOException {
-    this.started = started;
+    this.startup = startup;
     this.memory = memory;
     this.file = file;
     this.changed = file.read();
-    this.inUse = over(started, changed);
-    Derived.check(inUse, memory);
+    this.effective = applyChanges(startup, changed);
+    ComponentConfigs.check(effective, memory);
   }
 
-  /// Applies the stored changes to `started`. Throws [CairnException] with CONFIG_INVALID if the
+  /// Applies the stored changes to `startup`. Throws [CairnException] with CONFIG_INVALID if the
   /// result is invalid, or with DISK_FAILED.
-  public static LiveSettings open(Disk disk, StoreServerConfig started, MemoryPlan memory) {
-    var file = new LineFile(disk, started.storage().dataDir(), FILE);
+  public static LiveSettings open(Disk disk, StoreServerConfig startup, MemoryPlan memory) {
+    var file = new LineFile(disk, startup.storage().dataDir(), FILE);
     try {
-      return new LiveSettings(started, memory, file);
+      return new LiveSettings(startup, memory, file);
     } catch (IOException failed) {
       throw new CairnException(
           ErrorCode.DISK_FAILED, file.path() + " cannot be read: " + failed, failed);
     }
   }
 
-  private static StoreServerConfig over(StoreServerConfig base, Map<String, String> changes) {
+  private static StoreServerConfig applyChanges(
+      StoreServerConfig base, Map<String, String> changes) {
     var flags = new ArrayList<ConfigSource.Flag>();
     changes.forEach((key, value) -> flags.add(new ConfigSource.Flag(FILE + " " + key, key, value)));
     return ConfigBinder.bind(base, ConfigSource.flags(flags));
   }
 
-  private static String text(StoreServerConfig config, String key) {
+  private static String valueText(StoreServerConfig config, String key) {
     var value = ConfigText.toMap(config).get(key);
     if (value == null) {
       throw new CairnException(ErrorCode.CONFIG_INVALID, "unknown setting '" + key + "'");
@@ -112,13 +113,13 @@ public final class LiveSettings {
     return ConfigText.toFlag(value);
   }
 
-  private static boolean isAny(List<String> beginnings, String key) {
-    return beginnings.stream().anyMatch(key::startsWith);
+  private static boolean matchesAny(List<String> prefixes, String key) {
+    return prefixes.stream().anyMatch(key::startsWith);
   }
 
   /// The configuration in effect.
   public StoreServerConfig get() {
-    return inUse;
+    return effective;
   }
 
   /// The online changes, including those that wait for a restart.
@@ -126,14 +127,14 @@ public final class LiveSettings {
     return new TreeMap<>(changed);
   }
 
-  /// Calls `follower` now and after every change, in order. It must not block.
-  public synchronized void follow(Consumer<StoreServerConfig> follower) {
-    followers.add(follower);
-    follower.accept(inUse);
+  /// Calls `listener` now and after every change, in order. It must not block.
+  public synchronized void follow(Consumer<StoreServerConfig> listener) {
+    listeners.add(listener);
+    listener.accept(effective);
   }
 
-  private static void refuse(String key, String value) {
-    if (isAny(NOT_HERE, key)) {
+  private static void checkChangeable(String key, String value) {
+    if (matchesAny(STARTUP_ONLY_PREFIXES, key)) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID,
           key + " cannot be changed online; set it in the configuration file or by a flag");
@@ -148,26 +149,26 @@ public final class LiveSettings {
   /// unknown key, an invalid value, or a key that cannot be changed online.
   public synchronized List<String> change(Map<String, @Nullable String> changes) {
     var next = new TreeMap<>(changed);
-    var now = new TreeMap<String, String>();
-    var later = new ArrayList<String>();
+    var immediate = new TreeMap<String, String>();
+    var afterRestart = new ArrayList<String>();
     changes.forEach((key, value) -> {
-      var wanted = value == null ? text(started, key) : value;
-      refuse(key, wanted);
+      var newValue = value == null ? valueText(startup, key) : value;
+      checkChangeable(key, newValue);
       if (value == null) {
         next.remove(key);
       } else {
         next.put(key, value);
       }
-      if (isAny(AT_ONCE, key)) {
-        now.put(key, wanted);
+      if (matchesAny(ONLINE_PREFIXES, key)) {
+        immediate.put(key, newValue);
       } else {
-        later.add(key);
+        afterRestart.add(key);
       }
     });
     // Both the configuration after a restart and the one in effect now must be valid.
-    Derived.check(over(started, next), memory);
-    var soon = over(inUse, now);
-    Derived.check(soon, memory);
+    ComponentConfigs.check(applyChanges(startup, next), memory);
+    var updated = applyChanges(effective, immediate);
+    ComponentConfigs.check(updated, memory);
     try {
       file.write(next);
     } catch (IOException failed) {
@@ -175,8 +176,8 @@ public final class LiveSettings {
           ErrorCode.DISK_FAILED, file.path() + " cannot be written: " + failed, failed);
     }
     changed = next;
-    inUse = soon;
-    followers.forEach(one -> one.accept(soon));
-    return later;
+    effective = updated;
+    listeners.forEach(each -> each.accept(updated));
+    return afterRestart;
   }
 }

@@ -64,9 +64,9 @@ public record ReplicationSettings(
   }
 
   long bandwidthTo(long store) {
-    String own =
+    String override =
         maxBandwidthByStore.isEmpty() ? null : maxBandwidthByStore.get(Long.toString(store));
-    return (own == null ? maxBandwidth : ByteSize.parse(own)).bytes();
+    return (override == null ? maxBandwidth : ByteSize.parse(override)).bytes();
   }
 
   SemiSyncConfig semiSync(Map<String, String> labels) {

@@ -33,45 +33,46 @@ public final class SettingsRoutes {
   public static List<StatusRoute> of(LiveSettings settings) {
     return List.of(
         StatusRoutes.config(() -> ConfigText.toJson(settings.get()))
-            .with(form -> change(settings, form)),
+            .with(body -> change(settings, body)),
         new StatusRoute(
             "/config/changed",
             _ -> StatusReply.json(Json.MAPPER.valueToTree(settings.changed()).toString())));
   }
 
-  private static StatusReply change(LiveSettings settings, String form) {
+  private static StatusReply change(LiveSettings settings, String body) {
     try {
-      var later = settings.change(changes(form));
+      var afterRestart = settings.change(parseChanges(body));
       return StatusReply.json(
           Json.MAPPER
               .createObjectNode()
-              .set("after_restart", Json.MAPPER.valueToTree(later))
+              .set("after_restart", Json.MAPPER.valueToTree(afterRestart))
               .toString());
-    } catch (CairnException refused) {
-      int status = refused.code() == ErrorCode.CONFIG_INVALID ? 400 : 500;
-      return StatusReply.text(status, refused.getMessage() + "\n");
+    } catch (CairnException failure) {
+      int status = failure.code() == ErrorCode.CONFIG_INVALID ? 400 : 500;
+      return StatusReply.text(status, failure.getMessage() + "\n");
     }
   }
 
-  private static Map<String, @Nullable String> changes(String form) {
+  private static Map<String, @Nullable String> parseChanges(String body) {
     try {
       var changes = new LinkedHashMap<String, @Nullable String>();
-      for (var one : Json.MAPPER.readTree(form).properties()) {
-        if (one.getValue().isContainerNode()) {
+      for (var property : Json.MAPPER.readTree(body).properties()) {
+        if (property.getValue().isContainerNode()) {
           throw new CairnException(
               ErrorCode.CONFIG_INVALID,
-              one.getKey() + " must be a string, a number, true, false or null");
+              property.getKey() + " must be a string, a number, true, false or null");
         }
-        changes.put(one.getKey(), one.getValue().isNull() ? null : one.getValue().asText());
+        changes.put(
+            property.getKey(), property.getValue().isNull() ? null : property.getValue().asText());
       }
       if (!changes.isEmpty()) {
         return changes;
       }
-    } catch (JsonProcessingException broken) {
+    } catch (JsonProcessingException malformed) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID,
-          "the request body is not JSON: " + broken.getOriginalMessage(),
-          broken);
+          "the request body is not JSON: " + malformed.getOriginalMessage(),
+          malformed);
     }
     throw new CairnException(
         ErrorCode.CONFIG_INVALID,

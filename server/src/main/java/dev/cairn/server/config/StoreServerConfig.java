@@ -12,8 +12,8 @@ import java.util.Map;
 /// A store's configuration. Component names in kebab-case are the keys of its TOML file, for
 /// example `[server] addr` and `[storage.block-cache] capacity`.
 ///
-/// Defaults are in `StoreDefaults`, validation is in `ConfigChecks`, and [Derived] builds the
-/// configurations of the lower modules.
+/// Defaults are in `StoreDefaults`, validation is in `ConfigChecks`, and [ComponentConfigs] builds
+/// the configurations of the lower modules.
 ///
 /// @param memoryUsageLimit Total memory that the process may use. 0 means 75% of the machine's
 ///   memory.

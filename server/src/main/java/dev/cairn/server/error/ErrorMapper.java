@@ -74,9 +74,9 @@ public final class ErrorMapper {
       case RegionError.ReadHeld(var region, _) ->
           message.setReadIndexNotReady(
               ReadIndexNotReady.newBuilder().setRegionId(region).setReason(error.message()));
-      case RegionError.DataNotReady(var region, var peer, var known) ->
+      case RegionError.DataNotReady(var region, var peer, var safeTs) ->
           message.setDataIsNotReady(
-              DataIsNotReady.newBuilder().setRegionId(region).setPeerId(peer).setSafeTs(known));
+              DataIsNotReady.newBuilder().setRegionId(region).setPeerId(peer).setSafeTs(safeTs));
       case RegionError.FlashbackInProgress(var region, var startTs) ->
           message.setFlashbackInProgress(
               FlashbackInProgress.newBuilder().setRegionId(region).setFlashbackStartTs(startTs));

@@ -1,5 +1,5 @@
 /// Background deletion of raw pairs whose TTL has expired. Start at
-/// [dev.cairn.server.expiry.ExpirySweep].
+/// [dev.cairn.server.expiry.TtlChecker].
 @NullMarked
 package dev.cairn.server.expiry;
 

@@ -17,47 +17,48 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Responses are queued from any thread, in any order. The first one on an idle queue schedules a
 /// flush on the event loop, which sends all that have gathered in one message. A burst of commands
-/// thus costs one message and one wake-up. With [#COMMANDS_UNDER_WAY_MAX] commands in flight or
-/// [#ANSWER_BYTES_WAITING_MAX] bytes of responses queued, the stream stops reading, and HTTP/2 flow
-/// control holds the client back.
+/// thus costs one message and one wake-up. With [#COMMANDS_IN_FLIGHT_MAX] commands in flight or
+/// [#QUEUED_RESPONSE_BYTES_MAX] bytes of responses queued, the stream stops reading, and HTTP/2
+/// flow control holds the client back.
 ///
-/// Runs on its event loop, except [#answer] and [#fail].
+/// Runs on its event loop, except [#respond] and [#fail].
 final class BatchCommandsStream implements StreamObserver<BatchCommandsRequest> {
-  static final int COMMANDS_UNDER_WAY_MAX = 8192;
-  static final long ANSWER_BYTES_WAITING_MAX = 64L << 20;
-  private static final int MESSAGE_ANSWERS_MAX = 512;
+  static final int COMMANDS_IN_FLIGHT_MAX = 8192;
+  static final long QUEUED_RESPONSE_BYTES_MAX = 64L << 20;
+  private static final int MESSAGE_RESPONSES_MAX = 512;
   private static final int MESSAGE_BYTES_MAX = 4 << 20;
   private static final long EMPTY_DELAY_MILLIS_MAX = 60_000;
   private static final long FEEDBACK_INTERVAL_NANOS = 1_000_000_000;
 
-  private record Finished(long id, Response response, long held) {}
+  private record QueuedResponse(long id, Response response, long held) {}
 
-  private final BatchCommands commands;
+  private final BatchCommandsDispatcher dispatcher;
   private final ServerCallStreamObserver<BatchCommandsResponse> out;
   private final EventExecutor eventLoop;
-  private final MpscUnboundedArrayQueue<Finished> finished = new MpscUnboundedArrayQueue<>(256);
-  private final AtomicBoolean turnAsked = new AtomicBoolean();
-  private final AtomicLong answerBytesWaiting = new AtomicLong();
+  private final MpscUnboundedArrayQueue<QueuedResponse> finished =
+      new MpscUnboundedArrayQueue<>(256);
+  private final AtomicBoolean flushScheduled = new AtomicBoolean();
+  private final AtomicLong queuedResponseBytes = new AtomicLong();
   private long feedbackDueNanos;
-  private long underWay;
+  private long inFlight;
   private long heldInTransit;
-  private boolean holdingBack;
+  private boolean readPaused;
   private boolean halfClosed;
   private boolean ended;
 
   BatchCommandsStream(
-      BatchCommands commands,
+      BatchCommandsDispatcher dispatcher,
       ServerCallStreamObserver<BatchCommandsResponse> out,
       EventExecutor eventLoop) {
-    this.commands = commands;
+    this.dispatcher = dispatcher;
     this.out = out;
     this.eventLoop = eventLoop;
-    this.feedbackDueNanos = commands.load().clock().monotonicNanos();
+    this.feedbackDueNanos = dispatcher.load().clock().monotonicNanos();
   }
 
   void begin() {
     out.disableAutoRequest();
-    out.setOnReadyHandler(this::send);
+    out.setOnReadyHandler(this::flush);
     out.setOnCancelHandler(this::end);
     out.request(1);
   }
@@ -68,16 +69,16 @@ final class BatchCommandsStream implements StreamObserver<BatchCommandsRequest> 
       return;
     }
     // Immediate responses are flushed at the end of this method and schedule no flush of their own.
-    turnAsked.set(true);
+    flushScheduled.set(true);
     int ids = message.getRequestIdsCount();
-    underWay += ids;
+    inFlight += ids;
     for (int i = 0; i < ids; i++) {
       long id = message.getRequestIds(i);
       Status fatal = null;
       if (i < message.getRequestsCount()) {
-        fatal = commands.run(message.getRequests(i), id, this);
+        fatal = dispatcher.run(message.getRequests(i), id, this);
       } else {
-        answer(id, Response.getDefaultInstance());
+        respond(id, Response.getDefaultInstance());
       }
       if (fatal != null) {
         end();
@@ -85,8 +86,8 @@ final class BatchCommandsStream implements StreamObserver<BatchCommandsRequest> 
         return;
       }
     }
-    send();
-    readOn();
+    flush();
+    requestNext();
   }
 
   @Override
@@ -97,40 +98,40 @@ final class BatchCommandsStream implements StreamObserver<BatchCommandsRequest> 
   @Override
   public void onCompleted() {
     halfClosed = true;
-    send();
+    flush();
   }
 
   private void end() {
     ended = true;
-    forget();
-    turnAsked.set(false);
+    dropQueued();
+    flushScheduled.set(false);
   }
 
-  private void forget() {
-    for (var one = finished.poll(); one != null; one = finished.poll()) {
-      heldInTransit += one.held;
+  private void dropQueued() {
+    for (var queued = finished.poll(); queued != null; queued = finished.poll()) {
+      heldInTransit += queued.held;
     }
-    arrived();
+    releaseSent();
   }
 
   /// Releases the quota of responses that have been sent or dropped.
-  private void arrived() {
-    commands.load().outgoing().gone(heldInTransit);
+  private void releaseSent() {
+    dispatcher.load().responseQuota().release(heldInTransit);
     heldInTransit = 0;
   }
 
   /// Queues a response that holds no quota. Any thread; does not block.
-  void answer(long id, Response response) {
-    answer(id, response, 0);
+  void respond(long id, Response response) {
+    respond(id, response, 0);
   }
 
-  /// Queues a response that holds `held` bytes of [Outgoing] until it is sent. Any thread; does not
-  /// block.
-  void answer(long id, Response response, long held) {
-    answerBytesWaiting.addAndGet(response.getSerializedSize());
-    finished.offer(new Finished(id, response, held));
-    if (!turnAsked.get() && turnAsked.compareAndSet(false, true)) {
-      eventLoop.execute(this::send);
+  /// Queues a response that holds `held` bytes of [ResponseMemoryQuota] until it is sent. Any
+  /// thread; does not block.
+  void respond(long id, Response response, long held) {
+    queuedResponseBytes.addAndGet(response.getSerializedSize());
+    finished.offer(new QueuedResponse(id, response, held));
+    if (!flushScheduled.get() && flushScheduled.compareAndSet(false, true)) {
+      eventLoop.execute(this::flush);
     }
   }
 
@@ -138,7 +139,7 @@ final class BatchCommandsStream implements StreamObserver<BatchCommandsRequest> 
   /// as an RPC. Clients retry the other open commands. Any thread.
   void fail(Status status) {
     eventLoop.execute(() -> {
-      send();
+      flush();
       if (!ended) {
         end();
         out.onError(status.asRuntimeException());
@@ -147,46 +148,46 @@ final class BatchCommandsStream implements StreamObserver<BatchCommandsRequest> 
   }
 
   /// Queues a response after a delay.
-  void answerAfter(long delayMillis, long id, Response response) {
+  void respondAfter(long delayMillis, long id, Response response) {
     if (delayMillis == 0) {
-      answer(id, response);
+      respond(id, response);
       return;
     }
     long millis =
         Long.compareUnsigned(delayMillis, EMPTY_DELAY_MILLIS_MAX) > 0
             ? EMPTY_DELAY_MILLIS_MAX
             : delayMillis;
-    var _ = eventLoop.schedule(() -> answer(id, response), millis, TimeUnit.MILLISECONDS);
+    var _ = eventLoop.schedule(() -> respond(id, response), millis, TimeUnit.MILLISECONDS);
   }
 
-  private void send() {
-    turnAsked.set(false);
+  private void flush() {
+    flushScheduled.set(false);
     if (ended) {
-      forget();
+      dropQueued();
       return;
     }
     while (out.isReady()) {
-      arrived();
-      var message = gather();
+      releaseSent();
+      var message = nextMessage();
       if (message == null) {
         break;
       }
-      if (!NetworkMemory.hadRoom(() -> out.onNext(message))) {
+      if (!NetworkMemory.trySend(() -> out.onNext(message))) {
         end();
         return;
       }
     }
-    if (holdingBack) {
-      readOn();
+    if (readPaused) {
+      requestNext();
     }
-    if (halfClosed && underWay == 0 && !ended) {
+    if (halfClosed && inFlight == 0 && !ended) {
       ended = true;
       out.onCompleted();
     }
   }
 
-  private @Nullable BatchCommandsResponse gather() {
-    Finished next = finished.relaxedPoll();
+  private @Nullable BatchCommandsResponse nextMessage() {
+    QueuedResponse next = finished.relaxedPoll();
     if (next == null) {
       return null;
     }
@@ -199,25 +200,26 @@ final class BatchCommandsStream implements StreamObserver<BatchCommandsRequest> 
       feedbackRequested |= next.response.hasGetHealthFeedback();
       bytes += next.response.getSerializedSize();
       boolean full =
-          message.getRequestIdsCount() >= MESSAGE_ANSWERS_MAX || bytes >= MESSAGE_BYTES_MAX;
+          message.getRequestIdsCount() >= MESSAGE_RESPONSES_MAX || bytes >= MESSAGE_BYTES_MAX;
       next = full ? null : finished.relaxedPoll();
     }
-    underWay -= message.getRequestIdsCount();
-    answerBytesWaiting.addAndGet(-bytes);
+    inFlight -= message.getRequestIdsCount();
+    queuedResponseBytes.addAndGet(-bytes);
     // client-go reads the feedback only from the envelope, also when it has asked for it.
-    long now = commands.load().clock().monotonicNanos();
+    long now = dispatcher.load().clock().monotonicNanos();
     if (feedbackRequested || now - feedbackDueNanos >= 0) {
       feedbackDueNanos = now + FEEDBACK_INTERVAL_NANOS;
-      message.setHealthFeedback(commands.load().feedback().next());
+      message.setHealthFeedback(dispatcher.load().feedback().next());
     }
-    return message.setTransportLayerLoad(commands.load().percent().getAsInt()).build();
+    return message.setTransportLayerLoad(dispatcher.load().percent().getAsInt()).build();
   }
 
   /// Requests the next message, unless too much is in flight.
-  private void readOn() {
-    holdingBack =
-        underWay >= COMMANDS_UNDER_WAY_MAX || answerBytesWaiting.get() >= ANSWER_BYTES_WAITING_MAX;
-    if (!holdingBack && !ended) {
+  private void requestNext() {
+    readPaused =
+        inFlight >= COMMANDS_IN_FLIGHT_MAX
+            || queuedResponseBytes.get() >= QUEUED_RESPONSE_BYTES_MAX;
+    if (!readPaused && !ended) {
       out.request(1);
     }
   }

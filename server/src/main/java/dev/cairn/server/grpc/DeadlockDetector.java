@@ -25,10 +25,10 @@ public final class DeadlockDetector {
 
   /// The wait-for graph; null if another store is the detector.
   synchronized @Nullable WaitForGraph graph() {
-    long now = term.getAsLong();
-    if (now != graphTerm) {
-      graphTerm = now;
-      graph = now == 0 ? null : new WaitForGraph(clock, WaiterManager.WAIT_TIMEOUT_MAX);
+    long currentTerm = term.getAsLong();
+    if (currentTerm != graphTerm) {
+      graphTerm = currentTerm;
+      graph = currentTerm == 0 ? null : new WaitForGraph(clock, WaiterManager.WAIT_TIMEOUT_MAX);
     }
     return graph;
   }

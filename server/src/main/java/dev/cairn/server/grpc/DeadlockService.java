@@ -35,50 +35,50 @@ public final class DeadlockService extends DeadlockGrpc.DeadlockImplBase {
   }
 
   @Override
-  public StreamObserver<DeadlockRequest> detect(StreamObserver<DeadlockResponse> found) {
+  public StreamObserver<DeadlockRequest> detect(StreamObserver<DeadlockResponse> responses) {
     return new StreamObserver<>() {
-      private boolean isOver;
+      private boolean ended;
 
       @Override
       public void onNext(DeadlockRequest request) {
         var graph = detector.graph();
-        if (isOver) {
+        if (ended) {
           return;
         }
         if (graph == null) {
-          isOver = true;
-          found.onError(
+          ended = true;
+          responses.onError(
               Status.FAILED_PRECONDITION
                   .withDescription("this store is not the deadlock detector")
                   .asRuntimeException());
           return;
         }
-        take(request, graph, found);
+        handle(request, graph, responses);
       }
 
       @Override
       public void onError(Throwable thrown) {
-        isOver = true;
+        ended = true;
       }
 
       @Override
       public void onCompleted() {
-        if (!isOver) {
-          isOver = true;
-          found.onCompleted();
+        if (!ended) {
+          ended = true;
+          responses.onCompleted();
         }
       }
     };
   }
 
-  private static void take(
-      DeadlockRequest request, WaitForGraph graph, StreamObserver<DeadlockResponse> found) {
+  private static void handle(
+      DeadlockRequest request, WaitForGraph graph, StreamObserver<DeadlockResponse> responses) {
     var edge = TxnProtoConverter.convertWait(request.getEntry());
     switch (request.getTp()) {
       case Detect -> {
-        var circle = graph.add(edge);
-        if (!circle.isEmpty()) {
-          found.onNext(answer(circle));
+        var cycle = graph.add(edge);
+        if (!cycle.isEmpty()) {
+          responses.onNext(toResponse(cycle));
         }
       }
       case CleanUpWaitFor -> graph.remove(edge);
@@ -88,13 +88,13 @@ public final class DeadlockService extends DeadlockGrpc.DeadlockImplBase {
   }
 
   /// The wait that closed the cycle is the response's entry and is left out of the chain.
-  private static DeadlockResponse answer(List<WaiterManager.Edge> circle) {
-    var closing = TxnProtoConverter.convertWait(circle.getLast());
+  private static DeadlockResponse toResponse(List<WaiterManager.Edge> cycle) {
+    var closing = TxnProtoConverter.convertWait(cycle.getLast());
     return DeadlockResponse.newBuilder()
-        .setEntry(TxnProtoConverter.convertWait(circle.getFirst()))
+        .setEntry(TxnProtoConverter.convertWait(cycle.getFirst()))
         .setDeadlockKey(closing.getKey())
         .setDeadlockKeyHash(closing.getKeyHash())
-        .addAllWaitChain(circle.stream().skip(1).map(TxnProtoConverter::convertWait).toList())
+        .addAllWaitChain(cycle.stream().skip(1).map(TxnProtoConverter::convertWait).toList())
         .build();
   }
 }

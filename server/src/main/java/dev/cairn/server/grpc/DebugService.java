@@ -48,18 +48,18 @@ public final class DebugService extends DebugGrpc.DebugImplBase {
   private final long clusterId;
   private final APIVersion apiVersion;
   private final Loops.Pool pool;
-  private final Consumer<RuntimeException> unexpected;
+  private final Consumer<RuntimeException> onUnexpected;
 
   /// Creates the service. `store` supplies null until the store has started.
   ///
   /// @param pool runs calls that read the disk
-  /// @param unexpected receives exceptions that a call threw; the call fails with INTERNAL
+  /// @param onUnexpected receives exceptions that a call threw; the call fails with INTERNAL
   public DebugService(
       Supplier<@Nullable Store> store,
       long clusterId,
       RawFormat format,
       Loops.Pool pool,
-      Consumer<RuntimeException> unexpected) {
+      Consumer<RuntimeException> onUnexpected) {
     this.store = store;
     this.clusterId = clusterId;
     this.apiVersion =
@@ -69,12 +69,12 @@ public final class DebugService extends DebugGrpc.DebugImplBase {
           case V2 -> APIVersion.V2;
         };
     this.pool = pool;
-    this.unexpected = unexpected;
+    this.onUnexpected = onUnexpected;
   }
 
-  private <R> void answer(StreamObserver<R> observer, Function<Store, R> reader) {
-    var open = store.get();
-    if (open == null) {
+  private <R> void respond(StreamObserver<R> observer, Function<Store, R> reader) {
+    var started = store.get();
+    if (started == null) {
       fail(observer, Status.UNAVAILABLE, "the store is starting");
       return;
     }
@@ -82,13 +82,13 @@ public final class DebugService extends DebugGrpc.DebugImplBase {
         pool.tryExecute(() -> {
           R response;
           try {
-            response = reader.apply(open);
-          } catch (NotHere missing) {
+            response = reader.apply(started);
+          } catch (RegionNotFoundException missing) {
             fail(observer, Status.NOT_FOUND, String.valueOf(missing.getMessage()));
             return;
           } catch (RuntimeException bug) {
             fail(observer, Status.INTERNAL, bug.toString());
-            unexpected.accept(bug);
+            onUnexpected.accept(bug);
             return;
           }
           observer.onNext(response);
@@ -99,34 +99,34 @@ public final class DebugService extends DebugGrpc.DebugImplBase {
     }
   }
 
-  private static void fail(StreamObserver<?> observer, Status status, String why) {
-    observer.onError(status.withDescription(why).asRuntimeException());
+  private static void fail(StreamObserver<?> observer, Status status, String reason) {
+    observer.onError(status.withDescription(reason).asRuntimeException());
   }
 
   @Override
   public void getAllRegionsInStore(
       GetAllRegionsInStoreRequest request, StreamObserver<GetAllRegionsInStoreResponse> observer) {
-    answer(
+    respond(
         observer,
-        open ->
+        started ->
             GetAllRegionsInStoreResponse.newBuilder()
-                .addAllRegions(open.inspection().regions())
+                .addAllRegions(started.inspection().regions())
                 .build());
   }
 
   @Override
   public void regionInfo(RegionInfoRequest request, StreamObserver<RegionInfoResponse> observer) {
-    answer(observer, open -> describe(open.inspection(), request.getRegionId()));
+    respond(observer, started -> describe(started.inspection(), request.getRegionId()));
   }
 
   private static RegionInfoResponse describe(Inspection inspection, long region) {
     var local = inspection.localState(region);
     if (local.isEmpty() && inspection.role(region) == null) {
-      throw new NotHere(region);
+      throw new RegionNotFoundException(region);
     }
     var hard = inspection.hardState(region);
     var truncated = inspection.truncated(region);
-    var answer =
+    var response =
         RegionInfoResponse.newBuilder()
             .setRaftLocalState(
                 RaftLocalState.newBuilder()
@@ -144,8 +144,8 @@ public final class DebugService extends DebugGrpc.DebugImplBase {
                         RaftTruncatedState.newBuilder()
                             .setIndex(truncated.index())
                             .setTerm(truncated.term())));
-    local.ifPresent(answer::setRegionLocalState);
-    return answer.build();
+    local.ifPresent(response::setRegionLocalState);
+    return response.build();
   }
 
   @Override
@@ -161,36 +161,39 @@ public final class DebugService extends DebugGrpc.DebugImplBase {
       }
       families.add(family);
     }
-    answer(observer, open -> sizes(open.inspection(), request.getRegionId(), families));
+    respond(observer, started -> sizes(started.inspection(), request.getRegionId(), families));
   }
 
   private static RegionSizeResponse sizes(
       Inspection inspection, long region, List<ColumnFamily> families) {
-    var answer = RegionSizeResponse.newBuilder();
+    var response = RegionSizeResponse.newBuilder();
     for (var family : families) {
-      long size = inspection.size(region, family).orElseThrow(() -> new NotHere(region));
-      answer.addEntries(
+      long size =
+          inspection.size(region, family).orElseThrow(() -> new RegionNotFoundException(region));
+      response.addEntries(
           RegionSizeResponse.Entry.newBuilder().setCf(family.familyName()).setSize(size));
     }
-    return answer.build();
+    return response.build();
   }
 
   @Override
   public void getRegionProperties(
       GetRegionPropertiesRequest request, StreamObserver<GetRegionPropertiesResponse> observer) {
-    answer(observer, open -> PeerProperties.of(open.inspection(), request.getRegionId()).toProto());
+    respond(
+        observer,
+        started -> PeerProperties.of(started.inspection(), request.getRegionId()).toProto());
   }
 
   @Override
   public void checkRegionConsistency(
       RegionConsistencyCheckRequest request,
       StreamObserver<RegionConsistencyCheckResponse> observer) {
-    var open = store.get();
-    if (open == null) {
+    var started = store.get();
+    if (started == null) {
       fail(observer, Status.UNAVAILABLE, "the store is starting");
       return;
     }
-    open.computeChecksum(
+    started.computeChecksum(
         request.getRegionId(),
         outcome -> {
           if (outcome instanceof WriteOutcome.Refused(var error)) {
@@ -213,11 +216,11 @@ public final class DebugService extends DebugGrpc.DebugImplBase {
   @Override
   public void getStoreInfo(
       GetStoreInfoRequest request, StreamObserver<GetStoreInfoResponse> observer) {
-    answer(
+    respond(
         observer,
-        open ->
+        started ->
             GetStoreInfoResponse.newBuilder()
-                .setStoreId(open.id())
+                .setStoreId(started.id())
                 .setApiVersion(apiVersion)
                 .build());
   }
@@ -230,10 +233,10 @@ public final class DebugService extends DebugGrpc.DebugImplBase {
   }
 
   /// The requested Region is not on this store.
-  private static final class NotHere extends RuntimeException {
+  private static final class RegionNotFoundException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    NotHere(long region) {
+    RegionNotFoundException(long region) {
       super("region " + region + " is not on this store", null, false, false);
     }
   }

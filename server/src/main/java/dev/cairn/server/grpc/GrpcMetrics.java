@@ -2,7 +2,7 @@ package dev.cairn.server.grpc;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.engine.replicated.Stages;
-import dev.cairn.server.trace.AnsweredRequest;
+import dev.cairn.server.trace.CompletedRequest;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -18,13 +18,13 @@ public final class GrpcMetrics {
   private static final long SAMPLE_MASK = 15;
 
   private final Clock clock;
-  private final AnsweredRequest.Listener listener;
+  private final CompletedRequest.Listener listener;
   private final Histogram durations;
   private final Histogram stages;
   private final KeyErrorMetrics errors;
 
   /// Registers the metrics. `listener` is notified of every finished request.
-  public GrpcMetrics(PrometheusRegistry registry, Clock clock, AnsweredRequest.Listener listener) {
+  public GrpcMetrics(PrometheusRegistry registry, Clock clock, CompletedRequest.Listener listener) {
     this.clock = clock;
     this.listener = listener;
     this.durations =
@@ -53,22 +53,22 @@ public final class GrpcMetrics {
 
   /// Measures one request type. Thread-safe.
   record Timer(String type, DistributionDataPoint seconds, GrpcMetrics metrics) {
-    Stages arrived() {
+    Stages start() {
       return new Stages(metrics.clock);
     }
 
-    void answered(Context context, Stages stages, Object response) {
+    void onResponse(Context context, Stages stages, Object response) {
       long now = metrics.clock.monotonicNanos();
       seconds.observe((now - stages.arrived()) / NANOS_PER_SECOND);
-      metrics.errors.answered(response);
+      metrics.errors.onResponse(response);
       if ((now & SAMPLE_MASK) == 0) {
-        metrics.show(stages, now);
+        metrics.observeStages(stages, now);
       }
-      metrics.listener.answered(new AnsweredRequest(type, context, stages, now));
+      metrics.listener.onCompleted(new CompletedRequest(type, context, stages, now));
     }
   }
 
-  private void show(Stages request, long now) {
+  private void observeStages(Stages request, long now) {
     for (var stage : request.until(now)) {
       stages.labelValues(stage.name()).observe((stage.to() - stage.from()) / NANOS_PER_SECOND);
     }

@@ -3,10 +3,10 @@ package dev.cairn.server.grpc;
 import static java.util.Comparator.comparing;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.server.bulk.BulkLoad;
-import dev.cairn.server.operation.Checks;
-import dev.cairn.server.raw.RawKind;
-import dev.cairn.server.txn.VersionKind;
+import dev.cairn.server.bulk.Importer;
+import dev.cairn.server.operation.RegionRequests;
+import dev.cairn.server.raw.RawImportFormat;
+import dev.cairn.server.txn.TxnImportFormat;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.function.Consumer;
@@ -42,22 +42,23 @@ import kvproto.kvrpcpb.Context;
 /// The import mode is only recorded and forced partition ranges are ignored: the engine is not
 /// tuned for an import.
 public final class ImportService extends ImportSSTGrpc.ImportSSTImplBase {
-  private final BulkLoad load;
-  private final PairStream.Target target;
-  private final Kinds kinds;
+  private final Importer importer;
+  private final ImportStream.Target target;
+  private final Formats formats;
   private volatile SwitchMode mode = SwitchMode.Normal;
 
   /// The supported import formats.
-  public record Kinds(VersionKind versions, RawKind raw) {}
+  public record Formats(TxnImportFormat txn, RawImportFormat raw) {}
 
-  /// @param unexpected receives exceptions that a call threw; the call fails with INTERNAL
-  public ImportService(BulkLoad load, Kinds kinds, Consumer<RuntimeException> unexpected) {
-    this.load = load;
-    this.target = new PairStream.Target(load, unexpected);
-    this.kinds = kinds;
+  /// @param onUnexpected receives exceptions that a call threw; the call fails with INTERNAL
+  public ImportService(
+      Importer importer, Formats formats, Consumer<RuntimeException> onUnexpected) {
+    this.importer = importer;
+    this.target = new ImportStream.Target(importer, onUnexpected);
+    this.formats = formats;
   }
 
-  private static <R> void answer(StreamObserver<R> observer, R response) {
+  private static <R> void respond(StreamObserver<R> observer, R response) {
     observer.onNext(response);
     observer.onCompleted();
   }
@@ -65,23 +66,24 @@ public final class ImportService extends ImportSSTGrpc.ImportSSTImplBase {
   @Override
   public void switchMode(SwitchModeRequest request, StreamObserver<SwitchModeResponse> observer) {
     mode = request.getMode();
-    answer(observer, SwitchModeResponse.getDefaultInstance());
+    respond(observer, SwitchModeResponse.getDefaultInstance());
   }
 
   @Override
   public void getMode(GetModeRequest request, StreamObserver<GetModeResponse> observer) {
-    answer(observer, GetModeResponse.newBuilder().setMode(mode).build());
+    respond(observer, GetModeResponse.newBuilder().setMode(mode).build());
   }
 
   @Override
   public StreamObserver<UploadRequest> upload(StreamObserver<UploadResponse> observer) {
-    return new PairStream<>(
+    return new ImportStream<>(
         target,
         observer,
-        new PairStream.Messages<UploadRequest, ByteString, UploadResponse>(
-            meta -> kinds.versions().sorted(meta, load.scratch(PairStream.name(meta))),
+        new ImportStream.Protocol<UploadRequest, ByteString, UploadResponse>(
+            meta ->
+                formats.txn().forUploadedSst(meta, importer.tempFile(ImportStream.fileName(meta))),
             request ->
-                new PairStream.Chunk<>(
+                new ImportStream.Chunk<>(
                     request.hasMeta() ? request.getMeta() : null,
                     request.hasData() ? request.getData() : null),
             _ -> UploadResponse.getDefaultInstance()));
@@ -89,13 +91,13 @@ public final class ImportService extends ImportSSTGrpc.ImportSSTImplBase {
 
   @Override
   public StreamObserver<WriteRequest> write(StreamObserver<WriteResponse> observer) {
-    return new PairStream<>(
+    return new ImportStream<>(
         target,
         observer,
-        new PairStream.Messages<WriteRequest, WriteBatch, WriteResponse>(
-            _ -> kinds.versions(),
+        new ImportStream.Protocol<WriteRequest, WriteBatch, WriteResponse>(
+            _ -> formats.txn(),
             request ->
-                new PairStream.Chunk<>(
+                new ImportStream.Chunk<>(
                     request.hasMeta() ? request.getMeta() : null,
                     request.hasBatch() ? request.getBatch() : null),
             meta -> WriteResponse.newBuilder().addMetas(meta).build()));
@@ -103,13 +105,13 @@ public final class ImportService extends ImportSSTGrpc.ImportSSTImplBase {
 
   @Override
   public StreamObserver<RawWriteRequest> rawWrite(StreamObserver<RawWriteResponse> observer) {
-    return new PairStream<>(
+    return new ImportStream<>(
         target,
         observer,
-        new PairStream.Messages<RawWriteRequest, RawWriteBatch, RawWriteResponse>(
-            _ -> kinds.raw(),
+        new ImportStream.Protocol<RawWriteRequest, RawWriteBatch, RawWriteResponse>(
+            _ -> formats.raw(),
             request ->
-                new PairStream.Chunk<>(
+                new ImportStream.Chunk<>(
                     request.hasMeta() ? request.getMeta() : null,
                     request.hasBatch() ? request.getBatch() : null),
             meta -> RawWriteResponse.newBuilder().addMetas(meta).build()));
@@ -127,16 +129,16 @@ public final class ImportService extends ImportSSTGrpc.ImportSSTImplBase {
 
   private void ingest(
       Context context, List<SSTMeta> files, StreamObserver<IngestResponse> observer) {
-    load.ingest(
-        Checks.addressOfLeader(context),
+    importer.ingest(
+        RegionRequests.leaderContext(context),
         // Values go in before the write records that make them visible.
         files.stream()
-            .map(PairStream::name)
+            .map(ImportStream::fileName)
             .distinct()
-            .sorted(comparing(PairStream::holdsRecords))
+            .sorted(comparing(ImportStream::isWriteCf))
             .toList(),
         error ->
-            answer(
+            respond(
                 observer,
                 error == null
                     ? IngestResponse.getDefaultInstance()
@@ -145,18 +147,18 @@ public final class ImportService extends ImportSSTGrpc.ImportSSTImplBase {
 
   @Override
   public void clearFiles(ClearRequest request, StreamObserver<ClearResponse> observer) {
-    answer(observer, ClearResponse.getDefaultInstance());
+    respond(observer, ClearResponse.getDefaultInstance());
   }
 
   @Override
   public void addForcePartitionRange(
       AddPartitionRangeRequest request, StreamObserver<AddPartitionRangeResponse> observer) {
-    answer(observer, AddPartitionRangeResponse.getDefaultInstance());
+    respond(observer, AddPartitionRangeResponse.getDefaultInstance());
   }
 
   @Override
   public void removeForcePartitionRange(
       RemovePartitionRangeRequest request, StreamObserver<RemovePartitionRangeResponse> observer) {
-    answer(observer, RemovePartitionRangeResponse.getDefaultInstance());
+    respond(observer, RemovePartitionRangeResponse.getDefaultInstance());
   }
 }

@@ -27,7 +27,7 @@ final class KeyErrorMetrics {
     TYPES.forEach(errors::initLabelValues);
   }
 
-  void answered(Object response) {
+  void onResponse(Object response) {
     switch (response) {
       case PrewriteResponse prewrite -> prewrite.getErrorsList().forEach(this::count);
       case PessimisticLockResponse lock -> lock.getErrorsList().forEach(this::count);

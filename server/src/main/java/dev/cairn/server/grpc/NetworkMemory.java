@@ -12,16 +12,16 @@ final class NetworkMemory {
   private NetworkMemory() {}
 
   /// Runs `send` and returns false if there was no buffer memory for it.
-  static boolean hadRoom(Runnable send) {
+  static boolean trySend(Runnable send) {
     try {
       send.run();
       return true;
-    } catch (OutOfMemoryError full) {
-      if (!isOfBuffers(full)) {
-        throw full;
+    } catch (OutOfMemoryError error) {
+      if (!isDirectMemoryError(error)) {
+        throw error;
       }
       log.atWarn()
-          .addKeyValue("reason", full.getMessage())
+          .addKeyValue("reason", error.getMessage())
           .log(
               "call cancelled: out of direct memory for its response; if this repeats, raise -XX:MaxDirectMemorySize");
       return false;
@@ -29,8 +29,8 @@ final class NetworkMemory {
   }
 
   /// Netty's limit has its own exception type. The JDK's can be recognized only by its message.
-  private static boolean isOfBuffers(OutOfMemoryError full) {
-    return full instanceof OutOfDirectMemoryError
-        || String.valueOf(full.getMessage()).contains("direct buffer memory");
+  private static boolean isDirectMemoryError(OutOfMemoryError error) {
+    return error instanceof OutOfDirectMemoryError
+        || String.valueOf(error.getMessage()).contains("direct buffer memory");
   }
 }

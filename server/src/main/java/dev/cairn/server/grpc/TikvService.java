@@ -1,11 +1,11 @@
 package dev.cairn.server.grpc;
 
 import dev.cairn.base.env.Clock;
-import dev.cairn.server.operation.Answer;
-import dev.cairn.server.raw.RawOperations;
+import dev.cairn.server.operation.ResponseCallback;
+import dev.cairn.server.raw.RawHandlers;
 import dev.cairn.server.region.HealthFeedbackSource;
-import dev.cairn.server.region.RegionOperations;
-import dev.cairn.server.txn.TxnOperations;
+import dev.cairn.server.region.RegionHandlers;
+import dev.cairn.server.txn.TxnHandlers;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -102,90 +102,91 @@ import kvproto.tikvpb.TikvGrpc;
 /// Implements `tikvpb.Tikv`: raw and transactional requests, unary and in BatchCommands, Region
 /// splits, and the Raft streams between stores. Other methods return UNIMPLEMENTED.
 public final class TikvService extends TikvGrpc.TikvImplBase {
-  private final ServedRaw raw;
-  private final ServedTxn txn;
-  private final Served<SplitRegionRequest, SplitRegionResponse> splitRegion;
-  private final Served<UnsafeDestroyRangeRequest, UnsafeDestroyRangeResponse> destroyRange;
-  private final Served<StoreSafeTSRequest, StoreSafeTSResponse> safeTimestamp;
-  private final Served<GetHealthFeedbackRequest, GetHealthFeedbackResponse> health;
+  private final TimedRawHandlers raw;
+  private final TimedTxnHandlers txn;
+  private final TimedHandler<SplitRegionRequest, SplitRegionResponse> splitRegion;
+  private final TimedHandler<UnsafeDestroyRangeRequest, UnsafeDestroyRangeResponse> destroyRange;
+  private final TimedHandler<StoreSafeTSRequest, StoreSafeTSResponse> safeTimestamp;
+  private final TimedHandler<GetHealthFeedbackRequest, GetHealthFeedbackResponse> health;
   private final RaftInbound raft;
-  private final ClusterCheck cluster;
-  private final Load load;
+  private final ClusterIdCheck cluster;
+  private final LoadTracking load;
   private final UndeterminedCommits undetermined = new UndeterminedCommits();
-  private final BatchCommands batchCommands;
-  private final Consumer<RuntimeException> unexpected;
+  private final BatchCommandsDispatcher batchCommands;
+  private final Consumer<RuntimeException> onUnexpected;
 
   /// Tracks and reports the store's load.
   ///
   /// @param percent 0 to 100, reported to BatchCommands clients
-  /// @param outgoing the quota of unsent responses
+  /// @param responseQuota the quota of unsent responses
   /// @param feedback the slow score, reported to the same clients
   /// @param inFlight requests that wait for a response
   /// @param clock times the feedback
-  public record Load(
+  public record LoadTracking(
       IntSupplier percent,
-      Outgoing outgoing,
+      ResponseMemoryQuota responseQuota,
       HealthFeedbackSource feedback,
       InFlightRequests inFlight,
       Clock clock) {}
 
   /// The request handlers.
-  public record Operations(RawOperations raw, TxnOperations txn, RegionOperations regions) {}
+  public record Handlers(RawHandlers raw, TxnHandlers txn, RegionHandlers regions) {}
 
-  /// @param unexpected receives exceptions that a request threw; the request fails with INTERNAL
+  /// @param onUnexpected receives exceptions that a request threw; the request fails with INTERNAL
   public TikvService(
       long clusterId,
-      Operations operations,
+      Handlers handlers,
       RaftInbound raft,
       GrpcMetrics metrics,
-      Load load,
-      Consumer<RuntimeException> unexpected) {
-    this.raw = ServedRaw.of(operations.raw(), metrics);
-    this.txn = ServedTxn.of(operations.txn(), metrics);
-    this.splitRegion = Served.of(operations.regions().split(), metrics);
-    this.destroyRange = Served.of(operations.regions().destroyRange(), metrics);
-    this.safeTimestamp = Served.of(operations.regions().safeTimestamp(), metrics);
-    this.health = Served.of(operations.regions().health(), metrics);
+      LoadTracking load,
+      Consumer<RuntimeException> onUnexpected) {
+    this.raw = TimedRawHandlers.of(handlers.raw(), metrics);
+    this.txn = TimedTxnHandlers.of(handlers.txn(), metrics);
+    this.splitRegion = TimedHandler.of(handlers.regions().split(), metrics);
+    this.destroyRange = TimedHandler.of(handlers.regions().destroyRange(), metrics);
+    this.safeTimestamp = TimedHandler.of(handlers.regions().safeTimestamp(), metrics);
+    this.health = TimedHandler.of(handlers.regions().health(), metrics);
     this.raft = raft;
-    this.cluster = new ClusterCheck(clusterId);
+    this.cluster = new ClusterIdCheck(clusterId);
     this.load = load;
     this.batchCommands =
-        new BatchCommands(CarriedCommand.table(raw, txn, health), cluster, load, unexpected);
-    this.unexpected = unexpected;
+        new BatchCommandsDispatcher(
+            BatchCommandBinding.table(raw, txn, health), cluster, load, onUnexpected);
+    this.onUnexpected = onUnexpected;
   }
 
-  private <Q, R> void serve(Served<Q, R> served, Q request, StreamObserver<R> observer) {
-    var context = served.operation().context(request);
-    Status refused = cluster.refuse(context);
+  private <Q, R> void serve(TimedHandler<Q, R> handler, Q request, StreamObserver<R> observer) {
+    var context = handler.operation().context(request);
+    Status refused = cluster.validate(context);
     if (refused != null) {
       observer.onError(refused.asRuntimeException());
       return;
     }
-    var answer = new UnaryAnswer<>(observer, load.outgoing(), served.timer(), context);
+    var responder = new UnaryResponder<>(observer, load.responseQuota(), handler.timer(), context);
     Consumer<Status> abort =
         status -> {
           undetermined.onAbort(request, status);
           observer.onError(status.asRuntimeException());
         };
     var inFlight = load.inFlight().begin(context.getRegionId(), abort);
-    Answer<R> out =
+    ResponseCallback<R> out =
         response -> {
           if (!inFlight.finish()) {
             return;
           }
           var failure = undetermined.unaryFailure(request, response);
           if (failure == null) {
-            answer.send(response);
+            responder.send(response);
           } else {
-            answer.fail(failure, response);
+            responder.fail(failure, response);
           }
         };
     try {
-      answer.stages().during(() -> served.operation().run(request, out));
+      responder.stages().during(() -> handler.operation().handle(request, out));
       inFlight.track();
     } catch (RuntimeException bug) {
-      answer.fail(bug);
-      unexpected.accept(bug);
+      responder.fail(bug);
+      onUnexpected.accept(bug);
     }
   }
 

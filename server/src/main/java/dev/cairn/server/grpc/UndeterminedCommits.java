@@ -24,32 +24,34 @@ public final class UndeterminedCommits {
   /// The latest failures, by start_ts.
   private final SequencedMap<Long, Status> failures = new LinkedHashMap<>();
 
-  private record Refusal(long startTs, Error error) {}
+  private record RegionFailure(long startTs, Error error) {}
 
   UndeterminedCommits() {}
 
   /// The status to fail the RPC with, or null if `response` is to be sent.
   public static <Q, R> @Nullable Status failure(Q request, R response) {
-    var refusal = refusal(request, response);
-    return refusal != null && refusal.error().hasUndeterminedResult() ? status(refusal) : null;
+    var regionFailure = regionFailure(request, response);
+    return regionFailure != null && regionFailure.error().hasUndeterminedResult()
+        ? status(regionFailure)
+        : null;
   }
 
   /// Like [#failure], and repeats it for retries while no leader is known: client-rust and
   /// client-java, which use unary calls, report only the error of their last attempt.
   <Q, R> @Nullable Status unaryFailure(Q request, R response) {
-    var refusal = refusal(request, response);
-    return refusal == null ? null : track(refusal);
+    var regionFailure = regionFailure(request, response);
+    return regionFailure == null ? null : track(regionFailure);
   }
 
-  private synchronized @Nullable Status track(Refusal refusal) {
-    var error = refusal.error();
+  private synchronized @Nullable Status track(RegionFailure regionFailure) {
+    var error = regionFailure.error();
     if (!error.hasUndeterminedResult()) {
       boolean isLeaderless =
           error.hasStaleCommand() || (error.hasNotLeader() && !error.getNotLeader().hasLeader());
-      return isLeaderless ? failures.get(refusal.startTs()) : null;
+      return isLeaderless ? failures.get(regionFailure.startTs()) : null;
     }
-    var status = status(refusal);
-    remember(refusal.startTs(), status);
+    var status = status(regionFailure);
+    remember(regionFailure.startTs(), status);
     return status;
   }
 
@@ -65,15 +67,15 @@ public final class UndeterminedCommits {
     }
   }
 
-  private static Status status(Refusal refusal) {
+  private static Status status(RegionFailure regionFailure) {
     return Status.UNAVAILABLE.withDescription(
         "the result of transaction %s is undetermined, it may still commit: %s"
             .formatted(
-                Long.toUnsignedString(refusal.startTs()),
-                refusal.error().getUndeterminedResult().getMessage()));
+                Long.toUnsignedString(regionFailure.startTs()),
+                regionFailure.error().getUndeterminedResult().getMessage()));
   }
 
-  private static <Q, R> @Nullable Refusal refusal(Q request, R response) {
+  private static <Q, R> @Nullable RegionFailure regionFailure(Q request, R response) {
     Error error;
     if (response instanceof CommitResponse result && result.hasRegionError()) {
       error = result.getRegionError();
@@ -83,7 +85,7 @@ public final class UndeterminedCommits {
       return null;
     }
     var startTs = committingTransaction(request);
-    return startTs.isPresent() ? new Refusal(startTs.getAsLong(), error) : null;
+    return startTs.isPresent() ? new RegionFailure(startTs.getAsLong(), error) : null;
   }
 
   /// The start_ts of the transaction that the request can commit.

@@ -10,12 +10,12 @@ public final class ApiVersions {
 
   /// The message for a request whose API version this store does not serve, in TiKV's wording.
   public static String mismatch(String command, RawFormat store, Context context) {
-    var asked = context.getApiVersion();
+    var requested = context.getApiVersion();
     return "Api version in request does not match with TiKV storage, cmd: "
         + command
         + ", storage: "
         + store
         + ", request: "
-        + (asked == APIVersion.UNRECOGNIZED ? context.getApiVersionValue() : asked);
+        + (requested == APIVersion.UNRECOGNIZED ? context.getApiVersionValue() : requested);
   }
 }

@@ -15,9 +15,9 @@ public final class KeyPrefix {
     if (low.size() < length || high.size() < length) {
       return false;
     }
-    long begins = number(low, length);
-    long ends = number(high, length);
-    return ends == begins || (high.size() == length && ends == begins + 1);
+    long lowPrefix = prefixAsLong(low, length);
+    long highPrefix = prefixAsLong(high, length);
+    return highPrefix == lowPrefix || (high.size() == length && highPrefix == lowPrefix + 1);
   }
 
   /// The first key after all keys that share the first `length` bytes of `key`.
@@ -32,7 +32,7 @@ public final class KeyPrefix {
     return next;
   }
 
-  private static long number(ByteString key, int length) {
+  private static long prefixAsLong(ByteString key, int length) {
     long number = 0;
     for (int i = 0; i < length; i++) {
       number = number << Byte.SIZE | (key.byteAt(i) & 0xff);

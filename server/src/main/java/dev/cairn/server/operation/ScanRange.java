@@ -16,10 +16,10 @@ public record ScanRange(Key start, Key end, boolean reverse) {
     if (reverse && start.isEmpty()) {
       return null;
     }
-    boolean good =
+    boolean inRegion =
         region.range().contains(start)
             || (!region.range().end().isEmpty() && start.equals(region.range().end()));
-    return good ? null : new RegionError.KeyNotInRegion(start, region);
+    return inRegion ? null : new RegionError.KeyNotInRegion(start, region);
   }
 
   /// The intersection with a Region's range; null if it is empty.

@@ -15,7 +15,7 @@ public final class WireBytes {
 
   /// Returns the bytes of `string`, which the caller must not modify.
   public static byte[] of(ByteString string) {
-    var out = new WholeArray();
+    var out = new ArrayCapture();
     try {
       UnsafeByteOperations.unsafeWriteTo(string, out);
     } catch (IOException impossible) {
@@ -31,7 +31,7 @@ public final class WireBytes {
   }
 
   /// Captures the backing array if it is written as exactly one whole array.
-  private static final class WholeArray extends ByteOutput {
+  private static final class ArrayCapture extends ByteOutput {
     private byte @Nullable [] array;
 
     @Override

@@ -1,6 +1,6 @@
-/// What all request handlers share: their interface ([dev.cairn.server.operation.Operation]),
-/// Region addressing ([dev.cairn.server.operation.Checks]) and read scheduling
-/// ([dev.cairn.server.operation.Reading]).
+/// What all request handlers share: their interface ([dev.cairn.server.operation.RequestHandler]),
+/// Region addressing ([dev.cairn.server.operation.RegionRequests]) and read scheduling
+/// ([dev.cairn.server.operation.ReadExecutor]).
 @NullMarked
 package dev.cairn.server.operation;
 

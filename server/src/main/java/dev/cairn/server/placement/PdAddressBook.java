@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe.
 public final class PdAddressBook implements AddressBook {
-  private static final Duration FRESH = Duration.ofSeconds(5);
-  private static final int KEPT_MAX = 10_000;
+  private static final Duration CACHE_TTL = Duration.ofSeconds(5);
+  private static final int CACHE_SIZE_MAX = 10_000;
 
   private final PdClient pd;
   private final Clock clock;
-  private final ConcurrentHashMap<Long, Known> known = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<Long, CachedAddress> cache = new ConcurrentHashMap<>();
 
-  private record Known(StoreAddress address, long atNanos) {}
+  private record CachedAddress(StoreAddress address, long atNanos) {}
 
   public PdAddressBook(PdClient pd, Clock clock) {
     this.pd = pd;
@@ -33,41 +33,42 @@ public final class PdAddressBook implements AddressBook {
 
   @Override
   public void find(long store, Consumer<StoreAddress> found) {
-    var remembered = known.get(store);
-    if (remembered != null && isFresh(remembered)) {
-      found.accept(remembered.address());
+    var cached = cache.get(store);
+    if (cached != null && isFresh(cached)) {
+      found.accept(cached.address());
       return;
     }
     var _ =
         pd.store(store)
-            .handle((answer, failure) -> {
-              var address = answer == null ? lastKnown(remembered, failure) : address(answer);
-              remember(store, address);
+            .handle((lookup, failure) -> {
+              var address = lookup == null ? lastKnown(cached, failure) : address(lookup);
+              putInCache(store, address);
               found.accept(address);
               return address;
             });
   }
 
-  private boolean isFresh(Known one) {
-    return one.address() instanceof StoreAddress.Removed
-        || clock.monotonicNanos() - one.atNanos() < FRESH.toNanos();
+  private boolean isFresh(CachedAddress entry) {
+    return entry.address() instanceof StoreAddress.Removed
+        || clock.monotonicNanos() - entry.atNanos() < CACHE_TTL.toNanos();
   }
 
-  private void remember(long store, StoreAddress address) {
-    if (known.size() < KEPT_MAX || known.containsKey(store)) {
-      known.put(store, new Known(address, clock.monotonicNanos()));
+  private void putInCache(long store, StoreAddress address) {
+    if (cache.size() < CACHE_SIZE_MAX || cache.containsKey(store)) {
+      cache.put(store, new CachedAddress(address, clock.monotonicNanos()));
     }
   }
 
-  private static StoreAddress lastKnown(@Nullable Known before, @Nullable Throwable failure) {
-    return before != null && before.address() instanceof StoreAddress.At at
+  private static StoreAddress lastKnown(
+      @Nullable CachedAddress previous, @Nullable Throwable failure) {
+    return previous != null && previous.address() instanceof StoreAddress.At at
         ? at
         : new StoreAddress.Unknown(
             failure == null ? "no response from PD" : "" + failure.getMessage());
   }
 
-  private static StoreAddress address(StoreLookup answer) {
-    return switch (answer) {
+  private static StoreAddress address(StoreLookup lookup) {
+    return switch (lookup) {
       case StoreLookup.Found(var store) -> at(store);
       case StoreLookup.Tombstone _ -> new StoreAddress.Removed();
       case StoreLookup.NotFound(var id) -> new StoreAddress.Unregistered(id);

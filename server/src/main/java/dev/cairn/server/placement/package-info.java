@@ -1,4 +1,4 @@
-/// A store's use of PD. [dev.cairn.server.placement.PdPlacement] sends heartbeats and receives
+/// A store's use of PD. [dev.cairn.server.placement.StorePdClient] sends heartbeats and receives
 /// commands; [dev.cairn.server.placement.PdAddressBook] resolves the addresses of other stores.
 @NullMarked
 package dev.cairn.server.placement;

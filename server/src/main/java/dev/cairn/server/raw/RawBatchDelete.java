@@ -5,8 +5,8 @@ import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.server.error.ErrorMapper;
-import dev.cairn.server.operation.Answer;
-import dev.cairn.server.operation.Operation;
+import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.operation.ResponseCallback;
 import java.util.ArrayList;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.RawBatchDeleteRequest;
@@ -14,11 +14,12 @@ import kvproto.kvrpcpb.RawBatchDeleteResponse;
 import org.jspecify.annotations.Nullable;
 
 /// Handles RawBatchDelete: deletes keys of one Region atomically.
-final class RawBatchDelete implements Operation<RawBatchDeleteRequest, RawBatchDeleteResponse> {
-  private final Writing writing;
+final class RawBatchDelete
+    implements RequestHandler<RawBatchDeleteRequest, RawBatchDeleteResponse> {
+  private final RawWriteExecutor writer;
 
-  RawBatchDelete(Writing writing) {
-    this.writing = writing;
+  RawBatchDelete(RawWriteExecutor writer) {
+    this.writer = writer;
   }
 
   @Override
@@ -32,36 +33,38 @@ final class RawBatchDelete implements Operation<RawBatchDeleteRequest, RawBatchD
   }
 
   @Override
-  public void run(RawBatchDeleteRequest request, Answer<RawBatchDeleteResponse> answer) {
-    String wrong = check(request);
-    var family = writing.rules().family(request.getCf());
-    if (wrong != null || family == null) {
-      answer.send(error(wrong != null ? wrong : writing.rules().unknownFamily(request.getCf())));
+  public void handle(
+      RawBatchDeleteRequest request, ResponseCallback<RawBatchDeleteResponse> callback) {
+    String invalid = validate(request);
+    var family = writer.rules().family(request.getCf());
+    if (invalid != null || family == null) {
+      callback.send(
+          error(invalid != null ? invalid : writer.rules().unknownFamily(request.getCf())));
       return;
     }
     if (request.getKeysCount() == 0) {
-      answer.send(RawBatchDeleteResponse.getDefaultInstance());
+      callback.send(RawBatchDeleteResponse.getDefaultInstance());
       return;
     }
     var deletes = new ArrayList<Mutation>(request.getKeysCount());
     long bytes = 0;
     for (ByteString wireKey : request.getKeysList()) {
-      byte[] key = writing.rules().storedKey(wireKey);
+      byte[] key = writer.rules().storedKey(wireKey);
       bytes += key.length;
       deletes.add(new Mutation.Delete(family, key));
     }
-    writing.write(
+    writer.write(
         request.getContext(),
         new WriteCommand.Mutate(deletes),
         bytes,
-        error -> answer.send(answer(error)));
+        error -> callback.send(toResponse(error)));
   }
 
-  private @Nullable String check(RawBatchDeleteRequest request) {
-    return writing.rules().refuseWrites(name(), request.getContext(), request.getKeysList());
+  private @Nullable String validate(RawBatchDeleteRequest request) {
+    return writer.rules().validateWrites(name(), request.getContext(), request.getKeysList());
   }
 
-  private static RawBatchDeleteResponse answer(@Nullable RegionError error) {
+  private static RawBatchDeleteResponse toResponse(@Nullable RegionError error) {
     return error == null
         ? RawBatchDeleteResponse.getDefaultInstance()
         : RawBatchDeleteResponse.newBuilder()

@@ -4,12 +4,12 @@ import com.google.protobuf.ByteString;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
-import dev.cairn.server.admission.Hold;
+import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.error.ErrorMapper;
-import dev.cairn.server.operation.Answer;
-import dev.cairn.server.operation.Checks;
-import dev.cairn.server.operation.Operation;
-import dev.cairn.server.operation.Reading;
+import dev.cairn.server.operation.ReadExecutor;
+import dev.cairn.server.operation.RegionRequests;
+import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.operation.ResponseCallback;
 import dev.cairn.server.operation.WireBytes;
 import java.util.ArrayList;
 import kvproto.errorpb.Error;
@@ -20,12 +20,12 @@ import kvproto.kvrpcpb.RawBatchGetResponse;
 
 /// Handles RawBatchGet: reads keys of one Region from one snapshot, in request order. Keys without
 /// a value are omitted.
-final class RawBatchGet implements Operation<RawBatchGetRequest, RawBatchGetResponse> {
-  private final Reading reading;
+final class RawBatchGet implements RequestHandler<RawBatchGetRequest, RawBatchGetResponse> {
+  private final ReadExecutor readExecutor;
   private final RawRules rules;
 
-  RawBatchGet(Reading reading, RawRules rules) {
-    this.reading = reading;
+  RawBatchGet(ReadExecutor readExecutor, RawRules rules) {
+    this.readExecutor = readExecutor;
     this.rules = rules;
   }
 
@@ -40,31 +40,31 @@ final class RawBatchGet implements Operation<RawBatchGetRequest, RawBatchGetResp
   }
 
   @Override
-  public void run(RawBatchGetRequest request, Answer<RawBatchGetResponse> answer) {
-    String wrong = rules.refuseReads(name(), request.getContext(), request.getKeysList());
+  public void handle(RawBatchGetRequest request, ResponseCallback<RawBatchGetResponse> callback) {
+    String invalid = rules.validateReads(name(), request.getContext(), request.getKeysList());
     var family = rules.family(request.getCf());
-    if (wrong != null || family == null) {
-      String text = wrong != null ? wrong : rules.unknownFamily(request.getCf());
-      answer.send(RawBatchGetResponse.newBuilder().addPairs(Pairs.failed(text)).build());
+    if (invalid != null || family == null) {
+      String text = invalid != null ? invalid : rules.unknownFamily(request.getCf());
+      callback.send(RawBatchGetResponse.newBuilder().addPairs(ErrorPairs.failed(text)).build());
       return;
     }
-    reading.read(
+    readExecutor.read(
         request.getContext(),
         request.getSerializedSize(),
-        new Keys(request, family, rules),
-        answer);
+        new BatchGetTask(request, family, rules),
+        callback);
   }
 
-  private record Keys(RawBatchGetRequest request, ColumnFamily family, RawRules rules)
-      implements Reading.Reader<RawBatchGetResponse> {
+  private record BatchGetTask(RawBatchGetRequest request, ColumnFamily family, RawRules rules)
+      implements ReadExecutor.ReadTask<RawBatchGetResponse> {
     @Override
-    public RawBatchGetResponse read(RegionView view, Hold hold) {
+    public RawBatchGetResponse read(RegionView view, MemoryPermit permit) {
       var keys = new ArrayList<byte[]>(request.getKeysCount());
       for (ByteString wireKey : request.getKeysList()) {
         byte[] key = rules.storedKey(wireKey);
-        var outside = Checks.inside(view.region(), key);
+        var outside = RegionRequests.checkKeyInRegion(view.region(), key);
         if (outside != null) {
-          return refused(ErrorMapper.regionError(outside));
+          return regionErrorResponse(ErrorMapper.regionError(outside));
         }
         keys.add(key);
       }
@@ -74,17 +74,17 @@ final class RawBatchGet implements Operation<RawBatchGetRequest, RawBatchGetResp
         long bytes = 0;
         for (int i = 0; i < keys.size(); i++) {
           byte[] stored = snapshot.get(family, keys.get(i));
-          view.countRead(keys.get(i), Reading.bytes(keys.get(i), stored));
+          view.countRead(keys.get(i), ReadExecutor.bytesRead(keys.get(i), stored));
           if (stored != null && rules.format().isLive(stored, now)) {
-            bytes += stored.length + PairSink.PAIR_OVERHEAD_BYTES;
-            if (bytes > rules.answerBytesMax()) {
-              long limit = rules.answerBytesMax();
-              return refused(
+            bytes += stored.length + RawPairCollector.PAIR_OVERHEAD_BYTES;
+            if (bytes > rules.responseBytesMax()) {
+              long limit = rules.responseBytesMax();
+              return regionErrorResponse(
                   ErrorMapper.regionError(
                       new RegionError.AnswerTooLarge(view.region().id(), limit)));
             }
-            if (!hold.tryAdd(stored.length + PairSink.PAIR_MEMORY_BYTES)) {
-              return refused(ErrorMapper.regionError(hold.busy()));
+            if (!permit.tryAdd(stored.length + RawPairCollector.PAIR_MEMORY_BYTES)) {
+              return regionErrorResponse(ErrorMapper.regionError(permit.busyError()));
             }
             response.addPairs(
                 KvPair.newBuilder()
@@ -97,7 +97,7 @@ final class RawBatchGet implements Operation<RawBatchGetRequest, RawBatchGetResp
     }
 
     @Override
-    public RawBatchGetResponse refused(Error error) {
+    public RawBatchGetResponse regionErrorResponse(Error error) {
       return RawBatchGetResponse.newBuilder().setRegionError(error).build();
     }
   }

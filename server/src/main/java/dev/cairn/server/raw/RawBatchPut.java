@@ -5,8 +5,8 @@ import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.server.error.ErrorMapper;
-import dev.cairn.server.operation.Answer;
-import dev.cairn.server.operation.Operation;
+import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.operation.ResponseCallback;
 import java.util.ArrayList;
 import java.util.List;
 import kvproto.kvrpcpb.Context;
@@ -16,11 +16,11 @@ import kvproto.kvrpcpb.RawBatchPutResponse;
 import org.jspecify.annotations.Nullable;
 
 /// Handles RawBatchPut: writes pairs of one Region atomically. Of duplicate keys, the last wins.
-final class RawBatchPut implements Operation<RawBatchPutRequest, RawBatchPutResponse> {
-  private final Writing writing;
+final class RawBatchPut implements RequestHandler<RawBatchPutRequest, RawBatchPutResponse> {
+  private final RawWriteExecutor writer;
 
-  RawBatchPut(Writing writing) {
-    this.writing = writing;
+  RawBatchPut(RawWriteExecutor writer) {
+    this.writer = writer;
   }
 
   @Override
@@ -34,19 +34,20 @@ final class RawBatchPut implements Operation<RawBatchPutRequest, RawBatchPutResp
   }
 
   @Override
-  public void run(RawBatchPutRequest request, Answer<RawBatchPutResponse> answer) {
-    String wrong = check(request);
-    var family = writing.rules().family(request.getCf());
-    if (wrong != null || family == null) {
-      answer.send(error(wrong != null ? wrong : writing.rules().unknownFamily(request.getCf())));
+  public void handle(RawBatchPutRequest request, ResponseCallback<RawBatchPutResponse> callback) {
+    String invalid = validate(request);
+    var family = writer.rules().family(request.getCf());
+    if (invalid != null || family == null) {
+      callback.send(
+          error(invalid != null ? invalid : writer.rules().unknownFamily(request.getCf())));
       return;
     }
     if (request.getPairsCount() == 0) {
-      answer.send(RawBatchPutResponse.getDefaultInstance());
+      callback.send(RawBatchPutResponse.getDefaultInstance());
       return;
     }
     var puts = new ArrayList<Mutation>(request.getPairsCount());
-    var rules = writing.rules();
+    var rules = writer.rules();
     long now = rules.nowSeconds();
     long bytes = 0;
     for (int i = 0; i < request.getPairsCount(); i++) {
@@ -56,28 +57,28 @@ final class RawBatchPut implements Operation<RawBatchPutRequest, RawBatchPutResp
       bytes += (long) key.length + value.length;
       puts.add(new Mutation.Put(family, key, value));
     }
-    writing.write(
+    writer.write(
         request.getContext(),
         new WriteCommand.Mutate(puts),
         bytes,
-        error -> answer.send(answer(error)));
+        error -> callback.send(toResponse(error)));
   }
 
-  private @Nullable String check(RawBatchPutRequest request) {
-    var rules = writing.rules();
-    String wrong = rules.refuseWrites(name(), request.getContext(), keys(request));
-    if (wrong != null) {
-      return wrong;
+  private @Nullable String validate(RawBatchPutRequest request) {
+    var rules = writer.rules();
+    String invalid = rules.validateWrites(name(), request.getContext(), keys(request));
+    if (invalid != null) {
+      return invalid;
     }
     int ttls = request.getTtlsCount();
     if (ttls > 1 && ttls != request.getPairsCount()) {
       return "The length of ttls does not equal to the length of pairs";
     }
-    wrong = rules.refuseTtl(request.getTtl());
-    for (int i = 0; i < ttls && wrong == null; i++) {
-      wrong = rules.refuseTtl(request.getTtls(i));
+    invalid = rules.validateTtl(request.getTtl());
+    for (int i = 0; i < ttls && invalid == null; i++) {
+      invalid = rules.validateTtl(request.getTtls(i));
     }
-    return wrong;
+    return invalid;
   }
 
   private static List<ByteString> keys(RawBatchPutRequest request) {
@@ -98,7 +99,7 @@ final class RawBatchPut implements Operation<RawBatchPutRequest, RawBatchPutResp
     };
   }
 
-  private static RawBatchPutResponse answer(@Nullable RegionError error) {
+  private static RawBatchPutResponse toResponse(@Nullable RegionError error) {
     return error == null
         ? RawBatchPutResponse.getDefaultInstance()
         : RawBatchPutResponse.newBuilder().setRegionError(ErrorMapper.regionError(error)).build();

@@ -3,11 +3,11 @@ package dev.cairn.server.raw;
 import com.google.protobuf.ByteString;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.RegionView;
-import dev.cairn.server.admission.Hold;
+import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.error.ErrorMapper;
-import dev.cairn.server.operation.Answer;
-import dev.cairn.server.operation.Operation;
-import dev.cairn.server.operation.Reading;
+import dev.cairn.server.operation.ReadExecutor;
+import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.operation.ResponseCallback;
 import java.util.ArrayList;
 import java.util.List;
 import kvproto.errorpb.Error;
@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Handles RawBatchScan: runs several scans of one Region on one snapshot. As in TiKV, a range
 /// without an end key ends where the next one starts.
-final class RawBatchScan implements Operation<RawBatchScanRequest, RawBatchScanResponse> {
-  private final Reading reading;
+final class RawBatchScan implements RequestHandler<RawBatchScanRequest, RawBatchScanResponse> {
+  private final ReadExecutor readExecutor;
   private final RawRules rules;
 
-  RawBatchScan(Reading reading, RawRules rules) {
-    this.reading = reading;
+  RawBatchScan(ReadExecutor readExecutor, RawRules rules) {
+    this.readExecutor = readExecutor;
     this.rules = rules;
   }
 
@@ -39,11 +39,11 @@ final class RawBatchScan implements Operation<RawBatchScanRequest, RawBatchScanR
   }
 
   @Override
-  public void run(RawBatchScanRequest request, Answer<RawBatchScanResponse> answer) {
-    String wrong = rules.refuse(name(), request.getContext());
-    for (int i = 0; i < request.getRangesCount() && wrong == null; i++) {
-      wrong =
-          RangeScan.refuse(
+  public void handle(RawBatchScanRequest request, ResponseCallback<RawBatchScanResponse> callback) {
+    String invalid = rules.validateApiVersion(name(), request.getContext());
+    for (int i = 0; i < request.getRangesCount() && invalid == null; i++) {
+      invalid =
+          RawRangeScan.validate(
               rules,
               name(),
               request.getRanges(i).getStartKey(),
@@ -51,29 +51,29 @@ final class RawBatchScan implements Operation<RawBatchScanRequest, RawBatchScanR
               request.getReverse());
     }
     var family = rules.family(request.getCf());
-    if (wrong == null && family == null) {
-      wrong = rules.unknownFamily(request.getCf());
+    if (invalid == null && family == null) {
+      invalid = rules.unknownFamily(request.getCf());
     }
     var scans = scans(request);
-    if (wrong == null && scans == null) {
-      wrong = "Invalid KeyRanges";
+    if (invalid == null && scans == null) {
+      invalid = "Invalid KeyRanges";
     }
-    if (wrong != null || family == null || scans == null) {
-      String text = String.valueOf(wrong);
-      answer.send(RawBatchScanResponse.newBuilder().addKvs(Pairs.failed(text)).build());
+    if (invalid != null || family == null || scans == null) {
+      String text = String.valueOf(invalid);
+      callback.send(RawBatchScanResponse.newBuilder().addKvs(ErrorPairs.failed(text)).build());
       return;
     }
-    reading.read(
+    readExecutor.read(
         request.getContext(),
         request.getSerializedSize(),
-        new Ranges(request, family, scans, rules),
-        answer);
+        new BatchScanTask(request, family, scans, rules),
+        callback);
   }
 
   /// Returns null if a range's bounds contradict the scan direction.
-  private @Nullable List<RangeScan> scans(RawBatchScanRequest request) {
+  private @Nullable List<RawRangeScan> scans(RawBatchScanRequest request) {
     var order = ByteString.unsignedLexicographicalComparator();
-    var scans = new ArrayList<RangeScan>(request.getRangesCount());
+    var scans = new ArrayList<RawRangeScan>(request.getRangesCount());
     for (int i = 0; i < request.getRangesCount(); i++) {
       KeyRange range = request.getRanges(i);
       ByteString end = end(request, i);
@@ -81,7 +81,7 @@ final class RawBatchScan implements Operation<RawBatchScanRequest, RawBatchScanR
       if (!end.isEmpty() && (request.getReverse() ? sign <= 0 : sign >= 0)) {
         return null;
       }
-      scans.add(RangeScan.of(rules, range.getStartKey(), end, request.getReverse()));
+      scans.add(RawRangeScan.of(rules, range.getStartKey(), end, request.getReverse()));
     }
     return scans;
   }
@@ -92,35 +92,36 @@ final class RawBatchScan implements Operation<RawBatchScanRequest, RawBatchScanR
     return end.isEmpty() && !last ? request.getRanges(index + 1).getStartKey() : end;
   }
 
-  private record Ranges(
-      RawBatchScanRequest request, ColumnFamily family, List<RangeScan> scans, RawRules rules)
-      implements Reading.Reader<RawBatchScanResponse> {
+  private record BatchScanTask(
+      RawBatchScanRequest request, ColumnFamily family, List<RawRangeScan> scans, RawRules rules)
+      implements ReadExecutor.ReadTask<RawBatchScanResponse> {
     @Override
-    public RawBatchScanResponse read(RegionView view, Hold hold) {
-      for (RangeScan scan : scans) {
+    public RawBatchScanResponse read(RegionView view, MemoryPermit permit) {
+      for (RawRangeScan scan : scans) {
         var outside = scan.check(view.region());
         if (outside != null) {
-          return refused(ErrorMapper.regionError(outside));
+          return regionErrorResponse(ErrorMapper.regionError(outside));
         }
       }
       try (var snapshot = view.snapshot()) {
         if (request.getEachLimit() <= 0) {
           return RawBatchScanResponse.getDefaultInstance();
         }
-        var sink = new PairSink(rules, request.getEachLimit(), request.getKeyOnly(), hold);
-        for (RangeScan scan : scans) {
+        var sink =
+            new RawPairCollector(rules, request.getEachLimit(), request.getKeyOnly(), permit);
+        for (RawRangeScan scan : scans) {
           sink.nextRange();
           scan.run(view, snapshot, family, sink);
         }
-        var refusal = sink.refusal(view.region().id());
+        var refusal = sink.regionError(view.region().id());
         return refusal != null
-            ? refused(ErrorMapper.regionError(refusal))
+            ? regionErrorResponse(ErrorMapper.regionError(refusal))
             : RawBatchScanResponse.newBuilder().addAllKvs(sink.pairs()).build();
       }
     }
 
     @Override
-    public RawBatchScanResponse refused(Error error) {
+    public RawBatchScanResponse regionErrorResponse(Error error) {
       return RawBatchScanResponse.newBuilder().setRegionError(error).build();
     }
   }

@@ -4,11 +4,11 @@ import dev.cairn.base.bytes.Crc64;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Cursor;
 import dev.cairn.engine.replicated.RegionView;
-import dev.cairn.server.admission.Hold;
+import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.error.ErrorMapper;
-import dev.cairn.server.operation.Answer;
-import dev.cairn.server.operation.Operation;
-import dev.cairn.server.operation.Reading;
+import dev.cairn.server.operation.ReadExecutor;
+import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.operation.ResponseCallback;
 import java.util.ArrayList;
 import kvproto.errorpb.Error;
 import kvproto.kvrpcpb.ChecksumAlgorithm;
@@ -20,12 +20,12 @@ import kvproto.kvrpcpb.RawChecksumResponse;
 /// Handles RawChecksum over ranges of one Region, on one snapshot. The checksum is the XOR of each
 /// pair's CRC-64 (key, then value), so it is independent of order and partial results can be
 /// combined. It covers keys and values as clients see them, without expired pairs.
-final class RawChecksum implements Operation<RawChecksumRequest, RawChecksumResponse> {
-  private final Reading reading;
+final class RawChecksum implements RequestHandler<RawChecksumRequest, RawChecksumResponse> {
+  private final ReadExecutor readExecutor;
   private final RawRules rules;
 
-  RawChecksum(Reading reading, RawRules rules) {
-    this.reading = reading;
+  RawChecksum(ReadExecutor readExecutor, RawRules rules) {
+    this.readExecutor = readExecutor;
     this.rules = rules;
   }
 
@@ -40,40 +40,44 @@ final class RawChecksum implements Operation<RawChecksumRequest, RawChecksumResp
   }
 
   @Override
-  public void run(RawChecksumRequest request, Answer<RawChecksumResponse> answer) {
-    String wrong = rules.refuse(name(), request.getContext());
+  public void handle(RawChecksumRequest request, ResponseCallback<RawChecksumResponse> callback) {
+    String invalid = rules.validateApiVersion(name(), request.getContext());
     for (KeyRange range : request.getRangesList()) {
-      if (wrong == null) {
-        wrong = RangeScan.refuse(rules, name(), range.getStartKey(), range.getEndKey(), false);
+      if (invalid == null) {
+        invalid =
+            RawRangeScan.validate(rules, name(), range.getStartKey(), range.getEndKey(), false);
       }
     }
-    if (wrong == null && request.getAlgorithmValue() != ChecksumAlgorithm.Crc64_Xor_VALUE) {
-      wrong = "unknown checksum algorithm " + request.getAlgorithmValue();
+    if (invalid == null && request.getAlgorithmValue() != ChecksumAlgorithm.Crc64_Xor_VALUE) {
+      invalid = "unknown checksum algorithm " + request.getAlgorithmValue();
     }
-    if (wrong != null) {
-      answer.send(RawChecksumResponse.newBuilder().setError(wrong).build());
+    if (invalid != null) {
+      callback.send(RawChecksumResponse.newBuilder().setError(invalid).build());
       return;
     }
-    reading.read(
-        request.getContext(), request.getSerializedSize(), new Ranges(request, rules), answer);
+    readExecutor.read(
+        request.getContext(),
+        request.getSerializedSize(),
+        new ChecksumTask(request, rules),
+        callback);
   }
 
-  private record Ranges(RawChecksumRequest request, RawRules rules)
-      implements Reading.Reader<RawChecksumResponse> {
+  private record ChecksumTask(RawChecksumRequest request, RawRules rules)
+      implements ReadExecutor.ReadTask<RawChecksumResponse> {
     @Override
-    public RawChecksumResponse read(RegionView view, Hold hold) {
-      var scans = new ArrayList<RangeScan>(request.getRangesCount());
+    public RawChecksumResponse read(RegionView view, MemoryPermit permit) {
+      var scans = new ArrayList<RawRangeScan>(request.getRangesCount());
       for (KeyRange range : request.getRangesList()) {
-        var scan = RangeScan.of(rules, range.getStartKey(), range.getEndKey(), false);
+        var scan = RawRangeScan.of(rules, range.getStartKey(), range.getEndKey(), false);
         var outside = scan.check(view.region());
         if (outside != null) {
-          return refused(ErrorMapper.regionError(outside));
+          return regionErrorResponse(ErrorMapper.regionError(outside));
         }
         scans.add(scan);
       }
       try (var snapshot = view.snapshot()) {
-        var sum = new Sum(rules);
-        for (RangeScan scan : scans) {
+        var sum = new ChecksumSink(rules);
+        for (RawRangeScan scan : scans) {
           scan.run(view, snapshot, ColumnFamily.DEFAULT, sum);
         }
         return RawChecksumResponse.newBuilder()
@@ -85,25 +89,25 @@ final class RawChecksum implements Operation<RawChecksumRequest, RawChecksumResp
     }
 
     @Override
-    public RawChecksumResponse refused(Error error) {
+    public RawChecksumResponse regionErrorResponse(Error error) {
       return RawChecksumResponse.newBuilder().setRegionError(error).build();
     }
   }
 
-  private static final class Sum implements RangeScan.Sink {
+  private static final class ChecksumSink implements RawRangeScan.Sink {
     private final RawRules rules;
     private final long nowSeconds;
     private long checksum;
     private long pairs;
     private long bytes;
 
-    Sum(RawRules rules) {
+    ChecksumSink(RawRules rules) {
       this.rules = rules;
       this.nowSeconds = rules.nowSeconds();
     }
 
     @Override
-    public boolean take(Cursor cursor) {
+    public boolean accept(Cursor cursor) {
       byte[] stored = cursor.value();
       if (rules.format().isLive(stored, nowSeconds)) {
         add(rules.clientKey(cursor.key()), rules.format().value(stored));

@@ -5,8 +5,8 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.server.error.ErrorMapper;
-import dev.cairn.server.operation.Answer;
-import dev.cairn.server.operation.Operation;
+import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.operation.ResponseCallback;
 import dev.cairn.server.operation.WireBytes;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.RawCASRequest;
@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Handles RawCompareAndSwap. An expired value counts as absent. The response always carries the
 /// previous value.
-final class RawCompareAndSwap implements Operation<RawCASRequest, RawCASResponse> {
-  private final Writing writing;
+final class RawCompareAndSwap implements RequestHandler<RawCASRequest, RawCASResponse> {
+  private final RawWriteExecutor writer;
 
-  RawCompareAndSwap(Writing writing) {
-    this.writing = writing;
+  RawCompareAndSwap(RawWriteExecutor writer) {
+    this.writer = writer;
   }
 
   @Override
@@ -33,41 +33,41 @@ final class RawCompareAndSwap implements Operation<RawCASRequest, RawCASResponse
   }
 
   @Override
-  public void run(RawCASRequest request, Answer<RawCASResponse> answer) {
-    String wrong = check(request);
-    var family = writing.rules().family(request.getCf());
-    if (wrong != null || family == null) {
-      String text = wrong != null ? wrong : writing.rules().unknownFamily(request.getCf());
-      answer.send(RawCASResponse.newBuilder().setError(text).build());
+  public void handle(RawCASRequest request, ResponseCallback<RawCASResponse> callback) {
+    String invalid = validate(request);
+    var family = writer.rules().family(request.getCf());
+    if (invalid != null || family == null) {
+      String text = invalid != null ? invalid : writer.rules().unknownFamily(request.getCf());
+      callback.send(RawCASResponse.newBuilder().setError(text).build());
       return;
     }
-    var rules = writing.rules();
+    var rules = writer.rules();
     long now = rules.nowSeconds();
     byte[] key = rules.storedKey(request.getKey());
     byte[] value = rules.storedValue(request.getValue(), request.getTtl(), now);
     byte[] expected =
         request.getPreviousNotExist() ? null : WireBytes.of(request.getPreviousValue());
     long bytes = (long) key.length + value.length + (expected == null ? 0 : expected.length);
-    writing.submit(
+    writer.submit(
         request.getContext(),
         new WriteCommand.CompareAndSwap(family, key, expected, value, rules.format(), now),
         bytes,
-        outcome -> answer.send(answer(outcome)));
+        outcome -> callback.send(toResponse(outcome)));
   }
 
-  private @Nullable String check(RawCASRequest request) {
-    var rules = writing.rules();
-    String wrong = rules.refuseWrite(name(), request.getContext(), request.getKey());
-    if (wrong == null) {
-      wrong = rules.refuseTtl(request.getTtl());
+  private @Nullable String validate(RawCASRequest request) {
+    var rules = writer.rules();
+    String invalid = rules.validateWrite(name(), request.getContext(), request.getKey());
+    if (invalid == null) {
+      invalid = rules.validateTtl(request.getTtl());
     }
-    if (wrong == null && request.getDelete()) {
-      wrong = "compare and swap with delete is not supported: swap to an empty value, or delete";
+    if (invalid == null && request.getDelete()) {
+      invalid = "compare and swap with delete is not supported: swap to an empty value, or delete";
     }
-    return wrong;
+    return invalid;
   }
 
-  private static RawCASResponse answer(WriteOutcome outcome) {
+  private static RawCASResponse toResponse(WriteOutcome outcome) {
     return switch (outcome) {
       case WriteOutcome.Refused(var error) ->
           RawCASResponse.newBuilder().setRegionError(ErrorMapper.regionError(error)).build();

@@ -4,8 +4,8 @@ import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.server.error.ErrorMapper;
-import dev.cairn.server.operation.Answer;
-import dev.cairn.server.operation.Operation;
+import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.operation.ResponseCallback;
 import java.util.List;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.RawDeleteRequest;
@@ -13,11 +13,11 @@ import kvproto.kvrpcpb.RawDeleteResponse;
 import org.jspecify.annotations.Nullable;
 
 /// Handles RawDelete. Deleting a missing key succeeds.
-final class RawDelete implements Operation<RawDeleteRequest, RawDeleteResponse> {
-  private final Writing writing;
+final class RawDelete implements RequestHandler<RawDeleteRequest, RawDeleteResponse> {
+  private final RawWriteExecutor writer;
 
-  RawDelete(Writing writing) {
-    this.writing = writing;
+  RawDelete(RawWriteExecutor writer) {
+    this.writer = writer;
   }
 
   @Override
@@ -31,23 +31,25 @@ final class RawDelete implements Operation<RawDeleteRequest, RawDeleteResponse> 
   }
 
   @Override
-  public void run(RawDeleteRequest request, Answer<RawDeleteResponse> answer) {
-    String wrong = check(request);
-    var family = writing.rules().family(request.getCf());
-    if (wrong != null || family == null) {
-      answer.send(error(wrong != null ? wrong : writing.rules().unknownFamily(request.getCf())));
+  public void handle(RawDeleteRequest request, ResponseCallback<RawDeleteResponse> callback) {
+    String invalid = validate(request);
+    var family = writer.rules().family(request.getCf());
+    if (invalid != null || family == null) {
+      callback.send(
+          error(invalid != null ? invalid : writer.rules().unknownFamily(request.getCf())));
       return;
     }
-    byte[] key = writing.rules().storedKey(request.getKey());
+    byte[] key = writer.rules().storedKey(request.getKey());
     var delete = new WriteCommand.Mutate(List.of(new Mutation.Delete(family, key)));
-    writing.write(request.getContext(), delete, key.length, error -> answer.send(answer(error)));
+    writer.write(
+        request.getContext(), delete, key.length, error -> callback.send(toResponse(error)));
   }
 
-  private @Nullable String check(RawDeleteRequest request) {
-    return writing.rules().refuseWrite(name(), request.getContext(), request.getKey());
+  private @Nullable String validate(RawDeleteRequest request) {
+    return writer.rules().validateWrite(name(), request.getContext(), request.getKey());
   }
 
-  private static RawDeleteResponse answer(@Nullable RegionError error) {
+  private static RawDeleteResponse toResponse(@Nullable RegionError error) {
     return error == null
         ? RawDeleteResponse.getDefaultInstance()
         : RawDeleteResponse.newBuilder().setRegionError(ErrorMapper.regionError(error)).build();

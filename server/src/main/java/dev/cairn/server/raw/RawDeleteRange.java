@@ -5,8 +5,8 @@ import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.server.error.ErrorMapper;
-import dev.cairn.server.operation.Answer;
-import dev.cairn.server.operation.Operation;
+import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.operation.ResponseCallback;
 import java.util.List;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.RawDeleteRangeRequest;
@@ -15,11 +15,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Handles RawDeleteRange: deletes a range of one Region atomically. An empty end key means the
 /// Region's end.
-final class RawDeleteRange implements Operation<RawDeleteRangeRequest, RawDeleteRangeResponse> {
-  private final Writing writing;
+final class RawDeleteRange
+    implements RequestHandler<RawDeleteRangeRequest, RawDeleteRangeResponse> {
+  private final RawWriteExecutor writer;
 
-  RawDeleteRange(Writing writing) {
-    this.writing = writing;
+  RawDeleteRange(RawWriteExecutor writer) {
+    this.writer = writer;
   }
 
   @Override
@@ -33,39 +34,41 @@ final class RawDeleteRange implements Operation<RawDeleteRangeRequest, RawDelete
   }
 
   @Override
-  public void run(RawDeleteRangeRequest request, Answer<RawDeleteRangeResponse> answer) {
-    String wrong = check(request);
-    var family = writing.rules().family(request.getCf());
-    if (wrong != null || family == null) {
-      answer.send(error(wrong != null ? wrong : writing.rules().unknownFamily(request.getCf())));
+  public void handle(
+      RawDeleteRangeRequest request, ResponseCallback<RawDeleteRangeResponse> callback) {
+    String invalid = validate(request);
+    var family = writer.rules().family(request.getCf());
+    if (invalid != null || family == null) {
+      callback.send(
+          error(invalid != null ? invalid : writer.rules().unknownFamily(request.getCf())));
       return;
     }
-    byte[] start = writing.rules().storedKey(request.getStartKey());
-    byte[] end = writing.rules().storedKey(request.getEndKey());
+    byte[] start = writer.rules().storedKey(request.getStartKey());
+    byte[] end = writer.rules().storedKey(request.getEndKey());
     var delete = new WriteCommand.Mutate(List.of(new Mutation.DeleteRange(family, start, end)));
-    writing.write(
+    writer.write(
         request.getContext(),
         delete,
         (long) start.length + end.length,
-        error -> answer.send(answer(error)));
+        error -> callback.send(toResponse(error)));
   }
 
-  private @Nullable String check(RawDeleteRangeRequest request) {
-    var rules = writing.rules();
-    String wrong = rules.refuse(name(), request.getContext());
-    if (wrong == null) {
-      wrong = rules.refuseRange(name(), request.getStartKey(), request.getEndKey());
+  private @Nullable String validate(RawDeleteRangeRequest request) {
+    var rules = writer.rules();
+    String invalid = rules.validateApiVersion(name(), request.getContext());
+    if (invalid == null) {
+      invalid = rules.validateRange(name(), request.getStartKey(), request.getEndKey());
     }
-    if (wrong == null) {
-      wrong = rules.refuseSize(request.getStartKey());
+    if (invalid == null) {
+      invalid = rules.validateKeySize(request.getStartKey());
     }
-    if (wrong == null) {
-      wrong = rules.refuseSize(request.getEndKey());
+    if (invalid == null) {
+      invalid = rules.validateKeySize(request.getEndKey());
     }
-    if (wrong == null && isBackwards(request)) {
-      wrong = "invalid delete range command, the start key is greater than the end key";
+    if (invalid == null && isBackwards(request)) {
+      invalid = "invalid delete range command, the start key is greater than the end key";
     }
-    return wrong;
+    return invalid;
   }
 
   private static boolean isBackwards(RawDeleteRangeRequest request) {
@@ -75,7 +78,7 @@ final class RawDeleteRange implements Operation<RawDeleteRangeRequest, RawDelete
             > 0;
   }
 
-  private static RawDeleteRangeResponse answer(@Nullable RegionError error) {
+  private static RawDeleteRangeResponse toResponse(@Nullable RegionError error) {
     return error == null
         ? RawDeleteRangeResponse.getDefaultInstance()
         : RawDeleteRangeResponse.newBuilder()

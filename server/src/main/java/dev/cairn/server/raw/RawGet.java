@@ -6,25 +6,25 @@ import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.server.error.ErrorMapper;
-import dev.cairn.server.operation.Answer;
-import dev.cairn.server.operation.Checks;
-import dev.cairn.server.operation.Operation;
-import dev.cairn.server.operation.Reading;
+import dev.cairn.server.operation.ReadExecutor;
+import dev.cairn.server.operation.RegionRequests;
+import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.operation.ResponseCallback;
 import dev.cairn.server.operation.WireBytes;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.RawGetRequest;
 import kvproto.kvrpcpb.RawGetResponse;
 
 /// Handles RawGet. A block cache hit is served on the thread that received the request.
-final class RawGet implements Operation<RawGetRequest, RawGetResponse> {
+final class RawGet implements RequestHandler<RawGetRequest, RawGetResponse> {
   private static final RawGetResponse NOT_FOUND =
       RawGetResponse.newBuilder().setNotFound(true).build();
 
-  private final Reading reading;
+  private final ReadExecutor readExecutor;
   private final RawRules rules;
 
-  RawGet(Reading reading, RawRules rules) {
-    this.reading = reading;
+  RawGet(ReadExecutor readExecutor, RawRules rules) {
+    this.readExecutor = readExecutor;
     this.rules = rules;
   }
 
@@ -39,43 +39,49 @@ final class RawGet implements Operation<RawGetRequest, RawGetResponse> {
   }
 
   @Override
-  public void run(RawGetRequest request, Answer<RawGetResponse> answer) {
-    String wrong = rules.refuseRead(name(), request.getContext(), request.getKey());
-    if (wrong != null) {
-      answer.send(error(wrong));
+  public void handle(RawGetRequest request, ResponseCallback<RawGetResponse> callback) {
+    String invalid = rules.validateRead(name(), request.getContext(), request.getKey());
+    if (invalid != null) {
+      callback.send(error(invalid));
       return;
     }
     var family = rules.family(request.getCf());
     if (family == null) {
-      answer.send(error(rules.unknownFamily(request.getCf())));
+      callback.send(error(rules.unknownFamily(request.getCf())));
       return;
     }
     byte[] key = rules.storedKey(request.getKey());
-    reading
+    readExecutor
         .kv()
-        .read(Checks.address(request.getContext()), outcome -> read(outcome, family, key, answer));
+        .read(
+            RegionRequests.regionContext(request.getContext()),
+            outcome -> read(outcome, family, key, callback));
   }
 
   private void read(
-      ReadOutcome outcome, ColumnFamily family, byte[] key, Answer<RawGetResponse> answer) {
+      ReadOutcome outcome,
+      ColumnFamily family,
+      byte[] key,
+      ResponseCallback<RawGetResponse> callback) {
     switch (outcome) {
-      case ReadOutcome.Refused(var error) -> answer.send(refused(error));
+      case ReadOutcome.Refused(var error) -> callback.send(regionErrorResponse(error));
       case ReadOutcome.Granted(var view) ->
-          reading.readKey(view, reads -> read(view, reads, family, key), RawGet::refused, answer);
+          readExecutor.readKey(
+              view, reads -> read(view, reads, family, key), RawGet::regionErrorResponse, callback);
     }
   }
 
   private RawGetResponse read(RegionView view, Reads reads, ColumnFamily family, byte[] key) {
-    var outside = Checks.inside(view.region(), key);
+    var outside = RegionRequests.checkKeyInRegion(view.region(), key);
     if (outside != null) {
-      return refused(outside);
+      return regionErrorResponse(outside);
     }
     byte[] stored = reads.get(family, key);
     var changed = view.confirm();
     if (changed != null) {
-      return refused(changed);
+      return regionErrorResponse(changed);
     }
-    view.countRead(key, Reading.bytes(key, stored));
+    view.countRead(key, ReadExecutor.bytesRead(key, stored));
     if (stored == null || !rules.format().isLive(stored, rules.nowSeconds())) {
       return NOT_FOUND;
     }
@@ -84,7 +90,7 @@ final class RawGet implements Operation<RawGetRequest, RawGetResponse> {
         .build();
   }
 
-  private static RawGetResponse refused(RegionError error) {
+  private static RawGetResponse regionErrorResponse(RegionError error) {
     return RawGetResponse.newBuilder().setRegionError(ErrorMapper.regionError(error)).build();
   }
 

@@ -7,10 +7,10 @@ import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.server.error.ErrorMapper;
-import dev.cairn.server.operation.Answer;
-import dev.cairn.server.operation.Checks;
-import dev.cairn.server.operation.Operation;
-import dev.cairn.server.operation.Reading;
+import dev.cairn.server.operation.ReadExecutor;
+import dev.cairn.server.operation.RegionRequests;
+import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.operation.ResponseCallback;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.RawGetKeyTTLRequest;
 import kvproto.kvrpcpb.RawGetKeyTTLResponse;
@@ -18,15 +18,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Handles RawGetKeyTTL: returns a key's remaining seconds, or 0 if it never expires. Scheduled
 /// like [RawGet].
-final class RawGetKeyTtl implements Operation<RawGetKeyTTLRequest, RawGetKeyTTLResponse> {
+final class RawGetKeyTtl implements RequestHandler<RawGetKeyTTLRequest, RawGetKeyTTLResponse> {
   private static final RawGetKeyTTLResponse NOT_FOUND =
       RawGetKeyTTLResponse.newBuilder().setNotFound(true).build();
 
-  private final Reading reading;
+  private final ReadExecutor readExecutor;
   private final RawRules rules;
 
-  RawGetKeyTtl(Reading reading, RawRules rules) {
-    this.reading = reading;
+  RawGetKeyTtl(ReadExecutor readExecutor, RawRules rules) {
+    this.readExecutor = readExecutor;
     this.rules = rules;
   }
 
@@ -41,46 +41,54 @@ final class RawGetKeyTtl implements Operation<RawGetKeyTTLRequest, RawGetKeyTTLR
   }
 
   @Override
-  public void run(RawGetKeyTTLRequest request, Answer<RawGetKeyTTLResponse> answer) {
-    String wrong = check(request);
+  public void handle(RawGetKeyTTLRequest request, ResponseCallback<RawGetKeyTTLResponse> callback) {
+    String invalid = validate(request);
     var family = rules.family(request.getCf());
-    if (wrong != null || family == null) {
-      String text = wrong != null ? wrong : rules.unknownFamily(request.getCf());
-      answer.send(RawGetKeyTTLResponse.newBuilder().setError(text).build());
+    if (invalid != null || family == null) {
+      String text = invalid != null ? invalid : rules.unknownFamily(request.getCf());
+      callback.send(RawGetKeyTTLResponse.newBuilder().setError(text).build());
       return;
     }
     byte[] key = rules.storedKey(request.getKey());
-    reading
+    readExecutor
         .kv()
-        .read(Checks.address(request.getContext()), outcome -> read(outcome, family, key, answer));
+        .read(
+            RegionRequests.regionContext(request.getContext()),
+            outcome -> read(outcome, family, key, callback));
   }
 
-  private @Nullable String check(RawGetKeyTTLRequest request) {
-    String wrong = rules.refuseRead(name(), request.getContext(), request.getKey());
-    return wrong == null && !rules.format().hasExpiry() ? "get ttl on non-ttl store" : wrong;
+  private @Nullable String validate(RawGetKeyTTLRequest request) {
+    String invalid = rules.validateRead(name(), request.getContext(), request.getKey());
+    return invalid == null && !rules.format().hasExpiry() ? "get ttl on non-ttl store" : invalid;
   }
 
   private void read(
-      ReadOutcome outcome, ColumnFamily family, byte[] key, Answer<RawGetKeyTTLResponse> answer) {
+      ReadOutcome outcome,
+      ColumnFamily family,
+      byte[] key,
+      ResponseCallback<RawGetKeyTTLResponse> callback) {
     switch (outcome) {
-      case ReadOutcome.Refused(var error) -> answer.send(refused(error));
+      case ReadOutcome.Refused(var error) -> callback.send(regionErrorResponse(error));
       case ReadOutcome.Granted(var view) ->
-          reading.readKey(
-              view, reads -> read(view, reads, family, key), RawGetKeyTtl::refused, answer);
+          readExecutor.readKey(
+              view,
+              reads -> read(view, reads, family, key),
+              RawGetKeyTtl::regionErrorResponse,
+              callback);
     }
   }
 
   private RawGetKeyTTLResponse read(RegionView view, Reads reads, ColumnFamily family, byte[] key) {
-    var outside = Checks.inside(view.region(), key);
+    var outside = RegionRequests.checkKeyInRegion(view.region(), key);
     if (outside != null) {
-      return refused(outside);
+      return regionErrorResponse(outside);
     }
     byte[] stored = reads.get(family, key);
     var changed = view.confirm();
     if (changed != null) {
-      return refused(changed);
+      return regionErrorResponse(changed);
     }
-    view.countRead(key, Reading.bytes(key, stored));
+    view.countRead(key, ReadExecutor.bytesRead(key, stored));
     long now = rules.nowSeconds();
     if (stored == null || !rules.format().isLive(stored, now)) {
       return NOT_FOUND;
@@ -91,7 +99,7 @@ final class RawGetKeyTtl implements Operation<RawGetKeyTTLRequest, RawGetKeyTTLR
         .build();
   }
 
-  private static RawGetKeyTTLResponse refused(RegionError error) {
+  private static RawGetKeyTTLResponse regionErrorResponse(RegionError error) {
     return RawGetKeyTTLResponse.newBuilder().setRegionError(ErrorMapper.regionError(error)).build();
   }
 }

@@ -4,8 +4,8 @@ import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.server.error.ErrorMapper;
-import dev.cairn.server.operation.Answer;
-import dev.cairn.server.operation.Operation;
+import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.operation.ResponseCallback;
 import java.util.List;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.RawPutRequest;
@@ -13,11 +13,11 @@ import kvproto.kvrpcpb.RawPutResponse;
 import org.jspecify.annotations.Nullable;
 
 /// Handles RawPut, with or without a TTL.
-final class RawPut implements Operation<RawPutRequest, RawPutResponse> {
-  private final Writing writing;
+final class RawPut implements RequestHandler<RawPutRequest, RawPutResponse> {
+  private final RawWriteExecutor writer;
 
-  RawPut(Writing writing) {
-    this.writing = writing;
+  RawPut(RawWriteExecutor writer) {
+    this.writer = writer;
   }
 
   @Override
@@ -31,31 +31,32 @@ final class RawPut implements Operation<RawPutRequest, RawPutResponse> {
   }
 
   @Override
-  public void run(RawPutRequest request, Answer<RawPutResponse> answer) {
-    String wrong = check(request);
-    var family = writing.rules().family(request.getCf());
-    if (wrong != null || family == null) {
-      answer.send(error(wrong != null ? wrong : writing.rules().unknownFamily(request.getCf())));
+  public void handle(RawPutRequest request, ResponseCallback<RawPutResponse> callback) {
+    String invalid = validate(request);
+    var family = writer.rules().family(request.getCf());
+    if (invalid != null || family == null) {
+      callback.send(
+          error(invalid != null ? invalid : writer.rules().unknownFamily(request.getCf())));
       return;
     }
-    var rules = writing.rules();
+    var rules = writer.rules();
     byte[] key = rules.storedKey(request.getKey());
     byte[] value = rules.storedValue(request.getValue(), request.getTtl(), rules.nowSeconds());
     var put = new WriteCommand.Mutate(List.of(new Mutation.Put(family, key, value)));
-    writing.write(
+    writer.write(
         request.getContext(),
         put,
         (long) key.length + value.length,
-        error -> answer.send(answer(error)));
+        error -> callback.send(toResponse(error)));
   }
 
-  private @Nullable String check(RawPutRequest request) {
-    var rules = writing.rules();
-    String wrong = rules.refuseWrite(name(), request.getContext(), request.getKey());
-    return wrong != null ? wrong : rules.refuseTtl(request.getTtl());
+  private @Nullable String validate(RawPutRequest request) {
+    var rules = writer.rules();
+    String invalid = rules.validateWrite(name(), request.getContext(), request.getKey());
+    return invalid != null ? invalid : rules.validateTtl(request.getTtl());
   }
 
-  private static RawPutResponse answer(@Nullable RegionError error) {
+  private static RawPutResponse toResponse(@Nullable RegionError error) {
     return error == null
         ? RawPutResponse.getDefaultInstance()
         : RawPutResponse.newBuilder().setRegionError(ErrorMapper.regionError(error)).build();

@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 ///
 /// @param keyBytesMax the longest key that can be written, before encoding
-/// @param answerBytesMax the largest response to a multi-key read
+/// @param responseBytesMax the largest response to a multi-key read
 /// @param clock the time for TTLs
-public record RawRules(RawFormat format, int keyBytesMax, long answerBytesMax, Clock clock) {
+public record RawRules(RawFormat format, int keyBytesMax, long responseBytesMax, Clock clock) {
   private static final byte RAW_MODE = 'r';
   private static final long MILLIS_PER_SECOND = 1_000;
 
@@ -40,46 +40,46 @@ public record RawRules(RawFormat format, int keyBytesMax, long answerBytesMax, C
   }
 
   /// Checks the request's API version.
-  @Nullable String refuse(String command, Context context) {
-    int wanted = format == RawFormat.V2 ? APIVersion.V2_VALUE : APIVersion.V1_VALUE;
-    return context.getApiVersionValue() == wanted
+  @Nullable String validateApiVersion(String command, Context context) {
+    int expected = format == RawFormat.V2 ? APIVersion.V2_VALUE : APIVersion.V1_VALUE;
+    return context.getApiVersionValue() == expected
         ? null
         : ApiVersions.mismatch(command, format, context);
   }
 
-  @Nullable String refuseRead(String command, Context context, ByteString key) {
-    String wrong = refuse(command, context);
-    return wrong != null ? wrong : keyMode(command, key);
+  @Nullable String validateRead(String command, Context context, ByteString key) {
+    String invalid = validateApiVersion(command, context);
+    return invalid != null ? invalid : validateKeyMode(command, key);
   }
 
-  @Nullable String refuseReads(String command, Context context, Iterable<ByteString> keys) {
-    String wrong = refuse(command, context);
+  @Nullable String validateReads(String command, Context context, Iterable<ByteString> keys) {
+    String invalid = validateApiVersion(command, context);
     for (ByteString key : keys) {
-      if (wrong != null) {
+      if (invalid != null) {
         break;
       }
-      wrong = keyMode(command, key);
+      invalid = validateKeyMode(command, key);
     }
-    return wrong;
+    return invalid;
   }
 
-  @Nullable String refuseWrite(String command, Context context, ByteString key) {
-    String wrong = refuseRead(command, context, key);
-    return wrong != null ? wrong : refuseSize(key);
+  @Nullable String validateWrite(String command, Context context, ByteString key) {
+    String invalid = validateRead(command, context, key);
+    return invalid != null ? invalid : validateKeySize(key);
   }
 
-  @Nullable String refuseWrites(String command, Context context, Iterable<ByteString> keys) {
-    String wrong = refuseReads(command, context, keys);
+  @Nullable String validateWrites(String command, Context context, Iterable<ByteString> keys) {
+    String invalid = validateReads(command, context, keys);
     for (ByteString key : keys) {
-      if (wrong != null) {
+      if (invalid != null) {
         break;
       }
-      wrong = refuseSize(key);
+      invalid = validateKeySize(key);
     }
-    return wrong;
+    return invalid;
   }
 
-  private @Nullable String keyMode(String command, ByteString key) {
+  private @Nullable String validateKeyMode(String command, ByteString key) {
     return format == RawFormat.V2 && !isRawKey(key)
         ? command
             + " in API V2 requires keys that start with 'r' and a three-byte keyspace id, not "
@@ -88,7 +88,7 @@ public record RawRules(RawFormat format, int keyBytesMax, long answerBytesMax, C
   }
 
   /// Checks the range from `low` to `high`. Without keyspaces, an empty bound is open.
-  @Nullable String refuseRange(String command, ByteString low, ByteString high) {
+  @Nullable String validateRange(String command, ByteString low, ByteString high) {
     return format == RawFormat.V2
             && !(isRawKey(low) && KeyPrefix.isShared(low, high, KeyPrefix.KEYSPACE_BYTES))
         ? command
@@ -107,13 +107,13 @@ public record RawRules(RawFormat format, int keyBytesMax, long answerBytesMax, C
     return "'" + Printable.of(key.toByteArray()) + "'";
   }
 
-  @Nullable String refuseSize(ByteString key) {
+  @Nullable String validateKeySize(ByteString key) {
     return key.size() <= keyBytesMax
         ? null
         : "max key size exceeded, size: " + key.size() + ", limit: " + keyBytesMax;
   }
 
-  @Nullable String refuseTtl(long ttlSeconds) {
+  @Nullable String validateTtl(long ttlSeconds) {
     return ttlSeconds == 0 || format.hasExpiry()
         ? null
         : "ttl is not enabled, but get put request with ttl";

@@ -2,11 +2,11 @@ package dev.cairn.server.raw;
 
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.RegionView;
-import dev.cairn.server.admission.Hold;
+import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.error.ErrorMapper;
-import dev.cairn.server.operation.Answer;
-import dev.cairn.server.operation.Operation;
-import dev.cairn.server.operation.Reading;
+import dev.cairn.server.operation.ReadExecutor;
+import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.operation.ResponseCallback;
 import kvproto.errorpb.Error;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.RawScanRequest;
@@ -14,12 +14,12 @@ import kvproto.kvrpcpb.RawScanResponse;
 
 /// Handles RawScan, forward or reverse, on one snapshot of one Region. Fewer pairs than the limit
 /// means that the range or the Region has ended.
-final class RawScan implements Operation<RawScanRequest, RawScanResponse> {
-  private final Reading reading;
+final class RawScan implements RequestHandler<RawScanRequest, RawScanResponse> {
+  private final ReadExecutor readExecutor;
   private final RawRules rules;
 
-  RawScan(Reading reading, RawRules rules) {
-    this.reading = reading;
+  RawScan(ReadExecutor readExecutor, RawRules rules) {
+    this.readExecutor = readExecutor;
     this.rules = rules;
   }
 
@@ -34,51 +34,51 @@ final class RawScan implements Operation<RawScanRequest, RawScanResponse> {
   }
 
   @Override
-  public void run(RawScanRequest request, Answer<RawScanResponse> answer) {
-    String wrong = rules.refuse(name(), request.getContext());
-    if (wrong == null) {
-      wrong =
-          RangeScan.refuse(
+  public void handle(RawScanRequest request, ResponseCallback<RawScanResponse> callback) {
+    String invalid = rules.validateApiVersion(name(), request.getContext());
+    if (invalid == null) {
+      invalid =
+          RawRangeScan.validate(
               rules, name(), request.getStartKey(), request.getEndKey(), request.getReverse());
     }
     var family = rules.family(request.getCf());
-    if (wrong != null || family == null) {
-      String text = wrong != null ? wrong : rules.unknownFamily(request.getCf());
-      answer.send(RawScanResponse.newBuilder().addKvs(Pairs.failed(text)).build());
+    if (invalid != null || family == null) {
+      String text = invalid != null ? invalid : rules.unknownFamily(request.getCf());
+      callback.send(RawScanResponse.newBuilder().addKvs(ErrorPairs.failed(text)).build());
       return;
     }
-    reading.read(
+    readExecutor.read(
         request.getContext(),
         request.getSerializedSize(),
-        new Range(request, family, rules),
-        answer);
+        new ScanTask(request, family, rules),
+        callback);
   }
 
-  private record Range(RawScanRequest request, ColumnFamily family, RawRules rules)
-      implements Reading.Reader<RawScanResponse> {
+  private record ScanTask(RawScanRequest request, ColumnFamily family, RawRules rules)
+      implements ReadExecutor.ReadTask<RawScanResponse> {
     @Override
-    public RawScanResponse read(RegionView view, Hold hold) {
+    public RawScanResponse read(RegionView view, MemoryPermit permit) {
       var scan =
-          RangeScan.of(rules, request.getStartKey(), request.getEndKey(), request.getReverse());
+          RawRangeScan.of(rules, request.getStartKey(), request.getEndKey(), request.getReverse());
       var outside = scan.check(view.region());
       if (outside != null) {
-        return refused(ErrorMapper.regionError(outside));
+        return regionErrorResponse(ErrorMapper.regionError(outside));
       }
       try (var snapshot = view.snapshot()) {
         if (request.getLimit() <= 0) {
           return RawScanResponse.getDefaultInstance();
         }
-        var sink = new PairSink(rules, request.getLimit(), request.getKeyOnly(), hold);
+        var sink = new RawPairCollector(rules, request.getLimit(), request.getKeyOnly(), permit);
         scan.run(view, snapshot, family, sink);
-        var refusal = sink.refusal(view.region().id());
+        var refusal = sink.regionError(view.region().id());
         return refusal != null
-            ? refused(ErrorMapper.regionError(refusal))
+            ? regionErrorResponse(ErrorMapper.regionError(refusal))
             : RawScanResponse.newBuilder().addAllKvs(sink.pairs()).build();
       }
     }
 
     @Override
-    public RawScanResponse refused(Error error) {
+    public RawScanResponse regionErrorResponse(Error error) {
       return RawScanResponse.newBuilder().setRegionError(error).build();
     }
   }

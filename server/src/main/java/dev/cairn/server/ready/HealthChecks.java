@@ -30,17 +30,19 @@ final class HealthChecks {
             "disk-responsive",
             Subsystem.STORAGE,
             Grade.BASIC,
-            once(store, up -> disks(up.health(), DiskState::hung))),
+            whenStarted(store, running -> disks(running.health(), DiskState::hung))),
         new NamedCheck(
             "disk-latency",
             Subsystem.STORAGE,
             Grade.FULL,
-            once(store, up -> disks(up.health(), disk -> disk.score() >= DiskState.SLOW_SCORE))),
+            whenStarted(
+                store,
+                running -> disks(running.health(), disk -> disk.score() >= DiskState.SLOW_SCORE))),
         new NamedCheck(
-            "semi-sync", Subsystem.RAFT, Grade.FULL, once(store, HealthChecks::semiSync)));
+            "semi-sync", Subsystem.RAFT, Grade.FULL, whenStarted(store, HealthChecks::semiSync)));
   }
 
-  private static Supplier<Finding> once(
+  private static Supplier<Finding> whenStarted(
       Supplier<@Nullable Store> started, Function<Store, Finding> check) {
     return () -> {
       var store = started.get();

@@ -16,7 +16,7 @@ import dev.cairn.net.ready.MachineChecks;
 import dev.cairn.net.ready.NamedCheck;
 import dev.cairn.net.ready.ReadyCheck;
 import dev.cairn.net.ready.ThreadsCheck;
-import dev.cairn.server.placement.PdContact;
+import dev.cairn.server.placement.PdHeartbeatStatus;
 import dev.cairn.server.placement.StoreFormat;
 import dev.cairn.store.Store;
 import dev.cairn.store.region.EngineProbe;
@@ -58,91 +58,91 @@ public final class StoreChecks {
 
   private static final long CLOCK_SKEW_MILLIS_MAX = 5_000;
   private static final int PHYSICAL_SHIFT = 18;
-  private static final Duration SELDOM = Duration.ofSeconds(10);
-  private static final int NAMED_MAX = 5;
+  private static final Duration SLOW_CHECK_INTERVAL = Duration.ofSeconds(10);
+  private static final int REGIONS_SHOWN_MAX = 5;
   private static final Pattern MAJOR = Pattern.compile("v?(\\d{1,4})\\.");
 
   /// Shorter than a check's timeout, so that the result names the disk and not just a hung check.
-  private static final Duration DISK_PATIENCE = Duration.ofSeconds(4);
+  private static final Duration DISK_TIMEOUT = Duration.ofSeconds(4);
 
-  private final Parts parts;
-  private final CatchingUp catchingUp;
+  private final Dependencies dependencies;
+  private final PeerCatchUpCheck catchUpCheck;
 
   /// What the checks inspect.
   ///
   /// @param store supplies null while the store is starting
-  /// @param ended supplies why the store no longer serves; empty while it does
+  /// @param stopReason supplies why the store no longer serves; empty while it does
   /// @param engine supplies the engine probe; called only after the start
   /// @param version the version that this store reports
-  public record Parts(
+  public record Dependencies(
       Supplier<@Nullable Store> store,
-      Supplier<String> ended,
+      Supplier<String> stopReason,
       Supplier<EngineProbe> engine,
       PdClient pd,
-      PdContact contact,
+      PdHeartbeatStatus heartbeatStatus,
       WatchedLoops threads,
       Clock clock,
       String version,
       StoreFormat format) {}
 
-  private StoreChecks(Parts parts) {
-    this.parts = parts;
-    this.catchingUp = new CatchingUp(parts.clock());
+  private StoreChecks(Dependencies dependencies) {
+    this.dependencies = dependencies;
+    this.catchUpCheck = new PeerCatchUpCheck(dependencies.clock());
   }
 
-  public static List<ReadyCheck> of(Parts parts) {
-    var checks = new StoreChecks(parts);
+  public static List<ReadyCheck> of(Dependencies dependencies) {
+    var checks = new StoreChecks(dependencies);
     var all = new ArrayList<>(MachineChecks.all());
-    all.add(ThreadsCheck.of(parts.threads));
-    all.addAll(checks.own());
-    all.addAll(HealthChecks.of(parts.store));
+    all.add(ThreadsCheck.of(dependencies.threads));
+    all.addAll(checks.storeChecks());
+    all.addAll(HealthChecks.of(dependencies.store));
     return all;
   }
 
-  private List<ReadyCheck> own() {
+  private List<ReadyCheck> storeChecks() {
     return List.of(
         new NamedCheck("storage-engine", STORAGE, BASIC, this::engine),
         new NamedCheck("raft-log", STORAGE, BASIC, this::raftLog),
         new NamedCheck("connected-to-pd", SCHEDULING, BASIC, this::pd).aboutStarting(),
-        new NamedCheck("raft-peers-caught-up", RAFT, BASIC, ofStore(catchingUp::look))
+        new NamedCheck("raft-peers-caught-up", RAFT, BASIC, whenStarted(catchUpCheck::check))
             .aboutStarting(),
-        new NamedCheck("compaction", STORAGE, FULL, ofStore(StoreChecks::compaction)),
-        new NamedCheck("raft-leaders", RAFT, FULL, ofStore(StoreChecks::leaders)),
-        new NamedCheck("raft-apply", RAFT, FULL, ofStore(StoreChecks::apply)),
+        new NamedCheck("compaction", STORAGE, FULL, whenStarted(StoreChecks::compaction)),
+        new NamedCheck("raft-leaders", RAFT, FULL, whenStarted(StoreChecks::leaders)),
+        new NamedCheck("raft-apply", RAFT, FULL, whenStarted(StoreChecks::apply)),
         new NamedCheck("pd", SCHEDULING, FULL, this::pd),
-        new NamedCheck("clock", SCHEDULING, FULL, this::clock).every(SELDOM),
-        new NamedCheck("disk-space", RESOURCES, FULL, ofStore(StoreChecks::disk)),
-        new NamedCheck("versions", VERSIONS, FULL, this::versions).every(SELDOM));
+        new NamedCheck("clock", SCHEDULING, FULL, this::clock).every(SLOW_CHECK_INTERVAL),
+        new NamedCheck("disk-space", RESOURCES, FULL, whenStarted(StoreChecks::disk)),
+        new NamedCheck("versions", VERSIONS, FULL, this::versions).every(SLOW_CHECK_INTERVAL));
   }
 
-  private Supplier<Finding> ofStore(Function<StoreReadinessState, Finding> look) {
+  private Supplier<Finding> whenStarted(Function<StoreReadinessState, Finding> check) {
     return () -> {
-      var store = parts.store.get();
+      var store = dependencies.store.get();
       return store == null
           ? Finding.notReady("the store is starting")
-          : look.apply(store.condition());
+          : check.apply(store.condition());
     };
   }
 
   private Finding engine() {
-    var ended = parts.ended.get();
-    if (!ended.isEmpty()) {
-      return Finding.notReady(ended);
+    var stopReason = dependencies.stopReason.get();
+    if (!stopReason.isEmpty()) {
+      return Finding.notReady(stopReason);
     }
-    if (parts.store.get() == null) {
+    if (dependencies.store.get() == null) {
       return Finding.notReady("the store is starting");
     }
-    parts.engine.get().run();
+    dependencies.engine.get().run();
     return Finding.READY;
   }
 
   private Finding raftLog() {
-    var store = parts.store.get();
+    var store = dependencies.store.get();
     return Finding.unless(
-        store == null || store.awaitLog(DISK_PATIENCE)
+        store == null || store.awaitLog(DISK_TIMEOUT)
             ? ""
             : "the Raft log disk has not responded for %d s; writes are blocked"
-                .formatted(DISK_PATIENCE.toSeconds()),
+                .formatted(DISK_TIMEOUT.toSeconds()),
         Map.of());
   }
 
@@ -158,14 +158,17 @@ public final class StoreChecks {
     return regions("lag in applying committed entries", store.applyLagging(), store.regions());
   }
 
-  private static Finding regions(String trouble, List<Long> some, int all) {
-    var named =
-        some.stream().limit(NAMED_MAX).map(String::valueOf).collect(Collectors.joining(", "));
+  private static Finding regions(String problem, List<Long> affected, int total) {
+    var shown =
+        affected.stream()
+            .limit(REGIONS_SHOWN_MAX)
+            .map(String::valueOf)
+            .collect(Collectors.joining(", "));
     return Finding.unless(
-        some.isEmpty()
+        affected.isEmpty()
             ? ""
-            : "%d of %d Regions %s, such as %s".formatted(some.size(), all, trouble, named),
-        Map.of("regions", all, "late", some.size()));
+            : "%d of %d Regions %s, such as %s".formatted(affected.size(), total, problem, shown),
+        Map.of("regions", total, "late", affected.size()));
   }
 
   private static Finding disk(StoreReadinessState store) {
@@ -179,7 +182,7 @@ public final class StoreChecks {
   }
 
   private Finding pd() {
-    var age = parts.contact.age();
+    var age = dependencies.heartbeatStatus.age();
     if (age.isEmpty()) {
       return Finding.notReady("PD has not accepted a heartbeat from this store yet");
     }
@@ -192,11 +195,11 @@ public final class StoreChecks {
   }
 
   private Finding clock() {
-    long before = parts.clock.wallMillis();
-    long theirs = PdClient.await(parts.pd.timestamp()) >>> PHYSICAL_SHIFT;
-    long after = parts.clock.wallMillis();
+    long before = dependencies.clock.wallMillis();
+    long pdMillis = PdClient.await(dependencies.pd.timestamp()) >>> PHYSICAL_SHIFT;
+    long after = dependencies.clock.wallMillis();
     // TSO may be ahead of PD's clock by up to the window that PD has reserved.
-    long skew = Math.max(0, Math.max(before - theirs, theirs - after));
+    long skew = Math.max(0, Math.max(before - pdMillis, pdMillis - after));
     return Finding.unless(
         skew <= CLOCK_SKEW_MILLIS_MAX
             ? ""
@@ -207,30 +210,33 @@ public final class StoreChecks {
   /// Compares versions across the cluster, because clients choose features by version.
   private Finding versions() {
     var versions = new TreeMap<String, Object>();
-    for (var member : PdClient.await(parts.pd.members()).getMembersList()) {
+    for (var member : PdClient.await(dependencies.pd.members()).getMembersList()) {
       versions.put("pd " + member.getName(), member.getBinaryVersion());
     }
-    for (var store : PdClient.await(parts.pd.stores(false))) {
+    for (var store : PdClient.await(dependencies.pd.stores(false))) {
       versions.put("store " + store.getId(), store.getVersion());
     }
-    var others =
+    var incompatible =
         versions.entrySet().stream()
-            .filter(one -> isForeign(String.valueOf(one.getValue())))
-            .map(one -> one.getKey() + " is " + one.getValue())
+            .filter(entry -> isIncompatible(String.valueOf(entry.getValue())))
+            .map(entry -> entry.getKey() + " is " + entry.getValue())
             .collect(Collectors.joining(", "));
     // Shown but not judged: a rolling upgrade waits for readiness while levels differ.
-    var report = parts.format.report();
+    var report = dependencies.format.report();
     versions.put("format_level_supported", report.supported().number());
     versions.put("format_level_marked", report.marked().number());
-    versions.put("format_level_active", parts.format.active().number());
+    versions.put("format_level_active", dependencies.format.active().number());
     return Finding.unless(
-        others.isEmpty() ? "" : "this store is " + parts.version + ", but " + others, versions);
+        incompatible.isEmpty()
+            ? ""
+            : "this store is " + dependencies.version + ", but " + incompatible,
+        versions);
   }
 
   /// Adjacent major versions are allowed, because a rolling upgrade mixes them.
-  private boolean isForeign(String version) {
+  private boolean isIncompatible(String version) {
     return major(version).isPresent()
-        && Math.abs(major(version).getAsInt() - major(parts.version).orElseThrow()) > 1;
+        && Math.abs(major(version).getAsInt() - major(dependencies.version).orElseThrow()) > 1;
   }
 
   private static OptionalInt major(String version) {

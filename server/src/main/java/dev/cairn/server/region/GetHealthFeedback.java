@@ -1,7 +1,7 @@
 package dev.cairn.server.region;
 
-import dev.cairn.server.operation.Answer;
-import dev.cairn.server.operation.Operation;
+import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.operation.ResponseCallback;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.GetHealthFeedbackRequest;
 import kvproto.kvrpcpb.GetHealthFeedbackResponse;
@@ -9,7 +9,7 @@ import kvproto.kvrpcpb.GetHealthFeedbackResponse;
 /// Handles GetHealthFeedback. Clients poll a store that they found slow, and return to it once its
 /// slow score recovers.
 final class GetHealthFeedback
-    implements Operation<GetHealthFeedbackRequest, GetHealthFeedbackResponse> {
+    implements RequestHandler<GetHealthFeedbackRequest, GetHealthFeedbackResponse> {
   private final HealthFeedbackSource feedback;
 
   GetHealthFeedback(HealthFeedbackSource feedback) {
@@ -27,7 +27,9 @@ final class GetHealthFeedback
   }
 
   @Override
-  public void run(GetHealthFeedbackRequest request, Answer<GetHealthFeedbackResponse> answer) {
-    answer.send(GetHealthFeedbackResponse.newBuilder().setHealthFeedback(feedback.next()).build());
+  public void handle(
+      GetHealthFeedbackRequest request, ResponseCallback<GetHealthFeedbackResponse> callback) {
+    callback.send(
+        GetHealthFeedbackResponse.newBuilder().setHealthFeedback(feedback.next()).build());
   }
 }

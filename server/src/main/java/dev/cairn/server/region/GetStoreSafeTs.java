@@ -1,7 +1,7 @@
 package dev.cairn.server.region;
 
-import dev.cairn.server.operation.Answer;
-import dev.cairn.server.operation.Operation;
+import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.operation.ResponseCallback;
 import java.util.function.LongSupplier;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.StoreSafeTSRequest;
@@ -9,8 +9,8 @@ import kvproto.kvrpcpb.StoreSafeTSResponse;
 
 /// Handles GetStoreSafeTS: returns the timestamp up to which all Regions on this store can serve
 /// stale reads, or 0 if it is not known yet. The request's key range is ignored.
-record GetStoreSafeTs(LongSupplier safe)
-    implements Operation<StoreSafeTSRequest, StoreSafeTSResponse> {
+record GetStoreSafeTs(LongSupplier safeTs)
+    implements RequestHandler<StoreSafeTSRequest, StoreSafeTSResponse> {
   @Override
   public String name() {
     return "get_store_safe_ts";
@@ -23,7 +23,7 @@ record GetStoreSafeTs(LongSupplier safe)
   }
 
   @Override
-  public void run(StoreSafeTSRequest request, Answer<StoreSafeTSResponse> answer) {
-    answer.send(StoreSafeTSResponse.newBuilder().setSafeTs(safe.getAsLong()).build());
+  public void handle(StoreSafeTSRequest request, ResponseCallback<StoreSafeTSResponse> callback) {
+    callback.send(StoreSafeTSResponse.newBuilder().setSafeTs(safeTs.getAsLong()).build());
   }
 }

@@ -38,46 +38,46 @@ public record PeerProperties(
 
   public static PeerProperties of(Inspection inspection, long region) {
     var checksums = inspection.checksums(region);
-    var standing = inspection.role(region);
-    if (standing == null) {
+    var status = inspection.role(region);
+    if (status == null) {
       return new PeerProperties(0, false, 0, 0, checksums);
     }
-    var leader = standing.leader();
+    var leader = status.leader();
     return new PeerProperties(
-        standing.self().id(),
-        standing.initialized(),
-        standing.term(),
+        status.self().id(),
+        status.initialized(),
+        status.term(),
         leader == null ? 0 : leader.id(),
         checksums);
   }
 
   /// Whether this peer believes that it is the leader.
-  public boolean leads() {
+  public boolean isLeader() {
     return peer != 0 && peer == leader;
   }
 
   public GetRegionPropertiesResponse toProto() {
-    var answer = GetRegionPropertiesResponse.newBuilder();
+    var response = GetRegionPropertiesResponse.newBuilder();
     if (peer != 0) {
-      answer.addProps(property("peer.id", Long.toString(peer)));
-      answer.addProps(property("peer.initialized", Boolean.toString(initialized)));
-      answer.addProps(property("raft.term", Long.toString(term)));
-      answer.addProps(property("raft.leader", Long.toString(leader)));
+      response.addProps(property("peer.id", Long.toString(peer)));
+      response.addProps(property("peer.initialized", Boolean.toString(initialized)));
+      response.addProps(property("raft.term", Long.toString(term)));
+      response.addProps(property("raft.leader", Long.toString(leader)));
     }
-    for (var one : checksums) {
-      answer.addProps(
+    for (var checksum : checksums) {
+      response.addProps(
           property(
-              CHECKSUM + one.at().index(),
+              CHECKSUM + checksum.at().index(),
               "%d %d %d %016x %d %d"
                   .formatted(
-                      one.at().term(),
-                      one.epoch().version(),
-                      one.epoch().confVer(),
-                      one.crc64(),
-                      one.pairs(),
-                      one.bytes())));
+                      checksum.at().term(),
+                      checksum.epoch().version(),
+                      checksum.epoch().confVer(),
+                      checksum.crc64(),
+                      checksum.pairs(),
+                      checksum.bytes())));
     }
-    return answer.build();
+    return response.build();
   }
 
   private static Property property(String name, String value) {
@@ -86,10 +86,10 @@ public record PeerProperties(
 
   /// Parses a response, ignoring unknown properties. Throws [IllegalArgumentException] if a known
   /// one is malformed.
-  public static PeerProperties fromProto(GetRegionPropertiesResponse answer) {
+  public static PeerProperties fromProto(GetRegionPropertiesResponse response) {
     Map<String, String> named = new TreeMap<>();
     var checksums = new ArrayList<RegionChecksum>();
-    for (var property : answer.getPropsList()) {
+    for (var property : response.getPropsList()) {
       if (property.getName().startsWith(CHECKSUM)) {
         long index = Long.parseLong(property.getName().substring(CHECKSUM.length()));
         checksums.add(checksum(index, property.getValue().split(" ", -1)));

@@ -7,8 +7,8 @@ import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.server.error.ErrorMapper;
-import dev.cairn.server.operation.Answer;
-import dev.cairn.server.operation.Operation;
+import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.operation.ResponseCallback;
 import dev.cairn.store.message.SplitOutcome;
 import dev.cairn.store.region.RegionCodec;
 import java.util.List;
@@ -19,12 +19,12 @@ import kvproto.kvrpcpb.SplitRegionResponse;
 
 /// Handles SplitRegion. Raw keys are converted to their stored form and transactional keys are
 /// encoded. Keys may be unordered and repeated.
-final class SplitRegion implements Operation<SplitRegionRequest, SplitRegionResponse> {
-  private final Splitting splitting;
+final class SplitRegion implements RequestHandler<SplitRegionRequest, SplitRegionResponse> {
+  private final RegionSplitter splitter;
   private final RawFormat format;
 
-  SplitRegion(Splitting splitting, RawFormat format) {
-    this.splitting = splitting;
+  SplitRegion(RegionSplitter splitter, RawFormat format) {
+    this.splitter = splitter;
     this.format = format;
   }
 
@@ -39,22 +39,24 @@ final class SplitRegion implements Operation<SplitRegionRequest, SplitRegionResp
   }
 
   @Override
-  public void run(SplitRegionRequest request, Answer<SplitRegionResponse> answer) {
-    List<ByteString> asked =
+  public void handle(SplitRegionRequest request, ResponseCallback<SplitRegionResponse> callback) {
+    List<ByteString> requested =
         request.getSplitKeysList().isEmpty()
             ? List.of(request.getSplitKey())
             : request.getSplitKeysList();
-    boolean asTheyAre = request.getIsRawKv() && format != RawFormat.V2;
+    boolean unencoded = request.getIsRawKv() && format != RawFormat.V2;
     var keys = new TreeSet<Key>();
-    for (var key : asked) {
+    for (var key : requested) {
       byte[] bytes = key.toByteArray();
-      keys.add(Key.of(asTheyAre ? bytes : MemComparable.encode(bytes)));
+      keys.add(Key.of(unencoded ? bytes : MemComparable.encode(bytes)));
     }
-    splitting.split(
-        address(request.getContext()), List.copyOf(keys), outcome -> answer.send(answer(outcome)));
+    splitter.split(
+        regionContext(request.getContext()),
+        List.copyOf(keys),
+        outcome -> callback.send(toResponse(outcome)));
   }
 
-  private static RegionContext address(Context context) {
+  private static RegionContext regionContext(Context context) {
     var epoch = context.getRegionEpoch();
     return new RegionContext(
         context.getRegionId(),
@@ -65,7 +67,7 @@ final class SplitRegion implements Operation<SplitRegionRequest, SplitRegionResp
         false);
   }
 
-  private static SplitRegionResponse answer(SplitOutcome outcome) {
+  private static SplitRegionResponse toResponse(SplitOutcome outcome) {
     var response = SplitRegionResponse.newBuilder();
     switch (outcome) {
       case SplitOutcome.Done(var regions) -> {

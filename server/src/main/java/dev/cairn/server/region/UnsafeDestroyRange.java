@@ -7,9 +7,9 @@ import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.base.bytes.Printable;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.server.error.ErrorMapper;
-import dev.cairn.server.operation.Answer;
 import dev.cairn.server.operation.KeyPrefix;
-import dev.cairn.server.operation.Operation;
+import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.operation.ResponseCallback;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.UnsafeDestroyRangeRequest;
 import kvproto.kvrpcpb.UnsafeDestroyRangeResponse;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// Keys are transactional and so stored encoded. To limit the damage of a client's mistake, both
 /// bounds are required, and in API V2 they must lie in one keyspace of one mode.
 final class UnsafeDestroyRange
-    implements Operation<UnsafeDestroyRangeRequest, UnsafeDestroyRangeResponse> {
+    implements RequestHandler<UnsafeDestroyRangeRequest, UnsafeDestroyRangeResponse> {
   private final RangeDestroyer destroyer;
   private final RawFormat format;
 
@@ -42,16 +42,17 @@ final class UnsafeDestroyRange
   }
 
   @Override
-  public void run(UnsafeDestroyRangeRequest request, Answer<UnsafeDestroyRangeResponse> answer) {
+  public void handle(
+      UnsafeDestroyRangeRequest request, ResponseCallback<UnsafeDestroyRangeResponse> callback) {
     byte[] start = request.getStartKey().toByteArray();
     byte[] end = request.getEndKey().toByteArray();
-    String wrong = refuse(request.getStartKey(), request.getEndKey());
-    if (wrong != null) {
-      answer.send(UnsafeDestroyRangeResponse.newBuilder().setError(wrong).build());
+    String invalid = validate(request.getStartKey(), request.getEndKey());
+    if (invalid != null) {
+      callback.send(UnsafeDestroyRangeResponse.newBuilder().setError(invalid).build());
       return;
     }
     if (request.getStartKey().equals(request.getEndKey())) {
-      answer.send(UnsafeDestroyRangeResponse.getDefaultInstance());
+      callback.send(UnsafeDestroyRangeResponse.getDefaultInstance());
       return;
     }
     var range =
@@ -63,11 +64,11 @@ final class UnsafeDestroyRange
           if (error != null) {
             response.setError(error.message()).setRegionError(ErrorMapper.regionError(error));
           }
-          answer.send(response.build());
+          callback.send(response.build());
         });
   }
 
-  private @Nullable String refuse(ByteString start, ByteString end) {
+  private @Nullable String validate(ByteString start, ByteString end) {
     if (start.isEmpty() || end.isEmpty()) {
       return name() + " does not accept an open range: start_key and end_key are required";
     }

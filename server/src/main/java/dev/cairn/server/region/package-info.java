@@ -1,5 +1,4 @@
-/// Handlers of requests about Regions or the whole store:
-/// [dev.cairn.server.region.RegionOperations].
+/// Handlers of requests about Regions or the whole store: [dev.cairn.server.region.RegionHandlers].
 @NullMarked
 package dev.cairn.server.region;
 

@@ -10,36 +10,36 @@ import org.slf4j.LoggerFactory;
 ///
 /// The log is rate-limited: when everything is slow, thousands of lines add no information and slow
 /// the store further. Thread-safe.
-public final class SlowLog implements AnsweredRequest.Listener {
+public final class SlowLog implements CompletedRequest.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(SlowLog.class);
   private static final double NANOS_PER_MILLI = 1e6;
   private static final long NANOS_PER_SECOND = 1_000_000_000;
-  private static final int LINES_A_SECOND = 10;
+  private static final int LINES_PER_SECOND_MAX = 10;
 
   private final Supplier<Duration> threshold;
   private long second;
   private int lines;
-  private long leftOut;
+  private long suppressed;
 
   /// @param threshold the duration at which a request is slow, 0 to disable; may change at any time
   public SlowLog(Supplier<Duration> threshold) {
     this.threshold = threshold;
   }
 
-  boolean isSlow(AnsweredRequest request) {
+  boolean isSlow(CompletedRequest request) {
     var limit = threshold.get();
     return !limit.isZero()
-        && request.took().minus(request.stages().blocked()).compareTo(limit) >= 0;
+        && request.duration().minus(request.stages().blocked()).compareTo(limit) >= 0;
   }
 
   @Override
-  public void answered(AnsweredRequest request) {
+  public void onCompleted(CompletedRequest request) {
     if (!isSlow(request)) {
       return;
     }
-    long before = admit(request.answered() / NANOS_PER_SECOND);
-    if (before >= 0) {
-      tell(request, before);
+    long suppressedBefore = admit(request.completedNanos() / NANOS_PER_SECOND);
+    if (suppressedBefore >= 0) {
+      logRequest(request, suppressedBefore);
     }
   }
 
@@ -50,23 +50,23 @@ public final class SlowLog implements AnsweredRequest.Listener {
       second = now;
       lines = 0;
     }
-    if (lines == LINES_A_SECOND) {
-      leftOut++;
+    if (lines == LINES_PER_SECOND_MAX) {
+      suppressed++;
       return -1;
     }
     lines++;
-    long before = leftOut;
-    leftOut = 0;
-    return before;
+    long suppressedBefore = suppressed;
+    suppressed = 0;
+    return suppressedBefore;
   }
 
-  private static void tell(AnsweredRequest request, long leftOut) {
+  private static void logRequest(CompletedRequest request, long suppressed) {
     var line =
         LOG.atWarn()
             .addKeyValue("type", request.type())
             .addKeyValue("region", request.context().getRegionId())
-            .addKeyValue("took_ms", request.took().toMillis());
-    for (var stage : request.stages().until(request.answered())) {
+            .addKeyValue("took_ms", request.duration().toMillis());
+    for (var stage : request.stages().until(request.completedNanos())) {
       line =
           line.addKeyValue(
               stage.name() + "_ms",
@@ -74,6 +74,6 @@ public final class SlowLog implements AnsweredRequest.Listener {
     }
     var source = request.context().getRequestSource();
     line = source.isEmpty() ? line : line.addKeyValue("source", source);
-    (leftOut == 0 ? line : line.addKeyValue("more_left_out", leftOut)).log("Slow request");
+    (suppressed == 0 ? line : line.addKeyValue("more_left_out", suppressed)).log("Slow request");
   }
 }

@@ -1,7 +1,7 @@
 package dev.cairn.server.txn;
 
-import dev.cairn.server.operation.Answer;
-import dev.cairn.server.operation.Operation;
+import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.operation.ResponseCallback;
 import kvproto.kvrpcpb.BroadcastTxnStatusRequest;
 import kvproto.kvrpcpb.BroadcastTxnStatusResponse;
 import kvproto.kvrpcpb.Context;
@@ -10,7 +10,7 @@ import kvproto.kvrpcpb.Context;
 /// that readers need not check its primary key. This store acknowledges it and caches nothing, so
 /// readers still check.
 record BroadcastTxnStatus()
-    implements Operation<BroadcastTxnStatusRequest, BroadcastTxnStatusResponse> {
+    implements RequestHandler<BroadcastTxnStatusRequest, BroadcastTxnStatusResponse> {
   @Override
   public String name() {
     return "broadcast_txn_status";
@@ -22,7 +22,8 @@ record BroadcastTxnStatus()
   }
 
   @Override
-  public void run(BroadcastTxnStatusRequest request, Answer<BroadcastTxnStatusResponse> answer) {
-    answer.send(BroadcastTxnStatusResponse.getDefaultInstance());
+  public void handle(
+      BroadcastTxnStatusRequest request, ResponseCallback<BroadcastTxnStatusResponse> callback) {
+    callback.send(BroadcastTxnStatusResponse.getDefaultInstance());
   }
 }

@@ -2,14 +2,15 @@ package dev.cairn.server.txn;
 
 import dev.cairn.mvcc.TxnScheduler;
 import dev.cairn.mvcc.command.TxnProtoConverter;
-import dev.cairn.server.operation.Answer;
-import dev.cairn.server.operation.Operation;
+import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.operation.ResponseCallback;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.GetLockWaitInfoRequest;
 import kvproto.kvrpcpb.GetLockWaitInfoResponse;
 
 /// Handles GetLockWaitInfo: lists the lock waits on this store.
-final class GetLockWaitInfo implements Operation<GetLockWaitInfoRequest, GetLockWaitInfoResponse> {
+final class GetLockWaitInfo
+    implements RequestHandler<GetLockWaitInfoRequest, GetLockWaitInfoResponse> {
   private final TxnScheduler transactions;
 
   GetLockWaitInfo(TxnScheduler transactions) {
@@ -27,11 +28,12 @@ final class GetLockWaitInfo implements Operation<GetLockWaitInfoRequest, GetLock
   }
 
   @Override
-  public void run(GetLockWaitInfoRequest request, Answer<GetLockWaitInfoResponse> answer) {
+  public void handle(
+      GetLockWaitInfoRequest request, ResponseCallback<GetLockWaitInfoResponse> callback) {
     var response = GetLockWaitInfoResponse.newBuilder();
     for (var edge : transactions.lockWaits()) {
       response.addEntries(TxnProtoConverter.convertWait(edge));
     }
-    answer.send(response.build());
+    callback.send(response.build());
   }
 }

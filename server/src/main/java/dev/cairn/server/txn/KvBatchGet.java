@@ -9,12 +9,12 @@ import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.mvcc.read.GetResult;
 import dev.cairn.mvcc.read.PointGetter;
 import dev.cairn.mvcc.record.Timestamps;
-import dev.cairn.server.admission.Hold;
+import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.error.ErrorMapper;
-import dev.cairn.server.operation.Answer;
-import dev.cairn.server.operation.Checks;
-import dev.cairn.server.operation.Operation;
-import dev.cairn.server.operation.Reading;
+import dev.cairn.server.operation.ReadExecutor;
+import dev.cairn.server.operation.RegionRequests;
+import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.operation.ResponseCallback;
 import java.util.List;
 import kvproto.errorpb.Error;
 import kvproto.kvrpcpb.BatchGetRequest;
@@ -25,11 +25,11 @@ import kvproto.kvrpcpb.KeyError;
 /// Handles KvBatchGet: reads keys of one Region at a timestamp, in request order. Keys without a
 /// value are omitted and locked keys carry an error. A read of the latest versions returns one
 /// consistent state or only an error, because a client that retried some keys would mix two states.
-final class KvBatchGet implements Operation<BatchGetRequest, BatchGetResponse> {
-  private final ReadParts parts;
+final class KvBatchGet implements RequestHandler<BatchGetRequest, BatchGetResponse> {
+  private final TxnReadContext readContext;
 
-  KvBatchGet(ReadParts parts) {
-    this.parts = parts;
+  KvBatchGet(TxnReadContext readContext) {
+    this.readContext = readContext;
   }
 
   @Override
@@ -43,85 +43,88 @@ final class KvBatchGet implements Operation<BatchGetRequest, BatchGetResponse> {
   }
 
   @Override
-  public void run(BatchGetRequest request, Answer<BatchGetResponse> answer) {
+  public void handle(BatchGetRequest request, ResponseCallback<BatchGetResponse> callback) {
     var keys = request.getKeysList().stream().map(TxnProtoConverter::toStored).toList();
-    var reader = new Keys(request, keys, parts);
-    String wrong = parts.rules().refuseReads(name(), request.getContext(), keys);
-    if (wrong != null) {
-      answer.send(reader.failed(KeyErrors.abort(wrong)));
+    var reader = new BatchGetTask(request, keys, readContext);
+    String invalid = readContext.rules().validateReads(name(), request.getContext(), keys);
+    if (invalid != null) {
+      callback.send(reader.keyErrorResponse(KeyErrors.abort(invalid)));
       return;
     }
-    parts.read(
+    readContext.read(
         request.getContext(),
-        ReadParts.maxTs(request.getContext(), request.getVersion()),
+        TxnReadContext.maxTs(request.getContext(), request.getVersion()),
         request.getSerializedSize(),
         reader,
-        answer);
+        callback);
   }
 
-  private record Keys(BatchGetRequest request, List<Key> keys, ReadParts parts)
-      implements ReadParts.Reader<BatchGetResponse> {
+  private record BatchGetTask(BatchGetRequest request, List<Key> keys, TxnReadContext readContext)
+      implements TxnReadContext.TxnReadTask<BatchGetResponse> {
     @Override
-    public RegionContext address(Context context) {
-      return ReadParts.address(
-          context, request.getVersion(), keys.stream().map(ReadParts::only).toList());
+    public RegionContext regionContext(Context context) {
+      return TxnReadContext.regionContext(
+          context, request.getVersion(), keys.stream().map(TxnReadContext::pointRange).toList());
     }
 
     @Override
-    public BatchGetResponse find(RegionView view, Hold hold) {
+    public BatchGetResponse find(RegionView view, MemoryPermit permit) {
       for (Key key : keys) {
-        var outside = Checks.inside(view.region(), key.bytes());
+        var outside = RegionRequests.checkKeyInRegion(view.region(), key.bytes());
         if (outside != null) {
-          return refused(ErrorMapper.regionError(outside));
+          return regionErrorResponse(ErrorMapper.regionError(outside));
         }
       }
-      var at = ReadParts.at(request.getContext(), request.getVersion(), request.getNeedCommitTs());
-      var pairs = new FoundPairs(hold, parts.rules().answerBytesMax());
-      var inMemory = parts.memory().prepareSnapshotRead(at.timestamp(), view.region().range());
+      var at =
+          TxnReadContext.readOptions(
+              request.getContext(), request.getVersion(), request.getNeedCommitTs());
+      var pairs = new TxnPairCollector(permit, readContext.rules().responseBytesMax());
+      var inMemory =
+          readContext.memoryLocks().prepareSnapshotRead(at.timestamp(), view.region().range());
       try (var snapshot = view.snapshot();
-          var point = new PointGetter(snapshot, inMemory, parts.newest(), at, false)) {
+          var point = new PointGetter(snapshot, inMemory, readContext.newest(), at, false)) {
         boolean more = true;
         for (int i = 0; i < keys.size() && more; i++) {
           Key key = keys.get(i);
-          var collected = SafePointCheck.key(view, key, at.timestamp());
-          if (collected != null) {
-            return failed(collected);
+          var belowSafePoint = SafePointCheck.key(view, key, at.timestamp());
+          if (belowSafePoint != null) {
+            return keyErrorResponse(belowSafePoint);
           }
           var found = point.get(key);
-          var error = ReadParts.error(key, found, at);
+          var error = TxnReadContext.keyError(key, found, at);
           long bytes = 0;
           if (error != null && !Timestamps.isConcrete(at.timestamp())) {
-            return failed(error);
+            return keyErrorResponse(error);
           }
           if (error != null) {
             more = pairs.add(error);
           } else if (found instanceof GetResult.Value value) {
             more = pairs.add(request.getKeys(i), value, request.getNeedCommitTs());
-            bytes = Reading.bytes(key.bytes(), value.bytes());
+            bytes = ReadExecutor.bytesRead(key.bytes(), value.bytes());
           }
           view.countRead(key.bytes(), bytes);
         }
       }
-      var busy = pairs.refusal();
+      var busy = pairs.quotaError();
       if (busy != null) {
-        return refused(ErrorMapper.regionError(busy));
+        return regionErrorResponse(ErrorMapper.regionError(busy));
       }
-      var failure = pairs.failure();
+      var failure = pairs.sizeError();
       return failure != null
-          ? failed(failure)
+          ? keyErrorResponse(failure)
           : BatchGetResponse.newBuilder().addAllPairs(pairs.pairs()).build();
     }
 
     @Override
-    public BatchGetResponse refused(Error error) {
+    public BatchGetResponse regionErrorResponse(Error error) {
       return BatchGetResponse.newBuilder().setRegionError(error).build();
     }
 
     @Override
-    public BatchGetResponse failed(KeyError error) {
+    public BatchGetResponse keyErrorResponse(KeyError error) {
       return BatchGetResponse.newBuilder()
           .setError(error)
-          .addPairs(FoundPairs.failed(error))
+          .addPairs(TxnPairCollector.failed(error))
           .build();
     }
   }

@@ -6,12 +6,12 @@ import dev.cairn.mvcc.command.KeyErrors;
 import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.mvcc.read.GetResult;
 import dev.cairn.mvcc.read.MvccReader;
-import dev.cairn.server.admission.Hold;
+import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.error.ErrorMapper;
-import dev.cairn.server.operation.Answer;
-import dev.cairn.server.operation.Checks;
-import dev.cairn.server.operation.Operation;
-import dev.cairn.server.operation.Reading;
+import dev.cairn.server.operation.ReadExecutor;
+import dev.cairn.server.operation.RegionRequests;
+import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.operation.ResponseCallback;
 import java.util.List;
 import kvproto.errorpb.Error;
 import kvproto.kvrpcpb.BufferBatchGetRequest;
@@ -21,11 +21,12 @@ import kvproto.kvrpcpb.KeyError;
 
 /// Handles KvBufferBatchGet, by which a pipelined transaction reads its own flushed writes. Keys
 /// that it has not written are omitted, and keys that it has deleted have an empty value.
-final class KvBufferBatchGet implements Operation<BufferBatchGetRequest, BufferBatchGetResponse> {
-  private final ReadParts parts;
+final class KvBufferBatchGet
+    implements RequestHandler<BufferBatchGetRequest, BufferBatchGetResponse> {
+  private final TxnReadContext readContext;
 
-  KvBufferBatchGet(ReadParts parts) {
-    this.parts = parts;
+  KvBufferBatchGet(TxnReadContext readContext) {
+    this.readContext = readContext;
   }
 
   @Override
@@ -39,28 +40,31 @@ final class KvBufferBatchGet implements Operation<BufferBatchGetRequest, BufferB
   }
 
   @Override
-  public void run(BufferBatchGetRequest request, Answer<BufferBatchGetResponse> answer) {
+  public void handle(
+      BufferBatchGetRequest request, ResponseCallback<BufferBatchGetResponse> callback) {
     var keys = request.getKeysList().stream().map(TxnProtoConverter::toStored).toList();
-    var reader = new Keys(request, keys, parts.rules().answerBytesMax());
-    String wrong = parts.rules().refuseReads(name(), request.getContext(), keys);
-    if (wrong != null) {
-      answer.send(reader.failed(KeyErrors.abort(wrong)));
+    var reader = new BufferGetTask(request, keys, readContext.rules().responseBytesMax());
+    String invalid = readContext.rules().validateReads(name(), request.getContext(), keys);
+    if (invalid != null) {
+      callback.send(reader.keyErrorResponse(KeyErrors.abort(invalid)));
       return;
     }
-    parts.reading().read(request.getContext(), request.getSerializedSize(), reader, answer);
+    readContext
+        .readExecutor()
+        .read(request.getContext(), request.getSerializedSize(), reader, callback);
   }
 
-  private record Keys(BufferBatchGetRequest request, List<Key> keys, long answerBytesMax)
-      implements ReadParts.Reader<BufferBatchGetResponse> {
+  private record BufferGetTask(BufferBatchGetRequest request, List<Key> keys, long responseBytesMax)
+      implements TxnReadContext.TxnReadTask<BufferBatchGetResponse> {
     @Override
-    public BufferBatchGetResponse find(RegionView view, Hold hold) {
+    public BufferBatchGetResponse find(RegionView view, MemoryPermit permit) {
       for (Key key : keys) {
-        var outside = Checks.inside(view.region(), key.bytes());
+        var outside = RegionRequests.checkKeyInRegion(view.region(), key.bytes());
         if (outside != null) {
-          return refused(ErrorMapper.regionError(outside));
+          return regionErrorResponse(ErrorMapper.regionError(outside));
         }
       }
-      var pairs = new FoundPairs(hold, answerBytesMax);
+      var pairs = new TxnPairCollector(permit, responseBytesMax);
       // Needs a snapshot: a later flush may replace a lock and its value between the two reads.
       try (var snapshot = view.snapshot();
           var versions = new MvccReader(snapshot)) {
@@ -71,26 +75,26 @@ final class KvBufferBatchGet implements Operation<BufferBatchGetRequest, BufferB
           if (written != null) {
             more = pairs.add(request.getKeys(i), new GetResult.Value(written, 0), false);
           }
-          view.countRead(key.bytes(), Reading.bytes(key.bytes(), written));
+          view.countRead(key.bytes(), ReadExecutor.bytesRead(key.bytes(), written));
         }
       }
-      var busy = pairs.refusal();
+      var busy = pairs.quotaError();
       if (busy != null) {
-        return refused(ErrorMapper.regionError(busy));
+        return regionErrorResponse(ErrorMapper.regionError(busy));
       }
-      var failure = pairs.failure();
+      var failure = pairs.sizeError();
       return failure != null
-          ? failed(failure)
+          ? keyErrorResponse(failure)
           : BufferBatchGetResponse.newBuilder().addAllPairs(pairs.pairs()).build();
     }
 
     @Override
-    public BufferBatchGetResponse refused(Error error) {
+    public BufferBatchGetResponse regionErrorResponse(Error error) {
       return BufferBatchGetResponse.newBuilder().setRegionError(error).build();
     }
 
     @Override
-    public BufferBatchGetResponse failed(KeyError error) {
+    public BufferBatchGetResponse keyErrorResponse(KeyError error) {
       return BufferBatchGetResponse.newBuilder().setError(error).build();
     }
   }

@@ -6,11 +6,11 @@ import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteOutcome;
-import dev.cairn.server.admission.Admission;
+import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.error.ErrorMapper;
-import dev.cairn.server.operation.Answer;
-import dev.cairn.server.operation.Checks;
-import dev.cairn.server.operation.Operation;
+import dev.cairn.server.operation.RegionRequests;
+import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.operation.ResponseCallback;
 import java.util.ArrayList;
 import java.util.List;
 import kvproto.kvrpcpb.Context;
@@ -20,17 +20,17 @@ import org.jspecify.annotations.Nullable;
 
 /// Handles KvDeleteRange: atomically deletes all values, versions and locks in a range of one
 /// Region. The range must be out of use, because readers at older timestamps lose its data too.
-final class KvDeleteRange implements Operation<DeleteRangeRequest, DeleteRangeResponse> {
+final class KvDeleteRange implements RequestHandler<DeleteRangeRequest, DeleteRangeResponse> {
   private static final List<ColumnFamily> FAMILIES =
       List.of(ColumnFamily.LOCK, ColumnFamily.WRITE, ColumnFamily.DEFAULT);
 
   private final ReplicatedKv kv;
-  private final Admission admission;
+  private final MemoryQuota quota;
   private final TxnRules rules;
 
-  KvDeleteRange(ReplicatedKv kv, Admission admission, TxnRules rules) {
+  KvDeleteRange(ReplicatedKv kv, MemoryQuota quota, TxnRules rules) {
     this.kv = kv;
-    this.admission = admission;
+    this.quota = quota;
     this.rules = rules;
   }
 
@@ -45,16 +45,17 @@ final class KvDeleteRange implements Operation<DeleteRangeRequest, DeleteRangeRe
   }
 
   @Override
-  public void run(DeleteRangeRequest request, Answer<DeleteRangeResponse> answer) {
-    String wrong = refuse(request);
+  public void handle(DeleteRangeRequest request, ResponseCallback<DeleteRangeResponse> callback) {
+    String invalid = validate(request);
     // `notify_only` just informs the replicas, and nothing here subscribes to that.
-    if (wrong != null || request.getNotifyOnly()) {
-      answer.send(DeleteRangeResponse.newBuilder().setError(wrong == null ? "" : wrong).build());
+    if (invalid != null || request.getNotifyOnly()) {
+      callback.send(
+          DeleteRangeResponse.newBuilder().setError(invalid == null ? "" : invalid).build());
       return;
     }
     long bytes = request.getSerializedSize();
-    if (!admission.tryEnter(bytes)) {
-      answer.send(answer(new WriteOutcome.Refused(admission.busy())));
+    if (!quota.tryAcquireWrite(bytes)) {
+      callback.send(toResponse(new WriteOutcome.Refused(quota.busyError())));
       return;
     }
     var range =
@@ -64,25 +65,25 @@ final class KvDeleteRange implements Operation<DeleteRangeRequest, DeleteRangeRe
       deletes.add(new Mutation.DeleteRange(family, range.start().bytes(), range.end().bytes()));
     }
     kv.write(
-        Checks.addressOfLeader(request.getContext()),
+        RegionRequests.leaderContext(request.getContext()),
         new WriteCommand.Mutate(deletes),
         outcome -> {
-          admission.leave(bytes);
-          answer.send(answer(outcome));
+          quota.releaseWrite(bytes);
+          callback.send(toResponse(outcome));
         });
   }
 
-  private @Nullable String refuse(DeleteRangeRequest request) {
+  private @Nullable String validate(DeleteRangeRequest request) {
     var low = request.getStartKey();
     var high = request.getEndKey();
     boolean isBackwards =
         !high.isEmpty() && ByteString.unsignedLexicographicalComparator().compare(low, high) > 0;
     return isBackwards
         ? "invalid delete range command, the start key is greater than the end key"
-        : rules.refuseRange(name(), request.getContext(), low, high);
+        : rules.validateRange(name(), request.getContext(), low, high);
   }
 
-  private static DeleteRangeResponse answer(WriteOutcome outcome) {
+  private static DeleteRangeResponse toResponse(WriteOutcome outcome) {
     return outcome instanceof WriteOutcome.Refused(var error)
         ? DeleteRangeResponse.newBuilder().setRegionError(ErrorMapper.regionError(error)).build()
         : DeleteRangeResponse.getDefaultInstance();

@@ -7,9 +7,9 @@ import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.mvcc.Flashback;
 import dev.cairn.mvcc.TxnOutcome;
 import dev.cairn.server.error.ErrorMapper;
-import dev.cairn.server.operation.Answer;
-import dev.cairn.server.operation.Checks;
-import dev.cairn.server.operation.Operation;
+import dev.cairn.server.operation.RegionRequests;
+import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.operation.ResponseCallback;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import kvproto.kvrpcpb.Context;
@@ -19,51 +19,55 @@ import kvproto.kvrpcpb.PrepareFlashbackToVersionRequest;
 import kvproto.kvrpcpb.PrepareFlashbackToVersionResponse;
 
 /// Handles either phase of a flashback; see [dev.cairn.mvcc.Flashback].
-final class KvFlashback<Q extends MessageLite, R> implements Operation<Q, R> {
-  private final TxnWriting writing;
+final class KvFlashback<Q extends MessageLite, R> implements RequestHandler<Q, R> {
+  private final TxnWriteAdmission writer;
   private final Loops.Pool pool;
-  private final Messages<Q, R> messages;
-  private final Step step;
+  private final MessageAdapter<Q, R> adapter;
+  private final Phase phase;
 
   /// Runs one phase.
-  private interface Step {
+  private interface Phase {
     void begin(
         RegionContext context, Flashback.FlashbackRequest goal, Consumer<TxnOutcome<String>> done);
   }
 
   /// Converts a phase's messages to and from those of the second phase, which have all fields of
   /// the first.
-  private record Messages<Q, R>(
+  private record MessageAdapter<Q, R>(
       String name,
       Function<Q, FlashbackToVersionRequest> request,
       Function<FlashbackToVersionResponse, R> response) {}
 
-  private KvFlashback(TxnWriting writing, Loops.Pool pool, Messages<Q, R> messages, Step step) {
-    this.writing = writing;
+  private KvFlashback(
+      TxnWriteAdmission writer, Loops.Pool pool, MessageAdapter<Q, R> adapter, Phase phase) {
+    this.writer = writer;
     this.pool = pool;
-    this.messages = messages;
-    this.step = step;
+    this.adapter = adapter;
+    this.phase = phase;
   }
 
   /// Creates the handler of the prepare phase, which runs on `pool`.
-  static Operation<PrepareFlashbackToVersionRequest, PrepareFlashbackToVersionResponse> prepare(
-      TxnWriting writing, Loops.Pool pool, Flashback flashback) {
-    var messages =
-        new Messages<PrepareFlashbackToVersionRequest, PrepareFlashbackToVersionResponse>(
-            "kv_prepare_flashback_to_version", KvFlashback::whole, KvFlashback::ofPrepare);
-    return new KvFlashback<>(writing, pool, messages, flashback::prepare);
+  static RequestHandler<PrepareFlashbackToVersionRequest, PrepareFlashbackToVersionResponse>
+      prepare(TxnWriteAdmission writer, Loops.Pool pool, Flashback flashback) {
+    var adapter =
+        new MessageAdapter<PrepareFlashbackToVersionRequest, PrepareFlashbackToVersionResponse>(
+            "kv_prepare_flashback_to_version",
+            KvFlashback::fromPrepareRequest,
+            KvFlashback::toPrepareResponse);
+    return new KvFlashback<>(writer, pool, adapter, flashback::prepare);
   }
 
   /// Creates the handler of the second phase, which runs on `pool`.
-  static Operation<FlashbackToVersionRequest, FlashbackToVersionResponse> toVersion(
-      TxnWriting writing, Loops.Pool pool, Flashback flashback) {
-    var messages =
-        new Messages<FlashbackToVersionRequest, FlashbackToVersionResponse>(
+  static RequestHandler<FlashbackToVersionRequest, FlashbackToVersionResponse> toVersion(
+      TxnWriteAdmission writer, Loops.Pool pool, Flashback flashback) {
+    var adapter =
+        new MessageAdapter<FlashbackToVersionRequest, FlashbackToVersionResponse>(
             "kv_flashback_to_version", Function.identity(), Function.identity());
-    return new KvFlashback<>(writing, pool, messages, flashback::restore);
+    return new KvFlashback<>(writer, pool, adapter, flashback::restore);
   }
 
-  private static FlashbackToVersionRequest whole(PrepareFlashbackToVersionRequest request) {
+  private static FlashbackToVersionRequest fromPrepareRequest(
+      PrepareFlashbackToVersionRequest request) {
     return FlashbackToVersionRequest.newBuilder()
         .setContext(request.getContext())
         .setStartKey(request.getStartKey())
@@ -73,62 +77,64 @@ final class KvFlashback<Q extends MessageLite, R> implements Operation<Q, R> {
         .build();
   }
 
-  private static PrepareFlashbackToVersionResponse ofPrepare(FlashbackToVersionResponse whole) {
-    var response = PrepareFlashbackToVersionResponse.newBuilder().setError(whole.getError());
-    return whole.hasRegionError()
-        ? response.setRegionError(whole.getRegionError()).build()
+  private static PrepareFlashbackToVersionResponse toPrepareResponse(
+      FlashbackToVersionResponse full) {
+    var response = PrepareFlashbackToVersionResponse.newBuilder().setError(full.getError());
+    return full.hasRegionError()
+        ? response.setRegionError(full.getRegionError()).build()
         : response.build();
   }
 
   @Override
   public String name() {
-    return messages.name();
+    return adapter.name();
   }
 
   @Override
   public Context context(Q request) {
-    return messages.request().apply(request).getContext();
+    return adapter.request().apply(request).getContext();
   }
 
   @Override
-  public void run(Q request, Answer<R> answer) {
-    var asked = messages.request().apply(request);
-    var low = asked.getStartKey();
-    var high = asked.getEndKey();
-    String wrong = writing.rules().refuseRange(name(), asked.getContext(), low, high);
-    if (wrong != null) {
-      answer.send(answer(new TxnOutcome.Completed<>(wrong)));
+  public void handle(Q request, ResponseCallback<R> callback) {
+    var flashbackRequest = adapter.request().apply(request);
+    var low = flashbackRequest.getStartKey();
+    var high = flashbackRequest.getEndKey();
+    String invalid = writer.rules().validateRange(name(), flashbackRequest.getContext(), low, high);
+    if (invalid != null) {
+      callback.send(toResponse(new TxnOutcome.Completed<>(invalid)));
       return;
     }
-    var range = writing.rules().range(asked.getContext(), low, high, false);
+    var range = writer.rules().range(flashbackRequest.getContext(), low, high, false);
     if (!range.end().isEmpty() && range.start().compareTo(range.end()) > 0) {
-      answer.send(answer(new TxnOutcome.Completed<>("the start key is greater than the end key")));
+      callback.send(
+          toResponse(new TxnOutcome.Completed<>("the start key is greater than the end key")));
       return;
     }
     var goal =
         new Flashback.FlashbackRequest(
             new KeyRange(range.start(), range.end()),
-            asked.getVersion(),
-            asked.getStartTs(),
-            asked.getCommitTs());
-    var address = Checks.addressOfLeader(asked.getContext());
-    writing.<String>enter(
-        asked.getSerializedSize(),
+            flashbackRequest.getVersion(),
+            flashbackRequest.getStartTs(),
+            flashbackRequest.getCommitTs());
+    var target = RegionRequests.leaderContext(flashbackRequest.getContext());
+    writer.<String>admit(
+        flashbackRequest.getSerializedSize(),
         done -> {
-          if (!pool.tryExecute(() -> step.begin(address, goal, done))) {
-            done.accept(new TxnOutcome.Refused<>(writing.admission().busy()));
+          if (!pool.tryExecute(() -> phase.begin(target, goal, done))) {
+            done.accept(new TxnOutcome.Refused<>(writer.quota().busyError()));
           }
         },
-        outcome -> answer.send(answer(outcome)));
+        outcome -> callback.send(toResponse(outcome)));
   }
 
-  private R answer(TxnOutcome<String> outcome) {
+  private R toResponse(TxnOutcome<String> outcome) {
     var response = FlashbackToVersionResponse.newBuilder();
     switch (outcome) {
-      case TxnOutcome.Completed<String>(var wrong) -> response.setError(wrong);
+      case TxnOutcome.Completed<String>(var invalid) -> response.setError(invalid);
       case TxnOutcome.Refused<String>(var error) ->
           response.setRegionError(ErrorMapper.regionError(error));
     }
-    return messages.response().apply(response.build());
+    return adapter.response().apply(response.build());
   }
 }

@@ -13,10 +13,10 @@ import dev.cairn.mvcc.read.PointGetter;
 import dev.cairn.mvcc.record.RecordException;
 import dev.cairn.mvcc.replica.ReplicaReadLockChecker;
 import dev.cairn.server.error.ErrorMapper;
-import dev.cairn.server.operation.Answer;
-import dev.cairn.server.operation.Checks;
-import dev.cairn.server.operation.Operation;
-import dev.cairn.server.operation.Reading;
+import dev.cairn.server.operation.ReadExecutor;
+import dev.cairn.server.operation.RegionRequests;
+import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.operation.ResponseCallback;
 import java.util.List;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.GetRequest;
@@ -24,13 +24,13 @@ import kvproto.kvrpcpb.GetResponse;
 import kvproto.kvrpcpb.KeyError;
 
 /// Handles KvGet. A block cache hit is served on the thread that received the request.
-final class KvGet implements Operation<GetRequest, GetResponse> {
+final class KvGet implements RequestHandler<GetRequest, GetResponse> {
   private static final GetResponse NOT_FOUND = GetResponse.newBuilder().setNotFound(true).build();
 
-  private final ReadParts parts;
+  private final TxnReadContext readContext;
 
-  KvGet(ReadParts parts) {
-    this.parts = parts;
+  KvGet(TxnReadContext readContext) {
+    this.readContext = readContext;
   }
 
   @Override
@@ -44,80 +44,90 @@ final class KvGet implements Operation<GetRequest, GetResponse> {
   }
 
   @Override
-  public void run(GetRequest request, Answer<GetResponse> answer) {
+  public void handle(GetRequest request, ResponseCallback<GetResponse> callback) {
     Key key = TxnProtoConverter.toStored(request.getKey());
-    String wrong = parts.rules().refuseReads(name(), request.getContext(), List.of(key));
-    if (wrong != null) {
-      answer.send(failed(KeyErrors.abort(wrong)));
+    String invalid = readContext.rules().validateReads(name(), request.getContext(), List.of(key));
+    if (invalid != null) {
+      callback.send(failed(KeyErrors.abort(invalid)));
       return;
     }
     var checked =
         new MaxTsGuard.Request(
             request.getContext(),
-            ReadParts.maxTs(request.getContext(), request.getVersion()),
+            TxnReadContext.maxTs(request.getContext(), request.getVersion()),
             request.getSerializedSize(),
-            error -> answer.send(failed(error)),
-            error -> answer.send(GetResponse.newBuilder().setRegionError(error).build()));
-    parts.guard().run(checked, () -> get(request, key, answer));
+            error -> callback.send(failed(error)),
+            error -> callback.send(GetResponse.newBuilder().setRegionError(error).build()));
+    readContext.guard().run(checked, () -> get(request, key, callback));
   }
 
-  private void get(GetRequest request, Key key, Answer<GetResponse> answer) {
-    parts
-        .reading()
+  private void get(GetRequest request, Key key, ResponseCallback<GetResponse> callback) {
+    readContext
+        .readExecutor()
         .kv()
         .read(
-            ReadParts.address(
-                request.getContext(), request.getVersion(), List.of(ReadParts.only(key))),
-            outcome -> answer(outcome, request, key, answer));
+            TxnReadContext.regionContext(
+                request.getContext(),
+                request.getVersion(),
+                List.of(TxnReadContext.pointRange(key))),
+            outcome -> onReadOutcome(outcome, request, key, callback));
   }
 
-  private void answer(
-      ReadOutcome outcome, GetRequest request, Key key, Answer<GetResponse> answer) {
+  private void onReadOutcome(
+      ReadOutcome outcome, GetRequest request, Key key, ResponseCallback<GetResponse> callback) {
     switch (outcome) {
-      case ReadOutcome.Refused(RegionError.ReadHeld(_, var why)) ->
-          answer.send(failed(ReplicaReadLockChecker.toKeyError(why)));
-      case ReadOutcome.Refused(var error) -> answer.send(refused(error));
+      case ReadOutcome.Refused(RegionError.ReadHeld(_, var reason)) ->
+          callback.send(failed(ReplicaReadLockChecker.toKeyError(reason)));
+      case ReadOutcome.Refused(var error) -> callback.send(regionErrorResponse(error));
       case ReadOutcome.Granted(var view) ->
-          parts
-              .reading()
-              .readKey(view, reads -> read(view, reads, request, key), KvGet::refused, answer);
+          readContext
+              .readExecutor()
+              .readKey(
+                  view,
+                  reads -> read(view, reads, request, key),
+                  KvGet::regionErrorResponse,
+                  callback);
     }
   }
 
   private GetResponse read(RegionView view, Reads reads, GetRequest request, Key key) {
-    var outside = Checks.inside(view.region(), key.bytes());
+    var outside = RegionRequests.checkKeyInRegion(view.region(), key.bytes());
     if (outside != null) {
-      return refused(outside);
+      return regionErrorResponse(outside);
     }
-    var at = ReadParts.at(request.getContext(), request.getVersion(), request.getNeedCommitTs());
+    var options =
+        TxnReadContext.readOptions(
+            request.getContext(), request.getVersion(), request.getNeedCommitTs());
     GetResult found;
-    try (var point = new PointGetter(reads, parts.memory(), parts.newest(), at)) {
+    try (var point =
+        new PointGetter(reads, readContext.memoryLocks(), readContext.newest(), options)) {
       found = point.get(key);
     } catch (RecordException unreadable) {
-      var gone = view.confirm();
-      var collected = SafePointCheck.key(view, key, at.timestamp());
-      var error = collected == null ? ReadParts.unreadable(unreadable) : collected;
-      return gone == null ? failed(error) : refused(gone);
+      var removed = view.confirm();
+      var belowSafePoint = SafePointCheck.key(view, key, options.timestamp());
+      var error =
+          belowSafePoint == null ? TxnReadContext.corruptRecordError(unreadable) : belowSafePoint;
+      return removed == null ? failed(error) : regionErrorResponse(removed);
     }
     var changed = view.confirm();
     if (changed != null) {
-      return refused(changed);
+      return regionErrorResponse(changed);
     }
-    var collected = SafePointCheck.key(view, key, at.timestamp());
-    if (collected != null) {
-      return failed(collected);
+    var belowSafePoint = SafePointCheck.key(view, key, options.timestamp());
+    if (belowSafePoint != null) {
+      return failed(belowSafePoint);
     }
     if (found instanceof GetResult.Value(var value, long commitTs)) {
-      view.countRead(key.bytes(), Reading.bytes(key.bytes(), value));
+      view.countRead(key.bytes(), ReadExecutor.bytesRead(key.bytes(), value));
       var response = GetResponse.newBuilder().setValue(TxnProtoConverter.wrap(value));
       return request.getNeedCommitTs() ? response.setCommitTs(commitTs).build() : response.build();
     }
     view.countRead(key.bytes(), 0);
-    var error = ReadParts.error(key, found, at);
+    var error = TxnReadContext.keyError(key, found, options);
     return error == null ? NOT_FOUND : failed(error);
   }
 
-  private static GetResponse refused(RegionError error) {
+  private static GetResponse regionErrorResponse(RegionError error) {
     return GetResponse.newBuilder().setRegionError(ErrorMapper.regionError(error)).build();
   }
 

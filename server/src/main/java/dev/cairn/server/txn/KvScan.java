@@ -11,10 +11,10 @@ import dev.cairn.mvcc.read.GetResult;
 import dev.cairn.mvcc.read.MvccReadOptions;
 import dev.cairn.mvcc.read.MvccScanner;
 import dev.cairn.mvcc.record.Timestamps;
-import dev.cairn.server.admission.Hold;
+import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.error.ErrorMapper;
-import dev.cairn.server.operation.Answer;
-import dev.cairn.server.operation.Operation;
+import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.operation.ResponseCallback;
 import dev.cairn.server.operation.ScanRange;
 import java.util.List;
 import kvproto.errorpb.Error;
@@ -27,11 +27,11 @@ import org.jspecify.annotations.Nullable;
 /// Handles KvScan, forward or reverse, on one Region at a timestamp. A locked key yields an error
 /// in place of its pair; in a scan of the latest versions that error is the whole response, as in
 /// [KvBatchGet]. Fewer pairs than the limit means that the range or the Region has ended.
-final class KvScan implements Operation<ScanRequest, ScanResponse> {
-  private final ReadParts parts;
+final class KvScan implements RequestHandler<ScanRequest, ScanResponse> {
+  private final TxnReadContext readContext;
 
-  KvScan(ReadParts parts) {
-    this.parts = parts;
+  KvScan(TxnReadContext readContext) {
+    this.readContext = readContext;
   }
 
   @Override
@@ -45,67 +45,73 @@ final class KvScan implements Operation<ScanRequest, ScanResponse> {
   }
 
   @Override
-  public void run(ScanRequest request, Answer<ScanResponse> answer) {
+  public void handle(ScanRequest request, ResponseCallback<ScanResponse> callback) {
     var low = request.getReverse() ? request.getEndKey() : request.getStartKey();
     var high = request.getReverse() ? request.getStartKey() : request.getEndKey();
-    String wrong = parts.rules().refuseRange(name(), request.getContext(), low, high);
-    if (wrong != null) {
-      answer.send(answerOf(KeyErrors.abort(wrong)));
+    String invalid = readContext.rules().validateRange(name(), request.getContext(), low, high);
+    if (invalid != null) {
+      callback.send(errorResponse(KeyErrors.abort(invalid)));
       return;
     }
-    var range = parts.rules().range(request.getContext(), low, high, request.getReverse());
-    parts.read(
+    var range = readContext.rules().range(request.getContext(), low, high, request.getReverse());
+    readContext.read(
         request.getContext(),
-        ReadParts.maxTs(request.getContext(), request.getVersion()),
+        TxnReadContext.maxTs(request.getContext(), request.getVersion()),
         request.getSerializedSize(),
-        new Range(request, range, parts),
-        answer);
+        new ScanTask(request, range, readContext),
+        callback);
   }
 
-  private static ScanResponse answerOf(KeyError error) {
-    return ScanResponse.newBuilder().setError(error).addPairs(FoundPairs.failed(error)).build();
+  private static ScanResponse errorResponse(KeyError error) {
+    return ScanResponse.newBuilder()
+        .setError(error)
+        .addPairs(TxnPairCollector.failed(error))
+        .build();
   }
 
-  private record Range(ScanRequest request, ScanRange range, ReadParts parts)
-      implements ReadParts.Reader<ScanResponse> {
+  private record ScanTask(ScanRequest request, ScanRange range, TxnReadContext readContext)
+      implements TxnReadContext.TxnReadTask<ScanResponse> {
     @Override
-    public RegionContext address(Context context) {
-      var whole = range.within(KeyRange.ALL);
-      return ReadParts.address(
-          context, request.getVersion(), whole == null ? List.of() : List.of(whole));
+    public RegionContext regionContext(Context context) {
+      var fullRange = range.within(KeyRange.ALL);
+      return TxnReadContext.regionContext(
+          context, request.getVersion(), fullRange == null ? List.of() : List.of(fullRange));
     }
 
     @Override
-    public ScanResponse find(RegionView view, Hold hold) {
+    public ScanResponse find(RegionView view, MemoryPermit permit) {
       var outside = range.check(view.region());
       if (outside != null) {
-        return refused(ErrorMapper.regionError(outside));
+        return regionErrorResponse(ErrorMapper.regionError(outside));
       }
       var part = range.within(view.region().range());
       if (part == null || request.getLimit() == 0) {
         return ScanResponse.getDefaultInstance();
       }
-      var at = ReadParts.at(request.getContext(), request.getVersion());
-      var inMemory = parts.memory().prepareSnapshotRead(at.timestamp(), part);
+      var at = TxnReadContext.readOptions(request.getContext(), request.getVersion());
+      var inMemory = readContext.memoryLocks().prepareSnapshotRead(at.timestamp(), part);
       try (var snapshot = view.snapshot()) {
-        var collected = SafePointCheck.range(view, part, at.timestamp());
-        if (collected != null) {
-          return failed(collected);
+        var belowSafePoint = SafePointCheck.range(view, part, at.timestamp());
+        if (belowSafePoint != null) {
+          return keyErrorResponse(belowSafePoint);
         }
-        var sink = new Sink(request, at, new FoundPairs(hold, parts.rules().answerBytesMax()));
+        var sink =
+            new Sink(
+                request, at, new TxnPairCollector(permit, readContext.rules().responseBytesMax()));
         var reader =
-            new MvccScanner(snapshot, part, inMemory, parts.newest(), at, request.getKeyOnly());
+            new MvccScanner(
+                snapshot, part, inMemory, readContext.newest(), at, request.getKeyOnly());
         if (range.reverse()) {
           reader.scanBackward(sink);
         } else {
           reader.scanForward(sink);
         }
-        count(view, part, sink);
-        return answer(sink);
+        recordReadStats(view, part, sink);
+        return toResponse(sink);
       }
     }
 
-    private void count(RegionView view, KeyRange part, Sink sink) {
+    private void recordReadStats(RegionView view, KeyRange part, Sink sink) {
       Key last = sink.last;
       var from = part.start();
       var to = part.end();
@@ -117,39 +123,39 @@ final class KvScan implements Operation<ScanRequest, ScanResponse> {
       view.countRead(from, to, sink.pairs.bytesRead());
     }
 
-    private ScanResponse answer(Sink sink) {
-      var busy = sink.pairs.refusal();
+    private ScanResponse toResponse(Sink sink) {
+      var busy = sink.pairs.quotaError();
       if (busy != null) {
-        return refused(ErrorMapper.regionError(busy));
+        return regionErrorResponse(ErrorMapper.regionError(busy));
       }
-      var failure = sink.failure == null ? sink.pairs.failure() : sink.failure;
+      var failure = sink.failure == null ? sink.pairs.sizeError() : sink.failure;
       return failure != null
-          ? failed(failure)
+          ? keyErrorResponse(failure)
           : ScanResponse.newBuilder().addAllPairs(sink.pairs.pairs()).build();
     }
 
     @Override
-    public ScanResponse refused(Error error) {
+    public ScanResponse regionErrorResponse(Error error) {
       return ScanResponse.newBuilder().setRegionError(error).build();
     }
 
     @Override
-    public ScanResponse failed(KeyError error) {
-      return answerOf(error);
+    public ScanResponse keyErrorResponse(KeyError error) {
+      return errorResponse(error);
     }
   }
 
   /// Collects every pair, or every `sample_step`-th.
   private static final class Sink implements MvccScanner.Sink {
     private final MvccReadOptions at;
-    private final FoundPairs pairs;
+    private final TxnPairCollector pairs;
     private final long limit;
     private final long step;
     private long values;
     private @Nullable Key last;
     private @Nullable KeyError failure;
 
-    Sink(ScanRequest request, MvccReadOptions at, FoundPairs pairs) {
+    Sink(ScanRequest request, MvccReadOptions at, TxnPairCollector pairs) {
       this.at = at;
       this.pairs = pairs;
       this.limit = Integer.toUnsignedLong(request.getLimit());
@@ -171,7 +177,7 @@ final class KvScan implements Operation<ScanRequest, ScanResponse> {
         values++;
         return !isSample || pairs.add(TxnProtoConverter.toClientKey(key), value, false);
       }
-      var error = ReadParts.error(key, found, at);
+      var error = TxnReadContext.keyError(key, found, at);
       if (error != null
           && (found instanceof GetResult.NewerVersion || !Timestamps.isConcrete(at.timestamp()))) {
         failure = error;

@@ -11,10 +11,10 @@ import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.mvcc.read.LockScan;
 import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.Timestamps;
-import dev.cairn.server.admission.Hold;
+import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.error.ErrorMapper;
-import dev.cairn.server.operation.Answer;
-import dev.cairn.server.operation.Operation;
+import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.operation.ResponseCallback;
 import dev.cairn.server.operation.ScanRange;
 import java.util.NavigableMap;
 import kvproto.errorpb.Error;
@@ -26,14 +26,14 @@ import kvproto.kvrpcpb.ScanLockResponse;
 
 /// Handles KvScanLock: lists, in key order, the locks in a range of one Region with a start ts up
 /// to `max_version`. GC calls it before advancing the safe point.
-final class KvScanLock implements Operation<ScanLockRequest, ScanLockResponse> {
+final class KvScanLock implements RequestHandler<ScanLockRequest, ScanLockResponse> {
   private static final long MEMORY_BYTES = 512;
 
-  private final ReadParts parts;
+  private final TxnReadContext readContext;
   private final PessimisticLockTable pessimistic;
 
-  KvScanLock(ReadParts parts, PessimisticLockTable pessimistic) {
-    this.parts = parts;
+  KvScanLock(TxnReadContext readContext, PessimisticLockTable pessimistic) {
+    this.readContext = readContext;
     this.pessimistic = pessimistic;
   }
 
@@ -48,65 +48,65 @@ final class KvScanLock implements Operation<ScanLockRequest, ScanLockResponse> {
   }
 
   @Override
-  public void run(ScanLockRequest request, Answer<ScanLockResponse> answer) {
+  public void handle(ScanLockRequest request, ResponseCallback<ScanLockResponse> callback) {
     var low = request.getStartKey();
     var high = request.getEndKey();
     // In API V2, PD scans whole Regions for old locks, across keyspaces.
-    boolean isAcross = request.getContext().getApiVersion() == APIVersion.V2;
-    String wrong =
-        isAcross
-            ? parts.rules().refuse(name(), request.getContext())
-            : parts.rules().refuseRange(name(), request.getContext(), low, high);
-    if (wrong != null) {
-      answer.send(ScanLockResponse.newBuilder().setError(KeyErrors.abort(wrong)).build());
+    boolean spansKeyspaces = request.getContext().getApiVersion() == APIVersion.V2;
+    String invalid =
+        spansKeyspaces
+            ? readContext.rules().validateApiVersion(name(), request.getContext())
+            : readContext.rules().validateRange(name(), request.getContext(), low, high);
+    if (invalid != null) {
+      callback.send(ScanLockResponse.newBuilder().setError(KeyErrors.abort(invalid)).build());
       return;
     }
     var range =
-        isAcross
+        spansKeyspaces
             ? new ScanRange(stored(low), stored(high), false)
-            : parts.rules().range(request.getContext(), low, high, false);
-    parts.read(
+            : readContext.rules().range(request.getContext(), low, high, false);
+    readContext.read(
         request.getContext(),
         request.getMaxVersion(),
         request.getSerializedSize(),
-        new Range(request, range, parts.memory(), pessimistic),
-        answer);
+        new ScanLockTask(request, range, readContext.memoryLocks(), pessimistic),
+        callback);
   }
 
   private static Key stored(ByteString bound) {
     return bound.isEmpty() ? Key.EMPTY : TxnProtoConverter.toStored(bound);
   }
 
-  private record Range(
+  private record ScanLockTask(
       ScanLockRequest request,
       ScanRange range,
       ConcurrencyManager memory,
       PessimisticLockTable pessimistic)
-      implements ReadParts.Reader<ScanLockResponse> {
+      implements TxnReadContext.TxnReadTask<ScanLockResponse> {
     @Override
-    public ScanLockResponse find(RegionView view, Hold hold) {
+    public ScanLockResponse find(RegionView view, MemoryPermit permit) {
       // An empty start key means the start of the Region.
       var outside = range.start().isEmpty() ? null : range.check(view.region());
       if (outside != null) {
-        return refused(ErrorMapper.regionError(outside));
+        return regionErrorResponse(ErrorMapper.regionError(outside));
       }
       // Updates max_ts, so that no async commit can later choose a commit ts at or below it.
       memory.updateMaxTs(request.getMaxVersion());
       var part = range.within(view.region().range());
-      var answer = ScanLockResponse.newBuilder();
+      var response = ScanLockResponse.newBuilder();
       if (part != null) {
         for (var entry : locks(view, part).entrySet()) {
-          if (answer.getLocksCount() == limit()) {
+          if (response.getLocksCount() == limit()) {
             break;
           }
           var info = TxnProtoConverter.lockInfo(entry.getKey(), entry.getValue());
-          if (!hold.tryAdd(info.getSerializedSize() + MEMORY_BYTES)) {
-            return refused(ErrorMapper.regionError(hold.busy()));
+          if (!permit.tryAdd(info.getSerializedSize() + MEMORY_BYTES)) {
+            return regionErrorResponse(ErrorMapper.regionError(permit.busyError()));
           }
-          answer.addLocks(info);
+          response.addLocks(info);
         }
       }
-      return answer.build();
+      return response.build();
     }
 
     private int limit() {
@@ -117,24 +117,24 @@ final class KvScanLock implements Operation<ScanLockRequest, ScanLockResponse> {
     /// In-memory async commit locks are newer than the engine's.
     private NavigableMap<Key, Lock> locks(RegionView view, KeyRange part) {
       var newer = memory.scanLocks(part);
-      newer.values().removeIf(lock -> !isWanted(lock));
+      newer.values().removeIf(lock -> !isOldEnough(lock));
       var inMemory = pessimistic.scan(view, part);
-      var locks = LockScan.first(view.reads(), part, inMemory, this::isWanted, limit());
+      var locks = LockScan.first(view.reads(), part, inMemory, this::isOldEnough, limit());
       locks.putAll(newer);
       return locks;
     }
 
-    private boolean isWanted(Lock lock) {
+    private boolean isOldEnough(Lock lock) {
       return !Timestamps.isAfter(lock.startTs(), request.getMaxVersion());
     }
 
     @Override
-    public ScanLockResponse refused(Error error) {
+    public ScanLockResponse regionErrorResponse(Error error) {
       return ScanLockResponse.newBuilder().setRegionError(error).build();
     }
 
     @Override
-    public ScanLockResponse failed(KeyError error) {
+    public ScanLockResponse keyErrorResponse(KeyError error) {
       return ScanLockResponse.newBuilder().setError(error).build();
     }
   }

@@ -6,7 +6,7 @@ import dev.cairn.engine.replicated.Stages;
 import dev.cairn.mvcc.command.KeyErrors;
 import dev.cairn.mvcc.flow.MaxTsLimit;
 import dev.cairn.mvcc.record.Timestamps;
-import dev.cairn.server.admission.Admission;
+import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.error.ErrorMapper;
 import java.util.function.Consumer;
 import kvproto.errorpb.Error;
@@ -15,9 +15,9 @@ import kvproto.kvrpcpb.KeyError;
 
 /// Refuses requests whose timestamp is ahead of PD before they can raise max_ts.
 ///
-/// @param admission bounds the requests that wait for PD
+/// @param quota bounds the requests that wait for PD
 /// @param pool continues them
-record MaxTsGuard(MaxTsLimit limit, Admission admission, Loops.Pool pool) {
+record MaxTsGuard(MaxTsLimit limit, MemoryQuota quota, Loops.Pool pool) {
   /// A request to check.
   ///
   /// @param bytes its size
@@ -38,11 +38,11 @@ record MaxTsGuard(MaxTsLimit limit, Admission admission, Loops.Pool pool) {
   void run(Request request, Runnable work) {
     if (limit.allows(request.timestamp())) {
       work.run();
-    } else if (admission.tryEnter(request.bytes())) {
+    } else if (quota.tryAcquireWrite(request.bytes())) {
       var stages = Stages.current();
       askPd(request, stages == null ? work : () -> stages.during(work));
     } else {
-      request.refuse(admission.busy());
+      request.refuse(quota.busyError());
     }
   }
 
@@ -51,7 +51,7 @@ record MaxTsGuard(MaxTsLimit limit, Admission admission, Loops.Pool pool) {
         limit
             .refresh()
             .whenComplete((now, failure) -> {
-              admission.leave(request.bytes());
+              quota.releaseWrite(request.bytes());
               if (failure != null) {
                 request.refuse(
                     new RegionError.ReadIndexNotReady(
@@ -60,7 +60,7 @@ record MaxTsGuard(MaxTsLimit limit, Admission admission, Loops.Pool pool) {
               } else if (!limit.allows(request.timestamp())) {
                 request.onKeyError().accept(aheadOfPd(request.timestamp(), now));
               } else if (!pool.tryExecute(work)) {
-                request.refuse(admission.busy());
+                request.refuse(quota.busyError());
               }
             });
   }

@@ -3,11 +3,11 @@ package dev.cairn.server.txn;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.mvcc.command.TxnProtoConverter;
-import dev.cairn.server.admission.Hold;
+import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.error.ErrorMapper;
-import dev.cairn.server.operation.Answer;
-import dev.cairn.server.operation.Checks;
-import dev.cairn.server.operation.Operation;
+import dev.cairn.server.operation.RegionRequests;
+import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.operation.ResponseCallback;
 import java.util.List;
 import kvproto.errorpb.Error;
 import kvproto.kvrpcpb.Context;
@@ -16,11 +16,11 @@ import kvproto.kvrpcpb.MvccGetByKeyRequest;
 import kvproto.kvrpcpb.MvccGetByKeyResponse;
 
 /// Handles MvccGetByKey: returns the lock and all versions of a key.
-final class MvccGetByKey implements Operation<MvccGetByKeyRequest, MvccGetByKeyResponse> {
-  private final ReadParts parts;
+final class MvccGetByKey implements RequestHandler<MvccGetByKeyRequest, MvccGetByKeyResponse> {
+  private final TxnReadContext readContext;
 
-  MvccGetByKey(ReadParts parts) {
-    this.parts = parts;
+  MvccGetByKey(TxnReadContext readContext) {
+    this.readContext = readContext;
   }
 
   @Override
@@ -34,37 +34,37 @@ final class MvccGetByKey implements Operation<MvccGetByKeyRequest, MvccGetByKeyR
   }
 
   @Override
-  public void run(MvccGetByKeyRequest request, Answer<MvccGetByKeyResponse> answer) {
+  public void handle(MvccGetByKeyRequest request, ResponseCallback<MvccGetByKeyResponse> callback) {
     Key key = TxnProtoConverter.toStored(request.getKey());
-    String wrong = parts.rules().refuseReads(name(), request.getContext(), List.of(key));
-    if (wrong != null) {
-      answer.send(MvccGetByKeyResponse.newBuilder().setError(wrong).build());
+    String invalid = readContext.rules().validateReads(name(), request.getContext(), List.of(key));
+    if (invalid != null) {
+      callback.send(MvccGetByKeyResponse.newBuilder().setError(invalid).build());
       return;
     }
-    parts
-        .reading()
-        .read(request.getContext(), request.getSerializedSize(), new History(key), answer);
+    readContext
+        .readExecutor()
+        .read(request.getContext(), request.getSerializedSize(), new MvccInfoTask(key), callback);
   }
 
-  private record History(Key key) implements ReadParts.Reader<MvccGetByKeyResponse> {
+  private record MvccInfoTask(Key key) implements TxnReadContext.TxnReadTask<MvccGetByKeyResponse> {
     @Override
-    public MvccGetByKeyResponse find(RegionView view, Hold hold) {
-      var outside = Checks.inside(view.region(), key.bytes());
+    public MvccGetByKeyResponse find(RegionView view, MemoryPermit permit) {
+      var outside = RegionRequests.checkKeyInRegion(view.region(), key.bytes());
       if (outside != null) {
-        return refused(ErrorMapper.regionError(outside));
+        return regionErrorResponse(ErrorMapper.regionError(outside));
       }
       try (var snapshot = view.snapshot()) {
-        return MvccGetByKeyResponse.newBuilder().setInfo(KeyHistory.of(snapshot, key)).build();
+        return MvccGetByKeyResponse.newBuilder().setInfo(MvccInfoReader.of(snapshot, key)).build();
       }
     }
 
     @Override
-    public MvccGetByKeyResponse refused(Error error) {
+    public MvccGetByKeyResponse regionErrorResponse(Error error) {
       return MvccGetByKeyResponse.newBuilder().setRegionError(error).build();
     }
 
     @Override
-    public MvccGetByKeyResponse failed(KeyError error) {
+    public MvccGetByKeyResponse keyErrorResponse(KeyError error) {
       return MvccGetByKeyResponse.newBuilder().setError(error.getAbort()).build();
     }
   }

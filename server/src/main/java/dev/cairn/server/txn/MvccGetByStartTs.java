@@ -9,9 +9,9 @@ import dev.cairn.mvcc.read.LockScan;
 import dev.cairn.mvcc.read.TxnCursor;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.mvcc.record.WriteRecord;
-import dev.cairn.server.admission.Hold;
-import dev.cairn.server.operation.Answer;
-import dev.cairn.server.operation.Operation;
+import dev.cairn.server.admission.MemoryPermit;
+import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.operation.ResponseCallback;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import kvproto.errorpb.Error;
@@ -24,11 +24,11 @@ import org.jspecify.annotations.Nullable;
 /// Handles MvccGetByStartTs: returns the first key of a Region that a transaction locked or wrote,
 /// with its lock and versions. May scan the whole Region.
 final class MvccGetByStartTs
-    implements Operation<MvccGetByStartTsRequest, MvccGetByStartTsResponse> {
-  private final ReadParts parts;
+    implements RequestHandler<MvccGetByStartTsRequest, MvccGetByStartTsResponse> {
+  private final TxnReadContext readContext;
 
-  MvccGetByStartTs(ReadParts parts) {
-    this.parts = parts;
+  MvccGetByStartTs(TxnReadContext readContext) {
+    this.readContext = readContext;
   }
 
   @Override
@@ -42,40 +42,42 @@ final class MvccGetByStartTs
   }
 
   @Override
-  public void run(MvccGetByStartTsRequest request, Answer<MvccGetByStartTsResponse> answer) {
-    String wrong = parts.rules().refuseReads(name(), request.getContext(), List.of());
-    if (wrong != null) {
-      answer.send(MvccGetByStartTsResponse.newBuilder().setError(wrong).build());
+  public void handle(
+      MvccGetByStartTsRequest request, ResponseCallback<MvccGetByStartTsResponse> callback) {
+    String invalid = readContext.rules().validateReads(name(), request.getContext(), List.of());
+    if (invalid != null) {
+      callback.send(MvccGetByStartTsResponse.newBuilder().setError(invalid).build());
       return;
     }
-    parts
-        .reading()
+    readContext
+        .readExecutor()
         .read(
             request.getContext(),
             request.getSerializedSize(),
-            new Search(request.getStartTs()),
-            answer);
+            new SearchTask(request.getStartTs()),
+            callback);
   }
 
-  private record Search(long startTs) implements ReadParts.Reader<MvccGetByStartTsResponse> {
+  private record SearchTask(long startTs)
+      implements TxnReadContext.TxnReadTask<MvccGetByStartTsResponse> {
     @Override
-    public MvccGetByStartTsResponse find(RegionView view, Hold hold) {
+    public MvccGetByStartTsResponse find(RegionView view, MemoryPermit permit) {
       try (var snapshot = view.snapshot()) {
         var range = view.region().range();
-        Key key = locked(snapshot, range);
+        Key key = firstLockedKey(snapshot, range);
         if (key == null) {
-          key = written(snapshot, range);
+          key = firstWrittenKey(snapshot, range);
         }
         return key == null
             ? MvccGetByStartTsResponse.getDefaultInstance()
             : MvccGetByStartTsResponse.newBuilder()
                 .setKey(TxnProtoConverter.toClientKey(key))
-                .setInfo(KeyHistory.of(snapshot, key))
+                .setInfo(MvccInfoReader.of(snapshot, key))
                 .build();
       }
     }
 
-    private @Nullable Key locked(Snapshot snapshot, KeyRange range) {
+    private @Nullable Key firstLockedKey(Snapshot snapshot, KeyRange range) {
       var found = new AtomicReference<@Nullable Key>();
       LockScan.run(
           snapshot,
@@ -89,12 +91,12 @@ final class MvccGetByStartTs
       return found.get();
     }
 
-    private @Nullable Key written(Snapshot snapshot, KeyRange range) {
+    private @Nullable Key firstWrittenKey(Snapshot snapshot, KeyRange range) {
       try (var cursor = TxnCursor.writes(snapshot, range)) {
         for (boolean more = cursor.seekToFirst(); more; more = cursor.next()) {
-          byte[] place = cursor.key();
-          if (WriteRecord.decode(place, cursor.value()).startTs() == startTs) {
-            return StoredKeys.key(place);
+          byte[] versionKey = cursor.key();
+          if (WriteRecord.decode(versionKey, cursor.value()).startTs() == startTs) {
+            return StoredKeys.key(versionKey);
           }
         }
       }
@@ -102,12 +104,12 @@ final class MvccGetByStartTs
     }
 
     @Override
-    public MvccGetByStartTsResponse refused(Error error) {
+    public MvccGetByStartTsResponse regionErrorResponse(Error error) {
       return MvccGetByStartTsResponse.newBuilder().setRegionError(error).build();
     }
 
     @Override
-    public MvccGetByStartTsResponse failed(KeyError error) {
+    public MvccGetByStartTsResponse keyErrorResponse(KeyError error) {
       return MvccGetByStartTsResponse.newBuilder().setError(error.getAbort()).build();
     }
   }

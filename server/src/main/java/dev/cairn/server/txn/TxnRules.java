@@ -29,69 +29,69 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 ///
 /// @param keyBytesMax the longest key that can be written, before encoding
-/// @param answerBytesMax the largest response to a multi-key read
-public record TxnRules(RawFormat format, int keyBytesMax, long answerBytesMax) {
+/// @param responseBytesMax the largest response to a multi-key read
+public record TxnRules(RawFormat format, int keyBytesMax, long responseBytesMax) {
   private static final int GROUP_BYTES = 8;
 
   /// Checks the request's API version.
-  @Nullable String refuse(String command, Context context) {
-    boolean isFirst = context.getApiVersionValue() == APIVersion.V1_VALUE;
-    boolean isSecond = context.getApiVersionValue() == APIVersion.V2_VALUE;
-    boolean isTaken =
+  @Nullable String validateApiVersion(String command, Context context) {
+    boolean isV1 = context.getApiVersionValue() == APIVersion.V1_VALUE;
+    boolean isV2 = context.getApiVersionValue() == APIVersion.V2_VALUE;
+    boolean accepted =
         switch (format) {
-          case V1 -> isFirst;
+          case V1 -> isV1;
           case V1TTL -> false;
-          case V2 -> isFirst || isSecond;
+          case V2 -> isV1 || isV2;
         };
-    return isTaken ? null : ApiVersions.mismatch(command, format, context);
+    return accepted ? null : ApiVersions.mismatch(command, format, context);
   }
 
   /// Checks the encoded keys of a read.
-  @Nullable String refuseReads(String command, Context context, Collection<Key> keys) {
-    String wrong = refuse(command, context);
-    if (wrong != null || format != RawFormat.V2) {
-      return wrong;
+  @Nullable String validateReads(String command, Context context, Collection<Key> keys) {
+    String invalid = validateApiVersion(command, context);
+    if (invalid != null || format != RawFormat.V2) {
+      return invalid;
     }
     for (Key key : keys) {
       // The encoding leaves the first eight bytes unchanged.
-      if (length(key) < prefixBytes(context) || !isMode(context, key.bytes()[0])) {
-        return refuseKey(command, context, StoredKeys.clientKey(key));
+      if (decodedLength(key) < prefixBytes(context) || !hasValidMode(context, key.bytes()[0])) {
+        return invalidKeyMessage(command, context, StoredKeys.clientKey(key));
       }
     }
     return null;
   }
 
   /// Checks the encoded keys of a write.
-  @Nullable String refuseWrites(String command, Context context, Collection<Key> keys) {
-    String wrong = refuseReads(command, context, keys);
+  @Nullable String validateWrites(String command, Context context, Collection<Key> keys) {
+    String invalid = validateReads(command, context, keys);
     for (Key key : keys) {
-      if (wrong == null && length(key) > keyBytesMax) {
-        wrong = "max key size exceeded, size: " + length(key) + ", limit: " + keyBytesMax;
+      if (invalid == null && decodedLength(key) > keyBytesMax) {
+        invalid = "max key size exceeded, size: " + decodedLength(key) + ", limit: " + keyBytesMax;
       }
     }
-    return wrong;
+    return invalid;
   }
 
   /// Checks a range of unencoded keys.
-  @Nullable String refuseRange(String command, Context context, ByteString low, ByteString high) {
-    String wrong = refuse(command, context);
-    if (wrong != null || format != RawFormat.V2) {
-      return wrong;
+  @Nullable String validateRange(String command, Context context, ByteString low, ByteString high) {
+    String invalid = validateApiVersion(command, context);
+    if (invalid != null || format != RawFormat.V2) {
+      return invalid;
     }
     int length = prefixBytes(context);
-    boolean isGood =
+    boolean valid =
         low.size() >= length
-            && isMode(context, low.byteAt(0))
+            && hasValidMode(context, low.byteAt(0))
             && (high.isEmpty() || KeyPrefix.isShared(low, high, length));
-    return isGood
+    return valid
         ? null
-        : refuseKey(command, context, low.toByteArray())
+        : invalidKeyMessage(command, context, low.toByteArray())
             + " up to '"
             + Printable.of(high.toByteArray())
             + "'";
   }
 
-  /// Encodes a range that has passed [#refuseRange].
+  /// Encodes a range that has passed [#validateRange].
   ScanRange range(Context context, ByteString low, ByteString high, boolean reverse) {
     Key from = low.isEmpty() ? Key.EMPTY : TxnProtoConverter.toStored(low);
     Key to;
@@ -109,12 +109,12 @@ public record TxnRules(RawFormat format, int keyBytesMax, long answerBytesMax) {
     return context.getApiVersion() == APIVersion.V2 ? KeyPrefix.KEYSPACE_BYTES : 1;
   }
 
-  private static boolean isMode(Context context, byte first) {
+  private static boolean hasValidMode(Context context, byte first) {
     return context.getApiVersion() == APIVersion.V2 ? first == 'x' : first == 'm' || first == 't';
   }
 
   /// PD detects API V2 by the start of this text, also across releases, so it must not change.
-  private static String refuseKey(String command, Context context, byte[] key) {
+  private static String invalidKeyMessage(String command, Context context, byte[] key) {
     return command
         + " to a store of API V2 takes keys of "
         + (context.getApiVersion() == APIVersion.V2
@@ -126,7 +126,7 @@ public record TxnRules(RawFormat format, int keyBytesMax, long answerBytesMax) {
   }
 
   /// The length of a key before encoding.
-  private static int length(Key stored) {
+  private static int decodedLength(Key stored) {
     int groups = stored.length() / (GROUP_BYTES + 1);
     int zeros = 0xff - Byte.toUnsignedInt(stored.bytes()[stored.length() - 1]);
     return groups * GROUP_BYTES - zeros;

@@ -45,7 +45,7 @@ final class LiveSettingsTest {
   }
 
   @Test
-  void someSettingsHoldAtOnceAndAfterTheNextStart() {
+  void onlineSettingsApplyAtOnceAndSurviveARestart() {
     var heard = new ArrayList<String>();
     settings.follow(now -> heard.add(now.log().level()));
     assertThat(settings.change(one("log.level", "debug"))).isEmpty();
@@ -55,7 +55,7 @@ final class LiveSettingsTest {
   }
 
   @Test
-  void othersHoldAfterTheNextStartOnly() {
+  void otherSettingsApplyOnlyAfterARestart() {
     assertThat(settings.change(one("raft-engine.memory-limit", "32MiB")))
         .containsExactly("raft-engine.memory-limit");
     assertThat(settings.get().raftEngine()).isEqualTo(started.raftEngine());
@@ -63,7 +63,7 @@ final class LiveSettingsTest {
   }
 
   @Test
-  void aChangeIsTakenBackByNull() {
+  void nullRestoresTheStartupValue() {
     settings.change(one("split.qps-threshold", "9"));
     settings.change(one("split.qps-threshold", null));
     assertThat(settings.get()).isEqualTo(started);
@@ -72,7 +72,7 @@ final class LiveSettingsTest {
   }
 
   @Test
-  void allOfAChangeIsTakenOrNothing() {
+  void aChangeIsAtomic() {
     assertThatThrownBy(
             () -> settings.change(Map.of("log.level", "debug", "split.qps-threshold", "many")))
         .isInstanceOf(CairnException.class)
@@ -82,7 +82,7 @@ final class LiveSettingsTest {
   }
 
   @Test
-  void whatDoesNotFitTogetherIsRefused() {
+  void inconsistentSettingsAreRejected() {
     assertThatThrownBy(() -> settings.change(one("coprocessor.region-max-size", "1MiB")))
         .hasMessageContaining("region-max-size must not be below region-split-size");
     assertThatThrownBy(() -> settings.change(one("log.level", "loud")))
@@ -101,14 +101,14 @@ final class LiveSettingsTest {
   }
 
   @Test
-  void regionsCanBeLeftWholeHoweverManyPairsTheyHave() {
+  void splittingByKeyCountCanBeDisabled() {
     settings.change(one("coprocessor.region-split-keys", String.valueOf(Long.MAX_VALUE)));
-    var limits = Derived.store(settings::get, MEMORY).peer().split().get();
+    var limits = ComponentConfigs.store(settings::get, MEMORY).peer().split().get();
     assertThat(limits.parts(new RegionSize(1, 1_000_000_000))).isEqualTo(1);
   }
 
   @Test
-  void whereAStoreIsCannotBeChangedHere() {
+  void startupOnlySettingsCannotBeChangedOnline() {
     for (var key : new String[] {"storage.data-dir", "server.addr", "storage.api-version"}) {
       assertThatThrownBy(() -> settings.change(one(key, "2")))
           .hasMessageContaining(key + " cannot be changed online");
@@ -116,7 +116,7 @@ final class LiveSettingsTest {
   }
 
   @Test
-  void aFileThatDoesNotFitIsNamed() throws IOException {
+  void anInvalidSettingsFileIsReported() throws IOException {
     Files.writeString(file, "log.lvel=debug\n");
     assertThatThrownBy(this::open)
         .hasMessageContaining("SETTINGS log.lvel: unknown key")
@@ -135,7 +135,7 @@ final class LiveSettingsTest {
   }
 
   @Test
-  void theyAreChangedOverHttp() {
+  void settingsAreChangedOverHttp() {
     assertThat(post("{\"log.level\": \"warn\", \"rocksdb.max-open-files\": 100}").text())
         .isEqualTo("{\"after_restart\":[\"rocksdb.max-open-files\"]}");
     assertThat(route("/config").reading().answer("").text()).contains("\"level\":\"warn\"");
@@ -144,7 +144,7 @@ final class LiveSettingsTest {
   }
 
   @Test
-  void malformedFormsAreAnsweredWithWhatIsWrong() {
+  void malformedBodiesGetAnExplanation() {
     assertThat(post("log.level=warn").text()).startsWith("the request body is not JSON");
     assertThat(post("{}").text()).contains("no settings given");
     assertThat(post("[1]").status()).isEqualTo(400);

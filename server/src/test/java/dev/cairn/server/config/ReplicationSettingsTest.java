@@ -24,7 +24,7 @@ final class ReplicationSettingsTest {
   @Test
   void bandwidthLimitsChangeLiveAndPerStore() {
     var settings = open();
-    var limit = Derived.links(settings::get).maxBandwidth();
+    var limit = ComponentConfigs.links(settings::get).maxBandwidth();
     assertThat(limit.applyAsLong(4)).isZero();
     assertThat(
             settings.change(

@@ -20,7 +20,7 @@ final class StoreServerConfigTest {
   }
 
   @Test
-  void keysAreTikvServers() {
+  void keysMatchTikvServer() {
     var config =
         read(
             """
@@ -68,8 +68,8 @@ final class StoreServerConfigTest {
     assertThat(config.storage().blockCache().capacity()).isEqualTo(ByteSize.ofGib(1));
     assertThat(config.pd().endpoints()).isEqualTo(List.of("pd1:2379", "pd2:2379"));
     assertThat(config.raftstore().raftStoreMaxLeaderLease()).isEqualTo(Duration.ofSeconds(8));
-    assertThat(Derived.raftLogDirectory(config)).isEqualTo(Path.of("/fast/raft"));
-    assertThat(Derived.engineDirectory(config)).isEqualTo(Path.of("/var/lib/cairn/db"));
+    assertThat(ComponentConfigs.raftLogDirectory(config)).isEqualTo(Path.of("/fast/raft"));
+    assertThat(ComponentConfigs.engineDirectory(config)).isEqualTo(Path.of("/var/lib/cairn/db"));
     assertThat(config.log().level()).isEqualTo("debug");
   }
 
@@ -81,7 +81,7 @@ final class StoreServerConfigTest {
   }
 
   @Test
-  void clientsReadFromTheConfigurationHowKeysAreLaidOut() {
+  void theConfigurationExposesTheApiVersionToClients() {
     assertThat(ConfigText.toJson(StoreServerConfig.DEFAULT))
         .contains("\"storage\":{")
         .contains("\"api-version\":1")
@@ -92,7 +92,7 @@ final class StoreServerConfigTest {
   }
 
   @Test
-  void versionAndTtlSayHowPairsAreKept() {
+  void apiVersionAndTtlSelectTheRawFormat() {
     assertThat(read("").storage().rawFormat()).isEqualTo(RawFormat.V1);
     assertThat(read("[storage]\nenable-ttl = true\n").storage().rawFormat())
         .isEqualTo(RawFormat.V1TTL);
@@ -111,7 +111,7 @@ final class StoreServerConfigTest {
   }
 
   @Test
-  void whatIsShownCanBeReadBack() {
+  void thePrintedConfigurationCanBeReadBack() {
     assertThat(read(ConfigText.toToml(StoreServerConfig.DEFAULT)))
         .isEqualTo(StoreServerConfig.DEFAULT);
   }

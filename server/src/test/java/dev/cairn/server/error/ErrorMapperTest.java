@@ -51,7 +51,7 @@ final class ErrorMapperTest {
 
   @ParameterizedTest
   @MethodSource("all")
-  void everyErrorHasItsWordsAndExactlyOneField(RegionError error) {
+  void everyErrorHasAMessageAndExactlyOneField(RegionError error) {
     Error told = ErrorMapper.regionError(error);
     assertThat(told.getMessage()).isEqualTo(error.message()).isNotEmpty();
     assertThat(told.getAllFields()).hasSize(2);
@@ -59,7 +59,7 @@ final class ErrorMapperTest {
 
   /// Clients then try the other peers.
   @Test
-  void aLostQuorumIsALeaderThatNobodyKnows() {
+  void aLostQuorumIsNotLeaderWithoutAHint() {
     var told = ErrorMapper.regionError(new RegionError.NoQuorum(3, "stores 4 and 5 are silent"));
     assertThat(told.getNotLeader().getRegionId()).isEqualTo(3);
     assertThat(told.getNotLeader().hasLeader()).isFalse();
@@ -108,7 +108,7 @@ final class ErrorMapperTest {
   }
 
   @Test
-  void aMissedDeadlineIsToldInBothSpellingsThatClientsLookFor() {
+  void aMissedDeadlineUsesBothSpellingsThatClientsMatch() {
     var told = ErrorMapper.deadlineExceeded();
     assertThat(told.getMessage()).contains("Deadline is exceeded");
     assertThat(told.getServerIsBusy().getReason()).contains("deadline is exceeded");

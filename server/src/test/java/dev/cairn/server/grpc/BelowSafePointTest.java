@@ -1,7 +1,7 @@
 package dev.cairn.server.grpc;
 
-import static dev.cairn.server.grpc.ServedStore.bytes;
-import static dev.cairn.server.grpc.ServedStore.context;
+import static dev.cairn.server.grpc.GrpcTestServer.bytes;
+import static dev.cairn.server.grpc.GrpcTestServer.context;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.engine.replicated.GcSafePoints;
@@ -17,11 +17,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class BelowSafePointTest {
-  private final ServedStore store = new ServedStore();
-  private final TxnClient txn = new TxnClient(store.client(), context());
+  private final GrpcTestServer store = new GrpcTestServer();
+  private final TxnRequestSender txn = new TxnRequestSender(store.client(), context());
 
   @BeforeEach
-  void collect() {
+  void runGc() {
     txn.put(10, "1", "d");
     store.kv.safePoints = GcSafePoints.of(50);
   }

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 
 /// Transactions that wait for each other on different stores.
 final class DeadlocksTest {
-  private final ServedStore one = new ServedStore();
-  private final ServedStore two = new ServedStore();
+  private final GrpcTestServer one = new GrpcTestServer();
+  private final GrpcTestServer two = new GrpcTestServer();
   private final ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor();
 
   @AfterEach
@@ -34,7 +34,7 @@ final class DeadlocksTest {
     two.close();
   }
 
-  private void detects(ServedStore store, long term) {
+  private void makeDetector(GrpcTestServer store, long term) {
     one.detectorTerm = store == one ? term : 0;
     two.detectorTerm = store == two ? term : 0;
     one.detectorAddress = store.front.address().toString();
@@ -43,16 +43,16 @@ final class DeadlocksTest {
 
   /// Retries after each lock wait timeout, as clients do. Returns the deadlock, or an empty one if
   /// the lock was acquired.
-  private Deadlock lock(ServedStore store, long startTs, String key) {
+  private Deadlock lock(GrpcTestServer store, long startTs, String key) {
     var request =
         PessimisticLockRequest.newBuilder()
-            .setContext(ServedStore.context())
+            .setContext(GrpcTestServer.context())
             .setStartVersion(startTs)
             .setForUpdateTs(startTs)
-            .setPrimaryLock(ServedStore.bytes(key))
+            .setPrimaryLock(GrpcTestServer.bytes(key))
             .setLockTtl(60_000)
             .addMutations(
-                Mutation.newBuilder().setOp(Op.PessimisticLock).setKey(ServedStore.bytes(key)))
+                Mutation.newBuilder().setOp(Op.PessimisticLock).setKey(GrpcTestServer.bytes(key)))
             .build();
     while (true) {
       var errors = store.client().kvPessimisticLock(request).getErrorsList();
@@ -66,12 +66,12 @@ final class DeadlocksTest {
     }
   }
 
-  private void unlock(ServedStore store, long startTs) {
+  private void unlock(GrpcTestServer store, long startTs) {
     store
         .client()
         .kVPessimisticRollback(
             PessimisticRollbackRequest.newBuilder()
-                .setContext(ServedStore.context())
+                .setContext(GrpcTestServer.context())
                 .setStartVersion(startTs)
                 .setForUpdateTs(startTs)
                 .build());
@@ -79,7 +79,7 @@ final class DeadlocksTest {
 
   /// Transaction 10 holds `k` on the first store, 20 holds `l` on the second, and each requests the
   /// other's key.
-  private void assertOneGivesUp() {
+  private void assertOneFails() {
     lock(one, 10, "k");
     lock(two, 20, "l");
     var younger = CompletableFuture.supplyAsync(() -> lock(one, 20, "k"), clients);
@@ -91,8 +91,8 @@ final class DeadlocksTest {
     var other = isOlder ? younger.join() : older.join();
     assertThat(other).isEqualTo(Deadlock.getDefaultInstance());
     assertThat(deadlock.getLockTs()).isEqualTo(isOlder ? 20 : 10);
-    assertThat(deadlock.getLockKey()).isEqualTo(ServedStore.bytes(isOlder ? "l" : "k"));
-    assertThat(deadlock.getDeadlockKey()).isEqualTo(ServedStore.bytes(isOlder ? "k" : "l"));
+    assertThat(deadlock.getLockKey()).isEqualTo(GrpcTestServer.bytes(isOlder ? "l" : "k"));
+    assertThat(deadlock.getDeadlockKey()).isEqualTo(GrpcTestServer.bytes(isOlder ? "k" : "l"));
     assertThat(deadlock.getDeadlockKeyHash())
         .isEqualTo(
             TxnProtoConverter.keyHash(TxnProtoConverter.toStored(deadlock.getDeadlockKey())));
@@ -106,17 +106,17 @@ final class DeadlocksTest {
   }
 
   @Test
-  void oneOfThemGivesUpWhereverTheDetectorIs() {
-    detects(one, 5);
-    assertOneGivesUp();
-    detects(two, 6);
-    assertOneGivesUp();
-    detects(one, 7);
-    assertOneGivesUp();
+  void oneTransactionFailsWhereverTheDetectorIs() {
+    makeDetector(one, 5);
+    assertOneFails();
+    makeDetector(two, 6);
+    assertOneFails();
+    makeDetector(one, 7);
+    assertOneFails();
   }
 
   @Test
-  void whoIsNotTheDetectorSaysSo() {
+  void aStoreThatIsNotTheDetectorRejectsTheStream() {
     var ended = new CompletableFuture<Throwable>();
     var stream =
         DeadlockGrpc.newStub(one.channel)
@@ -140,7 +140,7 @@ final class DeadlocksTest {
   }
 
   @Test
-  void thoseWhoWaitOnAStoreAreListed() {
+  void theLockWaitsOfAStoreAreListed() {
     lock(one, 10, "k");
     var waiting = CompletableFuture.supplyAsync(() -> lock(one, 20, "k"), clients);
     var calls = DeadlockGrpc.newBlockingStub(one.channel);
@@ -150,7 +150,8 @@ final class DeadlocksTest {
     }
     assertThat(seen.getEntries(0).getTxn()).isEqualTo(20);
     assertThat(seen.getEntries(0).getKeyHash())
-        .isEqualTo(TxnProtoConverter.keyHash(TxnProtoConverter.toStored(ServedStore.bytes("k"))));
+        .isEqualTo(
+            TxnProtoConverter.keyHash(TxnProtoConverter.toStored(GrpcTestServer.bytes("k"))));
     unlock(one, 10);
     assertThat(waiting.join()).isEqualTo(Deadlock.getDefaultInstance());
   }

@@ -1,7 +1,7 @@
 package dev.cairn.server.grpc;
 
-import static dev.cairn.server.grpc.ServedStore.bytes;
-import static dev.cairn.server.grpc.ServedStore.context;
+import static dev.cairn.server.grpc.GrpcTestServer.bytes;
+import static dev.cairn.server.grpc.GrpcTestServer.context;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.mvcc.record.Timestamps;
@@ -23,8 +23,8 @@ final class FutureTimestampTest {
   private static final long NOW = Timestamps.ofMillis(1_800_000_000_000L);
   private static final long FUTURE = NOW + Timestamps.ofMillis(3_600_000);
 
-  private final ServedStore store = new ServedStore();
-  private final TxnClient txn = new TxnClient(store.client(), context());
+  private final GrpcTestServer store = new GrpcTestServer();
+  private final TxnRequestSender txn = new TxnRequestSender(store.client(), context());
 
   @AfterEach
   void close() {
@@ -45,7 +45,7 @@ final class FutureTimestampTest {
   private void assertRefused(KeyError error) {
     assertNextWriteIsVisible();
     assertThat(error.getAbort()).contains("ahead of PD", Long.toString(NOW));
-    store.awaitNothingHeld();
+    store.awaitMemoryReleased();
   }
 
   @Test
@@ -127,9 +127,10 @@ final class FutureTimestampTest {
 
   @Test
   void aStaleReadThatFallsBackToTheLeaderIsRefused() {
-    store.kv.pastIsOverUpTo(NOW);
+    store.kv.setSafeTs(NOW);
     var stale =
-        new TxnClient(store.client(), ServedStore.contextBuilder().setStaleRead(true).build());
+        new TxnRequestSender(
+            store.client(), GrpcTestServer.contextBuilder().setStaleRead(true).build());
     assertRefused(stale.get("d", FUTURE).getError());
   }
 

@@ -34,11 +34,11 @@ final class HostileInputTest {
   private static final int REQUESTS_PER_METHOD = 150;
   private static final Set<Status.Code> ALLOWED = Set.of(Status.Code.INVALID_ARGUMENT);
 
-  private final ServedStore store = new ServedStore();
+  private final GrpcTestServer store = new GrpcTestServer();
 
   @BeforeAll
   void serve() {
-    store.front.serving(true);
+    store.front.setServing(true);
   }
 
   @AfterAll
@@ -64,15 +64,15 @@ final class HostileInputTest {
   private <Q, R> void call(MethodDescriptor<Q, R> method, int seed) {
     var marshaller = (MethodDescriptor.PrototypeMarshaller<Q>) method.getRequestMarshaller();
     var prototype = (Message) Objects.requireNonNull(marshaller.getMessagePrototype());
-    var dice = new Random(seed);
-    Message request = fill(prototype.newBuilderForType(), dice, 0);
+    var random = new Random(seed);
+    Message request = fill(prototype.newBuilderForType(), random, 0);
     try {
       @SuppressWarnings("unchecked")
       Q typed = (Q) prototype.getParserForType().parseFrom(request.toByteString());
-      var answer =
+      var response =
           (Message)
               ClientCalls.blockingUnaryCall(store.channel, method, CallOptions.DEFAULT, typed);
-      assertNotBoth(answer, seed);
+      assertNotBoth(response, seed);
     } catch (StatusRuntimeException refused) {
       assertThat(refused.getStatus().getCode()).as("seed " + seed).isIn(ALLOWED);
     } catch (com.google.protobuf.InvalidProtocolBufferException impossible) {
@@ -80,42 +80,45 @@ final class HostileInputTest {
     }
   }
 
-  private static void assertNotBoth(Message answer, int seed) {
-    var type = answer.getDescriptorForType();
+  private static void assertNotBoth(Message response, int seed) {
+    var type = response.getDescriptorForType();
     var text = type.findFieldByName("error");
-    if (text != null && answer.hasField(type.findFieldByName("region_error"))) {
-      assertThat(answer.getField(text)).as("error beside region_error, seed " + seed).isEqualTo("");
+    if (text != null && response.hasField(type.findFieldByName("region_error"))) {
+      assertThat(response.getField(text))
+          .as("error beside region_error, seed " + seed)
+          .isEqualTo("");
     }
   }
 
-  private static Message fill(Message.Builder message, Random dice, int depth) {
+  private static Message fill(Message.Builder message, Random random, int depth) {
     for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
-      if (dice.nextInt(3) == 0 || depth > 3) {
+      if (random.nextInt(3) == 0 || depth > 3) {
         continue;
       }
       if (field.isRepeated()) {
-        for (int i = dice.nextInt(4); i > 0; i--) {
-          message.addRepeatedField(field, value(message, field, dice, depth));
+        for (int i = random.nextInt(4); i > 0; i--) {
+          message.addRepeatedField(field, value(message, field, random, depth));
         }
       } else {
-        message.setField(field, value(message, field, dice, depth));
+        message.setField(field, value(message, field, random, depth));
       }
     }
     return message.build();
   }
 
   private static Object value(
-      Message.Builder message, FieldDescriptor field, Random dice, int depth) {
+      Message.Builder message, FieldDescriptor field, Random random, int depth) {
     return switch (field.getJavaType()) {
-      case INT -> pick(dice, 0, 1, 7, -1, Integer.MIN_VALUE, Integer.MAX_VALUE);
-      case LONG -> pick(dice, 0L, 1L, 2L, 3L, 4L, -1L, Long.MIN_VALUE, Long.MAX_VALUE);
+      case INT -> pick(random, 0, 1, 7, -1, Integer.MIN_VALUE, Integer.MAX_VALUE);
+      case LONG -> pick(random, 0L, 1L, 2L, 3L, 4L, -1L, Long.MIN_VALUE, Long.MAX_VALUE);
       case FLOAT -> Float.NaN;
       case DOUBLE -> Double.NaN;
-      case BOOLEAN -> dice.nextBoolean();
-      case STRING -> pick(dice, "", "default", "lock", "raft", "nope", "\u0000", "x".repeat(1000));
+      case BOOLEAN -> random.nextBoolean();
+      case STRING ->
+          pick(random, "", "default", "lock", "raft", "nope", "\u0000", "x".repeat(1000));
       case BYTE_STRING ->
           pick(
-              dice,
+              random,
               ByteString.EMPTY,
               ByteString.copyFromUtf8("b"),
               ByteString.copyFromUtf8("k"),
@@ -123,20 +126,20 @@ final class HostileInputTest {
               ByteString.copyFromUtf8("zz"),
               ByteString.copyFrom(new byte[] {-1, 0, -1}),
               ByteString.copyFrom(new byte[9000]));
-      case ENUM -> anyOf(field.getEnumType().getValues(), dice);
+      case ENUM -> anyOf(field.getEnumType().getValues(), random);
       case MESSAGE ->
           message instanceof DynamicMessage.Builder
               ? DynamicMessage.getDefaultInstance(field.getMessageType())
-              : fill(message.newBuilderForField(field), dice, depth + 1);
+              : fill(message.newBuilderForField(field), random, depth + 1);
     };
   }
 
-  private static EnumValueDescriptor anyOf(List<EnumValueDescriptor> values, Random dice) {
-    return values.get(dice.nextInt(values.size()));
+  private static EnumValueDescriptor anyOf(List<EnumValueDescriptor> values, Random random) {
+    return values.get(random.nextInt(values.size()));
   }
 
   @SafeVarargs
-  private static <T> T pick(Random dice, T... choices) {
-    return choices[dice.nextInt(choices.length)];
+  private static <T> T pick(Random random, T... choices) {
+    return choices[random.nextInt(choices.length)];
   }
 }

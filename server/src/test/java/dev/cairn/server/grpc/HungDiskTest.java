@@ -1,7 +1,7 @@
 package dev.cairn.server.grpc;
 
-import static dev.cairn.server.grpc.ServedStore.bytes;
-import static dev.cairn.server.grpc.ServedStore.context;
+import static dev.cairn.server.grpc.GrpcTestServer.bytes;
+import static dev.cairn.server.grpc.GrpcTestServer.context;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /// Requests to a store whose disk does not respond. All share one connection and so one event loop.
 final class HungDiskTest {
-  private final ServedStore store = new ServedStore();
+  private final GrpcTestServer store = new GrpcTestServer();
   private final TikvGrpc.TikvFutureStub client =
       TikvGrpc.newFutureStub(store.channel).withDeadlineAfter(1, TimeUnit.MINUTES);
 

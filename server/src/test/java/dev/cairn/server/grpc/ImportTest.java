@@ -1,6 +1,6 @@
 package dev.cairn.server.grpc;
 
-import static dev.cairn.server.grpc.ServedStore.bytes;
+import static dev.cairn.server.grpc.GrpcTestServer.bytes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the ImportSST service.
 final class ImportTest {
-  private static final Context CONTEXT = ServedStore.context();
+  private static final Context CONTEXT = GrpcTestServer.context();
   private static final SSTMeta FILE =
       SSTMeta.newBuilder()
           .setUuid(ByteString.copyFrom(new byte[16]))
@@ -55,21 +55,22 @@ final class ImportTest {
 
   @TempDir Path directory;
 
-  private final ServedStore store = new ServedStore();
+  private final GrpcTestServer store = new GrpcTestServer();
   private final ImportSSTGrpc.ImportSSTStub streams = ImportSSTGrpc.newStub(store.channel);
   private final ImportSSTGrpc.ImportSSTBlockingStub calls =
       ImportSSTGrpc.newBlockingStub(store.channel);
-  private final TxnClient client = new TxnClient(store.client(), CONTEXT);
+  private final TxnRequestSender client = new TxnRequestSender(store.client(), CONTEXT);
 
   @AfterEach
   void close() {
     assertThat(store.unexpected).isEmpty();
-    store.awaitNothingHeld();
+    store.awaitMemoryReleased();
     store.close();
   }
 
   /// Completes with the response of a stream.
-  private static final class Last<R> extends CompletableFuture<R> implements StreamObserver<R> {
+  private static final class ResponseFuture<R> extends CompletableFuture<R>
+      implements StreamObserver<R> {
     @Override
     public void onNext(R value) {
       complete(value);
@@ -89,7 +90,7 @@ final class ImportTest {
   }
 
   private WriteResponse write(WriteBatch... batches) {
-    var answer = new Last<WriteResponse>();
+    var answer = new ResponseFuture<WriteResponse>();
     var stream = streams.write(answer);
     stream.onNext(WriteRequest.newBuilder().setMeta(FILE).build());
     for (var batch : batches) {
@@ -108,7 +109,7 @@ final class ImportTest {
   }
 
   @Test
-  void versionsAreThereOnceTheyAreIngestedAndNotBefore() {
+  void versionsAreVisibleOnlyAfterIngest() {
     client.put(5, "old", "c", "f");
     var deletion = Pair.newBuilder().setKey(bytes("f")).setOp(Pair.OP.Delete).build();
     String large = "v".repeat(900_000);
@@ -133,7 +134,7 @@ final class ImportTest {
 
   @Test
   void rawPairsAreLoadedToo() {
-    var answer = new Last<RawWriteResponse>();
+    var answer = new ResponseFuture<RawWriteResponse>();
     var stream = streams.rawWrite(answer);
     stream.onNext(RawWriteRequest.newBuilder().setMeta(FILE).build());
     var batch = RawWriteBatch.newBuilder().addPairs(pair("c", "1")).addPairs(pair("d", "2"));
@@ -154,7 +155,7 @@ final class ImportTest {
   }
 
   /// Builds an SST file as TiKV's tools do.
-  private byte[] sorted(byte[] key, byte[] value) throws IOException {
+  private byte[] sstFile(byte[] key, byte[] value) throws IOException {
     var file = directory.resolve("sorted");
     byte[] stored = new byte[key.length + 1];
     stored[0] = 'z';
@@ -178,7 +179,7 @@ final class ImportTest {
   }
 
   private SSTMeta upload(SSTMeta meta, byte[] file) {
-    var answer = new Last<UploadResponse>();
+    var answer = new ResponseFuture<UploadResponse>();
     var stream = streams.upload(answer);
     stream.onNext(UploadRequest.newBuilder().setMeta(meta).build());
     int half = file.length / 2;
@@ -194,10 +195,10 @@ final class ImportTest {
   }
 
   @Test
-  void filesThatTheLoaderHasSortedAreTakenOver() throws IOException {
+  void uploadedSstFilesAreIngested() throws IOException {
     String large = "v".repeat(1_000);
-    byte[] values = sorted(VERSION, large.getBytes(UTF_8));
-    byte[] records = sorted(VERSION, WriteRecord.of(WriteRecord.Kind.PUT, 20, null).encode());
+    byte[] values = sstFile(VERSION, large.getBytes(UTF_8));
+    byte[] records = sstFile(VERSION, WriteRecord.of(WriteRecord.Kind.PUT, 20, null).encode());
     var ingest =
         MultiIngestRequest.newBuilder()
             .setContext(CONTEXT)
@@ -208,8 +209,8 @@ final class ImportTest {
   }
 
   @Test
-  void aSortedFileThatIsNotWholeOrNotOursIsRefused() throws IOException {
-    byte[] file = sorted(VERSION, new byte[] {4});
+  void anIncompleteOrForeignSstFileIsRejected() throws IOException {
+    byte[] file = sstFile(VERSION, new byte[] {4});
     assertThatThrownBy(() -> upload(meta("default", file).toBuilder().setCrc32(7).build(), file))
         .hasMessageContaining("INVALID_ARGUMENT")
         .hasMessageContaining("expected " + file.length + " bytes with 00000007");
@@ -217,7 +218,7 @@ final class ImportTest {
         .hasMessageContaining("default or write, not lock");
     assertThatThrownBy(() -> upload(meta("write", file), file))
         .hasMessageContaining("INVALID_ARGUMENT");
-    byte[] raw = sorted("a raw key".getBytes(UTF_8), new byte[] {4});
+    byte[] raw = sstFile("a raw key".getBytes(UTF_8), new byte[] {4});
     assertThatThrownBy(() -> upload(meta("default", raw), raw))
         .hasMessageContaining("is not in the transactional encoding");
     byte[] noise = new byte[1_000];
@@ -227,7 +228,7 @@ final class ImportTest {
   }
 
   @Test
-  void aDiskThatIsFullTakesNoFiles() {
+  void aFullDiskRejectsUploads() {
     store.hasRoom = false;
     assertThatThrownBy(() -> write(batch(7, pair("c", "1"))))
         .hasMessageContaining("RESOURCE_EXHAUSTED")

@@ -1,8 +1,8 @@
 package dev.cairn.server.grpc;
 
-import static dev.cairn.server.grpc.ServedStore.bytes;
-import static dev.cairn.server.grpc.ServedStore.context;
-import static dev.cairn.server.grpc.ServedStore.pair;
+import static dev.cairn.server.grpc.GrpcTestServer.bytes;
+import static dev.cairn.server.grpc.GrpcTestServer.context;
+import static dev.cairn.server.grpc.GrpcTestServer.pair;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class RawCommandsTest {
-  private final ServedStore store = new ServedStore();
+  private final GrpcTestServer store = new GrpcTestServer();
   private final TikvGrpc.TikvBlockingStub client = store.client();
 
   @BeforeEach
@@ -63,12 +63,12 @@ final class RawCommandsTest {
   }
 
   @Test
-  void aValueThatWasPutIsThere() {
+  void aGetReturnsWhatWasPut() {
     assertThat(get("d")).isEqualTo(RawGetResponse.newBuilder().setValue(bytes("2")).build());
   }
 
   @Test
-  void whatIsReadIsCountedWhereItWasRead() {
+  void readStatisticsRecordKeysAndBytes() {
     get("d");
     get("g");
     var _ =
@@ -81,7 +81,7 @@ final class RawCommandsTest {
     scan("c", "e", 10, false);
     scan("c", "", 2, false);
     scan("f", "", 2, true);
-    assertThat(store.kv.counted())
+    assertThat(store.kv.recordedReads())
         .containsExactly("d: 2", "g: 0", "c: 2", "g: 0", "c to e: 4", "c to d: 4", "d to f: 3");
   }
 
@@ -98,7 +98,7 @@ final class RawCommandsTest {
   }
 
   @Test
-  void theEmptyValueIsNotTheAbsentOne() {
+  void anEmptyValueDiffersFromAnAbsentOne() {
     assertThat(get("e")).isEqualTo(RawGetResponse.getDefaultInstance());
     assertThat(get("g")).isEqualTo(RawGetResponse.newBuilder().setNotFound(true).build());
   }
@@ -114,7 +114,7 @@ final class RawCommandsTest {
   }
 
   @Test
-  void familiesAreKeySpacesOfTheirOwn() {
+  void columnFamiliesAreIndependent() {
     var _ =
         client.rawPut(
             RawPutRequest.newBuilder()
@@ -143,7 +143,7 @@ final class RawCommandsTest {
   }
 
   @Test
-  void aBatchGetAnswersWhatIsThereInTheOrderAskedFor() {
+  void aBatchGetReturnsExistingKeysInRequestOrder() {
     var answer =
         client.rawBatchGet(
             RawBatchGetRequest.newBuilder()
@@ -155,7 +155,7 @@ final class RawCommandsTest {
   }
 
   @Test
-  void ofEqualKeysInABatchPutTheLastOneWins() {
+  void theLastDuplicateKeyOfABatchPutWins() {
     var answer =
         client.rawBatchPut(
             RawBatchPutRequest.newBuilder()
@@ -341,7 +341,7 @@ final class RawCommandsTest {
   }
 
   @Test
-  void compareAndSwapSwapsOnlyWhatIsExpectedAndAlwaysSaysWhatWasThere() {
+  void compareAndSwapNeedsTheExpectedValueAndReturnsThePreviousOne() {
     var swapped =
         client.rawCompareAndSwap(
             RawCASRequest.newBuilder()
@@ -367,7 +367,7 @@ final class RawCommandsTest {
   }
 
   @Test
-  void compareAndSwapTellsAbsentFromEmpty() {
+  void compareAndSwapDistinguishesAbsentFromEmpty() {
     var ofAbsent =
         RawCASRequest.newBuilder()
             .setContext(context())
@@ -415,7 +415,7 @@ final class RawCommandsTest {
   }
 
   @Test
-  void theTimeThatAKeyHasLeftIsNotKept() {
+  void getKeyTtlFailsWithoutTtl() {
     var answer =
         client.rawGetKeyTTL(
             RawGetKeyTTLRequest.newBuilder().setContext(context()).setKey(bytes("c")).build());

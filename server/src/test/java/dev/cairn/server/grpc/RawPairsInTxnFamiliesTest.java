@@ -1,7 +1,7 @@
 package dev.cairn.server.grpc;
 
-import static dev.cairn.server.grpc.ServedStore.bytes;
-import static dev.cairn.server.grpc.ServedStore.context;
+import static dev.cairn.server.grpc.GrpcTestServer.bytes;
+import static dev.cairn.server.grpc.GrpcTestServer.context;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 /// API V1 lets raw clients write to the `lock` and `write` column families. Transactions and GC
 /// must skip those pairs.
 final class RawPairsInTxnFamiliesTest {
-  private final ServedStore store = new ServedStore();
-  private final TxnClient txn = new TxnClient(store.client(), context());
+  private final GrpcTestServer store = new GrpcTestServer();
+  private final TxnRequestSender txn = new TxnRequestSender(store.client(), context());
 
   @AfterEach
   void close() {

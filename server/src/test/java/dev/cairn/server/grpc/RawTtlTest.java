@@ -1,8 +1,8 @@
 package dev.cairn.server.grpc;
 
-import static dev.cairn.server.grpc.ServedStore.bytes;
-import static dev.cairn.server.grpc.ServedStore.context;
-import static dev.cairn.server.grpc.ServedStore.pair;
+import static dev.cairn.server.grpc.GrpcTestServer.bytes;
+import static dev.cairn.server.grpc.GrpcTestServer.context;
+import static dev.cairn.server.grpc.GrpcTestServer.pair;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 
 /// Tests raw requests on API V1 with TTL.
 final class RawTtlTest {
-  private final ServedStore store = new ServedStore(RawFormat.V1TTL);
+  private final GrpcTestServer store = new GrpcTestServer(RawFormat.V1TTL);
   private final TikvGrpc.TikvBlockingStub client = store.client();
 
   @AfterEach
@@ -85,15 +85,15 @@ final class RawTtlTest {
   }
 
   @Test
-  void aPairIsThereUntilItsTimeIsOver() {
+  void aPairIsVisibleUntilItExpires() {
     put("c", "for a while", 10);
     put("d", "for ever", 0);
     assertThat(ttl("c").getTtl()).isEqualTo(10);
-    store.clock.passSeconds(9);
+    store.clock.advanceSeconds(9);
     assertThat(get("c"))
         .isEqualTo(RawGetResponse.newBuilder().setValue(bytes("for a while")).build());
     assertThat(ttl("c")).isEqualTo(RawGetKeyTTLResponse.newBuilder().setTtl(1).build());
-    store.clock.passSeconds(1);
+    store.clock.advanceSeconds(1);
     assertThat(get("c")).isEqualTo(RawGetResponse.newBuilder().setNotFound(true).build());
     assertThat(ttl("c")).isEqualTo(RawGetKeyTTLResponse.newBuilder().setNotFound(true).build());
     assertThat(get("d").getValue()).isEqualTo(bytes("for ever"));
@@ -102,24 +102,24 @@ final class RawTtlTest {
   }
 
   @Test
-  void aNewPutBringsItsOwnTime() {
+  void aNewPutReplacesTheTtl() {
     put("c", "1", 10);
     put("c", "2", 0);
-    store.clock.passSeconds(100);
+    store.clock.advanceSeconds(100);
     assertThat(get("c").getValue()).isEqualTo(bytes("2"));
     put("c", "3", 5);
-    store.clock.passSeconds(5);
+    store.clock.advanceSeconds(5);
     assertThat(get("c").getNotFound()).isTrue();
   }
 
   @Test
-  void theLongestTimeIsLong() {
+  void theMaximumTtlDoesNotOverflow() {
     put("c", "1", -1);
     assertThat(get("c").getValue()).isEqualTo(bytes("1"));
   }
 
   @Test
-  void aBatchHasOneTimeForAllOrOneForEach() {
+  void aBatchHasOneTtlForAllPairsOrOneForEach() {
     var batch =
         RawBatchPutRequest.newBuilder()
             .setContext(context())
@@ -138,13 +138,13 @@ final class RawTtlTest {
   }
 
   @Test
-  void readsOfManyPassOverWhatHasEnded() {
+  void multiKeyReadsSkipExpiredPairs() {
     put("c", "1", 10);
     put("d", "2", 5);
     put("e", "3", 0);
     put("f", "4", 5);
     put("g", "5", 0);
-    store.clock.passSeconds(5);
+    store.clock.advanceSeconds(5);
     var live = List.of(pair("c", "1"), pair("e", "3"), pair("g", "5"));
     assertThat(scan(false, 10, false)).isEqualTo(live);
     assertThat(scan(true, 10, false)).isEqualTo(live.reversed());
@@ -161,12 +161,12 @@ final class RawTtlTest {
   }
 
   @Test
-  void aChecksumIsOverWhatClientsSee() {
+  void aChecksumCoversWhatClientsSee() {
     put("c", "1", 0);
     var before = checksum();
     put("d", "2", 5);
     assertThat(checksum().getTotalKvs()).isEqualTo(2);
-    store.clock.passSeconds(5);
+    store.clock.advanceSeconds(5);
     assertThat(checksum()).isEqualTo(before);
     assertThat(before.getTotalBytes()).isEqualTo(2);
   }
@@ -183,14 +183,14 @@ final class RawTtlTest {
   }
 
   @Test
-  void aSwapComparesValuesAndKnowsNoneThatHasEnded() {
+  void compareAndSwapTreatsAnExpiredValueAsAbsent() {
     assertThat(swap(ByteString.EMPTY, "1", 5))
         .isEqualTo(RawCASResponse.newBuilder().setSucceed(true).setPreviousNotExist(true).build());
     assertThat(swap(ByteString.EMPTY, "2", 5))
         .isEqualTo(RawCASResponse.newBuilder().setPreviousValue(bytes("1")).build());
     assertThat(swap(bytes("1"), "2", 5).getSucceed()).isTrue();
     assertThat(ttl("c").getTtl()).isEqualTo(5);
-    store.clock.passSeconds(5);
+    store.clock.advanceSeconds(5);
     assertThat(swap(bytes("2"), "3", 0))
         .isEqualTo(RawCASResponse.newBuilder().setPreviousNotExist(true).build());
     assertThat(swap(ByteString.EMPTY, "3", 0).getSucceed()).isTrue();
@@ -198,7 +198,7 @@ final class RawTtlTest {
   }
 
   @Test
-  void whatIsStoredIsAsUpstreamStoresIt() {
+  void theStoredEncodingMatchesTikv() {
     put("c", "1", 10);
     assertThat(store.kv.stored(Key.of("c")))
         .isEqualTo(RawFormat.V1TTL.encode(new byte[] {'1'}, store.clock.wallSeconds() + 10));
@@ -207,7 +207,7 @@ final class RawTtlTest {
   @Test
   void requestsOfAnotherVersionAreRefused() {
     for (var version : List.of(APIVersion.V1TTL, APIVersion.V2)) {
-      var context = ServedStore.contextBuilder().setApiVersion(version).build();
+      var context = GrpcTestServer.contextBuilder().setApiVersion(version).build();
       assertThat(
               client
                   .rawGet(RawGetRequest.newBuilder().setContext(context).setKey(bytes("c")).build())

@@ -31,9 +31,9 @@ import org.junit.jupiter.api.Test;
 /// Tests raw requests on API V2.
 final class RawV2Test {
   private static final Context CONTEXT =
-      ServedStore.contextBuilder().setApiVersion(APIVersion.V2).build();
+      GrpcTestServer.contextBuilder().setApiVersion(APIVersion.V2).build();
 
-  private final ServedStore store = new ServedStore(RawFormat.V2);
+  private final GrpcTestServer store = new GrpcTestServer(RawFormat.V2);
   private final TikvGrpc.TikvBlockingStub client = store.client();
 
   @AfterEach
@@ -45,13 +45,13 @@ final class RawV2Test {
   /// Prefixes `key` with its mode and keyspace.
   private static ByteString key(int keyspace, String key) {
     return ByteString.copyFrom(new byte[] {'r', 0, 0, (byte) keyspace})
-        .concat(ServedStore.bytes(key));
+        .concat(GrpcTestServer.bytes(key));
   }
 
   private static KvPair pair(int keyspace, String key, String value) {
     return KvPair.newBuilder()
         .setKey(key(keyspace, key))
-        .setValue(ServedStore.bytes(value))
+        .setValue(GrpcTestServer.bytes(value))
         .build();
   }
 
@@ -61,7 +61,7 @@ final class RawV2Test {
             RawPutRequest.newBuilder()
                 .setContext(CONTEXT)
                 .setKey(key)
-                .setValue(ServedStore.bytes(value))
+                .setValue(GrpcTestServer.bytes(value))
                 .setTtl(ttl)
                 .build());
     assertThat(answer.getRegionError().getMessage()).isEmpty();
@@ -82,7 +82,7 @@ final class RawV2Test {
   }
 
   @Test
-  void keyspacesAreApartAndInOrder() {
+  void keyspacesAreIsolatedAndOrdered() {
     assertThat(put(key(1, "b"), "1b", 0)).isEmpty();
     assertThat(put(key(0, "longer than a group"), "0l", 0)).isEmpty();
     assertThat(put(key(0, ""), "0", 0)).isEmpty();
@@ -91,23 +91,23 @@ final class RawV2Test {
     assertThat(scan(key(0, ""), key(1, ""), false)).isEqualTo(first);
     assertThat(scan(key(1, ""), key(0, ""), true)).isEqualTo(first.reversed());
     assertThat(scan(key(1, ""), key(2, ""), false)).containsExactly(pair(1, "b", "1b"));
-    store.clock.passSeconds(5);
+    store.clock.advanceSeconds(5);
     assertThat(scan(key(0, ""), key(1, ""), false)).hasSize(2);
   }
 
   @Test
-  void everyOperationOnOneKeyKnowsTheLayout() {
+  void singleKeyOperationsUseTheV2Encoding() {
     assertThat(put(key(0, "k"), "v", 9)).isEmpty();
     var get = RawGetRequest.newBuilder().setContext(CONTEXT).setKey(key(0, "k")).build();
-    assertThat(client.rawGet(get).getValue()).isEqualTo(ServedStore.bytes("v"));
+    assertThat(client.rawGet(get).getValue()).isEqualTo(GrpcTestServer.bytes("v"));
     var ttl = RawGetKeyTTLRequest.newBuilder().setContext(CONTEXT).setKey(key(0, "k")).build();
     assertThat(client.rawGetKeyTTL(ttl).getTtl()).isEqualTo(9);
     var swap =
         RawCASRequest.newBuilder()
             .setContext(CONTEXT)
             .setKey(key(0, "k"))
-            .setPreviousValue(ServedStore.bytes("v"))
-            .setValue(ServedStore.bytes("w"))
+            .setPreviousValue(GrpcTestServer.bytes("v"))
+            .setValue(GrpcTestServer.bytes("w"))
             .build();
     assertThat(client.rawCompareAndSwap(swap).getSucceed()).isTrue();
     assertThat(client.rawGetKeyTTL(ttl).getTtl()).isZero();
@@ -117,7 +117,7 @@ final class RawV2Test {
   }
 
   @Test
-  void everyOperationOnManyKnowsTheLayout() {
+  void multiKeyOperationsUseTheV2Encoding() {
     var put =
         RawBatchPutRequest.newBuilder()
             .setContext(CONTEXT)
@@ -174,14 +174,14 @@ final class RawV2Test {
   }
 
   @Test
-  void keysAreKeptMemoryComparableAndValuesWithFlags() {
+  void keysAreStoredMemcomparableAndValuesWithFlags() {
     assertThat(put(key(0, "k"), "v", 0)).isEmpty();
     byte[] kept = MemComparable.encode(key(0, "k").toByteArray());
     assertThat(store.kv.stored(Key.of(kept))).isEqualTo(new byte[] {'v', 0});
   }
 
   @Test
-  void regionsAreDividedAtKeysAsTheyAreKept() {
+  void regionsSplitAtEncodedKeys() {
     var split =
         SplitRegionRequest.newBuilder()
             .setContext(CONTEXT)
@@ -194,10 +194,10 @@ final class RawV2Test {
   }
 
   @Test
-  void keysOfNoKeyspaceAreRefused() {
+  void keysWithoutAKeyspaceAreRejected() {
     for (String wrong : List.of("", "r", "r12", "x123", "plain key")) {
-      assertThat(put(ServedStore.bytes(wrong), "v", 0)).contains("API V2").contains(wrong);
-      var get = RawGetRequest.newBuilder().setContext(CONTEXT).setKey(ServedStore.bytes(wrong));
+      assertThat(put(GrpcTestServer.bytes(wrong), "v", 0)).contains("API V2").contains(wrong);
+      var get = RawGetRequest.newBuilder().setContext(CONTEXT).setKey(GrpcTestServer.bytes(wrong));
       assertThat(client.rawGet(get.build()).getError()).contains("raw_get", "API V2");
     }
   }
@@ -211,9 +211,9 @@ final class RawV2Test {
             range(ByteString.EMPTY, in),
             range(in, key(1, "a")),
             range(in, key(2, "")),
-            range(in, ServedStore.bytes("s")),
+            range(in, GrpcTestServer.bytes("s")),
             range(key(1, ""), in),
-            range(ServedStore.bytes("x123"), ServedStore.bytes("x124")))) {
+            range(GrpcTestServer.bytes("x123"), GrpcTestServer.bytes("x124")))) {
       assertThat(deleteRange(wrong.getStartKey(), wrong.getEndKey())).contains("one keyspace");
       assertThat(
               scan(wrong.getStartKey(), wrong.getEndKey(), false).getFirst().getError().getAbort())
@@ -234,7 +234,7 @@ final class RawV2Test {
   }
 
   @Test
-  void familiesCannotBeNamed() {
+  void columnFamiliesCannotBeNamed() {
     var get =
         RawGetRequest.newBuilder().setContext(CONTEXT).setKey(key(0, "k")).setCf("default").build();
     assertThat(client.rawGet(get).getError())
@@ -242,9 +242,9 @@ final class RawV2Test {
   }
 
   @Test
-  void requestsOfTheFirstVersionAreRefused() {
+  void apiV1RequestsAreRejected() {
     var v1 =
-        RawGetRequest.newBuilder().setContext(ServedStore.context()).setKey(key(0, "k")).build();
+        RawGetRequest.newBuilder().setContext(GrpcTestServer.context()).setKey(key(0, "k")).build();
     assertThat(client.rawGet(v1).getError()).contains("storage: V2, request: V1");
   }
 }

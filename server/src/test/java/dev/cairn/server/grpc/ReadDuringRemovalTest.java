@@ -1,7 +1,7 @@
 package dev.cairn.server.grpc;
 
-import static dev.cairn.server.grpc.ServedStore.bytes;
-import static dev.cairn.server.grpc.ServedStore.context;
+import static dev.cairn.server.grpc.GrpcTestServer.bytes;
+import static dev.cairn.server.grpc.GrpcTestServer.context;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import kvproto.errorpb.Error;
@@ -26,8 +26,8 @@ final class ReadDuringRemovalTest {
   private static final KeyRange RANGE =
       KeyRange.newBuilder().setStartKey(bytes("c")).setEndKey(bytes("x")).build();
 
-  private final ServedStore store = new ServedStore();
-  private final TxnClient txn = new TxnClient(store.client(), context());
+  private final GrpcTestServer store = new GrpcTestServer();
+  private final TxnRequestSender txn = new TxnRequestSender(store.client(), context());
 
   @AfterEach
   void close() {

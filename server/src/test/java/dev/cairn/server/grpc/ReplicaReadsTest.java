@@ -1,6 +1,6 @@
 package dev.cairn.server.grpc;
 
-import static dev.cairn.server.grpc.TxnClient.bytes;
+import static dev.cairn.server.grpc.TxnRequestSender.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.Key;
@@ -23,20 +23,20 @@ import org.junit.jupiter.api.Test;
 
 /// Tests replica reads, stale reads, and multi-key reads of the latest versions.
 final class ReplicaReadsTest {
-  private static final Context NEAR = ServedStore.contextBuilder().setReplicaRead(true).build();
-  private static final Context STALE = ServedStore.contextBuilder().setStaleRead(true).build();
+  private static final Context NEAR = GrpcTestServer.contextBuilder().setReplicaRead(true).build();
+  private static final Context STALE = GrpcTestServer.contextBuilder().setStaleRead(true).build();
   private static final long NEWEST = -1;
 
-  private final ServedStore store = new ServedStore();
+  private final GrpcTestServer store = new GrpcTestServer();
   private final TikvGrpc.TikvBlockingStub calls = store.client();
-  private final TxnClient client = new TxnClient(calls, ServedStore.context());
-  private final TxnClient near = new TxnClient(calls, NEAR);
-  private final TxnClient stale = new TxnClient(calls, STALE);
+  private final TxnRequestSender client = new TxnRequestSender(calls, GrpcTestServer.context());
+  private final TxnRequestSender near = new TxnRequestSender(calls, NEAR);
+  private final TxnRequestSender stale = new TxnRequestSender(calls, STALE);
 
   @AfterEach
   void close() {
     assertThat(store.unexpected).isEmpty();
-    store.awaitNothingHeld();
+    store.awaitMemoryReleased();
     store.close();
   }
 
@@ -45,7 +45,7 @@ final class ReplicaReadsTest {
         BatchGetRequest.newBuilder()
             .setContext(context)
             .setVersion(timestamp)
-            .addAllKeys(Arrays.stream(keys).map(TxnClient::bytes).toList())
+            .addAllKeys(Arrays.stream(keys).map(TxnRequestSender::bytes).toList())
             .build());
   }
 
@@ -58,12 +58,12 @@ final class ReplicaReadsTest {
   }
 
   private void assertIntent(long timestamp, KeyRange... ranges) {
-    assertThat(store.kv.lastAsked().from())
+    assertThat(store.kv.lastContext().from())
         .isEqualTo(new ReadFrom.AnyReplica(new ReadIntent(timestamp, List.of(ranges))));
   }
 
   @Test
-  void theLeaderHearsWhatAFollowerIsAskedFor() {
+  void aReplicaReadSendsItsRangesToTheLeader() {
     near.get("k", 7);
     assertIntent(7, only("k"));
     batchGet(NEAR, 8, "c", "k");
@@ -73,12 +73,12 @@ final class ReplicaReadsTest {
     near.texts(near.scan("k", 9).setReverse(true));
     assertIntent(9, new KeyRange(Key.EMPTY, stored("k")));
     var careless = NEAR.toBuilder().setIsolationLevel(IsolationLevel.RC).build();
-    new TxnClient(calls, careless).get("k", 10);
+    new TxnRequestSender(calls, careless).get("k", 10);
     assertIntent(10);
   }
 
   @Test
-  void whatTheLeaderObjectsToIsALockedKey() {
+  void aLockFoundByTheLeaderBecomesAKeyError() {
     var lock = LockInfo.newBuilder().setKey(bytes("k")).setLockVersion(5).build();
     store.kv.refuseWith(new RegionError.ReadHeld(ScriptedKv.REGION.id(), lock.toByteArray()));
     assertThat(near.get("k", 7).getError().getLocked()).isEqualTo(lock);
@@ -87,25 +87,27 @@ final class ReplicaReadsTest {
   }
 
   @Test
-  void thePastIsReadWhateverIsLocked() {
+  void aStaleReadIgnoresLocks() {
     client.put(10, "v", "k");
     client.prewrite(20, "w", "k");
     assertThat(client.get("k", 30).getError().hasLocked()).isTrue();
     assertThat(stale.get("k", 30).getValue()).isEqualTo(bytes("v"));
-    assertThat(store.kv.lastAsked().from()).isEqualTo(new ReadFrom.Past(30));
+    assertThat(store.kv.lastContext().from()).isEqualTo(new ReadFrom.Past(30));
     assertThat(stale.texts(stale.scan("c", 30))).containsExactly("k=v");
-    assertThat(batchGet(STALE, 30, "k").getPairsList()).map(TxnClient::text).containsExactly("k=v");
+    assertThat(batchGet(STALE, 30, "k").getPairsList())
+        .map(TxnRequestSender::text)
+        .containsExactly("k=v");
   }
 
   @Test
-  void aStoreTellsHowMuchOfThePastIsOver() {
+  void aStoreReportsItsSafeTs() {
     store.safeTimestamp = 25;
     assertThat(calls.getStoreSafeTS(StoreSafeTSRequest.getDefaultInstance()).getSafeTs())
         .isEqualTo(25);
   }
 
   @Test
-  void aPastThatIsNotOverIsARegionError() {
+  void aStaleReadAboveTheSafeTsIsARegionError() {
     store.kv.refuseWith(new RegionError.DataNotReady(2, 3, 25));
     var refusal = stale.get("k", 30).getRegionError().getDataIsNotReady();
     assertThat(refusal.getRegionId()).isEqualTo(2);
@@ -114,31 +116,33 @@ final class ReplicaReadsTest {
   }
 
   @Test
-  void theLeaderServesAPastThatIsNotOverAsItServesAllOthers() {
+  void theLeaderServesAStaleReadAboveTheSafeTsAsANormalRead() {
     client.put(10, "v", "k");
     client.prewrite(20, "w", "k");
-    store.kv.pastIsOverUpTo(15);
+    store.kv.setSafeTs(15);
     assertThat(stale.get("k", 15).getValue()).isEqualTo(bytes("v"));
     assertThat(stale.get("k", 16).getValue()).isEqualTo(bytes("v"));
     assertThat(stale.get("k", 30).getError().getLocked().getLockVersion()).isEqualTo(20);
-    assertThat(batchGet(STALE, 16, "k").getPairsList()).map(TxnClient::text).containsExactly("k=v");
+    assertThat(batchGet(STALE, 16, "k").getPairsList())
+        .map(TxnRequestSender::text)
+        .containsExactly("k=v");
     assertThat(stale.texts(stale.scan("c", 16))).containsExactly("k=v");
   }
 
   /// A client that retried only the locked keys would mix two states.
   @Test
-  void theNewestOfSeveralKeysIsOneStateOrAnError() {
+  void aMultiKeyReadOfTheLatestVersionsReturnsOneStateOrAnError() {
     client.put(10, "v", "c", "d");
-    var context = ServedStore.context();
+    var context = GrpcTestServer.context();
     assertThat(batchGet(context, NEWEST, "c", "d").getPairsList())
-        .map(TxnClient::text)
+        .map(TxnRequestSender::text)
         .containsExactly("c=v", "d=v");
     client.prewrite(20, "w", "k", "d");
     var answer = batchGet(context, NEWEST, "c", "d");
     assertThat(answer.getError().getLocked().getLockVersion()).isEqualTo(20);
-    assertThat(answer.getPairsList()).map(TxnClient::text).containsExactly("d!");
+    assertThat(answer.getPairsList()).map(TxnRequestSender::text).containsExactly("d!");
     var scan = calls.kvScan(client.scan("c", NEWEST).build());
     assertThat(scan.getError().getLocked().getLockVersion()).isEqualTo(20);
-    assertThat(scan.getPairsList()).map(TxnClient::text).containsExactly("d!");
+    assertThat(scan.getPairsList()).map(TxnRequestSender::text).containsExactly("d!");
   }
 }

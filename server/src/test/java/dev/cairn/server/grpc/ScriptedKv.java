@@ -69,7 +69,7 @@ final class ScriptedKv implements ReplicatedKv {
     refusal = error;
   }
 
-  void changeUnderReads(@Nullable RegionError error) {
+  void failConfirmWith(@Nullable RegionError error) {
     changed = error;
   }
 
@@ -84,7 +84,7 @@ final class ScriptedKv implements ReplicatedKv {
   }
 
   /// Sets the safe ts for stale reads.
-  void pastIsOverUpTo(long timestamp) {
+  void setSafeTs(long timestamp) {
     past = timestamp;
   }
 
@@ -122,7 +122,7 @@ final class ScriptedKv implements ReplicatedKv {
   }
 
   /// The recorded reads, each with the number of bytes found.
-  List<String> counted() {
+  List<String> recordedReads() {
     return counted;
   }
 
@@ -132,7 +132,7 @@ final class ScriptedKv implements ReplicatedKv {
   }
 
   /// The context of the last request.
-  RegionContext lastAsked() {
+  RegionContext lastContext() {
     return Objects.requireNonNull(lastAsked, "nobody has asked");
   }
 

@@ -25,41 +25,41 @@ import org.junit.jupiter.api.Test;
 /// Tests clients that do not read their responses, and reads whose results exceed the memory quota.
 final class SlowReadersTest {
   private static final int VALUE_BYTES = 4 << 20;
-  private static final int FIT = (int) (ServedStore.OUTGOING_BYTES_MAX / VALUE_BYTES) - 1;
-  private static final ByteString KEY = ServedStore.bytes("k");
+  private static final int FIT = (int) (GrpcTestServer.OUTGOING_BYTES_MAX / VALUE_BYTES) - 1;
+  private static final ByteString KEY = GrpcTestServer.bytes("k");
 
-  private final ServedStore store = new ServedStore();
+  private final GrpcTestServer store = new GrpcTestServer();
 
   @BeforeEach
-  void putSomethingLarge() {
+  void putLargeValue() {
     for (int i = 0; i < 6; i++) {
       var put =
           RawPutRequest.newBuilder()
-              .setContext(ServedStore.context())
-              .setKey(i == 0 ? KEY : ServedStore.bytes("k" + i))
+              .setContext(GrpcTestServer.context())
+              .setKey(i == 0 ? KEY : GrpcTestServer.bytes("k" + i))
               .setValue(ByteString.copyFrom(new byte[VALUE_BYTES]));
       assertThat(store.client().rawPut(put.build()).hasRegionError()).isFalse();
     }
   }
 
   @AfterEach
-  void everythingIsGivenBack() {
-    store.awaitNothingHeld();
+  void assertMemoryReleased() {
+    store.awaitMemoryReleased();
     store.close();
     assertThat(store.unexpected).isEmpty();
   }
 
   private static RawGetRequest get() {
-    return RawGetRequest.newBuilder().setContext(ServedStore.context()).setKey(KEY).build();
+    return RawGetRequest.newBuilder().setContext(GrpcTestServer.context()).setKey(KEY).build();
   }
 
   /// A call that does not read its response until the test requests it.
-  private static final class Unread<Q, R> implements ClientResponseObserver<Q, R> {
+  private static final class UnreadCall<Q, R> implements ClientResponseObserver<Q, R> {
     private final ConcurrentLinkedQueue<R> answers = new ConcurrentLinkedQueue<>();
     private ClientCallStreamObserver<Q> call;
 
     @SuppressWarnings("NullAway.Init") // gRPC calls beforeStart before anything else
-    Unread() {}
+    UnreadCall() {}
 
     @Override
     public void beforeStart(ClientCallStreamObserver<Q> starting) {
@@ -80,10 +80,10 @@ final class SlowReadersTest {
   }
 
   @Test
-  void answersThatNobodyReadsAreBounded() {
-    var calls = new ConcurrentLinkedQueue<Unread<RawGetRequest, RawGetResponse>>();
+  void unreadUnaryResponsesAreBounded() {
+    var calls = new ConcurrentLinkedQueue<UnreadCall<RawGetRequest, RawGetResponse>>();
     for (int i = 0; i < FIT; i++) {
-      var call = new Unread<RawGetRequest, RawGetResponse>();
+      var call = new UnreadCall<RawGetRequest, RawGetResponse>();
       calls.add(call);
       TikvGrpc.newStub(store.channel).rawGet(get(), call);
     }
@@ -101,8 +101,8 @@ final class SlowReadersTest {
   }
 
   @Test
-  void soAreThoseOfStreams() {
-    var unread = new Unread<BatchCommandsRequest, BatchCommandsResponse>();
+  void unreadStreamResponsesAreBounded() {
+    var unread = new UnreadCall<BatchCommandsRequest, BatchCommandsResponse>();
     var stream = TikvGrpc.newStub(store.channel).batchCommands(unread);
     var message = BatchCommandsRequest.newBuilder();
     int asked = 3 * FIT;
@@ -114,7 +114,8 @@ final class SlowReadersTest {
     await()
         .atMost(Duration.ofSeconds(30))
         .until(() -> store.answers.inFlightBytes() >= (long) (FIT - 1) * VALUE_BYTES);
-    assertThat(store.answers.inFlightBytes()).isLessThanOrEqualTo(ServedStore.OUTGOING_BYTES_MAX);
+    assertThat(store.answers.inFlightBytes())
+        .isLessThanOrEqualTo(GrpcTestServer.OUTGOING_BYTES_MAX);
 
     unread.call.request(Integer.MAX_VALUE);
     await()
@@ -135,21 +136,21 @@ final class SlowReadersTest {
   }
 
   @Test
-  void whileTooMuchArrivesCallsAreAnsweredBeforeTheyAreRead() {
-    long rest = ServedStore.OUTGOING_BYTES_MAX - 1;
-    assertThat(store.arriving.tryTake(rest)).isTrue();
+  void callsOverTheInboundQuotaAreRejectedBeforeTheyAreRead() {
+    long rest = GrpcTestServer.OUTGOING_BYTES_MAX - 1;
+    assertThat(store.arriving.tryAcquire(rest)).isTrue();
     var busy = store.client().rawGet(get()).getRegionError().getServerIsBusy();
     assertThat(busy.getReason()).contains("arriving");
-    store.arriving.give(rest);
+    store.arriving.release(rest);
     assertThat(store.client().rawGet(get()).hasRegionError()).isFalse();
     await().atMost(Duration.ofSeconds(30)).until(() -> store.arriving.inFlightBytes() == 0);
   }
 
   @Test
-  void aScanOfMoreThanAnAnswerHoldsSaysSo() {
+  void anOversizedScanResponseIsAnError() {
     var scan =
         RawScanRequest.newBuilder()
-            .setContext(ServedStore.context())
+            .setContext(GrpcTestServer.context())
             .setStartKey(KEY)
             .setLimit(100)
             .build();
@@ -159,8 +160,8 @@ final class SlowReadersTest {
   }
 
   @Test
-  void soDoesAReadOfManyKeys() {
-    var request = RawBatchGetRequest.newBuilder().setContext(ServedStore.context());
+  void anOversizedBatchGetResponseIsAnError() {
+    var request = RawBatchGetRequest.newBuilder().setContext(GrpcTestServer.context());
     for (int i = 0; i < 6; i++) {
       request.addKeys(KEY);
     }
@@ -170,21 +171,21 @@ final class SlowReadersTest {
 
   @Test
   void aScanWithoutMemoryIsBusy() {
-    long rest = ServedStore.IN_FLIGHT_BYTES_MAX - VALUE_BYTES;
-    assertThat(store.admission.tryTake(rest)).isTrue();
+    long rest = GrpcTestServer.IN_FLIGHT_BYTES_MAX - VALUE_BYTES;
+    assertThat(store.admission.tryAcquire(rest)).isTrue();
     var scan =
         RawScanRequest.newBuilder()
-            .setContext(ServedStore.context())
+            .setContext(GrpcTestServer.context())
             .setStartKey(KEY)
             .setLimit(3)
             .build();
     assertThat(store.client().rawScan(scan).getRegionError().hasServerIsBusy()).isTrue();
-    store.admission.give(rest);
+    store.admission.release(rest);
     assertThat(store.client().rawScan(scan).getKvsCount()).isEqualTo(3);
   }
 
   @Test
-  void aReadThatDoesNotWantToWaitIsToldHowLongItWouldHaveTo() {
+  void aReadOverItsBusyThresholdGetsTheEstimatedWait() {
     assertThat(store.client().rawGet(get()).hasRegionError()).isFalse();
     store.kv.refuseWith(new RegionError.ServerBusy("later", 7, 1234));
     var busy = store.client().rawGet(get()).getRegionError().getServerIsBusy();

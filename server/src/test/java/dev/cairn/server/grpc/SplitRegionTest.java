@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class SplitRegionTest {
-  private final ServedStore served = new ServedStore();
+  private final GrpcTestServer served = new GrpcTestServer();
 
   @AfterEach
   void close() {
@@ -26,7 +26,7 @@ final class SplitRegionTest {
   }
 
   private static SplitRegionRequest.Builder request() {
-    return SplitRegionRequest.newBuilder().setContext(ServedStore.context());
+    return SplitRegionRequest.newBuilder().setContext(GrpcTestServer.context());
   }
 
   private SplitRegionResponse send(SplitRegionRequest.Builder request) {
@@ -34,35 +34,35 @@ final class SplitRegionTest {
   }
 
   @Test
-  void rawKeysGoAsTheyAreSortedAndOnce() {
+  void rawKeysAreSortedAndDeduplicatedButNotEncoded() {
     send(
         request()
             .setIsRawKv(true)
-            .addSplitKeys(ServedStore.bytes("m"))
-            .addSplitKeys(ServedStore.bytes("f"))
-            .addSplitKeys(ServedStore.bytes("m")));
+            .addSplitKeys(GrpcTestServer.bytes("m"))
+            .addSplitKeys(GrpcTestServer.bytes("f"))
+            .addSplitKeys(GrpcTestServer.bytes("m")));
     assertThat(served.splitting.asked).containsExactly(Key.of("f"), Key.of("m"));
   }
 
   @Test
   void keysOfTransactionsAreEncoded() {
-    send(request().addSplitKeys(ServedStore.bytes("m")));
+    send(request().addSplitKeys(GrpcTestServer.bytes("m")));
     assertThat(served.splitting.asked)
         .containsExactly(Key.of(MemComparable.encode(Key.of("m").bytes())));
   }
 
   @Test
-  void theSingleKeyOfOldClientsIsTaken() {
-    send(request().setIsRawKv(true).setSplitKey(ServedStore.bytes("m")));
+  void theSingleSplitKeyOfOldClientsIsAccepted() {
+    send(request().setIsRawKv(true).setSplitKey(GrpcTestServer.bytes("m")));
     assertThat(served.splitting.asked).containsExactly(Key.of("m"));
   }
 
   @Test
-  void thePartsComeInTheOrderOfKeys() {
+  void theNewRegionsAreReturnedInKeyOrder() {
     var left = region(8, "", "m");
     var right = region(9, "m", "");
     served.splitting.outcome = new SplitOutcome.Done(List.of(left, right));
-    var answer = send(request().setIsRawKv(true).addSplitKeys(ServedStore.bytes("m")));
+    var answer = send(request().setIsRawKv(true).addSplitKeys(GrpcTestServer.bytes("m")));
     assertThat(answer.getRegionsList())
         .containsExactly(RegionCodec.toProto(left), RegionCodec.toProto(right));
     assertThat(answer.getLeft()).isEqualTo(RegionCodec.toProto(left));
@@ -76,10 +76,10 @@ final class SplitRegionTest {
   }
 
   @Test
-  void whatTheKeysLackIsSaid() {
+  void invalidSplitKeysAreReported() {
     served.splitting.outcome =
         new SplitOutcome.Refused(new RegionError.BadSplit("split keys must ascend"));
-    var answer = send(request().setIsRawKv(true).addSplitKeys(ServedStore.bytes("m")));
+    var answer = send(request().setIsRawKv(true).addSplitKeys(GrpcTestServer.bytes("m")));
     assertThat(answer.getRegionError().getMessage()).isEqualTo("split keys must ascend");
     assertThat(answer.getRegionsList()).isEmpty();
   }

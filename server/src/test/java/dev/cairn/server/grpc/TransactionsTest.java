@@ -1,6 +1,6 @@
 package dev.cairn.server.grpc;
 
-import static dev.cairn.server.grpc.TxnClient.bytes;
+import static dev.cairn.server.grpc.TxnRequestSender.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.engine.replicated.RegionError;
@@ -36,21 +36,21 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class TransactionsTest {
-  private static final Context CONTEXT = ServedStore.context();
+  private static final Context CONTEXT = GrpcTestServer.context();
 
-  private final ServedStore store = new ServedStore();
+  private final GrpcTestServer store = new GrpcTestServer();
   private final TikvGrpc.TikvBlockingStub calls = store.client();
-  private final TxnClient client = new TxnClient(calls, CONTEXT);
+  private final TxnRequestSender client = new TxnRequestSender(calls, CONTEXT);
 
   @AfterEach
   void close() {
     assertThat(store.unexpected).isEmpty();
-    store.awaitNothingHeld();
+    store.awaitMemoryReleased();
     store.close();
   }
 
   @Test
-  void aLockedKeyIsToldToWhoeverReadsItLater() {
+  void aLaterReadSeesTheLock() {
     client.put(10, "old", "k");
     assertThat(client.prewrite(20, "new", "k").getErrorsList()).isEmpty();
     var locked = client.get("k", 30).getError().getLocked();
@@ -58,22 +58,25 @@ final class TransactionsTest {
     assertThat(locked.getPrimaryLock()).isEqualTo(bytes("k"));
     assertThat(client.get("k", 15).getValue()).isEqualTo(bytes("old"));
     var passing = CONTEXT.toBuilder().addResolvedLocks(20).build();
-    assertThat(new TxnClient(calls, passing).get("k", 30).getValue()).isEqualTo(bytes("old"));
+    assertThat(new TxnRequestSender(calls, passing).get("k", 30).getValue())
+        .isEqualTo(bytes("old"));
     var knowing = CONTEXT.toBuilder().addCommittedLocks(20).build();
-    assertThat(new TxnClient(calls, knowing).get("k", 30).getValue()).isEqualTo(bytes("new"));
+    assertThat(new TxnRequestSender(calls, knowing).get("k", 30).getValue())
+        .isEqualTo(bytes("new"));
     var careless = CONTEXT.toBuilder().setIsolationLevel(IsolationLevel.RC).build();
-    assertThat(new TxnClient(calls, careless).get("k", 30).getValue()).isEqualTo(bytes("old"));
+    assertThat(new TxnRequestSender(calls, careless).get("k", 30).getValue())
+        .isEqualTo(bytes("old"));
     assertThat(client.commit(20, 21, "k").getCommitVersion()).isEqualTo(21);
     assertThat(client.get("k", 30).getValue()).isEqualTo(bytes("new"));
     assertThat(client.get("l", 30).getNotFound()).isTrue();
   }
 
   @Test
-  void aReaderWhoWantsNothingNewerHearsOfIt() {
+  void rcCheckTsReportsANewerVersion() {
     client.put(10, "v", "k");
     client.put(20, "w", "k");
     var checked = CONTEXT.toBuilder().setIsolationLevel(IsolationLevel.RCCheckTS).build();
-    var careful = new TxnClient(calls, checked);
+    var careful = new TxnRequestSender(calls, checked);
     assertThat(careful.get("k", 15).getError().getConflict().getConflictCommitTs()).isEqualTo(21);
     assertThat(calls.kvScan(careful.scan("c", 15).build()).getError().hasConflict()).isTrue();
     assertThat(careful.texts(careful.scan("c", 25))).containsExactly("k=w");
@@ -96,7 +99,7 @@ final class TransactionsTest {
   }
 
   @Test
-  void severalKeysAreReadInTheOrderAskedFor() {
+  void aBatchGetKeepsTheRequestOrder() {
     client.put(10, "v", "c", "d", "e");
     client.prewrite(20, "w", "d");
     var answer =
@@ -110,12 +113,14 @@ final class TransactionsTest {
                 .addKeys(bytes("d"))
                 .addKeys(bytes("c"))
                 .build());
-    assertThat(answer.getPairsList()).map(TxnClient::text).containsExactly("e=v", "d!", "c=v");
+    assertThat(answer.getPairsList())
+        .map(TxnRequestSender::text)
+        .containsExactly("e=v", "d!", "c=v");
     assertThat(answer.getPairs(0).getCommitTs()).isEqualTo(11);
   }
 
   @Test
-  void whatTheRegionRefusesIsARegionError() {
+  void aRejectionByTheRegionIsARegionError() {
     store.kv.refuseWith(new RegionError.NotLeader(ScriptedKv.REGION.id(), ScriptedKv.LEADER));
     assertThat(client.get("k", 1).getRegionError().hasNotLeader()).isTrue();
     assertThat(calls.kvScan(client.scan("k", 1).build()).getRegionError().hasNotLeader()).isTrue();
@@ -150,7 +155,7 @@ final class TransactionsTest {
   }
 
   @Test
-  void everyOtherRequestThatWritesReachesItsCommand() {
+  void everyOtherWriteRequestReachesItsCommand() {
     client.prewrite(10, "v", "c", "d", "e");
     var beat = TxnHeartBeatRequest.newBuilder().setContext(CONTEXT).setStartVersion(10);
     beat.setPrimaryLock(bytes("c")).setAdviseLockTtl(9_000);
@@ -178,14 +183,14 @@ final class TransactionsTest {
     var read = BufferBatchGetRequest.newBuilder().setContext(CONTEXT).setVersion(10);
     read.addKeys(bytes("e")).addKeys(bytes("d")).addKeys(bytes("c"));
     assertThat(calls.kvBufferBatchGet(read.build()).getPairsList())
-        .map(TxnClient::text)
+        .map(TxnRequestSender::text)
         .containsExactly("d=", "c=v");
     assertThat(calls.kvBufferBatchGet(read.setVersion(11).build()).getPairsList()).isEmpty();
     assertThat(client.texts(client.scan("c", 30))).containsExactly("c!", "d!");
   }
 
   @Test
-  void aRegionReturnsToAnEarlierStateInTwoSteps() {
+  void aFlashbackRestoresARegionInTwoPhases() {
     client.put(10, "old", "c");
     client.put(20, "new", "c", "d");
     client.prewrite(25, "w", "e");
@@ -205,7 +210,7 @@ final class TransactionsTest {
 
   /// client-java sends this for a lock without a TTL.
   @Test
-  void aTimestampThatNeverComesKeepsNobodyFromCommitting() {
+  void theMaximumTimestampDoesNotBlockCommits() {
     client.prewrite(10, "v", "c");
     var status = CheckTxnStatusRequest.newBuilder().setContext(CONTEXT).setLockTs(10);
     status.setPrimaryKey(bytes("c")).setCallerStartTs(12).setCurrentTs(Long.MAX_VALUE);
@@ -222,7 +227,7 @@ final class TransactionsTest {
   }
 
   @Test
-  void whoWaitsForAPessimisticLockIsSeenWaiting() {
+  void aPessimisticLockWaiterIsListed() {
     assertThat(calls.kvPessimisticLock(pessimistic(10, 0)).getErrorsList()).isEmpty();
     var waiting = TikvGrpc.newFutureStub(store.channel).kvPessimisticLock(pessimistic(20, 60_000));
     var ask = GetLockWaitInfoRequest.newBuilder().setContext(CONTEXT).build();
@@ -245,7 +250,7 @@ final class TransactionsTest {
   }
 
   @Test
-  void aPessimisticLockIsFoundByWhoeverLooksForLocks() {
+  void scanLockFindsAPessimisticLock() {
     client.prewrite(20, "v", "l");
     assertThat(calls.kvPessimisticLock(pessimistic(10, 0)).getErrorsList()).isEmpty();
     var scan = ScanLockRequest.newBuilder().setContext(CONTEXT).setStartKey(bytes("c"));
@@ -281,7 +286,7 @@ final class TransactionsTest {
   }
 
   @Test
-  void allThatIsKeptOfAKeyCanBeLookedAt() {
+  void theMvccInfoOfAKeyCanBeRead() {
     client.put(10, "v".repeat(300), "k");
     client.put(20, "short", "k");
     client.prewrite(30, "w", "k");

@@ -10,14 +10,14 @@ import org.junit.jupiter.api.Test;
 
 /// Tests which transactional keys each API version accepts.
 final class TxnApiVersionsTest {
-  private static TxnClient client(ServedStore store, APIVersion version) {
-    var context = ServedStore.contextBuilder().setApiVersion(version).build();
-    return new TxnClient(store.client(), context);
+  private static TxnRequestSender client(GrpcTestServer store, APIVersion version) {
+    var context = GrpcTestServer.contextBuilder().setApiVersion(version).build();
+    return new TxnRequestSender(store.client(), context);
   }
 
   @Test
-  void aStoreOfTheFirstVersionTakesAnyKeyOfItsOwnClients() {
-    try (var store = new ServedStore(RawFormat.V1)) {
+  void apiV1AcceptsAnyKeyFromV1Clients() {
+    try (var store = new GrpcTestServer(RawFormat.V1)) {
       client(store, APIVersion.V1).put(10, "v", "k");
       var second = client(store, APIVersion.V2);
       assertThat(second.get("x\0\0\0k", 20).getError().getAbort()).contains("does not match");
@@ -27,35 +27,35 @@ final class TxnApiVersionsTest {
   }
 
   @Test
-  void aStoreWithTimeToLiveTakesNoTransactions() {
-    try (var store = new ServedStore(RawFormat.V1TTL)) {
+  void apiV1WithTtlRejectsTransactions() {
+    try (var store = new GrpcTestServer(RawFormat.V1TTL)) {
       var client = client(store, APIVersion.V1);
       assertThat(client.get("k", 20).getError().getAbort()).contains("does not match");
       assertThat(client.commit(10, 20, "k").getError().getAbort()).contains("does not match");
-      var scan = client.calls().kvScan(client.scan("k", 20).build());
+      var scan = client.stub().kvScan(client.scan("k", 20).build());
       assertThat(scan.getError().getAbort()).contains("does not match");
       assertThat(scan.getPairs(0).getError()).isEqualTo(scan.getError());
     }
   }
 
   @Test
-  void aStoreOfTheSecondVersionTakesKeysOfKeyspaces() {
-    try (var store = new ServedStore(RawFormat.V2)) {
+  void apiV2AcceptsKeyspaceKeys() {
+    try (var store = new GrpcTestServer(RawFormat.V2)) {
       var client = client(store, APIVersion.V2);
       client.put(10, "v", "x\0\0\0k", "x\0\0\0l", "x\0\0\1k");
       assertThat(client.texts(client.scan("x\0\0\0", 20)))
           .containsExactly("x\0\0\0k=v", "x\0\0\0l=v");
       assertThat(client.get("r\0\0\0k", 20).getError().getAbort()).contains("'x' and a three-byte");
       assertThat(client.get("x\0\0", 20).getError().getAbort()).contains("'x' and a three-byte");
-      var across = client.scan("x\0\0\0", 20).setEndKey(TxnClient.bytes("x\0\0\2"));
-      assertThat(client.calls().kvScan(across.build()).getError().getAbort())
+      var across = client.scan("x\0\0\0", 20).setEndKey(TxnRequestSender.bytes("x\0\0\2"));
+      assertThat(client.stub().kvScan(across.build()).getError().getAbort())
           .contains("'x' and a three-byte");
     }
   }
 
   @Test
-  void aStoreOfTheSecondVersionTakesTheTablesOfOldClients() {
-    try (var store = new ServedStore(RawFormat.V2)) {
+  void apiV2AcceptsTidbKeysFromV1Clients() {
+    try (var store = new GrpcTestServer(RawFormat.V2)) {
       var client = client(store, APIVersion.V1);
       client.put(10, "v", "m1", "t1");
       assertThat(client.texts(client.scan("m", 20))).containsExactly("m1=v");
@@ -65,14 +65,14 @@ final class TxnApiVersionsTest {
 
   @Test
   void locksOfAllKeyspacesAreFoundAtOnce() {
-    try (var store = new ServedStore(RawFormat.V2)) {
+    try (var store = new GrpcTestServer(RawFormat.V2)) {
       var client = client(store, APIVersion.V2);
       client.prewrite(10, "v", "x\0\0\0k");
       client.prewrite(11, "v", "x\0\0\1k");
       client(store, APIVersion.V1).prewrite(12, "v", "t1");
       var request =
           ScanLockRequest.newBuilder().setContext(client.context()).setMaxVersion(20).build();
-      assertThat(client.calls().kvScanLock(request).getLocksList())
+      assertThat(client.stub().kvScanLock(request).getLocksList())
           .extracting(LockInfo::getLockVersion)
           .containsExactly(12L, 10L, 11L);
     }

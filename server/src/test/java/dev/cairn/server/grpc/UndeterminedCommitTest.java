@@ -1,6 +1,6 @@
 package dev.cairn.server.grpc;
 
-import static dev.cairn.server.grpc.ServedStore.context;
+import static dev.cairn.server.grpc.GrpcTestServer.context;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 /// A commit that may still take effect fails as an RPC, because clients take a Region error for a
 /// request that had no effect.
 final class UndeterminedCommitTest {
-  private final ServedStore store = new ServedStore();
-  private final TxnClient txn = new TxnClient(store.client(), context());
+  private final GrpcTestServer store = new GrpcTestServer();
+  private final TxnRequestSender txn = new TxnRequestSender(store.client(), context());
 
   @AfterEach
   void close() {
@@ -40,7 +40,7 @@ final class UndeterminedCommitTest {
     assertUndetermined(() -> txn.commitInOnePhase(20, "1", "c"));
     var async = txn.prewriteRequest(30, "1", "c").setUseAsyncCommit(true).build();
     assertUndetermined(() -> store.client().kvPrewrite(async));
-    store.awaitNothingHeld();
+    store.awaitMemoryReleased();
   }
 
   @Test

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class UnsafeDestroyRangeTest {
-  private ServedStore served = new ServedStore();
+  private GrpcTestServer served = new GrpcTestServer();
 
   @AfterEach
   void close() {
@@ -29,8 +29,8 @@ final class UnsafeDestroyRangeTest {
         .client()
         .unsafeDestroyRange(
             UnsafeDestroyRangeRequest.newBuilder()
-                .setStartKey(ServedStore.bytes(start))
-                .setEndKey(ServedStore.bytes(end))
+                .setStartKey(GrpcTestServer.bytes(start))
+                .setEndKey(GrpcTestServer.bytes(end))
                 .build());
   }
 
@@ -39,7 +39,7 @@ final class UnsafeDestroyRangeTest {
   }
 
   @Test
-  void keysAreThoseOfTransactionsAndNoRegionIsNamed() {
+  void keysAreEncodedAndNoRegionIsRequired() {
     assertThat(send("t1", "t2")).isEqualTo(UnsafeDestroyRangeResponse.getDefaultInstance());
     assertThat(served.destroyer.asked).containsExactly(new KeyRange(encoded("t1"), encoded("t2")));
   }
@@ -52,13 +52,13 @@ final class UnsafeDestroyRangeTest {
   }
 
   @Test
-  void inARangeWithoutKeysThereIsNothingToDo() {
+  void anEmptyRangeIsANoOp() {
     assertThat(send("a", "a")).isEqualTo(UnsafeDestroyRangeResponse.getDefaultInstance());
     assertThat(served.destroyer.asked).isEmpty();
   }
 
   @Test
-  void whyNothingWasDoneIsSaid() {
+  void aFailureIsReported() {
     served.destroyer.error = new RegionError.ServerBusy("too much", 50);
     var answer = send("a", "b");
     assertThat(answer.getError()).contains("too much");
@@ -83,6 +83,6 @@ final class UnsafeDestroyRangeTest {
 
   private void inApiV2() {
     served.close();
-    served = new ServedStore(RawFormat.V2);
+    served = new GrpcTestServer(RawFormat.V2);
   }
 }

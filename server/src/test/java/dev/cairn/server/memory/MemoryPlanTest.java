@@ -30,7 +30,7 @@ final class MemoryPlanTest {
   }
 
   @Test
-  void withoutAWishItIsThreeQuartersOfTheMachineAndTheCacheNearlyHalfOfIt() {
+  void theDefaultLimitIsThreeQuartersOfTheMachineAndTheCacheNearlyHalf() {
     var plan = plan(0, 64 * GIB, 8 * GIB, 2 * GIB);
     assertThat(plan.limit()).isBetween(48 * GIB - GIB, 48 * GIB);
     assertThat(plan.blockCache()).isBetween(64 * GIB * 43 / 100, 64 * GIB * 45 / 100);
@@ -38,7 +38,7 @@ final class MemoryPlanTest {
   }
 
   @Test
-  void aJvmThatMayTakeEverythingIsRefused() {
+  void jvmLimitsThatLeaveNothingForDataAreRejected() {
     assertThatThrownBy(() -> plan(GIB, 64 * GIB, 768 * MIB, 128 * MIB))
         .isInstanceOf(CairnException.class)
         .hasMessageContaining("memory-usage-limit is 1024 MiB")
@@ -47,7 +47,7 @@ final class MemoryPlanTest {
   }
 
   @Test
-  void storesOfOneProcessShareIt() {
+  void storesOfOneProcessShareThePlan() {
     var share = plan(3 * GIB, 64 * GIB, 900 * MIB, 300 * MIB).share(3);
     assertThat(share.limit()).isEqualTo(GIB);
     assertThat(share.heap()).isEqualTo(300 * MIB);
@@ -55,7 +55,7 @@ final class MemoryPlanTest {
   }
 
   @Test
-  void whatTheSystemSaysIsUsable() {
+  void theRealSystemMemoryIsUsable() {
     var memory = SystemMemory.read();
     assertThat(memory.heapBytesMax()).isPositive();
     assertThat(memory.directBytesMax()).isPositive();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 final class PeerPropertiesTest {
   @Test
-  void whatIsSaidIsUnderstood() {
+  void propertiesSurviveARoundTrip() {
     var checksums =
         List.of(
             new RegionChecksum(new ApplyState(7, 6), new Epoch(1, 2), -1, 3, 4),
@@ -28,14 +28,14 @@ final class PeerPropertiesTest {
   }
 
   @Test
-  void nobodyLeadsWhereNobodyIsAtWork() {
-    assertThat(new PeerProperties(0, false, 0, 0, List.of()).leads()).isFalse();
-    assertThat(new PeerProperties(2, true, 1, 2, List.of()).leads()).isTrue();
-    assertThat(new PeerProperties(2, true, 1, 3, List.of()).leads()).isFalse();
+  void aMissingPeerIsNotTheLeader() {
+    assertThat(new PeerProperties(0, false, 0, 0, List.of()).isLeader()).isFalse();
+    assertThat(new PeerProperties(2, true, 1, 2, List.of()).isLeader()).isTrue();
+    assertThat(new PeerProperties(2, true, 1, 3, List.of()).isLeader()).isFalse();
   }
 
   @Test
-  void otherPropertiesArePassedOverAndBrokenOnesRefused() {
+  void unknownPropertiesAreIgnoredAndMalformedOnesRejected() {
     var other = Property.newBuilder().setName("mvcc.num_rows").setValue("12");
     var answer = GetRegionPropertiesResponse.newBuilder().addProps(other);
     assertThat(PeerProperties.fromProto(answer.build()).peer()).isZero();

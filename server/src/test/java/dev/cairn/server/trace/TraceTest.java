@@ -32,7 +32,7 @@ final class TraceTest {
   private final Env env = SystemEnv.create();
   private final List<SpanData> received = new CopyOnWriteArrayList<>();
 
-  private final class Listening implements SpanExporter {
+  private final class RecordingExporter implements SpanExporter {
     @Override
     public CompletableResultCode export(Collection<SpanData> spans) {
       received.addAll(spans);
@@ -51,19 +51,21 @@ final class TraceTest {
   }
 
   /// A write that took 1 ms to be proposed, 5 ms to be committed and 2 ms to be applied.
-  private AnsweredRequest write(Context context) {
+  private CompletedRequest write(Context context) {
     var stages = new Stages(env.clock());
     var entry = new EntryTimes();
     stages.writtenIn(entry);
     entry.proposed(stages.arrived() + MILLI);
     entry.committed(stages.arrived() + 6 * MILLI);
-    return new AnsweredRequest("raw_put", context, stages, stages.arrived() + 8 * MILLI);
+    return new CompletedRequest("raw_put", context, stages, stages.arrived() + 8 * MILLI);
   }
 
-  private Map<String, SpanData> told(Duration slowFrom, double ratio, AnsweredRequest request) {
-    try (var collector = new Collector(new Listening(), "cairn-store", "127.0.0.1:20160")) {
+  private Map<String, SpanData> exportedSpans(
+      Duration slowFrom, double ratio, CompletedRequest request) {
+    try (var collector =
+        new OtlpTraceExporter(new RecordingExporter(), "cairn-store", "127.0.0.1:20160")) {
       var slow = new SlowLog(() -> slowFrom);
-      new Spans(collector, slow, () -> ratio, env.clock(), env.dice()).answered(request);
+      new RequestTracer(collector, slow, () -> ratio, env.clock(), env.dice()).onCompleted(request);
     }
     return received.stream().collect(Collectors.toMap(SpanData::getName, Function.identity()));
   }
@@ -78,7 +80,7 @@ final class TraceTest {
                 TraceContext.newBuilder()
                     .addRemoteParentSpans(RemoteParentSpan.newBuilder().setSpanId(0xb7ad)))
             .build();
-    var told = told(Duration.ofSeconds(1), 0, write(context));
+    var told = exportedSpans(Duration.ofSeconds(1), 0, write(context));
 
     assertThat(told).containsOnlyKeys("raw_put", "prepare", "commit", "apply");
     var whole = Objects.requireNonNull(told.get("raw_put"));
@@ -96,19 +98,19 @@ final class TraceTest {
   }
 
   @Test
-  void slowRequestsAreAlwaysTold() {
-    assertThat(told(Duration.ofMillis(8), 0, write(Context.getDefaultInstance())))
+  void slowRequestsAreAlwaysExported() {
+    assertThat(exportedSpans(Duration.ofMillis(8), 0, write(Context.getDefaultInstance())))
         .containsKey("raw_put");
   }
 
   @Test
-  void whoWaitsForSomebodysLockIsNotSlowForThat() {
+  void aLockWaitDoesNotMakeARequestSlow() {
     var stages = new Stages(env.clock());
     while (stages.blocked().isZero()) {
       stages.unblocked();
     }
     long answered = stages.arrived() + stages.blocked().toNanos() + MILLI;
-    var request = new AnsweredRequest("lock", Context.getDefaultInstance(), stages, answered);
+    var request = new CompletedRequest("lock", Context.getDefaultInstance(), stages, answered);
     assertThat(new SlowLog(() -> Duration.ofMillis(1)).isSlow(request)).isTrue();
     assertThat(new SlowLog(() -> Duration.ofNanos(MILLI + 1)).isSlow(request)).isFalse();
     assertThat(stages.until(answered))
@@ -117,9 +119,9 @@ final class TraceTest {
   }
 
   @Test
-  void ofTheOthersAsManyAsOneWants() {
-    assertThat(told(Duration.ZERO, 0, write(Context.getDefaultInstance()))).isEmpty();
-    assertThat(told(Duration.ZERO, 1, write(Context.getDefaultInstance()))).isNotEmpty();
+  void otherRequestsAreSampledAtTheConfiguredRatio() {
+    assertThat(exportedSpans(Duration.ZERO, 0, write(Context.getDefaultInstance()))).isEmpty();
+    assertThat(exportedSpans(Duration.ZERO, 1, write(Context.getDefaultInstance()))).isNotEmpty();
   }
 
   @Test

@@ -13,10 +13,10 @@ import dev.cairn.mvcc.flow.WaiterManager;
 import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.mvcc.replica.ReplicaReadLockChecker;
 import dev.cairn.mvcc.resolved.ResolvedTsAdvancer;
-import dev.cairn.server.admission.Admission;
-import dev.cairn.server.operation.Operation;
-import dev.cairn.server.operation.Reading;
-import dev.cairn.server.txn.TxnOperations;
+import dev.cairn.server.admission.MemoryQuota;
+import dev.cairn.server.operation.ReadExecutor;
+import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.txn.TxnHandlers;
 import dev.cairn.server.txn.TxnRules;
 import dev.cairn.store.Store;
 import java.util.Map;
@@ -61,7 +61,7 @@ public final class TxnDoor {
   private final Mutation mutation;
 
   private final TxnScheduler transactions;
-  private final TxnOperations operations;
+  private final TxnHandlers operations;
 
   /// @param kv serves reads and writes; the store, possibly wrapped by a mutant
   /// @param timers runs delayed tasks
@@ -100,11 +100,11 @@ public final class TxnDoor {
                 WaiterManager.DeadlockListener.NONE,
                 timestamps));
     var maxTsLimit = new MaxTsLimit(clock, pd::timestamp);
-    var admission = new Admission("requests under way", IN_FLIGHT_BYTES_MAX, clock);
+    var admission = new MemoryQuota("requests under way", IN_FLIGHT_BYTES_MAX, clock);
     this.operations =
-        TxnOperations.over(
-            new Reading(regions, pool, pool, new QueueLoad(clock, THREADS), admission, clock),
-            new TxnOperations.Parts(transactions, ofReaders, pool, maxTsLimit),
+        TxnHandlers.create(
+            new ReadExecutor(regions, pool, pool, new QueueLoad(clock, THREADS), admission, clock),
+            new TxnHandlers.Dependencies(transactions, ofReaders, pool, maxTsLimit),
             new TxnRules(RawFormat.V1, KEY_BYTES_MAX, ANSWER_BYTES_MAX));
     if (mutation != Mutation.GUARD_NOT_ASKED) {
       store.setReadGuard(new ReplicaReadLockChecker(ofReaders));
@@ -164,8 +164,9 @@ public final class TxnDoor {
     }
   }
 
-  private static <Q, R> void run(Operation<Q, R> operation, Q request, Consumer<Object> answer) {
-    operation.run(request, answer::accept);
+  private static <Q, R> void run(
+      RequestHandler<Q, R> operation, Q request, Consumer<Object> answer) {
+    operation.handle(request, answer::accept);
   }
 
   /// Implements [Mutation#LOCK_SKIPPED] by downgrading the read to read committed.

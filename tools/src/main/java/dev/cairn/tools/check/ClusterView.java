@@ -42,7 +42,7 @@ record ClusterView(List<PdRegion> regions, Map<Long, StoreView> stores) {
       long id, @Nullable Region region, PeerState phase, long applied, PeerProperties properties) {
     /// Whether the peer considers itself the leader.
     boolean leads() {
-      return region != null && properties.leads();
+      return region != null && properties.isLeader();
     }
   }
 

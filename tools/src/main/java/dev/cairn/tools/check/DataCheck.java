@@ -148,7 +148,7 @@ final class DataCheck {
 
   private @Nullable Peer leader(Region region, long deadline) {
     for (var peer : reachable(region)) {
-      if (properties(peer, region, deadline).leads()) {
+      if (properties(peer, region, deadline).isLeader()) {
         return peer;
       }
     }

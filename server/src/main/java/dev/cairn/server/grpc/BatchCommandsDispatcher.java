@@ -1,0 +1,94 @@
+package dev.cairn.server.grpc;
+
+import dev.cairn.base.error.Invariant;
+import dev.cairn.server.operation.ResponseCallback;
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.netty.util.internal.ThreadExecutorMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import kvproto.kvrpcpb.Context;
+import kvproto.tikvpb.BatchCommandsEmptyResponse;
+import kvproto.tikvpb.BatchCommandsRequest;
+import kvproto.tikvpb.BatchCommandsRequest.Request.CmdCase;
+import kvproto.tikvpb.BatchCommandsResponse;
+import kvproto.tikvpb.BatchCommandsResponse.Response;
+import org.jspecify.annotations.Nullable;
+
+/// Dispatches the commands of BatchCommands streams. An unsupported command gets an empty response,
+/// so that the stream continues.
+///
+/// @param commands the supported commands
+/// @param cluster rejects a command for another cluster, which ends its stream
+/// @param onUnexpected receives exceptions that a command threw
+record BatchCommandsDispatcher(
+    Map<CmdCase, BatchCommandBinding<?, ?>> commands,
+    ClusterIdCheck cluster,
+    TikvService.LoadTracking load,
+    Consumer<RuntimeException> onUnexpected) {
+
+  BatchCommandsStream open(ServerCallStreamObserver<BatchCommandsResponse> out) {
+    var eventLoop = ThreadExecutorMap.currentExecutor();
+    Invariant.check(eventLoop != null, "BatchCommands was opened outside of an event loop");
+    var stream = new BatchCommandsStream(this, out, eventLoop);
+    stream.begin();
+    return stream;
+  }
+
+  /// Runs a command, which responds on `stream` now or later. Returns a status if the stream must
+  /// end.
+  @Nullable Status run(BatchCommandsRequest.Request request, long id, BatchCommandsStream stream) {
+    var command = commands.get(request.getCmdCase());
+    if (command != null) {
+      return serve(command, request, id, stream);
+    }
+    if (request.hasEmpty()) {
+      var empty = BatchCommandsEmptyResponse.newBuilder().setTestId(request.getEmpty().getTestId());
+      var response = Response.newBuilder().setEmpty(empty).build();
+      stream.respondAfter(request.getEmpty().getDelayTime(), id, response);
+    } else {
+      stream.respond(id, Response.getDefaultInstance());
+    }
+    return null;
+  }
+
+  private <Q, R> @Nullable Status serve(
+      BatchCommandBinding<Q, R> command,
+      BatchCommandsRequest.Request envelope,
+      long id,
+      BatchCommandsStream stream) {
+    var handler = command.handler();
+    Q request = command.request().apply(envelope);
+    Context context = handler.operation().context(request);
+    Status refused = cluster.validate(context);
+    if (refused != null) {
+      return refused;
+    }
+    var stages = handler.timer().start();
+    var inFlight = load.inFlight().begin(context.getRegionId(), stream::fail);
+    ResponseCallback<R> out =
+        result -> {
+          if (!inFlight.finish()) {
+            return;
+          }
+          var failure = UndeterminedCommits.failure(request, result);
+          if (failure == null) {
+            var reserved = load.responseQuota().reserve(result);
+            var response = Response.newBuilder();
+            command.responseSetter().accept(response, reserved.response());
+            stream.respond(id, response.build(), reserved.held());
+          } else {
+            stream.fail(failure);
+          }
+          handler.timer().onResponse(context, stages, result);
+        };
+    try {
+      stages.during(() -> handler.operation().handle(request, out));
+      inFlight.track();
+    } catch (RuntimeException bug) {
+      stream.respond(id, Response.getDefaultInstance());
+      onUnexpected.accept(bug);
+    }
+    return null;
+  }
+}

@@ -1,0 +1,168 @@
+package dev.cairn.server.grpc;
+
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.net.channel.EventLoops;
+import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.tls.Tls;
+import dev.cairn.server.admission.MemoryQuota;
+import io.grpc.BindableService;
+import io.grpc.Server;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.protobuf.services.HealthStatusManager;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.ChannelOption;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/// A gRPC server with grpc.health.v1 and the given services. Handlers run on the event loops.
+///
+/// Clients may ping twice a second, even without calls; gRPC's default would disconnect
+/// client-java, which pings every ten seconds. Messages may be gzip-compressed. They may exceed the
+/// Raft entry limit, so that an oversized write gets that error instead of a broken connection.
+/// Thread-safe.
+public final class GrpcServer implements AutoCloseable {
+  private static final Duration PING_INTERVAL_MIN = Duration.ofMillis(500);
+
+  /// A client that vanishes is detected after this interval plus the timeout.
+  private static final Duration PING_INTERVAL = Duration.ofSeconds(10);
+
+  private static final Duration PING_TIMEOUT = Duration.ofSeconds(3);
+
+  /// A connection without calls is closed after this time. Clients reconnect on demand.
+  private static final Duration IDLE_MAX = Duration.ofHours(1);
+
+  private static final int READ_BYTES_MAX = 16 << 10;
+  private static final int FLOW_CONTROL_WINDOW_BYTES = 1 << 20;
+  private static final int BACKLOG = 1024;
+
+  private final Server server;
+  private final HealthStatusManager health;
+  private final HostPort address;
+  private final AtomicBoolean closed = new AtomicBoolean();
+
+  private GrpcServer(Server server, HealthStatusManager health, HostPort address) {
+    this.server = server;
+    this.health = health;
+    this.address = address;
+  }
+
+  /// The listen address and its security.
+  ///
+  /// @param address port 0 picks a free port
+  /// @param flag the setting that chose the address, for error messages
+  /// @param tls owned by the caller
+  public record ListenConfig(HostPort address, String flag, Tls tls) {}
+
+  /// Limits on incoming traffic.
+  ///
+  /// @param streamsMax concurrent calls per connection
+  /// @param inboundQuota the quota of partly received requests
+  public record Limits(int messageBytesMax, int streamsMax, MemoryQuota inboundQuota) {}
+
+  /// Starts listening. The health service reports NOT_SERVING until [#setServing] is called.
+  ///
+  /// @param eventLoops owned by the caller
+  /// @throws CairnException with ADDRESS_IN_USE if another process listens on the address, or with
+  ///   CONFIG_INVALID if binding fails otherwise
+  public static GrpcServer start(
+      EventLoops eventLoops, ListenConfig config, Limits limits, List<BindableService> services) {
+    var listen = config.address;
+    var flag = config.flag;
+    var health = new HealthStatusManager();
+    health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, ServingStatus.NOT_SERVING);
+    var socket = new InetSocketAddress(listen.host(), listen.port());
+    if (socket.isUnresolved()) {
+      throw new CairnException(
+          ErrorCode.CONFIG_INVALID, "cannot resolve host " + listen.host() + ", set by " + flag);
+    }
+    var connections = new ConnectionTracker(eventLoops.serverChannelType());
+    var interceptor = new InboundMemoryInterceptor(limits.inboundQuota, connections);
+    var builder =
+        NettyServerBuilder.forAddress(socket)
+            .bossEventLoopGroup(eventLoops.group())
+            .workerEventLoopGroup(eventLoops.group())
+            .channelFactory(connections)
+            .withOption(ChannelOption.SO_BACKLOG, BACKLOG)
+            .withChildOption(
+                ChannelOption.RECVBUF_ALLOCATOR,
+                new AdaptiveRecvByteBufAllocator(512, 2048, READ_BYTES_MAX))
+            .directExecutor()
+            .permitKeepAliveTime(PING_INTERVAL_MIN.toMillis(), TimeUnit.MILLISECONDS)
+            .permitKeepAliveWithoutCalls(true)
+            .keepAliveTime(PING_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
+            .keepAliveTimeout(PING_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+            .maxConnectionIdle(IDLE_MAX.toMillis(), TimeUnit.MILLISECONDS)
+            .maxConcurrentCallsPerConnection(limits.streamsMax)
+            .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
+            .maxInboundMessageSize(limits.messageBytesMax)
+            .intercept(interceptor)
+            .addStreamTracerFactory(interceptor)
+            .addService(health.getHealthService());
+    if (config.tls.isOn()) {
+      builder.sslContext(config.tls.forServer());
+    }
+    services.forEach(builder::addService);
+    Server server = builder.build();
+    try {
+      server.start();
+    } catch (IOException failure) {
+      throw new CairnException(
+          isInUse(failure) ? ErrorCode.ADDRESS_IN_USE : ErrorCode.CONFIG_INVALID,
+          "cannot listen on " + listen + ", set by " + flag + ": " + reason(failure),
+          failure);
+    }
+    return new GrpcServer(server, health, new HostPort(listen.host(), server.getPort()));
+  }
+
+  private static String reason(IOException failure) {
+    Throwable cause = failure.getCause();
+    return String.valueOf(cause == null ? failure.getMessage() : cause.getMessage());
+  }
+
+  private static boolean isInUse(IOException failure) {
+    return reason(failure).toLowerCase(Locale.ROOT).contains("in use");
+  }
+
+  /// The bound address, with the actual port.
+  public HostPort address() {
+    return address;
+  }
+
+  /// Sets the status that the health service reports.
+  public void setServing(boolean serving) {
+    health.setStatus(
+        HealthStatusManager.SERVICE_NAME_ALL_SERVICES,
+        serving ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
+  }
+
+  /// Reports NOT_SERVING, rejects new calls and gives those in flight `grace` to finish.
+  /// Idempotent.
+  public void close(Duration grace) {
+    if (!closed.compareAndSet(false, true)) {
+      return;
+    }
+    health.enterTerminalState();
+    server.shutdown();
+    try {
+      if (!server.awaitTermination(grace.toNanos(), TimeUnit.NANOSECONDS)) {
+        server.shutdownNow();
+        server.awaitTermination(1, TimeUnit.SECONDS);
+      }
+    } catch (InterruptedException _) {
+      server.shutdownNow();
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public void close() {
+    close(Duration.ZERO);
+  }
+}

@@ -1,0 +1,38 @@
+package dev.cairn.server.raw;
+
+import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.replicated.Mutation;
+import dev.cairn.server.bulk.ImportFormat;
+import dev.cairn.server.bulk.StagedFile;
+import java.io.IOException;
+import java.util.List;
+import kvproto.import_sstpb.Pair;
+import kvproto.import_sstpb.RawWriteBatch;
+import kvproto.kvrpcpb.Context;
+import org.jspecify.annotations.Nullable;
+
+/// The import format for raw pairs.
+public record RawImportFormat(RawRules rules) implements ImportFormat<RawWriteBatch> {
+  @Override
+  public @Nullable String validate(Context context, RawWriteBatch batch) {
+    var keys = batch.getPairsList().stream().map(Pair::getKey).toList();
+    String invalid = rules.validateWrites("raw_write", context, keys);
+    return invalid != null ? invalid : rules.validateTtl(batch.getTtl());
+  }
+
+  @Override
+  public void stage(RawWriteBatch batch, StagedFile file) throws IOException {
+    long now = rules.nowSeconds();
+    for (var pair : batch.getPairsList()) {
+      byte[] key = rules.storedKey(pair.getKey());
+      file.add(
+          List.of(
+              pair.getOp() == Pair.OP.Delete
+                  ? new Mutation.Delete(ColumnFamily.DEFAULT, key)
+                  : new Mutation.Put(
+                      ColumnFamily.DEFAULT,
+                      key,
+                      rules.storedValue(pair.getValue(), batch.getTtl(), now))));
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package dev.cairn.server.raw;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.base.bytes.Key;
+import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.Cursor;
+import dev.cairn.engine.Reads;
+import dev.cairn.engine.replicated.Region;
+import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.engine.replicated.RegionView;
+import dev.cairn.server.operation.ScanRange;
+import org.jspecify.annotations.Nullable;
+
+/// Scans one range of raw pairs.
+record RawRangeScan(ScanRange range) {
+  static RawRangeScan of(RawRules rules, ByteString start, ByteString end, boolean reverse) {
+    return new RawRangeScan(
+        new ScanRange(Key.of(rules.storedKey(start)), Key.of(rules.storedKey(end)), reverse));
+  }
+
+  /// Returns why the range is invalid, or null.
+  static @Nullable String validate(
+      RawRules rules, String command, ByteString start, ByteString end, boolean reverse) {
+    return reverse
+        ? rules.validateRange(command, end, start)
+        : rules.validateRange(command, start, end);
+  }
+
+  /// Returns null if the scan starts inside the Region or at its end key.
+  @Nullable RegionError check(Region region) {
+    return range.check(region);
+  }
+
+  /// Passes each pair of the range to `sink` until it returns false. `reads` must belong to `view`.
+  void run(RegionView view, Reads reads, ColumnFamily family, Sink sink) {
+    var part = range.within(view.region().range());
+    if (part == null) {
+      return;
+    }
+    long before = sink.bytes();
+    var from = part.start();
+    var to = part.end();
+    try (var cursor = reads.cursor(family, part)) {
+      boolean more = range.reverse() ? cursor.seekToLast() : cursor.seekToFirst();
+      while (more && sink.accept(cursor)) {
+        more = range.reverse() ? cursor.previous() : cursor.next();
+      }
+      if (more && range.reverse()) {
+        from = Key.of(cursor.key());
+      } else if (more) {
+        to = Key.of(cursor.key());
+      }
+    }
+    view.countRead(from, to, sink.bytes() - before);
+  }
+
+  /// Receives the scanned pairs.
+  interface Sink {
+    /// Consumes the pair at the cursor. Returning false ends the scan.
+    boolean accept(Cursor cursor);
+
+    /// The bytes consumed so far.
+    long bytes();
+  }
+}

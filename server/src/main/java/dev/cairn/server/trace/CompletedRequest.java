@@ -1,0 +1,25 @@
+package dev.cairn.server.trace;
+
+import dev.cairn.engine.replicated.Stages;
+import java.time.Duration;
+import kvproto.kvrpcpb.Context;
+
+/// A request whose response has been sent.
+///
+/// @param type its name in metrics, such as `raw_put`
+/// @param stages the time spent in each stage
+/// @param completedNanos the time of the response, in monotonic nanoseconds
+public record CompletedRequest(String type, Context context, Stages stages, long completedNanos) {
+  /// Is notified of every request, on the thread that responds. Must not block.
+  @FunctionalInterface
+  public interface Listener {
+    /// Ignores all requests.
+    Listener NONE = _ -> {};
+
+    void onCompleted(CompletedRequest request);
+  }
+
+  Duration duration() {
+    return Duration.ofNanos(completedNanos - stages.arrived());
+  }
+}

@@ -1,0 +1,151 @@
+package dev.cairn.server.txn;
+
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.engine.replicated.ReadFrom;
+import dev.cairn.engine.replicated.ReadIntent;
+import dev.cairn.engine.replicated.RegionContext;
+import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.engine.replicated.RegionView;
+import dev.cairn.mvcc.command.KeyErrors;
+import dev.cairn.mvcc.read.ConcurrencyManager;
+import dev.cairn.mvcc.read.GetResult;
+import dev.cairn.mvcc.read.LatestWriteCache;
+import dev.cairn.mvcc.read.MvccReadOptions;
+import dev.cairn.mvcc.record.RecordException;
+import dev.cairn.mvcc.replica.ReplicaReadLockChecker;
+import dev.cairn.server.admission.MemoryPermit;
+import dev.cairn.server.error.ErrorMapper;
+import dev.cairn.server.operation.ReadExecutor;
+import dev.cairn.server.operation.RegionRequests;
+import dev.cairn.server.operation.ResponseCallback;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import kvproto.kvrpcpb.Context;
+import kvproto.kvrpcpb.IsolationLevel;
+import kvproto.kvrpcpb.KeyError;
+import kvproto.kvrpcpb.WriteConflict;
+import org.jspecify.annotations.Nullable;
+
+/// The dependencies and common steps of the transactional read handlers.
+///
+/// @param guard rejects timestamps ahead of PD
+record TxnReadContext(
+    ReadExecutor readExecutor,
+    ConcurrencyManager memoryLocks,
+    LatestWriteCache newest,
+    TxnRules rules,
+    MaxTsGuard guard) {
+  private static final byte[] NO_PRIMARY = {};
+
+  /// A read that targets the leader by default and turns a corrupt record into a key error.
+  interface TxnReadTask<R> extends ReadExecutor.ReadTask<R> {
+    /// Performs the read, adding results to `permit` as they are found.
+    R find(RegionView view, MemoryPermit permit);
+
+    /// Builds a response that carries only `error`.
+    R keyErrorResponse(KeyError error);
+
+    @Override
+    default R read(RegionView view, MemoryPermit permit) {
+      try {
+        return find(view, permit);
+      } catch (RecordException unreadable) {
+        return keyErrorResponse(corruptRecordError(unreadable));
+      }
+    }
+
+    @Override
+    default RegionContext regionContext(Context context) {
+      return RegionRequests.leaderContext(context);
+    }
+
+    @Override
+    default R regionErrorResponse(RegionError error) {
+      return error instanceof RegionError.ReadHeld(_, var reason)
+          ? keyErrorResponse(ReplicaReadLockChecker.toKeyError(reason))
+          : regionErrorResponse(ErrorMapper.regionError(error));
+    }
+  }
+
+  /// Runs a read that raises max_ts to `maxTs` on the read pool.
+  <R> void read(
+      Context context, long maxTs, long bytes, TxnReadTask<R> task, ResponseCallback<R> callback) {
+    var checked =
+        new MaxTsGuard.Request(
+            context,
+            maxTs,
+            bytes,
+            error -> callback.send(task.keyErrorResponse(error)),
+            error -> callback.send(task.regionErrorResponse(error)));
+    guard.run(checked, () -> readExecutor.read(context, bytes, task, callback));
+  }
+
+  /// The timestamp to validate against PD. A stale read is already bounded by the resolved
+  /// timestamp.
+  static long maxTs(Context context, long timestamp) {
+    return context.getStaleRead() ? 0 : timestamp;
+  }
+
+  /// Targets the replicas that may serve `ranges` at `timestamp`: the leader, or any replica for a
+  /// stale read or replica read.
+  static RegionContext regionContext(Context context, long timestamp, List<KeyRange> ranges) {
+    if (context.getStaleRead()) {
+      return RegionRequests.regionContext(context, new ReadFrom.Past(timestamp)).at(timestamp);
+    }
+    if (!context.getReplicaRead()) {
+      return RegionRequests.leaderContext(context).at(timestamp);
+    }
+    // A read at isolation level RC ignores locks, so the leader need not check its ranges.
+    boolean checksLocks = context.getIsolationLevel() != IsolationLevel.RC;
+    var intent = new ReadIntent(timestamp, checksLocks ? ranges : List.of());
+    return RegionRequests.regionContext(context, new ReadFrom.AnyReplica(intent)).at(timestamp);
+  }
+
+  /// The range that contains only `key`.
+  static KeyRange pointRange(Key key) {
+    return new KeyRange(key, key.next());
+  }
+
+  /// The key error for a record that cannot be decoded.
+  static KeyError corruptRecordError(RecordException unreadable) {
+    return KeyErrors.abort(String.valueOf(unreadable.getMessage()));
+  }
+
+  /// The read options of a request. A stale read ignores locks, because data below the safe ts can
+  /// no longer change; see [ReadFrom.Past].
+  static MvccReadOptions readOptions(Context context, long timestamp) {
+    return readOptions(context, timestamp, false);
+  }
+
+  /// With `needsCommitTs`, locks of committed transactions also block the read until they are
+  /// resolved, because a lock does not carry the commit ts.
+  static MvccReadOptions readOptions(Context context, long timestamp, boolean needsCommitTs) {
+    var isolation =
+        switch (context.getIsolationLevel()) {
+          case SI, UNRECOGNIZED ->
+              context.getStaleRead()
+                  ? MvccReadOptions.Isolation.READ_COMMITTED
+                  : MvccReadOptions.Isolation.SNAPSHOT;
+          case RC -> MvccReadOptions.Isolation.READ_COMMITTED;
+          case RCCheckTS -> MvccReadOptions.Isolation.READ_COMMITTED_CHECKED;
+        };
+    return new MvccReadOptions(
+        timestamp,
+        isolation,
+        new HashSet<>(context.getResolvedLocksList()),
+        needsCommitTs ? Set.of() : new HashSet<>(context.getCommittedLocksList()));
+  }
+
+  /// The key error for a read result, or null.
+  static @Nullable KeyError keyError(Key key, GetResult found, MvccReadOptions options) {
+    return switch (found) {
+      case GetResult.Locked(var lock) -> KeyErrors.locked(key, lock);
+      case GetResult.NewerVersion(var version) ->
+          KeyErrors.conflict(
+              key, options.timestamp(), NO_PRIMARY, version, WriteConflict.Reason.RcCheckTs);
+      case GetResult.Value _, GetResult.NotFound _ -> null;
+    };
+  }
+}

@@ -1,0 +1,37 @@
+package dev.cairn.server.txn;
+
+import dev.cairn.base.env.Loops;
+import dev.cairn.mvcc.TxnOutcome;
+import dev.cairn.mvcc.TxnScheduler;
+import dev.cairn.server.admission.MemoryQuota;
+import java.util.function.Consumer;
+
+/// Admits transactional writes within the store's memory quota, and holds what their handlers
+/// share.
+///
+/// @param pool runs commands that scan a whole Region for locks
+/// @param guard rejects timestamps ahead of PD
+record TxnWriteAdmission(
+    TxnScheduler transactions,
+    MemoryQuota quota,
+    TxnRules rules,
+    Loops.Pool pool,
+    MaxTsGuard guard) {
+  /// An admitted request.
+  interface Work<R> {
+    /// Starts the work. `done` must be called exactly once.
+    void begin(Consumer<TxnOutcome<R>> done);
+  }
+
+  /// Runs `work` if `bytes` fit into the quota; otherwise completes with ServerIsBusy.
+  <R> void admit(long bytes, Work<R> work, Consumer<TxnOutcome<R>> done) {
+    if (!quota.tryAcquireWrite(bytes)) {
+      done.accept(new TxnOutcome.Refused<>(quota.busyError()));
+      return;
+    }
+    work.begin(outcome -> {
+      quota.releaseWrite(bytes);
+      done.accept(outcome);
+    });
+  }
+}

@@ -1,0 +1,128 @@
+package dev.cairn.server.txn;
+
+import com.google.protobuf.MessageLite;
+import dev.cairn.engine.replicated.RegionContext;
+import dev.cairn.mvcc.TxnOutcome;
+import dev.cairn.mvcc.command.Command;
+import dev.cairn.mvcc.command.KeyErrors;
+import dev.cairn.server.error.ErrorMapper;
+import dev.cairn.server.operation.RegionRequests;
+import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.operation.ResponseCallback;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import kvproto.errorpb.Error;
+import kvproto.kvrpcpb.Context;
+import org.jspecify.annotations.Nullable;
+
+/// Handles any transactional write request by running its [Command] on the scheduler.
+final class TxnWriteHandler<Q extends MessageLite, R> implements RequestHandler<Q, R> {
+  private final TxnWriteAdmission writer;
+  private final String name;
+  private final Function<Q, Context> context;
+  private final Function<Q, Command<R>> command;
+  private final Function<Error, R> regionErrorResponse;
+  private final @Nullable WholeRegionCommand<Q, R> wholeRegion;
+
+  /// Handles a request without keys, which applies to the whole Region.
+  interface WholeRegionCommand<Q, R> {
+    /// Reads on the calling thread.
+    void run(RegionContext context, Q request, Consumer<TxnOutcome<R>> done);
+  }
+
+  /// Creates a handler with the metric name `name`.
+  ///
+  /// @param context extracts the request's context
+  /// @param command builds the request's command
+  /// @param regionErrorResponse builds a response that carries only a Region error
+  TxnWriteHandler(
+      TxnWriteAdmission writer,
+      String name,
+      Function<Q, Context> context,
+      Function<Q, Command<R>> command,
+      Function<Error, R> regionErrorResponse) {
+    this(writer, name, context, command, regionErrorResponse, null);
+  }
+
+  /// Creates a handler for requests that may have no keys.
+  TxnWriteHandler(
+      TxnWriteAdmission writer,
+      String name,
+      Function<Q, Context> context,
+      Function<Q, Command<R>> command,
+      Function<Error, R> regionErrorResponse,
+      @Nullable WholeRegionCommand<Q, R> wholeRegion) {
+    this.writer = writer;
+    this.name = name;
+    this.context = context;
+    this.command = command;
+    this.regionErrorResponse = regionErrorResponse;
+    this.wholeRegion = wholeRegion;
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public Context context(Q request) {
+    return context.apply(request);
+  }
+
+  @Override
+  public void handle(Q request, ResponseCallback<R> callback) {
+    var txnCommand = command.apply(request);
+    var requestContext = context.apply(request);
+    String invalid = writer.rules().validateWrites(name, requestContext, txnCommand.keys());
+    if (invalid != null) {
+      callback.send(txnCommand.errorResponse(KeyErrors.abort(invalid)));
+      return;
+    }
+    // Before admission and latches, which commands that are stuck on the disk may hold.
+    var redirect = writer.transactions().redirect(requestContext.getRegionId());
+    if (redirect != null) {
+      callback.send(toResponse(new TxnOutcome.Refused<>(redirect)));
+      return;
+    }
+    var checked =
+        new MaxTsGuard.Request(
+            requestContext,
+            txnCommand.maxTs(),
+            request.getSerializedSize(),
+            error -> callback.send(txnCommand.errorResponse(error)),
+            error -> callback.send(regionErrorResponse.apply(error)));
+    writer
+        .guard()
+        .run(
+            checked,
+            () ->
+                writer.<R>admit(
+                    request.getSerializedSize(),
+                    done ->
+                        execute(
+                            RegionRequests.leaderContext(requestContext),
+                            request,
+                            txnCommand,
+                            done),
+                    outcome -> callback.send(toResponse(outcome))));
+  }
+
+  private void execute(
+      RegionContext target, Q request, Command<R> txnCommand, Consumer<TxnOutcome<R>> done) {
+    var regionCommand = wholeRegion;
+    if (regionCommand == null || !txnCommand.keys().isEmpty()) {
+      writer.transactions().execute(target, txnCommand, done);
+    } else if (!writer.pool().tryExecute(() -> regionCommand.run(target, request, done))) {
+      done.accept(new TxnOutcome.Refused<>(writer.quota().busyError()));
+    }
+  }
+
+  private R toResponse(TxnOutcome<R> outcome) {
+    return switch (outcome) {
+      case TxnOutcome.Completed<R>(var response) -> response;
+      case TxnOutcome.Refused<R>(var error) ->
+          regionErrorResponse.apply(ErrorMapper.regionError(error));
+    };
+  }
+}

@@ -1,0 +1,259 @@
+package dev.cairn.server.grpc;
+
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.base.env.Env;
+import dev.cairn.base.env.Loop;
+import dev.cairn.base.env.Loops;
+import dev.cairn.base.env.QueueLoad;
+import dev.cairn.base.env.SystemEnv;
+import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.mvcc.TxnScheduler;
+import dev.cairn.mvcc.flow.MaxTsLimit;
+import dev.cairn.mvcc.flow.PessimisticLockTable;
+import dev.cairn.mvcc.read.ConcurrencyManager;
+import dev.cairn.mvcc.read.LatestWriteCache;
+import dev.cairn.net.channel.ChannelPool;
+import dev.cairn.net.channel.EventLoops;
+import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.tls.Tls;
+import dev.cairn.server.admission.MemoryQuota;
+import dev.cairn.server.bulk.Importer;
+import dev.cairn.server.operation.ReadExecutor;
+import dev.cairn.server.raw.RawHandlers;
+import dev.cairn.server.raw.RawImportFormat;
+import dev.cairn.server.raw.RawRules;
+import dev.cairn.server.region.HealthFeedbackSource;
+import dev.cairn.server.region.RegionHandlers;
+import dev.cairn.server.trace.CompletedRequest;
+import dev.cairn.server.txn.TxnHandlers;
+import dev.cairn.server.txn.TxnImportFormat;
+import dev.cairn.server.txn.TxnRules;
+import dev.cairn.store.region.RegionCodec;
+import io.grpc.ManagedChannel;
+import io.grpc.stub.StreamObserver;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import kvproto.kvrpcpb.Context;
+import kvproto.kvrpcpb.KvPair;
+import kvproto.raft_serverpb.Done;
+import kvproto.raft_serverpb.RaftMessage;
+import kvproto.raft_serverpb.SnapshotChunk;
+import kvproto.tikvpb.BatchRaftMessage;
+import kvproto.tikvpb.TikvGrpc;
+import org.jspecify.annotations.Nullable;
+
+/// The real gRPC server and services over a [ScriptedKv], with a client.
+final class GrpcTestServer implements AutoCloseable {
+  static final long CLUSTER = 77;
+  static final long IN_FLIGHT_BYTES_MAX = 64 << 20;
+  static final long OUTGOING_BYTES_MAX = 64 << 20;
+  static final long ANSWER_BYTES_MAX = 16 << 20;
+  static final int MESSAGE_BYTES_MAX = 64 << 20;
+  private static final int KEY_BYTES_MAX = 8 << 10;
+
+  final ScriptedKv kv = new ScriptedKv();
+  final ScriptedSplitter splitting = new ScriptedSplitter();
+  final ScriptedDestroyer destroyer = new ScriptedDestroyer();
+  final Env env = SystemEnv.create();
+  final SettableWallClock clock = new SettableWallClock(env.clock());
+  final MemoryQuota admission =
+      new MemoryQuota("requests under way", IN_FLIGHT_BYTES_MAX, env.clock());
+  final MemoryQuota answers = new MemoryQuota("answers", OUTGOING_BYTES_MAX, env.clock());
+  final MemoryQuota arriving = new MemoryQuota("arriving", OUTGOING_BYTES_MAX, env.clock());
+  final GrpcServer.Limits limits = new GrpcServer.Limits(MESSAGE_BYTES_MAX, 1024, arriving);
+  final ConcurrentLinkedQueue<RuntimeException> unexpected = new ConcurrentLinkedQueue<>();
+  final PrometheusRegistry metrics = new PrometheusRegistry();
+  final EventLoops eventLoops = EventLoops.open("test-grpc", 2);
+  final GrpcServer front;
+  final ManagedChannel channel;
+  final ConcurrencyManager memoryLocks = new ConcurrencyManager();
+
+  /// The timestamp that PD returns.
+  volatile long timestamp = 1;
+
+  /// The store's safe ts for stale reads.
+  volatile long safeTimestamp;
+
+  /// The term in which this store is the deadlock detector; 0 if it is not.
+  volatile long detectorTerm;
+
+  volatile boolean hasRoom = true;
+  volatile int slowScore = 1;
+  final InFlightRequests inFlight = new InFlightRequests();
+
+  /// The detector's address as this store knows it.
+  volatile String detectorAddress = "";
+
+  private @Nullable Path imports;
+  private final Loop timers;
+  private final Loops.Pool readPool;
+  private final ChannelPool channels;
+
+  GrpcTestServer() {
+    this(RawFormat.V1);
+  }
+
+  GrpcTestServer(RawFormat format) {
+    timers =
+        env.loops().open("test-timers", thrown -> unexpected.add(new RuntimeException(thrown)));
+    readPool =
+        env.loops()
+            .pool("test-read", 2, 64, thrown -> unexpected.add(new RuntimeException(thrown)));
+    channels = new ChannelPool(eventLoops, env.loops(), ChannelPool.Config.DEFAULT);
+    var detector = new DeadlockDetector(() -> detectorTerm, env.clock());
+    var detectorClient =
+        new DeadlockDetectorClient(
+            detector,
+            found -> found.accept(Optional.of(detectorAddress).filter(at -> !at.isEmpty())),
+            channels,
+            timers);
+    var transactions = transactions(detectorClient);
+    detectorClient.attach(transactions);
+    var reading =
+        new ReadExecutor(
+            kv, readPool, readPool, new QueueLoad(env.clock(), 2), admission, env.clock());
+    var feedback = new HealthFeedbackSource(() -> 1, () -> slowScore);
+    var service =
+        new TikvService(
+            CLUSTER,
+            new TikvService.Handlers(
+                RawHandlers.create(
+                    reading, new RawRules(format, KEY_BYTES_MAX, ANSWER_BYTES_MAX, clock)),
+                TxnHandlers.create(
+                    reading,
+                    new TxnHandlers.Dependencies(
+                        transactions,
+                        memoryLocks,
+                        readPool,
+                        new MaxTsLimit(
+                            env.clock(), () -> CompletableFuture.completedFuture(timestamp))),
+                    new TxnRules(format, KEY_BYTES_MAX, ANSWER_BYTES_MAX)),
+                RegionHandlers.create(splitting, destroyer, format, () -> safeTimestamp, feedback)),
+            new NoRaft(),
+            new GrpcMetrics(metrics, env.clock(), CompletedRequest.Listener.NONE),
+            new TikvService.LoadTracking(
+                admission::loadPercent,
+                new ResponseMemoryQuota(answers),
+                feedback,
+                inFlight,
+                env.clock()),
+            unexpected::add);
+    front =
+        GrpcServer.start(
+            eventLoops,
+            new GrpcServer.ListenConfig(new HostPort("127.0.0.1", 0), "--addr", Tls.NONE),
+            limits,
+            List.of(
+                service,
+                new DeadlockService(detector, transactions::lockWaits),
+                importService(format)));
+    channel = channels.channel(front.address().toString());
+  }
+
+  private ImportService importService(RawFormat format) {
+    try {
+      imports = Files.createTempDirectory("imports");
+      var load =
+          Importer.open(
+              new Importer.Dependencies(
+                  kv, readPool, timers, admission, () -> hasRoom, env, imports));
+      return new ImportService(
+          load,
+          new ImportService.Formats(
+              new TxnImportFormat(new TxnRules(format, KEY_BYTES_MAX, ANSWER_BYTES_MAX)),
+              new RawImportFormat(new RawRules(format, KEY_BYTES_MAX, ANSWER_BYTES_MAX, clock))),
+          unexpected::add);
+    } catch (IOException broken) {
+      throw new UncheckedIOException(broken);
+    }
+  }
+
+  private TxnScheduler transactions(DeadlockDetectorClient detectorClient) {
+    return new TxnScheduler(
+        new TxnScheduler.Dependencies(
+            kv,
+            env.clock(),
+            readPool,
+            readPool,
+            timers,
+            memoryLocks,
+            new LatestWriteCache(0, 0),
+            PessimisticLockTable.Limits.DEFAULT,
+            detectorClient,
+            () -> CompletableFuture.completedFuture(timestamp)));
+  }
+
+  TikvGrpc.TikvBlockingStub client() {
+    return TikvGrpc.newBlockingStub(channel);
+  }
+
+  /// A context with the correct Region, epoch and peer.
+  static Context context() {
+    return contextBuilder().build();
+  }
+
+  static Context.Builder contextBuilder() {
+    return Context.newBuilder()
+        .setRegionId(ScriptedKv.REGION.id())
+        .setRegionEpoch(RegionCodec.toProto(ScriptedKv.REGION.epoch()))
+        .setPeer(RegionCodec.toProto(ScriptedKv.LEADER));
+  }
+
+  /// Waits until requests and responses have released all memory, which happens after the client
+  /// has its response. A leak fails here.
+  void awaitMemoryReleased() {
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .until(() -> answers.inFlightBytes() == 0 && admission.inFlightBytes() == 0);
+  }
+
+  static ByteString bytes(String text) {
+    return ByteString.copyFromUtf8(text);
+  }
+
+  static KvPair pair(String key, String value) {
+    return KvPair.newBuilder().setKey(bytes(key)).setValue(bytes(value)).build();
+  }
+
+  @Override
+  public void close() {
+    channels.close();
+    front.close();
+    readPool.close();
+    timers.close();
+    eventLoops.close();
+    try {
+      env.disk().deleteRecursively(Objects.requireNonNull(imports));
+    } catch (IOException broken) {
+      throw new UncheckedIOException(broken);
+    }
+  }
+
+  private static final class NoRaft implements RaftInbound {
+    @Override
+    public StreamObserver<RaftMessage> raft(StreamObserver<Done> done) {
+      throw new IllegalStateException("no raft here");
+    }
+
+    @Override
+    public StreamObserver<BatchRaftMessage> batchRaft(StreamObserver<Done> done) {
+      throw new IllegalStateException("no raft here");
+    }
+
+    @Override
+    public StreamObserver<SnapshotChunk> snapshot(StreamObserver<Done> done) {
+      throw new IllegalStateException("no raft here");
+    }
+  }
+}
