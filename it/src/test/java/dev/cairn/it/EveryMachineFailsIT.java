@@ -9,7 +9,7 @@ import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.load.RecordedLoad;
 import dev.cairn.it.load.TimestampLoad;
-import dev.cairn.sim.check.Linearizability;
+import dev.cairn.sim.check.LinearizabilityChecker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +61,9 @@ final class EveryMachineFailsIT {
       timestamps.check();
       reporter.publishEntry("milliseconds until clients got on", story.toString());
       reporter.publishEntry("history", load + ", " + timestamps);
-      assertThat(Linearizability.complain(load.history())).as("-Dit.seed=%d", seed).isEmpty();
+      assertThat(LinearizabilityChecker.findAnomaly(load.history()))
+          .as("-Dit.seed=%d", seed)
+          .isEmpty();
     }
   }
 

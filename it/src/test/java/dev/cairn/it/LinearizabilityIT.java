@@ -9,11 +9,11 @@ import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.Passage;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.load.RecordedLoad;
-import dev.cairn.sim.check.Linearizability;
-import dev.cairn.sim.check.Verdict;
-import dev.cairn.sim.history.Call;
-import dev.cairn.sim.history.Operation;
-import dev.cairn.sim.history.Outcome;
+import dev.cairn.sim.check.LinearizabilityChecker;
+import dev.cairn.sim.check.LinearizabilityVerdict;
+import dev.cairn.sim.history.RegisterCall;
+import dev.cairn.sim.history.RegisterOperation;
+import dev.cairn.sim.history.RegisterOutcome;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -55,7 +55,7 @@ final class LinearizabilityIT {
     reporter.publishEntry("seed", "-Dit.seed=" + seed);
     var dice = new Random(seed);
     var cluster = CLUSTER.cluster();
-    List<Operation> history;
+    List<RegisterOperation> history;
     try (var client = OfficialClient.atomicImpatientTo(cluster.pd().address());
         var load = new RecordedLoad(client.raw(), seed, THREADS)) {
       load.start();
@@ -69,12 +69,13 @@ final class LinearizabilityIT {
       reporter.publishEntry("history", load.toString());
     }
 
-    assertThat(Linearizability.complain(history)).as("-Dit.seed=%d", seed).isEmpty();
-    assertThat(count(history, Outcome.Read.class)).isGreaterThan(1_000);
-    assertThat(count(history, Outcome.Swapped.class)).isGreaterThan(1_000);
-    assertThat(count(history, Outcome.Done.class)).isGreaterThan(100);
-    assertThat(count(history, Outcome.Unknown.class)).isPositive();
-    assertThat(Linearizability.check(withStaleRead(history))).isInstanceOf(Verdict.Violated.class);
+    assertThat(LinearizabilityChecker.findAnomaly(history)).as("-Dit.seed=%d", seed).isEmpty();
+    assertThat(count(history, RegisterOutcome.Read.class)).isGreaterThan(1_000);
+    assertThat(count(history, RegisterOutcome.Swapped.class)).isGreaterThan(1_000);
+    assertThat(count(history, RegisterOutcome.Done.class)).isGreaterThan(100);
+    assertThat(count(history, RegisterOutcome.Unknown.class)).isPositive();
+    assertThat(LinearizabilityChecker.check(withStaleRead(history)))
+        .isInstanceOf(LinearizabilityVerdict.Violated.class);
   }
 
   /// Every fault on every kind of victim, except network faults on PD, which has no proxy.
@@ -128,16 +129,18 @@ final class LinearizabilityIT {
     RealCluster.awaiting(more + " more answers").until(() -> load.answered() >= enough);
   }
 
-  private static long count(List<Operation> history, Class<? extends Outcome> kind) {
+  private static long count(
+      List<RegisterOperation> history, Class<? extends RegisterOutcome> kind) {
     return history.stream().filter(one -> kind.isInstance(one.outcome())).count();
   }
 
   /// A copy of the history in which one read returns a value overwritten before the read began.
-  private static List<Operation> withStaleRead(List<Operation> history) {
-    Map<String, Operation> replacements = new HashMap<>();
+  private static List<RegisterOperation> withStaleRead(List<RegisterOperation> history) {
+    Map<String, RegisterOperation> replacements = new HashMap<>();
     var wrong = new ArrayList<>(history);
     for (var swap : history) {
-      if (swap.outcome() instanceof Outcome.Swapped(_, var previous) && previous.isPresent()) {
+      if (swap.outcome() instanceof RegisterOutcome.Swapped(_, var previous)
+          && previous.isPresent()) {
         replacements.putIfAbsent(swap.key(), swap);
       }
     }
@@ -145,18 +148,18 @@ final class LinearizabilityIT {
       var read = history.get(i);
       var swap = replacements.get(read.key());
       if (swap != null
-          && swap.call() instanceof Call.CompareAndSet(_, var replaced, _)
-          && read.outcome() instanceof Outcome.Read
-          && read.asked() > swap.answered()) {
+          && swap.call() instanceof RegisterCall.CompareAndSet(_, var replaced, _)
+          && read.outcome() instanceof RegisterOutcome.Read
+          && read.invokedAt() > swap.completedAt()) {
         wrong.set(
             i,
-            new Operation(
+            new RegisterOperation(
                 read.number(),
                 read.client(),
-                read.asked(),
-                read.answered(),
+                read.invokedAt(),
+                read.completedAt(),
                 read.call(),
-                new Outcome.Read(replaced)));
+                new RegisterOutcome.Read(replaced)));
         return wrong;
       }
     }

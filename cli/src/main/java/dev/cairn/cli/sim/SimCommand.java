@@ -9,14 +9,14 @@ import dev.cairn.cli.terminal.Exit;
 import dev.cairn.sim.fault.CrashDrill;
 import dev.cairn.sim.fault.FaultKind;
 import dev.cairn.sim.fault.FaultPlan;
-import dev.cairn.sim.node.Mutation;
-import dev.cairn.sim.node.Shape;
-import dev.cairn.sim.run.Report;
-import dev.cairn.sim.run.Result;
-import dev.cairn.sim.run.Settings;
+import dev.cairn.sim.node.ClusterTopology;
+import dev.cairn.sim.node.Mutant;
 import dev.cairn.sim.run.Simulation;
+import dev.cairn.sim.run.SimulationReport;
+import dev.cairn.sim.run.SimulationResult;
+import dev.cairn.sim.run.SimulationSettings;
 import dev.cairn.sim.run.Swarm;
-import dev.cairn.sim.workload.Load;
+import dev.cairn.sim.workload.WorkloadKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -116,7 +116,7 @@ public final class SimCommand implements Callable<Integer> {
       names = "--workload",
       paramLabel = "NAME",
       description = "Client workload: raw or txn (transactions). Default: raw.")
-  private String workload = Load.RAW.label();
+  private String workload = WorkloadKind.RAW.label();
 
   @Option(
       names = "--mistake",
@@ -195,26 +195,28 @@ public final class SimCommand implements Callable<Integer> {
       console.say(
           "  %-12s %s%s"
               .formatted(
-                  kind.label(), kind.what(), kind.isOnByDefault() ? "" : " (only with --faults)"));
+                  kind.label(),
+                  kind.description(),
+                  kind.isOnByDefault() ? "" : " (only with --faults)"));
     }
     console.say("mutants (for --mistake):");
-    for (var mutation : Mutation.values()) {
-      console.say("  %-26s %s".formatted(mutation.label(), mutation.mistake()));
+    for (var mutation : Mutant.values()) {
+      console.say("  %-26s %s".formatted(mutation.label(), mutation.description()));
     }
     return Exit.OK;
   }
 
-  private Settings settings() {
+  private SimulationSettings settings() {
     long chosen = seed != null ? seed : ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE);
-    var settings = Settings.of(chosen).with(named(() -> Load.of(workload)));
+    var settings = SimulationSettings.of(chosen).with(named(() -> WorkloadKind.of(workload)));
     var change = crashIn;
     if (change != null) {
-      settings = settings.crashingIn(named(() -> CrashDrill.Change.of(change)));
+      settings = settings.crashingIn(named(() -> CrashDrill.CrashPoint.of(change)));
     }
     if (hours != null) {
-      settings = settings.lasting(Duration.ofMillis(Math.round(hours * 3_600_000)));
+      settings = settings.withLength(Duration.ofMillis(Math.round(hours * 3_600_000)));
     } else if (seconds != null) {
-      settings = settings.lasting(Duration.ofSeconds(seconds));
+      settings = settings.withLength(Duration.ofSeconds(seconds));
     }
     if (settings.length().isNegative() || settings.length().isZero()) {
       throw refused("the length of a run must be positive");
@@ -227,21 +229,19 @@ public final class SimCommand implements Callable<Integer> {
       settings = settings.with(shape());
     }
     var chosenMistake = mistake;
-    return chosenMistake == null
-        ? settings
-        : settings.with(named(() -> Mutation.of(chosenMistake)));
+    return chosenMistake == null ? settings : settings.with(named(() -> Mutant.of(chosenMistake)));
   }
 
-  private Shape shape() {
-    int storeCount = stores != null ? stores : Shape.STORES_MIN;
+  private ClusterTopology shape() {
+    int storeCount = stores != null ? stores : ClusterTopology.STORES_MIN;
     int regionCount = regions != null ? regions : 1;
-    if (storeCount < Shape.STORES_MIN || storeCount > Shape.STORES_MAX) {
-      throw outside("--stores", Shape.STORES_MIN, Shape.STORES_MAX, storeCount);
+    if (storeCount < ClusterTopology.STORES_MIN || storeCount > ClusterTopology.STORES_MAX) {
+      throw outside("--stores", ClusterTopology.STORES_MIN, ClusterTopology.STORES_MAX, storeCount);
     }
-    if (regionCount < 1 || regionCount > Shape.REGIONS_MAX) {
-      throw outside("--regions", 1, Shape.REGIONS_MAX, regionCount);
+    if (regionCount < 1 || regionCount > ClusterTopology.REGIONS_MAX) {
+      throw outside("--regions", 1, ClusterTopology.REGIONS_MAX, regionCount);
     }
-    return Shape.ordinary(storeCount, regionCount);
+    return ClusterTopology.withDefaults(storeCount, regionCount);
   }
 
   private ParameterException outside(String option, int least, int most, int given) {
@@ -262,10 +262,10 @@ public final class SimCommand implements Callable<Integer> {
       kinds.addAll(FaultPlan.all());
     } else if (!faults.equals("none")) {
       for (String label : faults.split(",", -1)) {
-        kinds.add(named(() -> FaultPlan.kind(label.strip())));
+        kinds.add(named(() -> FaultPlan.parseKind(label.strip())));
       }
     }
-    return Optional.of(named(() -> FaultPlan.together(kinds)));
+    return Optional.of(named(() -> FaultPlan.requireCompatible(kinds)));
   }
 
   private <T> T named(Supplier<T> lookUp) {
@@ -276,21 +276,21 @@ public final class SimCommand implements Callable<Integer> {
     }
   }
 
-  private int single(Settings settings) {
+  private int single(SimulationSettings settings) {
     long begun = System.nanoTime();
     var result = trace == null ? Simulation.run(settings, null) : traced(settings, trace);
     double took = (System.nanoTime() - begun) / NANOS;
-    Report.summary(result).forEach(console::note);
+    SimulationReport.summary(result).forEach(console::note);
     console.note(
         String.format(
             Locale.ROOT,
             "took %.2f s, %.0f times faster than real time",
             took,
-            result.tally().worldNanos() / NANOS / took));
+            result.stats().virtualNanos() / NANOS / took));
     return judge(result);
   }
 
-  private Result traced(Settings settings, String where) {
+  private SimulationResult traced(SimulationSettings settings, String where) {
     if (where.equals("-")) {
       var result = Simulation.run(settings, event -> console.out().println(event.line()));
       console.out().flush();
@@ -313,21 +313,21 @@ public final class SimCommand implements Callable<Integer> {
     }
   }
 
-  private int judge(Result result) {
+  private int judge(SimulationResult result) {
     draw(result);
     if (result.violation().isEmpty()) {
       console.note("no violations found");
       return Exit.OK;
     }
-    Report.failure(result).forEach(console::say);
-    console.say("to reproduce: " + Report.again(result));
+    SimulationReport.failure(result).forEach(console::say);
+    console.say("to reproduce: " + SimulationReport.reproduceCommand(result));
     return Exit.FAILED;
   }
 
-  private void draw(Result result) {
+  private void draw(SimulationResult result) {
     if (picture != null) {
       try {
-        Files.writeString(picture, Report.page(result));
+        Files.writeString(picture, SimulationReport.html(result));
       } catch (IOException e) {
         throw new CairnException(
             ErrorCode.CONFIG_INVALID, "cannot write the picture to " + picture + ": " + e, e);
@@ -335,7 +335,7 @@ public final class SimCommand implements Callable<Integer> {
     }
   }
 
-  private int swarm(Settings settings) {
+  private int swarm(SimulationSettings settings) {
     double last = minutes != null ? minutes : seeds != null ? Double.MAX_VALUE : 1;
     var limit =
         new Swarm.Limit(
@@ -352,15 +352,15 @@ public final class SimCommand implements Callable<Integer> {
             "%,d seeds from %d, %.1f h of virtual time in %.1f s: %.0f times faster than real time",
             outcome.runs(),
             settings.seed(),
-            outcome.worldNanos() / 3600e9,
+            outcome.virtualNanos() / 3600e9,
             outcome.realNanos() / NANOS,
-            (double) outcome.worldNanos() / outcome.realNanos()));
+            (double) outcome.virtualNanos() / outcome.realNanos()));
     if (outcome.failed().isEmpty()) {
       console.note("no violations found");
       return Exit.OK;
     }
     var failed = outcome.failed().get();
-    Report.summary(failed).forEach(console::say);
+    SimulationReport.summary(failed).forEach(console::say);
     return judge(failed);
   }
 }

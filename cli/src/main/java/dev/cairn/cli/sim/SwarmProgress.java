@@ -1,7 +1,7 @@
 package dev.cairn.cli.sim;
 
 import dev.cairn.cli.terminal.Console;
-import dev.cairn.sim.run.Result;
+import dev.cairn.sim.run.SimulationResult;
 import java.util.Locale;
 
 /// Prints a swarm's progress at intervals. Thread-safe.
@@ -22,15 +22,15 @@ final class SwarmProgress {
     this.every = every;
   }
 
-  synchronized void ran(Result result) {
-    var tally = result.tally();
+  synchronized void ran(SimulationResult result) {
+    var tally = result.stats();
     runs++;
     operations += tally.operations();
     unknown += tally.unknown();
     transactions += tally.transactions();
     faults += tally.faults();
     elections += tally.elections();
-    worldNanos += tally.worldNanos();
+    worldNanos += tally.virtualNanos();
     if (runs % every == 0) {
       console.note(
           String.format(

@@ -2,9 +2,9 @@ package dev.cairn.it.load;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import dev.cairn.sim.history.Call;
-import dev.cairn.sim.history.Operation;
-import dev.cairn.sim.history.Outcome;
+import dev.cairn.sim.history.RegisterCall;
+import dev.cairn.sim.history.RegisterOperation;
+import dev.cairn.sim.history.RegisterOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,7 +23,7 @@ import org.tikv.raw.RawKVClient;
 import org.tikv.shade.com.google.protobuf.ByteString;
 
 /// A register workload on the official client that records a history for
-/// [dev.cairn.sim.check.Linearizability].
+/// [dev.cairn.sim.check.LinearizabilityChecker].
 ///
 /// The client silently retries a call whose response was lost, so every write must take effect at
 /// most once: shared registers change only by compare-and-swap between unique values, and the
@@ -36,7 +36,7 @@ public final class RecordedLoad implements AutoCloseable {
   private final long seed;
   private final List<Thread> threads = new ArrayList<>();
   private final List<String> writtenOnce = new CopyOnWriteArrayList<>();
-  private final Queue<Operation> operations = new ConcurrentLinkedQueue<>();
+  private final Queue<RegisterOperation> operations = new ConcurrentLinkedQueue<>();
   private final AtomicLong answered = new AtomicLong();
   private volatile boolean stopping;
   private volatile @Nullable RuntimeException lastFailure;
@@ -80,17 +80,17 @@ public final class RecordedLoad implements AutoCloseable {
   }
 
   /// The operations so far, in invocation order.
-  public List<Operation> history() {
-    var history = new ArrayList<Operation>(operations.size());
+  public List<RegisterOperation> history() {
+    var history = new ArrayList<RegisterOperation>(operations.size());
     operations.stream()
-        .sorted(Comparator.comparingLong(Operation::asked))
+        .sorted(Comparator.comparingLong(RegisterOperation::invokedAt))
         .forEach(one ->
             history.add(
-                new Operation(
+                new RegisterOperation(
                     history.size(),
                     one.client(),
-                    one.asked(),
-                    one.answered(),
+                    one.invokedAt(),
+                    one.completedAt(),
                     one.call(),
                     one.outcome())));
     return history;
@@ -104,7 +104,7 @@ public final class RecordedLoad implements AutoCloseable {
   @Override
   public String toString() {
     long unknown =
-        operations.stream().filter(one -> one.outcome() instanceof Outcome.Unknown).count();
+        operations.stream().filter(one -> one.outcome() instanceof RegisterOutcome.Unknown).count();
     return "%d operations, %d of unknown fate (the last failure: %s)"
         .formatted(operations.size(), unknown, lastFailure);
   }
@@ -142,11 +142,11 @@ public final class RecordedLoad implements AutoCloseable {
     }
 
     private void get(String key) {
-      var call = new Call.Get(key);
+      var call = new RegisterCall.Get(key);
       long asked = System.nanoTime();
       try {
         var value = client.get(bytes(key)).map(ByteString::toStringUtf8);
-        heard(call, asked, new Outcome.Read(value));
+        heard(call, asked, new RegisterOutcome.Read(value));
         seen.put(key, value);
       } catch (RuntimeException e) {
         // A failed read does not constrain the history.
@@ -155,12 +155,12 @@ public final class RecordedLoad implements AutoCloseable {
     }
 
     private void putOnce(String key) {
-      var call = new Call.Put(key, "value of " + key);
+      var call = new RegisterCall.Put(key, "value of " + key);
       long asked = System.nanoTime();
       writtenOnce.add(key);
       try {
         client.put(bytes(key), bytes(call.value()));
-        heard(call, asked, new Outcome.Done());
+        heard(call, asked, new RegisterOutcome.Done());
       } catch (RuntimeException e) {
         unknown(call, asked, e);
       }
@@ -168,19 +168,20 @@ public final class RecordedLoad implements AutoCloseable {
 
     private void compareAndSwap(String key) {
       var expected = seen.getOrDefault(key, Optional.empty());
-      var call = new Call.CompareAndSet(key, expected, number + "-" + values++);
+      var call = new RegisterCall.CompareAndSet(key, expected, number + "-" + values++);
       long asked = System.nanoTime();
       try {
         client.compareAndSet(bytes(key), expected.map(RecordedLoad::bytes), bytes(call.value()));
-        heard(call, asked, new Outcome.Swapped(true, expected));
+        heard(call, asked, new RegisterOutcome.Swapped(true, expected));
         seen.put(key, Optional.of(call.value()));
       } catch (RawCASConflictException e) {
         // This is the last attempt's result: an earlier one whose response was lost may have
         // written.
         var found = e.getPrevValue().map(ByteString::toStringUtf8);
-        heard(new Call.Get(key), asked, new Outcome.Read(found));
+        heard(new RegisterCall.Get(key), asked, new RegisterOutcome.Read(found));
         operations.add(
-            new Operation(0, number, asked, Operation.NEVER, call, new Outcome.Unknown()));
+            new RegisterOperation(
+                0, number, asked, RegisterOperation.NEVER, call, new RegisterOutcome.Unknown()));
         seen.put(key, found);
       } catch (RuntimeException e) {
         unknown(call, asked, e);
@@ -188,13 +189,15 @@ public final class RecordedLoad implements AutoCloseable {
       }
     }
 
-    private void heard(Call call, long asked, Outcome outcome) {
-      operations.add(new Operation(0, number, asked, System.nanoTime(), call, outcome));
+    private void heard(RegisterCall call, long asked, RegisterOutcome outcome) {
+      operations.add(new RegisterOperation(0, number, asked, System.nanoTime(), call, outcome));
       answered.incrementAndGet();
     }
 
-    private void unknown(Call call, long asked, RuntimeException failure) {
-      operations.add(new Operation(0, number, asked, Operation.NEVER, call, new Outcome.Unknown()));
+    private void unknown(RegisterCall call, long asked, RuntimeException failure) {
+      operations.add(
+          new RegisterOperation(
+              0, number, asked, RegisterOperation.NEVER, call, new RegisterOutcome.Unknown()));
       lastFailure = failure;
     }
   }

@@ -1,7 +1,7 @@
 package dev.cairn.sim.check;
 
 /// An edge of the dependency graph: transaction `from` must precede transaction `to`.
-record Dependency(int from, int to, Kind kind, String why) {
+record Dependency(int from, int to, Kind kind, String reason) {
   enum Kind {
     /// `to` appended after an element that `from` appended (ww).
     WRITE_WRITE,
@@ -15,6 +15,6 @@ record Dependency(int from, int to, Kind kind, String why) {
 
   @Override
   public String toString() {
-    return "T%d before T%d (%s): %s".formatted(from, to, kind, why);
+    return "T%d before T%d (%s): %s".formatted(from, to, kind, reason);
   }
 }

@@ -17,21 +17,21 @@ import org.jspecify.annotations.Nullable;
 /// A graph of transaction dependencies with cycle detection. It finds the strongly connected
 /// components (Tarjan 1972), then searches each breadth-first for a short cycle.
 final class DependencyGraph {
-  private final Map<Integer, List<Dependency>> from = new TreeMap<>();
+  private final Map<Integer, List<Dependency>> outgoing = new TreeMap<>();
 
   void add(Dependency dependency) {
-    from.computeIfAbsent(dependency.from(), _ -> new ArrayList<>()).add(dependency);
-    from.computeIfAbsent(dependency.to(), _ -> new ArrayList<>());
+    outgoing.computeIfAbsent(dependency.from(), _ -> new ArrayList<>()).add(dependency);
+    outgoing.computeIfAbsent(dependency.to(), _ -> new ArrayList<>());
   }
 
   /// Returns a short cycle, if there is one.
   ///
-  /// @param snapshots whether to ignore cycles with two consecutive READ_WRITE edges, which
+  /// @param snapshotIsolation whether to ignore cycles with two consecutive READ_WRITE edges, which
   ///   snapshot isolation allows
-  Optional<List<Dependency>> circle(boolean snapshots) {
+  Optional<List<Dependency>> findCycle(boolean snapshotIsolation) {
     for (var component : components()) {
       for (int start : component) {
-        var found = circleThrough(start, component, snapshots);
+        var found = findCycleThrough(start, component, snapshotIsolation);
         if (found.isPresent()) {
           return found;
         }
@@ -41,38 +41,38 @@ final class DependencyGraph {
   }
 
   /// A search state: the node, and whether a READ_WRITE edge led to it.
-  private record Place(int node, boolean afterReadWrite) {}
+  private record SearchState(int node, boolean afterReadWrite) {}
 
   /// The edge that led to a state, and the previous state (null at the start).
-  private record Reached(@Nullable Place before, Dependency by) {}
+  private record Predecessor(@Nullable SearchState previous, Dependency edge) {}
 
-  private Optional<List<Dependency>> circleThrough(
-      int start, Set<Integer> component, boolean snapshots) {
+  private Optional<List<Dependency>> findCycleThrough(
+      int start, Set<Integer> component, boolean snapshotIsolation) {
     // The first edge decides whether the edge that closes the cycle may be a READ_WRITE.
-    for (var first : from.getOrDefault(start, List.of())) {
+    for (var first : outgoing.getOrDefault(start, List.of())) {
       if (!component.contains(first.to())) {
         continue;
       }
-      boolean firstReads = first.kind() == Kind.READ_WRITE;
-      Map<Place, Reached> reached = new HashMap<>();
-      Deque<Place> queue = new ArrayDeque<>();
-      var begin = new Place(first.to(), firstReads);
-      reached.put(begin, new Reached(null, first));
+      boolean firstIsReadWrite = first.kind() == Kind.READ_WRITE;
+      Map<SearchState, Predecessor> reached = new HashMap<>();
+      Deque<SearchState> queue = new ArrayDeque<>();
+      var begin = new SearchState(first.to(), firstIsReadWrite);
+      reached.put(begin, new Predecessor(null, first));
       queue.add(begin);
       while (!queue.isEmpty()) {
-        var place = queue.remove();
-        for (var next : from.getOrDefault(place.node(), List.of())) {
-          boolean reads = next.kind() == Kind.READ_WRITE;
-          boolean forbidden = snapshots && reads && place.afterReadWrite();
-          if (forbidden || !component.contains(next.to())) {
+        var state = queue.remove();
+        for (var next : outgoing.getOrDefault(state.node(), List.of())) {
+          boolean isReadWrite = next.kind() == Kind.READ_WRITE;
+          boolean skip = snapshotIsolation && isReadWrite && state.afterReadWrite();
+          if (skip || !component.contains(next.to())) {
             continue;
           }
-          if (next.to() == start && !(snapshots && reads && firstReads)) {
-            return Optional.of(path(reached, place, next));
+          if (next.to() == start && !(snapshotIsolation && isReadWrite && firstIsReadWrite)) {
+            return Optional.of(path(reached, state, next));
           }
-          var then = new Place(next.to(), reads);
-          if (reached.putIfAbsent(then, new Reached(place, next)) == null) {
-            queue.add(then);
+          var nextState = new SearchState(next.to(), isReadWrite);
+          if (reached.putIfAbsent(nextState, new Predecessor(state, next)) == null) {
+            queue.add(nextState);
           }
         }
       }
@@ -80,13 +80,14 @@ final class DependencyGraph {
     return Optional.empty();
   }
 
-  private static List<Dependency> path(Map<Place, Reached> reached, Place end, Dependency last) {
+  private static List<Dependency> path(
+      Map<SearchState, Predecessor> reached, SearchState end, Dependency last) {
     var path = new ArrayList<Dependency>();
     path.add(last);
-    for (@Nullable Place at = end; at != null; ) {
+    for (@Nullable SearchState at = end; at != null; ) {
       var step = Objects.requireNonNull(reached.get(at));
-      path.addFirst(step.by());
-      at = step.before();
+      path.addFirst(step.edge());
+      at = step.previous();
     }
     return path;
   }
@@ -95,7 +96,7 @@ final class DependencyGraph {
   private List<Set<Integer>> components() {
     var found = new ArrayList<Set<Integer>>();
     var search = new Tarjan(found);
-    from.keySet().forEach(search::visit);
+    outgoing.keySet().forEach(search::visit);
     return found;
   }
 
@@ -123,7 +124,7 @@ final class DependencyGraph {
       while (!frames.isEmpty()) {
         var frame = frames.pop();
         int node = frame.node();
-        var edges = from.getOrDefault(node, List.of());
+        var edges = outgoing.getOrDefault(node, List.of());
         if (frame.nextEdge() < edges.size()) {
           frames.push(new Frame(node, frame.nextEdge() + 1));
           int to = edges.get(frame.nextEdge()).to();

@@ -1,7 +1,7 @@
 package dev.cairn.sim.check;
 
-import dev.cairn.sim.history.Transaction;
-import dev.cairn.sim.history.Transaction.Step;
+import dev.cairn.sim.history.ListTransaction;
+import dev.cairn.sim.history.ListTransaction.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 /// Infers from one history's reads the order of the appends to each list, and records the writer of
 /// each element. It also finds the anomalies that involve no cycle.
 final class VersionOrder {
-  private final Map<Integer, Transaction> transactions = new TreeMap<>();
+  private final Map<Integer, ListTransaction> transactions = new TreeMap<>();
   private final Map<String, List<Long>> orders = new TreeMap<>();
   private final Map<String, Map<Long, Integer>> writers = new TreeMap<>();
 
-  VersionOrder(List<Transaction> history) {
+  VersionOrder(List<ListTransaction> history) {
     for (var transaction : history) {
       transactions.put(transaction.number(), transaction);
       for (var step : transaction.steps()) {
@@ -28,17 +28,17 @@ final class VersionOrder {
   }
 
   /// Finds an anomaly in one read or between two. Call it first: it builds the orders.
-  Optional<Complaint> complaint() {
+  Optional<Anomaly> findAnomaly() {
     for (var transaction : transactions.values()) {
-      if (transaction.ending() == Transaction.Ending.COMMITTED) {
-        var own = new OwnSteps();
+      if (transaction.status() == ListTransaction.Status.COMMITTED) {
+        var own = new InternalConsistency();
         for (var step : transaction.steps()) {
-          var wrong = own.follow(transaction, step);
-          if (wrong.isEmpty() && step instanceof Step.Read read) {
-            wrong = look(transaction, read);
+          var found = own.checkStep(transaction, step);
+          if (found.isEmpty() && step instanceof Step.Read read) {
+            found = checkRead(transaction, read);
           }
-          if (wrong.isPresent()) {
-            return wrong;
+          if (found.isPresent()) {
+            return found;
           }
         }
       }
@@ -46,43 +46,43 @@ final class VersionOrder {
     return Optional.empty();
   }
 
-  private Optional<Complaint> look(Transaction reader, Step.Read read) {
+  private Optional<Anomaly> checkRead(ListTransaction reader, Step.Read read) {
     var values = read.values();
     if (values.stream().distinct().count() != values.size()) {
-      return complain("no append happens twice", reader, read, "the list holds a value twice");
+      return anomaly("no append happens twice", reader, read, "the list holds a value twice");
     }
     var known = orders.getOrDefault(read.key(), List.of());
     boolean older = known.size() >= values.size();
     var longer = older ? known : values;
     var shorter = older ? values : known;
     if (!longer.subList(0, shorter.size()).equals(shorter)) {
-      return complain(
+      return anomaly(
           "reads agree on the order of appends", reader, read, "another read saw " + known);
     }
     orders.put(read.key(), longer);
-    for (int place = 0; place < values.size(); place++) {
-      var wrong = lookAt(reader, read, place);
-      if (wrong.isPresent()) {
-        return wrong;
+    for (int index = 0; index < values.size(); index++) {
+      var found = checkElement(reader, read, index);
+      if (found.isPresent()) {
+        return found;
       }
     }
     return Optional.empty();
   }
 
-  private Optional<Complaint> lookAt(Transaction reader, Step.Read read, int place) {
-    long value = read.values().get(place);
+  private Optional<Anomaly> checkElement(ListTransaction reader, Step.Read read, int index) {
+    long value = read.values().get(index);
     var writer = writer(read.key(), value);
     if (writer == null) {
-      return complain(
+      return anomaly(
           "every value read was appended", reader, read, "no transaction appended " + value);
     }
-    if (writer.ending() == Transaction.Ending.ABORTED) {
-      return complain(
+    if (writer.status() == ListTransaction.Status.ABORTED) {
+      return anomaly(
           "G1a: no aborted reads", reader, read, value + " was appended by aborted " + writer);
     }
-    boolean last = place == read.values().size() - 1;
+    boolean last = index == read.values().size() - 1;
     if (last && writer.number() != reader.number() && finalAppend(writer, read.key()) != value) {
-      return complain(
+      return anomaly(
           "G1b: no intermediate reads",
           reader,
           read,
@@ -91,7 +91,7 @@ final class VersionOrder {
     return Optional.empty();
   }
 
-  private static long finalAppend(Transaction writer, String key) {
+  private static long finalAppend(ListTransaction writer, String key) {
     long last = 0;
     for (var step : writer.steps()) {
       if (step instanceof Step.Append(var appended, var value) && appended.equals(key)) {
@@ -101,21 +101,22 @@ final class VersionOrder {
     return last;
   }
 
-  private static Optional<Complaint> complain(
-      String law, Transaction reader, Step.Read read, String why) {
+  private static Optional<Anomaly> anomaly(
+      String invariant, ListTransaction reader, Step.Read read, String reason) {
     return Optional.of(
-        new Complaint(
-            law,
-            "T%d read %s = %s, but %s".formatted(reader.number(), read.key(), read.values(), why),
+        new Anomaly(
+            invariant,
+            "T%d read %s = %s, but %s"
+                .formatted(reader.number(), read.key(), read.values(), reason),
             List.of(reader.toString())));
   }
 
   /// Checks one transaction's reads against its own earlier reads and appends.
-  private static final class OwnSteps {
+  private static final class InternalConsistency {
     private final Map<String, List<Long>> seen = new TreeMap<>();
     private final Map<String, List<Long>> appended = new TreeMap<>();
 
-    Optional<Complaint> follow(Transaction self, Step step) {
+    Optional<Anomaly> checkStep(ListTransaction self, Step step) {
       switch (step) {
         case Step.Append(var key, var value) -> {
           appended.computeIfAbsent(key, _ -> new ArrayList<>()).add(value);
@@ -130,7 +131,7 @@ final class VersionOrder {
           boolean showsOwn =
               size >= own.size() && read.values().subList(size - own.size(), size).equals(own);
           if (!showsOwn || (expected != null && !expected.equals(read.values()))) {
-            return complain(
+            return anomaly(
                 "a transaction is internally consistent",
                 self,
                 read,
@@ -144,7 +145,7 @@ final class VersionOrder {
   }
 
   /// The transaction that appended the value, or null.
-  @Nullable Transaction writer(String key, long value) {
+  @Nullable ListTransaction writer(String key, long value) {
     var number = writers.getOrDefault(key, Map.of()).get(value);
     return number == null ? null : transactions.get(number);
   }
@@ -162,7 +163,7 @@ final class VersionOrder {
         .getOrDefault(key, Map.of())
         .forEach((value, number) -> {
           var writer = transactions.get(number);
-          if (writer != null && happened(writer) && !known.contains(value)) {
+          if (writer != null && isCommitted(writer) && !known.contains(value)) {
             unread.add(value);
           }
         });
@@ -170,8 +171,8 @@ final class VersionOrder {
   }
 
   /// Whether it certainly committed: it was acknowledged, or a read observed one of its appends.
-  private boolean happened(Transaction writer) {
-    return switch (writer.ending()) {
+  private boolean isCommitted(ListTransaction writer) {
+    return switch (writer.status()) {
       case COMMITTED -> true;
       case ABORTED -> false;
       case UNKNOWN ->

@@ -2,7 +2,7 @@ package dev.cairn.sim.fault;
 
 import dev.cairn.sim.node.SimulatedCluster;
 import dev.cairn.sim.node.StoreNode;
-import dev.cairn.sim.runtime.Chance;
+import dev.cairn.sim.runtime.SeededRandom;
 import dev.cairn.sim.trace.TraceEvent.Kind;
 import java.util.Arrays;
 import java.util.stream.Collectors;
@@ -16,15 +16,15 @@ public final class CrashDrill {
   /// Enough steps to cover the longest change, including client activity.
   public static final int STEPS = 500;
 
-  private static final long LOOK_NANOS = 20_000_000;
+  private static final long POLL_NANOS = 20_000_000;
 
-  private final Scene scene;
-  private final ClusterFaults whole;
-  private final Change change;
+  private final FaultContext context;
+  private final ClusterFaults clusterFaults;
+  private final CrashPoint change;
   private final long seed;
 
   /// The change during which a store crashes.
-  public enum Change {
+  public enum CrashPoint {
     SPLIT("split"),
     MERGE("merge"),
     /// A new peer receives a snapshot.
@@ -36,7 +36,7 @@ public final class CrashDrill {
 
     private final String label;
 
-    Change(String label) {
+    CrashPoint(String label) {
       this.label = label;
     }
 
@@ -46,7 +46,7 @@ public final class CrashDrill {
     }
 
     /// Parses a label; throws [IllegalArgumentException] if it is unknown.
-    public static Change of(String label) {
+    public static CrashPoint of(String label) {
       return Arrays.stream(values())
           .filter(change -> change.label.equals(label))
           .findFirst()
@@ -56,71 +56,71 @@ public final class CrashDrill {
                       .formatted(
                           label,
                           Arrays.stream(values())
-                              .map(Change::label)
+                              .map(CrashPoint::label)
                               .collect(Collectors.joining(", ")))));
     }
   }
 
-  public CrashDrill(SimulatedCluster cluster, Chance chance, Change change, long seed) {
-    this.scene = new Scene(cluster, chance);
-    this.whole = new ClusterFaults(scene);
+  public CrashDrill(SimulatedCluster cluster, SeededRandom random, CrashPoint change, long seed) {
+    this.context = new FaultContext(cluster, random);
+    this.clusterFaults = new ClusterFaults(context);
     this.change = change;
     this.seed = seed;
   }
 
   /// Starts the change as soon as the cluster is healthy and the change is possible.
   public void start() {
-    if (!whole.isWell() || !begin()) {
-      scene.after(LOOK_NANOS, this::start);
+    if (!clusterFaults.isHealthy() || !begin()) {
+      context.after(POLL_NANOS, this::start);
     }
   }
 
   private boolean begin() {
     return switch (change) {
-      case SPLIT -> armed(whole.split());
-      case MERGE -> armed(whole.merge());
-      case REST -> armed(scene.stores().stream().anyMatch(CrashDrill::hasResting));
-      case COMMIT -> armed(scene.stores().stream().anyMatch(StoreNode::hasLocks));
+      case SPLIT -> armCrashIf(clusterFaults.split());
+      case MERGE -> armCrashIf(clusterFaults.merge());
+      case REST -> armCrashIf(context.stores().stream().anyMatch(CrashDrill::hasHibernatedRegion));
+      case COMMIT -> armCrashIf(context.stores().stream().anyMatch(StoreNode::hasLocks));
       case SNAPSHOT -> {
-        boolean begun = whole.removeReplica();
-        if (begun) {
+        boolean started = clusterFaults.removeReplica();
+        if (started) {
           awaitNewReplica();
         }
-        yield begun;
+        yield started;
       }
     };
   }
 
-  private static boolean hasResting(StoreNode node) {
+  private static boolean hasHibernatedRegion(StoreNode node) {
     var store = node.store();
     return store != null && store.hibernatedCount() > 0;
   }
 
   /// Waits for PD to add a replacement for the removed peer.
   private void awaitNewReplica() {
-    if (whole.hasLearner()) {
-      armed(true);
+    if (clusterFaults.hasLearner()) {
+      armCrashIf(true);
     } else {
-      scene.after(LOOK_NANOS, this::awaitNewReplica);
+      context.after(POLL_NANOS, this::awaitNewReplica);
     }
   }
 
-  private boolean armed(boolean begun) {
-    int stores = scene.stores().size();
-    var node = scene.stores().get((int) Math.floorMod(seed, (long) stores));
+  private boolean armCrashIf(boolean started) {
+    int stores = context.stores().size();
+    var node = context.stores().get((int) Math.floorMod(seed, (long) stores));
     long step = 1 + Math.floorMod(Math.floorDiv(seed, (long) stores), (long) STEPS);
     var process = node.process();
-    if (begun && process != null) {
-      boolean powerCut = scene.chance().is(0.5);
+    if (started && process != null) {
+      boolean powerCut = context.random().nextBoolean(0.5);
       process.killAfter(
           step,
           () -> {
             var what = "dies at step %d of a %s".formatted(step, change.label);
-            scene.cluster().trace().event(node.machine().name(), Kind.FAULT, 0, 0, what);
-            node.ended(powerCut);
-            scene.cluster().restartSoon(node);
+            context.cluster().trace().event(node.machine().name(), Kind.FAULT, 0, 0, what);
+            node.onProcessExit(powerCut);
+            context.cluster().restartSoon(node);
           });
     }
-    return begun;
+    return started;
   }
 }

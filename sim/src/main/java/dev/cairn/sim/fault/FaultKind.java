@@ -52,21 +52,21 @@ public enum FaultKind {
   IO_HANG(
       "a store's syncs or reads hang for 12 to 16 s, often with a configuration change pending");
 
-  private final String what;
+  private final String description;
   private final boolean onByDefault;
 
-  FaultKind(String what) {
-    this(what, true);
+  FaultKind(String description) {
+    this(description, true);
   }
 
-  FaultKind(String what, boolean onByDefault) {
-    this.what = what;
+  FaultKind(String description, boolean onByDefault) {
+    this.description = description;
     this.onByDefault = onByDefault;
   }
 
   /// The description that `cairn sim --list` prints.
-  public String what() {
-    return what;
+  public String description() {
+    return description;
   }
 
   /// Whether a random plan may include it.

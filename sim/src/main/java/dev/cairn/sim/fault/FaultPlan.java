@@ -1,6 +1,6 @@
 package dev.cairn.sim.fault;
 
-import dev.cairn.sim.runtime.Chance;
+import dev.cairn.sim.runtime.SeededRandom;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -11,7 +11,7 @@ import java.util.Set;
 
 /// The fault kinds of a run, each with its mean interval in nanoseconds.
 public record FaultPlan(Map<FaultKind, Long> meanNanos) {
-  private static final double PICKED = 0.3;
+  private static final double PICK_PROBABILITY = 0.3;
   private static final long MEAN_MIN_NANOS = 1_000_000_000L;
   private static final long MEAN_MAX_NANOS = 20_000_000_000L;
 
@@ -27,7 +27,7 @@ public record FaultPlan(Map<FaultKind, Long> meanNanos) {
           FaultKind.IO_HANG);
 
   /// Faults that cause only planned leader changes.
-  private static final Set<FaultKind> CALM =
+  private static final Set<FaultKind> GRACEFUL =
       Set.of(FaultKind.TRANSFER, FaultKind.SPLIT, FaultKind.SPLIT_WISH, FaultKind.CHECKSUM);
 
   /// Faults that leave the other stores and the links between them healthy while a disk hangs.
@@ -58,17 +58,17 @@ public record FaultPlan(Map<FaultKind, Long> meanNanos) {
   }
 
   /// A random subset of the default kinds at random rates; occasionally empty.
-  public static FaultPlan random(Chance chance) {
+  public static FaultPlan random(SeededRandom random) {
     var picked = new EnumMap<FaultKind, Long>(FaultKind.class);
-    boolean calm = chance.is(0.02);
+    boolean faultFree = random.nextBoolean(0.02);
     for (var kind : FaultKind.values()) {
-      boolean wanted = chance.is(PICKED);
-      long mean = chance.skewed(MEAN_MIN_NANOS, MEAN_MAX_NANOS);
-      if (wanted && !calm && kind.isOnByDefault()) {
+      boolean wanted = random.nextBoolean(PICK_PROBABILITY);
+      long mean = random.logUniform(MEAN_MIN_NANOS, MEAN_MAX_NANOS);
+      if (wanted && !faultFree && kind.isOnByDefault()) {
         picked.put(kind, mean);
       }
     }
-    if (picked.containsKey(FaultKind.IO_HANG) && chance.is(0.6)) {
+    if (picked.containsKey(FaultKind.IO_HANG) && random.nextBoolean(0.6)) {
       picked.keySet().retainAll(WITH_HANG_LIVENESS);
     }
     if (picked.containsKey(FaultKind.BIT_FLIP)) {
@@ -78,8 +78,8 @@ public record FaultPlan(Map<FaultKind, Long> meanNanos) {
   }
 
   /// Whether all leader changes under this plan are planned ones.
-  public boolean isCalm() {
-    return CALM.containsAll(meanNanos.keySet());
+  public boolean isGraceful() {
+    return GRACEFUL.containsAll(meanNanos.keySet());
   }
 
   /// Whether Regions must keep serving during [FaultKind#IO_HANG].
@@ -96,7 +96,7 @@ public record FaultPlan(Map<FaultKind, Long> meanNanos) {
 
   /// Returns `kinds`, or throws [IllegalArgumentException] if together they could destroy more
   /// replicas than a cluster survives.
-  public static Set<FaultKind> together(Set<FaultKind> kinds) {
+  public static Set<FaultKind> requireCompatible(Set<FaultKind> kinds) {
     if (kinds.contains(FaultKind.BIT_FLIP) && !Collections.disjoint(kinds, NOT_WITH_BIT_FLIP)) {
       throw new IllegalArgumentException(
           "bit-flip costs a replica and cannot be combined with wipe, offline, membership,"
@@ -106,11 +106,11 @@ public record FaultPlan(Map<FaultKind, Long> meanNanos) {
   }
 
   /// Exactly these kinds, which must be compatible, at random rates.
-  public static FaultPlan of(Set<FaultKind> kinds, Chance chance) {
-    together(kinds);
+  public static FaultPlan of(Set<FaultKind> kinds, SeededRandom random) {
+    requireCompatible(kinds);
     var picked = new EnumMap<FaultKind, Long>(FaultKind.class);
     for (var kind : FaultKind.values()) {
-      long mean = chance.skewed(MEAN_MIN_NANOS, MEAN_MAX_NANOS);
+      long mean = random.logUniform(MEAN_MIN_NANOS, MEAN_MAX_NANOS);
       if (kinds.contains(kind)) {
         picked.put(kind, mean);
       }
@@ -124,7 +124,7 @@ public record FaultPlan(Map<FaultKind, Long> meanNanos) {
   }
 
   /// Parses a label; throws [IllegalArgumentException] if it is unknown.
-  public static FaultKind kind(String label) {
+  public static FaultKind parseKind(String label) {
     for (var kind : FaultKind.values()) {
       if (kind.label().equals(label)) {
         return kind;

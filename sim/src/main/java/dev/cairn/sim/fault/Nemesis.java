@@ -1,7 +1,7 @@
 package dev.cairn.sim.fault;
 
 import dev.cairn.sim.node.SimulatedCluster;
-import dev.cairn.sim.runtime.Chance;
+import dev.cairn.sim.runtime.SeededRandom;
 import dev.cairn.sim.runtime.SimNetwork.Link;
 import dev.cairn.sim.trace.TraceEvent.Kind;
 import java.util.EnumMap;
@@ -12,101 +12,101 @@ import java.util.Objects;
 ///
 /// Used on the simulation thread only.
 public final class Nemesis {
-  private final Scene scene;
+  private final FaultContext context;
   private final FaultPlan plan;
   private final long untilNanos;
-  private final ClusterFaults whole;
-  private final IoHang ioHang;
+  private final ClusterFaults clusterFaults;
+  private final IoHangFault ioHang;
   private final Map<FaultKind, Runnable> faults = new EnumMap<>(FaultKind.class);
 
   /// @param untilNanos the virtual time at which faults stop
-  public Nemesis(SimulatedCluster cluster, Chance chance, FaultPlan plan, long untilNanos) {
-    this.scene = new Scene(cluster, chance);
+  public Nemesis(SimulatedCluster cluster, SeededRandom random, FaultPlan plan, long untilNanos) {
+    this.context = new FaultContext(cluster, random);
     this.plan = plan;
     this.untilNanos = untilNanos;
-    var processes = new ProcessFaults(scene);
-    var network = new NetworkFaults(scene);
+    var processes = new ProcessFaults(context);
+    var network = new NetworkFaults(context);
 
-    var clocks = new ClockFaults(scene);
-    this.whole = new ClusterFaults(scene);
-    this.ioHang = new IoHang(scene, whole, plan.checksHangLiveness(), untilNanos);
-    var disks = new DiskFaults(scene, whole::canLoseOne);
+    var clocks = new ClockFaults(context);
+    this.clusterFaults = new ClusterFaults(context);
+    this.ioHang = new IoHangFault(context, clusterFaults, plan.checksHangLiveness(), untilNanos);
+    var disks = new DiskFaults(context, clusterFaults::canLoseOneStore);
     for (var kind : FaultKind.values()) {
-      faults.put(kind, fault(kind, processes, network, disks, clocks, whole));
+      faults.put(kind, injectorFor(kind, processes, network, disks, clocks, clusterFaults));
     }
   }
 
-  private Runnable fault(
+  private Runnable injectorFor(
       FaultKind kind,
       ProcessFaults processes,
       NetworkFaults network,
       DiskFaults disks,
       ClockFaults clocks,
-      ClusterFaults whole) {
+      ClusterFaults clusterFaults) {
     return switch (kind) {
       case KILL -> processes::kill;
-      case POWER -> processes::power;
+      case POWER -> processes::cutPower;
       case RESTART -> processes::restart;
       case PD_KILL -> processes::killPd;
       case PAUSE -> processes::pause;
       case STALL -> processes::stall;
       case PARTITION -> network::partition;
-      case ONE_WAY -> network::oneWay;
-      case PARTIAL -> network::partial;
-      case LOSS -> network::loss;
+      case ONE_WAY -> network::cutOneWay;
+      case PARTIAL -> network::cutStorePair;
+      case LOSS -> network::dropMessages;
       case DUPLICATE -> network::duplicate;
       case REORDER -> network::reorder;
-      case SLOW_LINK -> network::slow;
-      case SLOW_DISK -> disks::slow;
+      case SLOW_LINK -> network::delayMessages;
+      case SLOW_DISK -> disks::slowSyncs;
       case SLOW_READ -> disks::slowReads;
-      case HUNG_DISK -> disks::hang;
-      case IO_HANG -> ioHang::begin;
-      case FAILED_SYNC -> disks::fail;
+      case HUNG_DISK -> disks::hangSyncs;
+      case IO_HANG -> ioHang::inject;
+      case FAILED_SYNC -> disks::failSyncs;
       case FULL_DISK -> disks::fill;
-      case BIT_FLIP -> disks::flip;
-      case LYING_DISK -> disks::lie;
+      case BIT_FLIP -> disks::flipBit;
+      case LYING_DISK -> disks::ignoreSyncs;
       case DRIFT -> clocks::drift;
-      case LEAP -> clocks::leap;
-      case WALL_CLOCK -> clocks::setWall;
-      case TRANSFER -> whole::transfer;
-      case SPLIT -> whole::split;
-      case MERGE -> whole::merge;
-      case SCATTER -> whole::scatter;
-      case MEMBERSHIP -> whole::changeMembers;
-      case REPLICAS -> whole::changeReplicas;
-      case OFFLINE -> whole::takeOffline;
-      case WIPE -> whole::wipe;
-      case CHECKSUM -> whole::takeChecksum;
-      case PD_MEMBER -> whole::replacePd;
+      case LEAP -> clocks::jumpMonotonicClock;
+      case WALL_CLOCK -> clocks::shiftWallClock;
+      case TRANSFER -> clusterFaults::transferLeader;
+      case SPLIT -> clusterFaults::split;
+      case MERGE -> clusterFaults::merge;
+      case SCATTER -> clusterFaults::scatter;
+      case MEMBERSHIP -> clusterFaults::changePeers;
+      case REPLICAS -> clusterFaults::changeReplicas;
+      case OFFLINE -> clusterFaults::takeOffline;
+      case WIPE -> clusterFaults::wipe;
+      case CHECKSUM -> clusterFaults::takeChecksum;
+      case PD_MEMBER -> clusterFaults::replacePdMember;
       case PD_POWER -> processes::cutPdPower;
-      case PD_CUT -> network::cutPd;
-      case SHUFFLE -> whole::shuffle;
-      case SPLIT_WISH -> whole::wishSplit;
+      case PD_CUT -> network::isolatePdMember;
+      case SHUFFLE -> clusterFaults::shuffle;
+      case SPLIT_WISH -> clusterFaults::requestSplitFromPd;
     };
   }
 
   /// Schedules the first fault of each kind.
   public void start() {
-    plan.kinds().forEach(this::next);
+    plan.kinds().forEach(this::scheduleNext);
   }
 
-  private void next(FaultKind kind) {
+  private void scheduleNext(FaultKind kind) {
     long mean = plan.meanNanos().getOrDefault(kind, 0L);
-    scene.after(
-        scene.chance().between(1, 2 * mean),
+    context.after(
+        context.random().between(1, 2 * mean),
         () -> {
-          if (scene.cluster().world().now() < untilNanos) {
+          if (context.cluster().world().now() < untilNanos) {
             Objects.requireNonNull(faults.get(kind)).run();
-            next(kind);
+            scheduleNext(kind);
           }
         });
   }
 
   /// Heals all faults except flipped bits, and restarts dead processes.
-  public void mendAll() {
-    var cluster = scene.cluster();
+  public void healAll() {
+    var cluster = context.cluster();
     cluster.trace().event("", Kind.HEAL, 0, 0, "everything");
-    cluster.network().all().forEach(Link::heal);
+    cluster.network().allLinks().forEach(Link::heal);
     for (var node : cluster.stores()) {
       var machine = node.machine();
       machine.disk().health().heal();
@@ -117,7 +117,7 @@ public final class Nemesis {
         process.resume();
         process.killAfter(Long.MAX_VALUE, () -> {});
       }
-      if (!node.runs()) {
+      if (!node.isRunning()) {
         cluster.restartSoon(node);
       }
     }
@@ -132,7 +132,7 @@ public final class Nemesis {
         pd.start();
       }
     }
-    whole.restoreReplicas();
-    whole.stopShuffling();
+    clusterFaults.restoreReplicas();
+    clusterFaults.stopShuffling();
   }
 }

@@ -6,127 +6,128 @@ import java.util.List;
 
 /// Injects process faults: kills, power loss, restarts, pauses and thread stalls.
 final class ProcessFaults {
-  private static final long PORT_CALLS_MAX = 2_000;
-  private static final long PD_AWAY_MIN_NANOS = 50_000_000;
-  private static final long PD_AWAY_MAX_NANOS = 8_000_000_000L;
+  private static final long YIELD_POINTS_MAX = 2_000;
+  private static final long PD_DOWNTIME_MIN_NANOS = 50_000_000;
+  private static final long PD_DOWNTIME_MAX_NANOS = 8_000_000_000L;
 
-  private final Scene scene;
+  private final FaultContext context;
 
-  ProcessFaults(Scene scene) {
-    this.scene = scene;
+  ProcessFaults(FaultContext context) {
+    this.context = context;
   }
 
   void kill() {
-    var node = scene.runningStore();
+    var node = context.randomRunningStore();
     if (node != null) {
-      die(node, FaultKind.KILL, false);
+      crash(node, FaultKind.KILL, false);
     }
   }
 
-  void power() {
-    if (scene.chance().is(0.15)) {
-      for (var node : scene.stores()) {
-        if (node.runs()) {
-          scene.began(node.machine().name(), FaultKind.POWER, " everywhere");
+  void cutPower() {
+    if (context.random().nextBoolean(0.15)) {
+      for (var node : context.stores()) {
+        if (node.isRunning()) {
+          context.traceFault(node.machine().name(), FaultKind.POWER, " everywhere");
           node.kill(true);
-          scene.cluster().restartSoon(node);
+          context.cluster().restartSoon(node);
         }
       }
       return;
     }
-    var node = scene.runningStore();
+    var node = context.randomRunningStore();
     if (node != null) {
-      die(node, FaultKind.POWER, true);
+      crash(node, FaultKind.POWER, true);
     }
   }
 
-  private void die(StoreNode node, FaultKind kind, boolean powerCut) {
+  private void crash(StoreNode node, FaultKind kind, boolean powerCut) {
     var process = node.process();
-    if (process == null || scene.chance().is(0.3)) {
-      scene.began(node.machine().name(), kind, "");
+    if (process == null || context.random().nextBoolean(0.3)) {
+      context.traceFault(node.machine().name(), kind, "");
       node.kill(powerCut);
-      scene.cluster().restartSoon(node);
+      context.cluster().restartSoon(node);
       return;
     }
     process.killAfter(
-        scene.chance().skewed(1, PORT_CALLS_MAX),
+        context.random().logUniform(1, YIELD_POINTS_MAX),
         () -> {
-          scene.began(node.machine().name(), kind, " in the middle of things");
-          node.ended(powerCut);
-          scene.cluster().restartSoon(node);
+          context.traceFault(node.machine().name(), kind, " in the middle of things");
+          node.onProcessExit(powerCut);
+          context.cluster().restartSoon(node);
         });
   }
 
   void restart() {
-    var node = scene.runningStore();
+    var node = context.randomRunningStore();
     if (node != null && node.store() != null) {
-      scene.began(node.machine().name(), FaultKind.RESTART, "");
+      context.traceFault(node.machine().name(), FaultKind.RESTART, "");
       node.restart();
     }
   }
 
   void killPd() {
-    var pd = scene.anyPd();
+    var pd = context.randomPd();
     var process = pd.process();
     if (process == null) {
       return;
     }
-    if (scene.chance().is(0.5)) {
-      scene.began(pd.machine().name(), FaultKind.PD_KILL, "");
+    if (context.random().nextBoolean(0.5)) {
+      context.traceFault(pd.machine().name(), FaultKind.PD_KILL, "");
       pd.kill();
-      startAgain(pd);
+      scheduleRestart(pd);
       return;
     }
     process.killAfter(
-        scene.chance().skewed(1, PORT_CALLS_MAX),
+        context.random().logUniform(1, YIELD_POINTS_MAX),
         () -> {
-          scene.began(pd.machine().name(), FaultKind.PD_KILL, " in the middle of things");
-          pd.ended();
-          startAgain(pd);
+          context.traceFault(pd.machine().name(), FaultKind.PD_KILL, " in the middle of things");
+          pd.onProcessExit();
+          scheduleRestart(pd);
         });
   }
 
   void cutPdPower() {
-    var all = scene.cluster().pd().members();
-    boolean everywhere = scene.chance().is(0.2);
-    for (var pd : everywhere ? all : List.of(scene.chance().pick(all))) {
-      if (pd.runs()) {
-        scene.began(pd.machine().name(), FaultKind.PD_POWER, everywhere ? " everywhere" : "");
+    var all = context.cluster().pd().members();
+    boolean allMembers = context.random().nextBoolean(0.2);
+    for (var pd : allMembers ? all : List.of(context.random().pick(all))) {
+      if (pd.isRunning()) {
+        context.traceFault(
+            pd.machine().name(), FaultKind.PD_POWER, allMembers ? " everywhere" : "");
         pd.cutPower();
-        startAgain(pd);
+        scheduleRestart(pd);
       }
     }
   }
 
-  private void startAgain(PdNode pd) {
-    scene.after(
-        scene.chance().skewed(PD_AWAY_MIN_NANOS, PD_AWAY_MAX_NANOS),
+  private void scheduleRestart(PdNode pd) {
+    context.after(
+        context.random().logUniform(PD_DOWNTIME_MIN_NANOS, PD_DOWNTIME_MAX_NANOS),
         () -> {
-          if (!pd.runs()) {
+          if (!pd.isRunning()) {
             pd.start();
           }
         });
   }
 
   void pause() {
-    var pd = scene.anyPd();
-    var store = scene.runningStore();
-    boolean hitsStore = scene.chance().is(0.8);
+    var pd = context.randomPd();
+    var store = context.randomRunningStore();
+    boolean hitsStore = context.random().nextBoolean(0.8);
     var process = store != null && hitsStore ? store.process() : pd.process();
     if (process == null) {
       return;
     }
     var name = process.machine().name();
-    scene.began(name, FaultKind.PAUSE, "");
+    context.traceFault(name, FaultKind.PAUSE, "");
     process.pause();
-    scene.later(name, FaultKind.PAUSE, process::resume);
+    context.scheduleHeal(name, FaultKind.PAUSE, process::resume);
   }
 
   void stall() {
-    var machine = scene.anyStore().machine();
-    scene.began(machine.name(), FaultKind.STALL, "");
-    double rate = scene.chance().skewed(1, 100) / 1000.0;
-    machine.stall(rate, scene.chance().skewed(100_000, 200_000_000));
-    scene.later(machine.name(), FaultKind.STALL, () -> machine.stall(0, 1));
+    var machine = context.randomStore().machine();
+    context.traceFault(machine.name(), FaultKind.STALL, "");
+    double rate = context.random().logUniform(1, 100) / 1000.0;
+    machine.stall(rate, context.random().logUniform(100_000, 200_000_000));
+    context.scheduleHeal(machine.name(), FaultKind.STALL, () -> machine.stall(0, 1));
   }
 }

@@ -19,18 +19,18 @@ import java.util.concurrent.atomic.AtomicLong;
 /// the listeners were added and is written after the initial scan would be missed by both.
 final class KeyIndexes {
   private final Engine engine;
-  private final Mutation mutation;
+  private final Mutant mutant;
   private final LatestWriteCache newest;
   private final LockedKeyFilter locked = new LockedKeyFilter(0);
   private final AtomicLong puts = new AtomicLong();
 
-  KeyIndexes(Engine engine, Clock clock, Mutation mutation) {
+  KeyIndexes(Engine engine, Clock clock, Mutant mutant) {
     this.engine = engine;
-    this.mutation = mutation;
+    this.mutant = mutant;
     this.newest = new LatestWriteCache(Timestamps.ofMillis(clock.wallMillis()), 0);
     var locks = locked.listeners(key -> Key.of(DataKeys.decode(key)));
-    engine.onPut(ColumnFamily.WRITE, () -> lossyIf(Mutation.RECORDS_MISSED, this::addRecord));
-    engine.onPut(ColumnFamily.LOCK, () -> lossyIf(Mutation.LOCKS_MISSED, locks.get()));
+    engine.onPut(ColumnFamily.WRITE, () -> lossyIf(Mutant.RECORDS_MISSED, this::addRecord));
+    engine.onPut(ColumnFamily.LOCK, () -> lossyIf(Mutant.LOCKS_MISSED, locks.get()));
   }
 
   LockedKeyFilter locked() {
@@ -39,7 +39,7 @@ final class KeyIndexes {
 
   /// Starts the initial scan on `loop` and returns the index that it fills. Call it once.
   LatestWriteCache loadNewest(Loop loop) {
-    PutListener earlier = mutation == Mutation.PAST_FORGOTTEN ? _ -> {} : this::addRecord;
+    PutListener earlier = mutant == Mutant.PAST_FORGOTTEN ? _ -> {} : this::addRecord;
     new LatestWriteCacheLoader(engine, earlier, newest, loop).start();
     return newest;
   }
@@ -49,8 +49,8 @@ final class KeyIndexes {
   }
 
   /// Drops every other key if the store runs with the given mutation.
-  private PutListener lossyIf(Mutation lossy, PutListener listener) {
-    return mutation != lossy
+  private PutListener lossyIf(Mutant lossy, PutListener listener) {
+    return mutant != lossy
         ? listener
         : new PutListener() {
           @Override

@@ -28,8 +28,8 @@ import dev.cairn.pd.replica.MetaReplica;
 import dev.cairn.pd.replica.RaftTimingConfig;
 import dev.cairn.pd.roster.MembershipService;
 import dev.cairn.pd.tso.TsoAllocator;
-import dev.cairn.sim.runtime.Machine;
-import dev.cairn.sim.runtime.SimNetwork.Fate;
+import dev.cairn.sim.runtime.SimMachine;
+import dev.cairn.sim.runtime.SimNetwork.SendStatus;
 import dev.cairn.sim.runtime.SimProcess;
 import dev.cairn.sim.trace.TraceEvent.Kind;
 import java.io.IOException;
@@ -44,225 +44,231 @@ import org.jspecify.annotations.Nullable;
 /// A simulated PD member. As leader it serves requests one at a time.
 ///
 /// Used on the simulation thread only.
-public final class PdNode implements Addressee {
+public final class PdNode implements RaftEndpoint {
   private static final Path HOME = Path.of("/pd");
   private static final Duration TICK = Duration.ofSeconds(1);
   private static final Duration TSO_WINDOW = Duration.ofSeconds(3);
   private static final long FLUSH_BYTES = 16 << 10;
-  private static final long AWAY_NANOS = 500_000_000L;
-  private static final long PATIENCE_NANOS = 3_000_000_000L;
+  private static final long REJOIN_DELAY_NANOS = 500_000_000L;
+  private static final long JOIN_TIMEOUT_NANOS = 3_000_000_000L;
 
   private final SimulatedCluster cluster;
-  private final PdNodes all;
-  private final Machine machine;
+  private final SimPdCluster pdCluster;
+  private final SimMachine machine;
   private final SegmentRaftLogConfig logConfig;
   private MemoryEngine memory;
   private boolean joins;
-  private @Nullable Life life;
+  private @Nullable Incarnation incarnation;
 
   /// The state of one run of the process.
-  private static final class Life {
+  private static final class Incarnation {
     private final SimProcess process;
     private @Nullable Loop net;
     private @Nullable MetaReplica replica;
-    private @Nullable PdRoom room;
-    private @Nullable EtcdRoom etcd;
+    private @Nullable SimPdServices services;
+    private @Nullable SimEtcdService etcd;
     private @Nullable Loop serving;
 
-    Life(SimProcess process) {
+    Incarnation(SimProcess process) {
       this.process = process;
     }
   }
 
-  PdNode(SimulatedCluster cluster, PdNodes all, Machine machine, SegmentRaftLogConfig logConfig) {
+  PdNode(
+      SimulatedCluster cluster,
+      SimPdCluster pdCluster,
+      SimMachine machine,
+      SegmentRaftLogConfig logConfig) {
     this.cluster = cluster;
-    this.all = all;
+    this.pdCluster = pdCluster;
     this.machine = machine;
     this.logConfig = logConfig;
-    this.memory = empty();
+    this.memory = emptyEngine();
   }
 
-  private static MemoryEngine empty() {
+  private static MemoryEngine emptyEngine() {
     return new MemoryEngine(new NoDisk(), new MemoryOptions(false, FLUSH_BYTES));
   }
 
   @Override
-  public Machine machine() {
+  public SimMachine machine() {
     return machine;
   }
 
   @Override
-  public boolean runs() {
-    return life != null && life.process.isAlive();
+  public boolean isRunning() {
+    return incarnation != null && incarnation.process.isAlive();
   }
 
   /// The current process, or null.
   public @Nullable SimProcess process() {
-    return life == null ? null : life.process;
+    return incarnation == null ? null : incarnation.process;
   }
 
   /// Direct access to the leader's services; null unless this member leads.
-  @Nullable PdRoom room() {
-    return life == null || !life.process.isAlive() ? null : life.room;
+  @Nullable SimPdServices services() {
+    return incarnation == null || !incarnation.process.isAlive() ? null : incarnation.services;
   }
 
   /// Starts a process on the existing disk contents.
   public void start() {
     cluster.trace().event(machine.name(), Kind.START, 0, 0, "");
-    var process = machine.start(this::failed);
-    var started = new Life(process);
-    life = started;
+    var process = machine.start(this::onFatal);
+    var started = new Incarnation(process);
+    incarnation = started;
     memory = memory.crash(process.env().disk());
-    process.spawn("main", () -> bringUp(started));
+    process.spawn("main", () -> boot(started));
   }
 
   /// A removed member rejoins as a new member with an empty disk.
-  private void failed(Throwable cause) {
+  private void onFatal(Throwable cause) {
     if (cause instanceof CairnException known && known.code() == ErrorCode.MEMBER_REMOVED) {
       cluster.trace().event(machine.name(), Kind.FAULT, 0, 0, "was removed, joins anew");
-      machine.world().after(0, this::beginAnew);
+      machine.world().after(0, this::rejoin);
     } else {
-      cluster.broke(cause);
+      cluster.reportException(cause);
     }
   }
 
-  private void beginAnew() {
+  private void rejoin() {
     kill();
     wipe();
     joins = true;
     machine
         .world()
         .after(
-            AWAY_NANOS,
+            REJOIN_DELAY_NANOS,
             () -> {
-              if (!runs()) {
+              if (!isRunning()) {
                 start();
               }
             });
   }
 
-  private MemberIdentity identity(Engine engine, RaftLog log, Disk disk) {
-    var founding = new InitialCluster(machine.name(), all.urls());
+  private MemberIdentity loadOrJoin(Engine engine, RaftLog log, Disk disk) {
+    var bootstrap = new InitialCluster(machine.name(), pdCluster.urls());
     var known =
         joins
             ? MemberIdentity.read(engine, machine.name())
-            : founding.loadOrBootstrap(engine, log, disk);
+            : bootstrap.loadOrBootstrap(engine, log, disk);
     while (known == null) {
-      var url = List.of(PdNodes.url(machine));
-      var enrolment =
-          all.await(machine, room -> room.roster().join(machine.name(), url), PATIENCE_NANOS);
-      known = enrolment == null ? null : enrolment.initializeStorage(engine, log, disk);
+      var url = List.of(SimPdCluster.url(machine));
+      var joinResult =
+          pdCluster.callAndWait(
+              machine, services -> services.roster().join(machine.name(), url), JOIN_TIMEOUT_NANOS);
+      known = joinResult == null ? null : joinResult.initializeStorage(engine, log, disk);
     }
     return known;
   }
 
-  private void bringUp(Life started) {
+  private void boot(Incarnation started) {
     var process = started.process;
     var env = process.env();
     try {
       env.disk().createDirectories(HOME);
       env.disk().syncDirectory(Path.of("/"));
-      var engine = new NodeEngine(memory, process, Mutation.NONE);
+      var engine = new SimEngine(memory, process, Mutant.NONE);
       var log = SegmentRaftLog.open(env.disk(), HOME.resolve("raft"), logConfig);
-      var identity = identity(engine, log, env.disk());
-      all.belongs(identity.self(), this);
-      var transport = new SimTransport(cluster, this, all::find, process);
-      var parts =
+      var identity = loadOrJoin(engine, log, env.disk());
+      pdCluster.register(identity.self(), this);
+      var transport = new SimTransport(cluster, this, pdCluster::find, process);
+      var dependencies =
           new MetaReplica.Dependencies(
-              env, engine, log, transport, HOME.resolve("snap"), this::failed);
-      var replica = new MetaReplica(parts, identity, pace());
+              env, engine, log, transport, HOME.resolve("snap"), this::onFatal);
+      var replica = new MetaReplica(dependencies, identity, replicaConfig());
       var membership = new Membership(replica.view(), identity.self(), replica::leader);
-      started.net = env.loops().open("net", this::failed);
+      started.net = env.loops().open("net", this::onFatal);
       started.replica = replica;
-      replica.start(new Leading(started, membership));
+      replica.start(new LeaderLifecycle(started, membership));
     } catch (IOException e) {
       throw new UncheckedIOException("cannot start " + machine.name(), e);
     }
   }
 
-  private static RaftTimingConfig pace() {
+  private static RaftTimingConfig replicaConfig() {
     return RaftTimingConfig.DEFAULT;
   }
 
-  private final class Leading implements LeadershipListener {
-    private final Life life;
+  private final class LeaderLifecycle implements LeadershipListener {
+    private final Incarnation incarnation;
     private final Membership membership;
 
-    Leading(Life life, Membership membership) {
-      this.life = life;
+    LeaderLifecycle(Incarnation incarnation, Membership membership) {
+      this.incarnation = incarnation;
       this.membership = membership;
     }
 
     @Override
-    public void onBecomeLeader(LeaderTerm tenure) {
+    public void onBecomeLeader(LeaderTerm leaderTerm) {
       try {
-        open(tenure);
+        open(leaderTerm);
       } catch (CairnException e) {
-        over(e);
+        onLeaderError(e);
       }
     }
 
-    private void open(LeaderTerm tenure) {
-      var env = life.process.env();
+    private void open(LeaderTerm leaderTerm) {
+      var env = incarnation.process.env();
       if (membership.clusterId() == 0) {
-        tenure.apply(new MetaBatch().put(MetaKeys.CLUSTER_ID, 1));
+        leaderTerm.apply(new MetaBatch().put(MetaKeys.CLUSTER_ID, 1));
       }
-      if (cluster.mutation() == Mutation.TSO_RESET) {
-        tenure.apply(new MetaBatch().delete(MetaKeys.TSO_BOUND));
+      if (cluster.mutant() == Mutant.TSO_RESET) {
+        leaderTerm.apply(new MetaBatch().delete(MetaKeys.TSO_BOUND));
       }
-      var ids = new IdAllocator(tenure);
-      var oracle = new TsoAllocator(tenure, env.clock(), TSO_WINDOW, tenure::hasLease);
-      var shape = cluster.shape();
+      var ids = new IdAllocator(leaderTerm);
+      var oracle = new TsoAllocator(leaderTerm, env.clock(), TSO_WINDOW, leaderTerm::hasLease);
+      var topology = cluster.topology();
       var clock =
-          cluster.mutation() == Mutation.NEVER_GIVEN_UP
-              ? new StandingClock(env.clock().monotonicNanos(), env.clock().wallMillis())
+          cluster.mutant() == Mutant.NEVER_GIVEN_UP
+              ? new FrozenClock(env.clock().monotonicNanos(), env.clock().wallMillis())
               : env.clock();
       var driver =
           new PlacementDriver(
-              tenure,
+              leaderTerm,
               clock,
               ids,
-              shape.merges().toScheduleConfig(shape.storeDown()),
-              ReplicationConfig.DEFAULT.withMaxReplicas(shape.replicas()));
-      life.etcd = EtcdRoom.open(env, tenure, membership, cluster.mutation(), this::over);
-      var serving = env.loops().open("pd", this::over);
-      var roster = new MembershipService(tenure, membership, env.dice());
-      int term = Math.toIntExact(tenure.term());
-      var room = new PdRoom(term, membership, roster, driver, oracle, ids, this::send);
-      serving.execute(() -> tick(room, serving));
-      life.serving = serving;
-      life.room = room;
-      cluster.trace().event(machine.name(), Kind.SERVES, 0, tenure.term(), "");
+              topology.merges().toScheduleConfig(topology.storeDownTime()),
+              ReplicationConfig.DEFAULT.withMaxReplicas(topology.replicas()));
+      incarnation.etcd =
+          SimEtcdService.open(env, leaderTerm, membership, cluster.mutant(), this::onLeaderError);
+      var serving = env.loops().open("pd", this::onLeaderError);
+      var roster = new MembershipService(leaderTerm, membership, env.dice());
+      int term = Math.toIntExact(leaderTerm.term());
+      var services = new SimPdServices(term, membership, roster, driver, oracle, ids, this::send);
+      serving.execute(() -> tick(services, serving));
+      incarnation.serving = serving;
+      incarnation.services = services;
+      cluster.trace().event(machine.name(), Kind.SERVES, 0, leaderTerm.term(), "");
     }
 
-    private void tick(PdRoom room, Loop serving) {
-      send(room.driver().tick());
-      room.driver().save();
-      room.oracle().updateBoundIfNeeded();
-      room.roster().tick();
-      var _ = serving.schedule(TICK, () -> tick(room, serving));
+    private void tick(SimPdServices services, Loop serving) {
+      send(services.driver().tick());
+      services.driver().save();
+      services.oracle().updateBoundIfNeeded();
+      services.roster().tick();
+      var _ = serving.schedule(TICK, () -> tick(services, serving));
     }
 
     private void send(List<ScheduleCommand> orders) {
       for (var order : orders) {
-        cluster.watch().ordered(order);
-        cluster.order(machine, Orders.fromPd(order), order.leader().store());
+        cluster.monitor().onCommand(order);
+        cluster.sendCommand(machine, PdCommandConverter.fromPd(order), order.leader().store());
       }
     }
 
-    private void over(Throwable thrown) {
-      if (!isOver(thrown)) {
-        cluster.broke(thrown);
+    private void onLeaderError(Throwable thrown) {
+      if (!isNotLeader(thrown)) {
+        cluster.reportException(thrown);
       }
     }
 
     @Override
     public void onStepDown() {
-      var serving = life.serving;
-      var etcd = life.etcd;
-      life.room = null;
-      life.serving = null;
-      life.etcd = null;
+      var serving = incarnation.serving;
+      var etcd = incarnation.etcd;
+      incarnation.services = null;
+      incarnation.serving = null;
+      incarnation.etcd = null;
       if (etcd != null) {
         etcd.close();
       }
@@ -272,100 +278,109 @@ public final class PdNode implements Addressee {
     }
   }
 
-  private record StandingClock(long monotonicNanos, long wallMillis) implements Clock {}
+  private record FrozenClock(long monotonicNanos, long wallMillis) implements Clock {}
 
-  private static boolean isOver(Throwable thrown) {
+  private static boolean isNotLeader(Throwable thrown) {
     return thrown instanceof CairnException known && known.code() == ErrorCode.PD_NOT_LEADING;
   }
 
-  /// Sends a request to this member. Calls `answer` on the simulation thread when the response
-  /// arrives, or `refused` if the member does not lead. Calls neither if a message is lost, the
+  /// Sends a request to this member. Calls `onResponse` on the simulation thread when the response
+  /// arrives, or `onNotLeader` if the member does not lead. Calls neither if a message is lost, the
   /// member is down or its term ends meanwhile.
-  <T> void ask(Machine from, Function<PdRoom, T> question, Consumer<T> answer, Runnable refused) {
+  <T> void call(
+      SimMachine from,
+      Function<SimPdServices, T> request,
+      Consumer<T> onResponse,
+      Runnable onNotLeader) {
     send(
         from,
         machine,
         () -> {
-          var now = life;
-          if (now == null || !now.process.isAlive()) {
+          var current = incarnation;
+          if (current == null || !current.process.isAlive()) {
             return;
           }
-          var asked = now.room;
-          var serving = now.serving;
-          if (asked == null || serving == null) {
-            answer(from, refused);
+          var leaderServices = current.services;
+          var serving = current.serving;
+          if (leaderServices == null || serving == null) {
+            respond(from, onNotLeader);
             return;
           }
           serving.execute(() -> {
-            T found;
+            T response;
             try {
-              found = question.apply(asked);
+              response = request.apply(leaderServices);
             } catch (CairnException e) {
-              if (isOver(e)) {
+              if (isNotLeader(e)) {
                 return;
               }
               throw e;
             }
-            answer(from, () -> answer.accept(found));
+            respond(from, () -> onResponse.accept(response));
           });
         });
   }
 
   /// Runs `call` on this member with its etcd service, or with null if it is down or does not lead.
   /// Returns false if the link is cut.
-  public boolean reach(Machine from, Consumer<@Nullable EtcdRoom> call) {
+  public boolean callEtcd(SimMachine from, Consumer<@Nullable SimEtcdService> call) {
     return send(
             from,
             machine,
             () -> {
-              var now = life;
-              if (now == null || !now.process.isAlive() || now.net == null) {
+              var current = incarnation;
+              if (current == null || !current.process.isAlive() || current.net == null) {
                 call.accept(null);
-              } else if (cluster.mutation() == Mutation.ETCD_WITHOUT_LEASE) {
-                now.net.execute(() -> reachAnyway(now, call));
+              } else if (cluster.mutant() == Mutant.ETCD_WITHOUT_LEASE) {
+                current.net.execute(() -> callEtcdOnFollower(current, call));
               } else {
-                now.net.execute(() -> call.accept(now.etcd));
+                current.net.execute(() -> call.accept(current.etcd));
               }
             })
-        != Fate.CUT;
+        != SendStatus.CUT;
   }
 
-  private static void reachAnyway(Life now, Consumer<@Nullable EtcdRoom> call) {
-    if (now.etcd != null || now.net == null || now.replica == null) {
-      call.accept(now.etcd);
+  private static void callEtcdOnFollower(
+      Incarnation current, Consumer<@Nullable SimEtcdService> call) {
+    if (current.etcd != null || current.net == null || current.replica == null) {
+      call.accept(current.etcd);
       return;
     }
-    var behind = EtcdRoom.ofFollower(now.process.env(), now.replica.view(), now.net);
-    call.accept(behind);
-    behind.revisions().close();
+    var followerService =
+        SimEtcdService.ofFollower(current.process.env(), current.replica.view(), current.net);
+    call.accept(followerService);
+    followerService.service().close();
   }
 
   /// Sends a response from this member; `arrival` runs when it arrives.
-  public void answer(Machine to, Runnable arrival) {
+  public void respond(SimMachine to, Runnable arrival) {
     var _ = send(machine, to, arrival);
   }
 
-  private Fate send(Machine from, Machine to, Runnable arrival) {
+  private SendStatus send(SimMachine from, SimMachine to, Runnable arrival) {
     return cluster.network().send(from.number(), to.number(), arrival);
   }
 
   @Override
   public boolean deliver(GroupMessage message) {
-    return onNet(replica -> replica.inbound().deliver(message));
+    return runOnNetworkLoop(replica -> replica.inbound().deliver(message));
   }
 
   @Override
   public void unreachable(long group, long peer) {
-    onNet(replica -> replica.inbound().onUnreachable(group, peer));
+    runOnNetworkLoop(replica -> replica.inbound().onUnreachable(group, peer));
   }
 
-  private boolean onNet(Consumer<MetaReplica> work) {
-    var now = life;
-    if (now == null || !now.process.isAlive() || now.net == null || now.replica == null) {
+  private boolean runOnNetworkLoop(Consumer<MetaReplica> work) {
+    var current = incarnation;
+    if (current == null
+        || !current.process.isAlive()
+        || current.net == null
+        || current.replica == null) {
       return false;
     }
-    var replica = now.replica;
-    now.net.execute(() -> work.accept(replica));
+    var replica = current.replica;
+    current.net.execute(() -> work.accept(replica));
     return true;
   }
 
@@ -375,27 +390,27 @@ public final class PdNode implements Addressee {
       byte[] header,
       List<byte[]> files,
       Consumer<Transport.SnapshotResult> done) {
-    var now = life;
-    if (now == null || !now.process.isAlive() || now.replica == null) {
+    var current = incarnation;
+    if (current == null || !current.process.isAlive() || current.replica == null) {
       return;
     }
-    var replica = now.replica;
-    var arrival = new SnapshotReceipt(now.process, HOME.resolve("receive"));
-    now.process.spawn(
+    var replica = current.replica;
+    var writer = new ReceivedSnapshotWriter(current.process, HOME.resolve("receive"));
+    current.process.spawn(
         "snapshot-receive",
         () -> {
-          replica.inbound().deliver(arrival.write(message, header, files));
+          replica.inbound().deliver(writer.write(message, header, files));
           done.accept(Transport.SnapshotResult.DELIVERED);
         });
   }
 
   @Override
-  public void led(long group) {}
+  public void onLeaderMessage(long group) {}
 
   /// Erases the disk and the engine. The process must be dead.
   public void wipe() {
     machine.disk().wipe();
-    memory = empty();
+    memory = emptyEngine();
   }
 
   /// Kills the process and loses unsynced data.
@@ -405,16 +420,16 @@ public final class PdNode implements Addressee {
   }
 
   public void kill() {
-    if (runs()) {
-      java.util.Objects.requireNonNull(life).process.kill();
-      ended();
+    if (isRunning()) {
+      java.util.Objects.requireNonNull(incarnation).process.kill();
+      onProcessExit();
     }
   }
 
   /// Cleans up after the process died, for any reason.
-  public void ended() {
+  public void onProcessExit() {
     cluster.trace().event(machine.name(), Kind.END, 0, 0, "");
-    life = null;
+    incarnation = null;
     memory = memory.crash();
   }
 }

@@ -5,7 +5,7 @@ import dev.cairn.multiraft.transport.OutgoingSnapshot;
 import dev.cairn.multiraft.transport.ReceivedSnapshot;
 import dev.cairn.multiraft.transport.Transport;
 import dev.cairn.raft.Message;
-import dev.cairn.sim.runtime.SimNetwork.Fate;
+import dev.cairn.sim.runtime.SimNetwork.SendStatus;
 import dev.cairn.sim.runtime.SimProcess;
 import dev.cairn.sim.trace.TraceEvent.Kind;
 import java.io.IOException;
@@ -21,23 +21,23 @@ import org.jspecify.annotations.Nullable;
 /// Sends one process's Raft messages over the simulated network. A snapshot travels as one slow
 /// message, and is written to synced files before delivery.
 final class SimTransport implements Transport {
-  private static final long SNAPSHOT_PATIENCE_NANOS = 10_000_000_000L;
+  private static final long SNAPSHOT_TIMEOUT_NANOS = 10_000_000_000L;
   private static final long UNREACHABLE_NANOS = 1_000_000;
 
   private final SimulatedCluster cluster;
-  private final Addressee node;
-  private final LongFunction<@Nullable Addressee> addressees;
+  private final RaftEndpoint node;
+  private final LongFunction<@Nullable RaftEndpoint> endpoints;
   private final SimProcess process;
 
-  /// Sends from `node`; `addressees` resolves a store or member id.
+  /// Sends from `node`; `endpoints` resolves a store or member id.
   SimTransport(
       SimulatedCluster cluster,
-      Addressee node,
-      LongFunction<@Nullable Addressee> addressees,
+      RaftEndpoint node,
+      LongFunction<@Nullable RaftEndpoint> endpoints,
       SimProcess process) {
     this.cluster = cluster;
     this.node = node;
-    this.addressees = addressees;
+    this.endpoints = endpoints;
     this.process = process;
   }
 
@@ -47,30 +47,30 @@ final class SimTransport implements Transport {
       return;
     }
     observe(message);
-    var target = addressees.apply(message.to().store());
+    var target = endpoints.apply(message.to().store());
     if (target == null) {
       return;
     }
-    var fate = carry(target, () -> arrive(target, message));
-    if (fate != Fate.SENT) {
-      lost(message, fate.name());
+    var status = transmit(target, () -> deliver(target, message));
+    if (status != SendStatus.SENT) {
+      traceLost(message, status.name());
     }
-    if (fate == Fate.CUT || (fate == Fate.SENT && !target.runs())) {
+    if (status == SendStatus.CUT || (status == SendStatus.SENT && !target.isRunning())) {
       process.after(UNREACHABLE_NANOS, () -> node.unreachable(message.group(), message.to().id()));
     }
   }
 
-  private Fate carry(Addressee target, Runnable arrive) {
-    return cluster.network().send(node.machine().number(), target.machine().number(), arrive);
+  private SendStatus transmit(RaftEndpoint target, Runnable onArrival) {
+    return cluster.network().send(node.machine().number(), target.machine().number(), onArrival);
   }
 
   private void observe(GroupMessage message) {
     if (message instanceof GroupMessage.OfRaft raft) {
       switch (raft.message()) {
-        case Message.Append append -> leads(raft, append.term());
-        case Message.Heartbeat heartbeat -> leads(raft, heartbeat.term());
-        case Message.InstallSnapshot snapshot -> leads(raft, snapshot.term());
-        case Message.TimeoutNow timeout -> leads(raft, timeout.term());
+        case Message.Append append -> onLeaderMessage(raft, append.term());
+        case Message.Heartbeat heartbeat -> onLeaderMessage(raft, heartbeat.term());
+        case Message.InstallSnapshot snapshot -> onLeaderMessage(raft, snapshot.term());
+        case Message.TimeoutNow timeout -> onLeaderMessage(raft, timeout.term());
         case Message.AppendReply _,
             Message.HeartbeatReply _,
             Message.VoteRequest _,
@@ -81,24 +81,26 @@ final class SimTransport implements Transport {
     }
   }
 
-  private void leads(GroupMessage.OfRaft message, long term) {
-    cluster.watch().leads(message.group(), term, message.from().id(), node.machine().name());
-    node.led(message.group());
+  private void onLeaderMessage(GroupMessage.OfRaft message, long term) {
+    cluster
+        .monitor()
+        .onLeaderMessage(message.group(), term, message.from().id(), node.machine().name());
+    node.onLeaderMessage(message.group());
   }
 
-  private void arrive(Addressee target, GroupMessage message) {
+  private void deliver(RaftEndpoint target, GroupMessage message) {
     if (target.deliver(message)) {
       cluster
           .trace()
           .event(
               target.machine().name(), Kind.ARRIVES, message.group(), term(message), name(message));
     } else {
-      lost(message, "DEAD");
+      traceLost(message, "DEAD");
     }
   }
 
-  private void lost(GroupMessage message, String why) {
-    cluster.trace().event(node.machine().name(), Kind.LOST, message.group(), term(message), why);
+  private void traceLost(GroupMessage message, String reason) {
+    cluster.trace().event(node.machine().name(), Kind.LOST, message.group(), term(message), reason);
   }
 
   private static long term(GroupMessage message) {
@@ -129,11 +131,11 @@ final class SimTransport implements Transport {
         () -> {
           var result = new AtomicReference<@Nullable SnapshotResult>();
           var fiber = process.machine().world().fiber();
-          var target = addressees.apply(message.to().store());
+          var target = endpoints.apply(message.to().store());
           if (target != null) {
             var files = read(snapshot);
-            fiber.pause(cluster.snapshotNanos());
-            carry(
+            fiber.sleep(cluster.snapshotNanos());
+            transmit(
                 target,
                 () ->
                     target.receiveSnapshot(
@@ -150,7 +152,7 @@ final class SimTransport implements Transport {
                                       result.set(arrived);
                                       fiber.wake();
                                     })));
-            fiber.await(() -> result.get() != null, SNAPSHOT_PATIENCE_NANOS);
+            fiber.await(() -> result.get() != null, SNAPSHOT_TIMEOUT_NANOS);
           }
           var known = result.get();
           done.accept(known == null ? SnapshotResult.FAILED : known);
@@ -160,8 +162,8 @@ final class SimTransport implements Transport {
   private List<byte[]> read(OutgoingSnapshot snapshot) {
     var files = new ArrayList<byte[]>();
     try {
-      for (int place = 0; place < snapshot.fileCount(); place++) {
-        var path = ReceivedSnapshot.fileIn(snapshot.directory(), place);
+      for (int index = 0; index < snapshot.fileCount(); index++) {
+        var path = ReceivedSnapshot.fileIn(snapshot.directory(), index);
         try (var file = process.env().disk().openForRead(path)) {
           var content = ByteBuffer.allocate(Math.toIntExact(file.size()));
           file.read(content, 0);

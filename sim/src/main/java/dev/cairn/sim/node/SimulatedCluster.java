@@ -5,8 +5,8 @@ import dev.cairn.engine.raftlog.segment.SegmentRaftLogConfig;
 import dev.cairn.engine.replicated.GcSafePoints;
 import dev.cairn.multiraft.MultiRaftConfig;
 import dev.cairn.raft.RaftConfig;
-import dev.cairn.sim.runtime.Chance;
-import dev.cairn.sim.runtime.Machine;
+import dev.cairn.sim.runtime.SeededRandom;
+import dev.cairn.sim.runtime.SimMachine;
 import dev.cairn.sim.runtime.SimNetwork;
 import dev.cairn.sim.runtime.World;
 import dev.cairn.sim.trace.Trace;
@@ -45,17 +45,17 @@ public final class SimulatedCluster {
 
   private final World world;
   private final Trace trace;
-  private final Chance chance;
-  private final Shape shape;
-  private final Mutation mutation;
+  private final SeededRandom random;
+  private final ClusterTopology topology;
+  private final Mutant mutant;
   private final SimNetwork network;
-  private final PdNodes pd = new PdNodes();
+  private final SimPdCluster pd = new SimPdCluster();
   private final List<StoreNode> stores = new ArrayList<>();
-  private final List<Machine> clients = new ArrayList<>();
+  private final List<SimMachine> clients = new ArrayList<>();
   private final Map<Long, StoreNode> byStoreId = new TreeMap<>();
-  private final Map<Long, Long> lost = new TreeMap<>();
-  private final Set<String> excused = new TreeSet<>();
-  private final Watch watch = new Watch(this);
+  private final Map<Long, Long> lostAt = new TreeMap<>();
+  private final Set<String> diskErrorsExpected = new TreeSet<>();
+  private final InvariantMonitor monitor = new InvariantMonitor(this);
   private final MultiRaftConfig multiRaft;
   private final boolean semiSync;
   private @Nullable Violation violation;
@@ -63,34 +63,39 @@ public final class SimulatedCluster {
 
   /// Creates the machines without starting any process.
   public SimulatedCluster(
-      World world, Trace trace, Chance chance, Shape shape, Mutation mutation, int clientCount) {
+      World world,
+      Trace trace,
+      SeededRandom random,
+      ClusterTopology topology,
+      Mutant mutant,
+      int clientCount) {
     this.world = world;
     this.trace = trace;
-    this.chance = chance;
-    this.shape = shape;
-    this.mutation = mutation;
-    int machines = shape.pds() + shape.stores() + clientCount;
-    this.network = new SimNetwork(world, machines, chance.fork());
+    this.random = random;
+    this.topology = topology;
+    this.mutant = mutant;
+    int machines = topology.pds() + topology.stores() + clientCount;
+    this.network = new SimNetwork(world, machines, random.fork());
     this.multiRaft = multiRaft();
-    for (int i = 1; i <= shape.stores(); i++) {
+    for (int i = 1; i <= topology.stores(); i++) {
       stores.add(
-          new StoreNode(this, new Machine(world, i, "store" + i, chance.fork()), logConfig()));
+          new StoreNode(this, new SimMachine(world, i, "store" + i, random.fork()), logConfig()));
     }
     for (int i = 0; i < clientCount; i++) {
-      clients.add(new Machine(world, 1 + shape.stores() + i, "client" + i, chance.fork()));
+      clients.add(new SimMachine(world, 1 + topology.stores() + i, "client" + i, random.fork()));
     }
-    for (int i = 0; i < shape.pds(); i++) {
-      int number = i == 0 ? 0 : shape.stores() + clientCount + i;
+    for (int i = 0; i < topology.pds(); i++) {
+      int number = i == 0 ? 0 : topology.stores() + clientCount + i;
       pd.add(
           new PdNode(
-              this, pd, new Machine(world, number, "pd" + (i + 1), chance.fork()), logConfig()));
+              this, pd, new SimMachine(world, number, "pd" + (i + 1), random.fork()), logConfig()));
     }
-    this.semiSync = chance.is(0.15);
+    this.semiSync = random.nextBoolean(0.15);
   }
 
   private SegmentRaftLogConfig logConfig() {
-    long segment = chance.skewed(16 << 10, 512 << 10);
-    int prewrite = chance.is(0.5) ? 0 : 8 << 10;
+    long segment = random.logUniform(16 << 10, 512 << 10);
+    int prewrite = random.nextBoolean(0.5) ? 0 : 8 << 10;
     // A small cache makes leaders read entries from the disk.
     long cacheBytes = segment % 3 == 0 ? 8 << 10 : 256 << 10;
     return new SegmentRaftLogConfig(segment, prewrite, cacheBytes, 16 << 10, 0.25);
@@ -99,24 +104,29 @@ public final class SimulatedCluster {
   private MultiRaftConfig multiRaft() {
     var raft =
         new RaftConfig(
-            Shape.ELECTION_TICKS,
+            ClusterTopology.ELECTION_TICKS,
             2,
-            chance.is(0.3) ? 512 : 1 << 20,
-            chance.is(0.3) ? 4 : 256,
+            random.nextBoolean(0.3) ? 512 : 1 << 20,
+            random.nextBoolean(0.3) ? 4 : 256,
             64L << 20,
             8L << 20,
-            shape.preVote(),
+            topology.preVote(),
             true,
             false);
-    int pollers = 1 + chance.nextInt(2);
-    int workers = 1 + chance.nextInt(2);
+    int pollers = 1 + random.nextInt(2);
+    int workers = 1 + random.nextInt(2);
     return new MultiRaftConfig(
-        pollers, workers, shape.tick(), raft, chance.is(0.3) ? 0 : 5 + chance.nextInt(30), 4096);
+        pollers,
+        workers,
+        topology.tick(),
+        raft,
+        random.nextBoolean(0.3) ? 0 : 5 + random.nextInt(30),
+        4096);
   }
 
   StoreConfig storeConfig(Path home, int machine) {
     var replication = new SemiSyncConfig(semiSync, "zone-" + machine % 2, Duration.ofSeconds(1));
-    var tick = shape.tick();
+    var tick = topology.tick();
     var peer =
         new PeerConfig(
             tick,
@@ -126,7 +136,7 @@ public final class SimulatedCluster {
             tick.multipliedBy(60),
             tick.multipliedBy(60),
             tick.multipliedBy(5),
-            shape.logTrimEntries(),
+            topology.logTrimEntries(),
             256 << 10,
             1 << 20,
             true,
@@ -145,19 +155,22 @@ public final class SimulatedCluster {
         BACKLOG_BYTES_MAX,
         () -> FlowLimits.OFF,
         () -> 1 << 20,
-        shape.raftLogBytesMax(),
+        topology.raftLogBytesMax(),
         () -> LoadSplitLimits.DEFAULT,
         new DiskMonitorConfig(home.resolve("raft"), home, () -> DiskThresholds.DEFAULT),
         () -> replication);
   }
 
   long leaseNanos() {
-    int ticks = mutation == Mutation.LEASE_TOO_LONG ? 3 * Shape.ELECTION_TICKS : Shape.LEASE_TICKS;
-    return shape.tick().multipliedBy(ticks).toNanos();
+    int ticks =
+        mutant == Mutant.LEASE_TOO_LONG
+            ? 3 * ClusterTopology.ELECTION_TICKS
+            : ClusterTopology.LEASE_TICKS;
+    return topology.tick().multipliedBy(ticks).toNanos();
   }
 
   long snapshotNanos() {
-    return chance.skewed(1_000_000, 500_000_000);
+    return random.logUniform(1_000_000, 500_000_000);
   }
 
   public World world() {
@@ -168,19 +181,19 @@ public final class SimulatedCluster {
     return trace;
   }
 
-  public Shape shape() {
-    return shape;
+  public ClusterTopology topology() {
+    return topology;
   }
 
-  public Mutation mutation() {
-    return mutation;
+  public Mutant mutant() {
+    return mutant;
   }
 
   public SimNetwork network() {
     return network;
   }
 
-  public PdNodes pd() {
+  public SimPdCluster pd() {
     return pd;
   }
 
@@ -188,12 +201,12 @@ public final class SimulatedCluster {
     return stores;
   }
 
-  public List<Machine> clients() {
+  public List<SimMachine> clients() {
     return clients;
   }
 
-  public Watch watch() {
-    return watch;
+  public InvariantMonitor monitor() {
+    return monitor;
   }
 
   /// The node that hosts or hosted this store id, or null. Callable from any fiber.
@@ -206,27 +219,27 @@ public final class SimulatedCluster {
     return byStoreId.keySet();
   }
 
-  void belongs(long store, StoreNode node) {
+  void registerStore(long store, StoreNode node) {
     byStoreId.put(store, node);
   }
 
   /// Marks every store that ran on this node as permanently lost.
-  void lost(StoreNode node) {
+  void markLost(StoreNode node) {
     byStoreId.forEach((id, owner) -> {
       if (owner.equals(node)) {
-        lost.putIfAbsent(id, world.now());
+        lostAt.putIfAbsent(id, world.now());
       }
     });
   }
 
   /// How long the store has been permanently lost; 0 if it is not.
   long lostForNanos(long store) {
-    return world.now() - lost.getOrDefault(store, world.now());
+    return world.now() - lostAt.getOrDefault(store, world.now());
   }
 
   /// Whether the store is permanently lost.
   boolean isLost(long store) {
-    return lost.containsKey(store);
+    return lostAt.containsKey(store);
   }
 
   /// Starts PD and the stores.
@@ -236,7 +249,7 @@ public final class SimulatedCluster {
   }
 
   /// Kills every process, so that no thread is left parked.
-  public void switchOff() {
+  public void killAll() {
     stores.forEach(node -> node.kill(false));
     pd.members().forEach(PdNode::kill);
     for (var machine : clients) {
@@ -248,20 +261,20 @@ public final class SimulatedCluster {
   }
 
   /// Sends a command to a store as if from PD. Callable from any fiber.
-  public void order(RegionScheduleCommand order, long store) {
-    order(pd.members().getFirst().machine(), order, store);
+  public void sendCommand(RegionScheduleCommand command, long store) {
+    sendCommand(pd.members().getFirst().machine(), command, store);
   }
 
-  void order(Machine from, RegionScheduleCommand order, long store) {
+  void sendCommand(SimMachine from, RegionScheduleCommand command, long store) {
     var node = byStoreId.get(store);
     if (node != null) {
-      trace.event(from.name(), Kind.ORDER, order.region(), 0, text(order));
-      network.send(from.number(), node.machine().number(), () -> node.order(order));
+      trace.event(from.name(), Kind.ORDER, command.region(), 0, describe(command));
+      network.send(from.number(), node.machine().number(), () -> node.deliverCommand(command));
     }
   }
 
-  private static String text(RegionScheduleCommand order) {
-    return switch (order) {
+  private static String describe(RegionScheduleCommand command) {
+    return switch (command) {
       case RegionScheduleCommand.Merge(_, _, var target) -> "merge into region " + target.id();
       case RegionScheduleCommand.TransferLeader(_, _, var target) ->
           "transfer to peer " + target.id();
@@ -271,22 +284,23 @@ public final class SimulatedCluster {
   }
 
   /// From now on, a fatal disk error on this node is expected and not a violation.
-  public void excuse(StoreNode node) {
-    excused.add(node.machine().name());
+  public void expectDiskErrors(StoreNode node) {
+    diskErrorsExpected.add(node.machine().name());
   }
 
   /// Handles a store's fatal error. Callable from any fiber.
-  void storeFailed(StoreNode node, Throwable cause) {
+  void onStoreFailure(StoreNode node, Throwable cause) {
     boolean corrupt = false;
-    boolean known = false;
+    boolean expected = false;
     if (cause instanceof CairnException cairn) {
       switch (cairn.code()) {
         case FILE_CORRUPT -> {
           corrupt = true;
-          known = excused.contains(node.machine().name());
+          expected = diskErrorsExpected.contains(node.machine().name());
         }
-        case DISK_FULL, DISK_FAILED -> known = excused.contains(node.machine().name());
-        case PD_UNREACHABLE, PD_NOT_LEADING, DATA_DIR_FOREIGN, REQUEST_FAILED -> known = true;
+        case DISK_FULL, DISK_FAILED ->
+            expected = diskErrorsExpected.contains(node.machine().name());
+        case PD_UNREACHABLE, PD_NOT_LEADING, DATA_DIR_FOREIGN, REQUEST_FAILED -> expected = true;
         case CONFIG_INVALID,
             ADDRESS_IN_USE,
             DATA_DIR_IN_USE,
@@ -297,25 +311,25 @@ public final class SimulatedCluster {
             BUG -> {}
       }
     } else if (cause instanceof UncheckedIOException || cause instanceof IOException) {
-      known = excused.contains(node.machine().name());
+      expected = diskErrorsExpected.contains(node.machine().name());
     }
     trace.event(node.machine().name(), Kind.FAULT, 0, 0, "gives up: " + cause.getMessage());
-    if (!known) {
-      violated(
+    if (!expected) {
+      reportViolation(
           "a store fails only after an injected fault",
           node.machine().name() + ": " + cause,
           cause);
     }
-    bringBack(node, corrupt);
+    restart(node, corrupt);
   }
 
   /// Wipes and restarts a store that PD has tombstoned. Callable from any fiber.
-  void storeRemoved(StoreNode node, long store) {
+  void onStoreRemoved(StoreNode node, long store) {
     trace.event(node.machine().name(), Kind.FAULT, 0, store, "was removed, starts anew");
-    bringBack(node, true);
+    restart(node, true);
   }
 
-  private void bringBack(StoreNode node, boolean wiped) {
+  private void restart(StoreNode node, boolean wiped) {
     world.after(
         0,
         () -> {
@@ -330,38 +344,38 @@ public final class SimulatedCluster {
   /// Starts the node after a random delay, unless it is running by then.
   public void restartSoon(StoreNode node) {
     world.after(
-        chance.skewed(RESTART_MIN_NANOS, RESTART_MAX_NANOS),
+        random.logUniform(RESTART_MIN_NANOS, RESTART_MAX_NANOS),
         () -> {
-          if (!node.runs()) {
+          if (!node.isRunning()) {
             node.start();
           }
         });
   }
 
   /// Reports an unexpected exception in PD, a client or the simulator. Callable from any fiber.
-  public void broke(Throwable cause) {
-    violated("no unexpected exception", cause.toString(), cause);
+  public void reportException(Throwable cause) {
+    reportViolation("no unexpected exception", cause.toString(), cause);
   }
 
-  private void violated(String invariant, String why, Throwable cause) {
+  private void reportViolation(String invariant, String description, Throwable cause) {
     var lines = new ArrayList<String>();
     for (Throwable at = cause; at != null; at = at.getCause()) {
       lines.add(at.toString());
       Arrays.stream(at.getStackTrace()).limit(12).forEach(frame -> lines.add("    at " + frame));
     }
-    violated(new Violation(invariant, why, lines));
+    reportViolation(new Violation(invariant, description, lines));
   }
 
   /// Reports a violated invariant. Callable from any fiber.
-  public void violated(String invariant, String why) {
-    violated(new Violation(invariant, why, List.of()));
+  public void reportViolation(String invariant, String description) {
+    reportViolation(new Violation(invariant, description, List.of()));
   }
 
   /// Reports a violated invariant; only the first is kept. Callable from any fiber.
-  public void violated(Violation found) {
+  public void reportViolation(Violation found) {
     if (violation == null) {
       violation = found;
-      trace.event("", Kind.VIOLATION, 0, 0, found.invariant() + ": " + found.why());
+      trace.event("", Kind.VIOLATION, 0, 0, found.invariant() + ": " + found.description());
     }
   }
 

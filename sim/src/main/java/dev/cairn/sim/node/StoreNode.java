@@ -20,7 +20,7 @@ import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.multiraft.transport.Transport;
 import dev.cairn.mvcc.gc.GcRunner;
 import dev.cairn.mvcc.record.StoredKeys;
-import dev.cairn.sim.runtime.Machine;
+import dev.cairn.sim.runtime.SimMachine;
 import dev.cairn.sim.runtime.SimProcess;
 import dev.cairn.sim.trace.TraceEvent.Kind;
 import dev.cairn.store.Store;
@@ -42,69 +42,70 @@ import org.jspecify.annotations.Nullable;
 /// A simulated store. Its disk and flushed engine data survive the process.
 ///
 /// Used on the simulation thread unless noted.
-public final class StoreNode implements Addressee {
+public final class StoreNode implements RaftEndpoint {
   private static final Path HOME = Path.of("/store");
-  private static final long HAND_OVER_NANOS = 2_000_000_000L;
+  private static final long LEADER_TRANSFER_NANOS = 2_000_000_000L;
 
   private final SimulatedCluster cluster;
-  private final Machine machine;
+  private final SimMachine machine;
   private final SegmentRaftLogConfig logConfig;
   private MemoryEngine memory;
-  private @Nullable Life life;
+  private @Nullable Incarnation incarnation;
   private boolean stopping;
 
   /// The state of one run of the process.
-  private static final class Life {
+  private static final class Incarnation {
     private final SimProcess process;
     private final KeyIndexes indexes;
 
     private @Nullable Loop net;
-    private @Nullable PdLink link;
+    private @Nullable SimPdClient pdClient;
     private @Nullable Store store;
     private @Nullable RaftLog log;
-    private @Nullable ReplicatedKv door;
-    private @Nullable TxnDoor txnDoor;
+    private @Nullable ReplicatedKv kv;
+    private @Nullable SimTxnService txnService;
 
-    Life(SimProcess process, KeyIndexes indexes) {
+    Incarnation(SimProcess process, KeyIndexes indexes) {
       this.process = process;
       this.indexes = indexes;
     }
   }
 
-  StoreNode(SimulatedCluster cluster, Machine machine, SegmentRaftLogConfig logConfig) {
+  StoreNode(SimulatedCluster cluster, SimMachine machine, SegmentRaftLogConfig logConfig) {
     this.cluster = cluster;
     this.machine = machine;
     this.logConfig = logConfig;
-    this.memory = empty();
+    this.memory = emptyEngine();
   }
 
-  private MemoryEngine empty() {
-    return new MemoryEngine(new NoDisk(), new MemoryOptions(false, cluster.shape().flushBytes()));
+  private MemoryEngine emptyEngine() {
+    return new MemoryEngine(
+        new NoDisk(), new MemoryOptions(false, cluster.topology().flushBytes()));
   }
 
   @Override
-  public Machine machine() {
+  public SimMachine machine() {
     return machine;
   }
 
   @Override
-  public boolean runs() {
-    return life != null && life.process.isAlive();
+  public boolean isRunning() {
+    return incarnation != null && incarnation.process.isAlive();
   }
 
   /// Whether the process is running and not shutting down.
-  public boolean isSteady() {
-    return runs() && !stopping;
+  public boolean isRunningAndNotStopping() {
+    return isRunning() && !stopping;
   }
 
   /// The current process, or null.
   public @Nullable SimProcess process() {
-    return life == null ? null : life.process;
+    return incarnation == null ? null : incarnation.process;
   }
 
   /// The store, or null unless it is serving.
   public @Nullable Store store() {
-    return life == null ? null : life.store;
+    return incarnation == null ? null : incarnation.store;
   }
 
   /// Direct access to the engine, without yield points.
@@ -114,74 +115,76 @@ public final class StoreNode implements Addressee {
 
   /// The Raft log, or null unless the store is serving.
   public @Nullable RaftLog log() {
-    return life == null ? null : life.log;
+    return incarnation == null ? null : incarnation.log;
   }
 
   /// Starts a process on the existing disk contents.
   public void start() {
     cluster.trace().event(machine.name(), Kind.START, 0, 0, "");
     stopping = false;
-    var process = machine.start(this::failed);
+    var process = machine.start(this::onFatal);
     memory = memory.crash(process.env().disk());
-    var indexes = new KeyIndexes(memory, process.env().clock(), cluster.mutation());
-    var started = new Life(process, indexes);
-    life = started;
+    var indexes = new KeyIndexes(memory, process.env().clock(), cluster.mutant());
+    var started = new Incarnation(process, indexes);
+    incarnation = started;
 
-    process.spawn("main", () -> bringUp(started));
+    process.spawn("main", () -> boot(started));
   }
 
-  private void failed(Throwable cause) {
-    cluster.storeFailed(this, cause);
+  private void onFatal(Throwable cause) {
+    cluster.onStoreFailure(this, cause);
   }
 
-  private void bringUp(Life started) {
+  private void boot(Incarnation started) {
     var env = started.process.env();
     try {
       env.disk().createDirectories(HOME);
       env.disk().syncDirectory(Path.of("/"));
-      var mutation = cluster.mutation();
-      var engine = new NodeEngine(memory, started.process, mutation);
+      var mutant = cluster.mutant();
+      var engine = new SimEngine(memory, started.process, mutant);
       RaftLog log = SegmentRaftLog.open(env.disk(), HOME.resolve("raft"), logConfig);
-      if (mutation == Mutation.VOTE_NOT_PERSISTED) {
-        log = new ForgetfulLog(log);
-      } else if (mutation == Mutation.EPOCH_NOT_CHECKED) {
-        log = new EpochBlindLog(log, memory);
+      if (mutant == Mutant.VOTE_NOT_PERSISTED) {
+        log = new LostVoteMutant(log);
+      } else if (mutant == Mutant.EPOCH_NOT_CHECKED) {
+        log = new UncheckedEpochMutant(log, memory);
       }
-      var net = env.loops().open("net", this::failed);
-      var link = new PdLink(cluster.pd(), started.process, net::execute, mutation);
+      var net = env.loops().open("net", this::onFatal);
+      var pdClient = new SimPdClient(cluster.pd(), started.process, net::execute, mutant);
       started.net = net;
-      started.link = link;
-      long id = new Bootstrap(engine, log, link).run();
-      cluster.belongs(id, this);
-      if (link.isTombstone(id)) {
-        cluster.storeRemoved(this, id);
+      started.pdClient = pdClient;
+      long id = new Bootstrap(engine, log, pdClient).run();
+      cluster.registerStore(id, this);
+      if (pdClient.isTombstone(id)) {
+        cluster.onStoreRemoved(this, id);
         return;
       }
-      if (link.mayDivide(id)) {
-        Founding.divide(engine, log, id, cluster.shape().regions(), link::allocateId);
+      if (pdClient.canPreSplit(id)) {
+        RegionPreSplitter.preSplit(
+            engine, log, id, cluster.topology().regions(), pdClient::allocateId);
       }
-      link.putStore(id);
-      var carrier = new SimTransport(cluster, this, cluster::nodeOf, started.process);
-      var transport = new StoreTransport(cluster, this, link, carrier);
-      var parts = new Store.Dependencies(id, env, engine, log, transport, link, this::failed);
-      var store = new Store(parts, cluster.storeConfig(HOME, machine.number()));
+      pdClient.putStore(id);
+      var simTransport = new SimTransport(cluster, this, cluster::nodeOf, started.process);
+      var transport = new SimStoreTransport(cluster, this, pdClient, simTransport);
+      var dependencies =
+          new Store.Dependencies(id, env, engine, log, transport, pdClient, this::onFatal);
+      var store = new Store(dependencies, cluster.storeConfig(HOME, machine.number()));
       store.start();
       started.log = log;
       started.store = store;
-      started.door = door(store, started.process);
+      started.kv = withMutant(store, started.process);
       cluster.trace().event(machine.name(), Kind.SERVES, 0, id, "");
     } catch (IOException e) {
       throw new UncheckedIOException("cannot start " + machine.name(), e);
     }
   }
 
-  private ReplicatedKv door(Store store, SimProcess process) {
-    return switch (cluster.mutation()) {
+  private ReplicatedKv withMutant(Store store, SimProcess process) {
+    return switch (cluster.mutant()) {
       case CONFIRM_BEFORE_READ, SAFE_POINT_IGNORED, UNDETERMINED_AS_STALE ->
-          new UncheckedKv(store, cluster.mutation());
-      case ACK_BEFORE_QUORUM -> new EagerDoor(store);
+          new SkippedCheckMutant(store, cluster.mutant());
+      case ACK_BEFORE_QUORUM -> new EarlyAckMutant(store);
       case STALE_READ_AFTER_TRANSFER ->
-          new ClingingDoor(store, process.env().clock(), cluster.leaseNanos());
+          new StaleLeaseMutant(store, process.env().clock(), cluster.leaseNanos());
       case NONE,
           LEASE_TOO_LONG,
           VOTE_NOT_PERSISTED,
@@ -217,45 +220,46 @@ public final class StoreNode implements Addressee {
 
   /// Runs `work` with the store's KV interface on one of its threads; false if it is not serving.
   public boolean serve(Consumer<ReplicatedKv> work) {
-    var now = life;
-    if (now == null || !now.process.isAlive() || now.net == null) {
+    var current = incarnation;
+    if (current == null || !current.process.isAlive() || current.net == null) {
       return false;
     }
-    var door = now.door;
-    if (door == null) {
+    var kv = current.kv;
+    if (kv == null) {
       return false;
     }
     // A read that hangs must not block the network loop, as it does not in a real store.
     if (machine.disk().health().readsHang()) {
-      now.process.spawn("request", () -> work.accept(door));
+      current.process.spawn("request", () -> work.accept(kv));
     } else {
-      now.net.execute(() -> work.accept(door));
+      current.net.execute(() -> work.accept(kv));
     }
     return true;
   }
 
   /// Like [#serve], with the transaction service, which is created on first use.
-  public boolean transact(Consumer<TxnDoor> work) {
-    var now = life;
-    if (now == null || !now.process.isAlive() || now.net == null) {
+  public boolean serveTxn(Consumer<SimTxnService> work) {
+    var current = incarnation;
+    if (current == null || !current.process.isAlive() || current.net == null) {
       return false;
     }
-    var net = now.net;
-    var link = now.link;
-    var door = now.door;
-    var store = now.store;
-    if (door == null || link == null || store == null) {
+    var net = current.net;
+    var pdClient = current.pdClient;
+    var kv = current.kv;
+    var store = current.store;
+    if (kv == null || pdClient == null || store == null) {
       return false;
     }
     net.execute(() -> {
-      if (now.txnDoor == null) {
-        var env = now.process.env();
-        now.txnDoor =
-            new TxnDoor(door, store, now.indexes, env, net, link, cluster.mutation(), this::failed);
-        store.setPreAdminHook(now.txnDoor::beforeChange);
+      if (current.txnService == null) {
+        var env = current.process.env();
+        current.txnService =
+            new SimTxnService(
+                kv, store, current.indexes, env, net, pdClient, cluster.mutant(), this::onFatal);
+        store.setPreAdminHook(current.txnService::beforeChange);
         startGc(store, env);
       }
-      work.accept(now.txnDoor);
+      work.accept(current.txnService);
     });
     return true;
   }
@@ -271,48 +275,52 @@ public final class StoreNode implements Addressee {
                 () ->
                     CompletableFuture.completedFuture(
                         store.safePoints().advance(cluster.gcSafePoints())),
-                env.loops().open("gc", this::failed),
+                env.loops().open("gc", this::onFatal),
                 () -> FormatLevel.SUPPORTED))
         .start();
   }
 
   @Override
   public boolean deliver(GroupMessage message) {
-    if (cluster.mutation() == Mutation.NEVER_WAKES
+    if (cluster.mutant() == Mutant.NEVER_WAKES
         && message instanceof GroupMessage.StoreAlive(_, var to, var status)) {
       cluster
           .storeIds()
           .forEach(id -> {
             var from = new PeerRef(0, id, false);
-            onNet(store -> store.inbound().deliver(new GroupMessage.StoreAlive(from, to, status)));
+            runOnNetworkLoop(
+                store -> store.inbound().deliver(new GroupMessage.StoreAlive(from, to, status)));
           });
     }
-    return onNet(store -> store.inbound().deliver(message));
+    return runOnNetworkLoop(store -> store.inbound().deliver(message));
   }
 
   @Override
   public void unreachable(long group, long peer) {
-    onNet(store -> store.inbound().onUnreachable(group, peer));
+    runOnNetworkLoop(store -> store.inbound().onUnreachable(group, peer));
   }
 
   /// Notifies this store that another one was permanently removed.
-  void removed(long other) {
+  void onStoreRemoved(long other) {
     cluster.trace().event(machine.name(), Kind.ORDER, 0, other, "hears that a store was removed");
-    onNet(store -> store.inbound().onStoreRemoved(other));
+    runOnNetworkLoop(store -> store.inbound().onStoreRemoved(other));
   }
 
   @Override
-  public void led(long group) {
-    cluster.watch().compareLeases(group, this);
+  public void onLeaderMessage(long group) {
+    cluster.monitor().checkLeases(group, this);
   }
 
-  private boolean onNet(Consumer<Store> work) {
-    var now = life;
-    if (now == null || !now.process.isAlive() || now.net == null || now.store == null) {
+  private boolean runOnNetworkLoop(Consumer<Store> work) {
+    var current = incarnation;
+    if (current == null
+        || !current.process.isAlive()
+        || current.net == null
+        || current.store == null) {
       return false;
     }
-    var store = now.store;
-    now.net.execute(() -> work.accept(store));
+    var store = current.store;
+    current.net.execute(() -> work.accept(store));
     return true;
   }
 
@@ -322,30 +330,34 @@ public final class StoreNode implements Addressee {
       byte[] header,
       List<byte[]> files,
       Consumer<Transport.SnapshotResult> done) {
-    var now = life;
-    if (now == null || !now.process.isAlive() || now.store == null) {
+    var current = incarnation;
+    if (current == null || !current.process.isAlive() || current.store == null) {
       return;
     }
-    var store = now.store;
+    var store = current.store;
     if (!store.inbound().acceptsSnapshots()) {
       done.accept(Transport.SnapshotResult.RECEIVER_BUSY);
       return;
     }
-    var arrival = new SnapshotReceipt(now.process, HOME.resolve("snap").resolve("receive"));
-    now.process.spawn(
+    var writer =
+        new ReceivedSnapshotWriter(current.process, HOME.resolve("snap").resolve("receive"));
+    current.process.spawn(
         "snapshot-receive",
         () -> {
-          store.inbound().deliver(arrival.write(message, header, files));
+          store.inbound().deliver(writer.write(message, header, files));
           done.accept(Transport.SnapshotResult.DELIVERED);
         });
   }
 
   /// Delivers a command from PD.
-  void order(RegionScheduleCommand order) {
-    var now = life;
-    if (now != null && now.process.isAlive() && now.net != null && now.link != null) {
-      var link = now.link;
-      now.net.execute(() -> link.order(order));
+  void deliverCommand(RegionScheduleCommand command) {
+    var current = incarnation;
+    if (current != null
+        && current.process.isAlive()
+        && current.net != null
+        && current.pdClient != null) {
+      var pdClient = current.pdClient;
+      current.net.execute(() -> pdClient.deliverCommand(command));
     }
   }
 
@@ -382,7 +394,7 @@ public final class StoreNode implements Addressee {
 
   /// Requests a split at these keys of a Region that this store leads.
   public void split(Region region, List<Key> keys) {
-    onNet(store -> {
+    runOnNetworkLoop(store -> {
       var context = new RegionContext(region.id(), store.id(), 0, region.epoch(), 0, false);
       store.split(
           context,
@@ -396,7 +408,7 @@ public final class StoreNode implements Addressee {
 
   /// Requests a checksum from every peer of a Region that this store leads.
   public void takeChecksum(long region) {
-    onNet(store ->
+    runOnNetworkLoop(store ->
         store.computeChecksum(
             region,
             outcome ->
@@ -407,18 +419,18 @@ public final class StoreNode implements Addressee {
 
   /// Shuts down gracefully, transferring leaders and flushing, and then restarts.
   public void restart() {
-    var now = life;
-    if (now == null || now.store == null || now.log == null || stopping) {
+    var current = incarnation;
+    if (current == null || current.store == null || current.log == null || stopping) {
       return;
     }
     stopping = true;
-    var store = now.store;
-    var log = now.log;
-    now.process.spawn(
+    var store = current.store;
+    var log = current.log;
+    current.process.spawn(
         "stop",
         () -> {
           store.transferAllLeaders();
-          machine.world().fiber().await(() -> store.leaderCount() == 0, HAND_OVER_NANOS);
+          machine.world().fiber().await(() -> store.leaderCount() == 0, LEADER_TRANSFER_NANOS);
           store.close();
           memory.flush();
           log.close();
@@ -427,7 +439,7 @@ public final class StoreNode implements Addressee {
               .after(
                   0,
                   () -> {
-                    if (life == now) {
+                    if (incarnation == current) {
                       kill(false);
                       cluster.restartSoon(this);
                     }
@@ -437,29 +449,29 @@ public final class StoreNode implements Addressee {
 
   /// Kills the process; a power cut also loses unsynced data.
   public void kill(boolean powerCut) {
-    var now = life;
-    if (now == null) {
+    var current = incarnation;
+    if (current == null) {
       return;
     }
-    now.process.kill();
-    ended(powerCut);
+    current.process.kill();
+    onProcessExit(powerCut);
   }
 
   /// Cleans up after the process died, for any reason.
-  public void ended(boolean powerCut) {
-    if (life == null) {
+  public void onProcessExit(boolean powerCut) {
+    if (incarnation == null) {
       return;
     }
-    life = null;
+    incarnation = null;
     stopping = false;
     if (powerCut) {
       machine.disk().losePower();
     }
     cluster.trace().event(machine.name(), Kind.END, 0, 0, powerCut ? "power cut" : "");
-    cluster.watch().ended(this);
+    cluster.monitor().onStoreExit(this);
     var newest = memory.snapshot();
     memory = memory.crash();
-    if (cluster.mutation() == Mutation.APPLIED_AHEAD_OF_DATA) {
+    if (cluster.mutant() == Mutant.APPLIED_AHEAD_OF_DATA) {
       try (var batch = memory.batch()) {
         for (var state : LocalStateStorage.allPeers(newest)) {
           long region = state.region().id();
@@ -476,9 +488,9 @@ public final class StoreNode implements Addressee {
 
   /// Erases the disk and the engine. The process must be dead.
   public void wipe() {
-    cluster.lost(this);
+    cluster.markLost(this);
     machine.disk().wipe();
-    memory = empty();
+    memory = emptyEngine();
   }
 
   /// Whether the engine holds no user data.

@@ -2,8 +2,8 @@
 /// messages go through [dev.cairn.sim.runtime.SimNetwork], engines are in memory and lose unflushed
 /// data in a crash, and PD is called without gRPC.
 ///
-/// Mutants ([dev.cairn.sim.node.Mutation]) are implemented here as wrappers, never in the
-/// production code.
+/// Mutants ([dev.cairn.sim.node.Mutant]) are implemented here as wrappers, never in the production
+/// code.
 @NullMarked
 package dev.cairn.sim.node;
 

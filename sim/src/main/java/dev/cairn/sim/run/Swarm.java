@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe. An instance runs once.
 public final class Swarm {
   private final Env env;
-  private final Settings settings;
+  private final SimulationSettings settings;
   private final Limit limit;
-  private final Consumer<Result> each;
+  private final Consumer<SimulationResult> onResult;
   private final AtomicLong next;
-  private final long beganNanos;
-  private final Map<Long, Result> failed = new ConcurrentSkipListMap<>();
-  private final AtomicReference<@Nullable Throwable> broken = new AtomicReference<>();
+  private final long startNanos;
+  private final Map<Long, SimulationResult> failed = new ConcurrentSkipListMap<>();
+  private final AtomicReference<@Nullable Throwable> internalError = new AtomicReference<>();
   private final AtomicLong runs = new AtomicLong();
-  private final AtomicLong worldNanos = new AtomicLong();
+  private final AtomicLong virtualNanos = new AtomicLong();
 
   /// When to stop.
   ///
@@ -32,57 +32,59 @@ public final class Swarm {
 
   /// The result of a swarm.
   ///
-  /// @param worldNanos the virtual time of all runs together
+  /// @param virtualNanos the virtual time of all runs together
   /// @param failed the failed run with the lowest seed
-  public record Outcome(long runs, long worldNanos, long realNanos, Optional<Result> failed) {}
+  public record SwarmResult(
+      long runs, long virtualNanos, long realNanos, Optional<SimulationResult> failed) {}
 
   /// @param settings the first seed, and the settings that all runs share
-  /// @param each receives the result of each run, on any thread
-  public Swarm(Env env, Settings settings, Limit limit, Consumer<Result> each) {
+  /// @param onResult receives the result of each run, on any thread
+  public Swarm(
+      Env env, SimulationSettings settings, Limit limit, Consumer<SimulationResult> onResult) {
     this.env = env;
     this.settings = settings;
     this.limit = limit;
-    this.each = each;
+    this.onResult = onResult;
     this.next = new AtomicLong(settings.seed());
-    this.beganNanos = env.clock().monotonicNanos();
+    this.startNanos = env.clock().monotonicNanos();
   }
 
   /// Runs on that many threads and returns when all have finished.
-  public Outcome run(int threads) {
-    try (var pool = env.loops().pool("swarm", threads, threads, this::broke)) {
+  public SwarmResult run(int threads) {
+    try (var pool = env.loops().pool("swarm", threads, threads, this::onInternalError)) {
       for (int i = 0; i < threads; i++) {
-        pool.tryExecute(this::work);
+        pool.tryExecute(this::runSeeds);
       }
     }
-    var thrown = broken.get();
+    var thrown = internalError.get();
     if (thrown != null) {
       throw new IllegalStateException("internal error in the simulator", thrown);
     }
-    return new Outcome(
-        runs.get(), worldNanos.get(), elapsed(), failed.values().stream().findFirst());
+    return new SwarmResult(
+        runs.get(), virtualNanos.get(), elapsed(), failed.values().stream().findFirst());
   }
 
-  private void broke(Throwable thrown) {
-    broken.compareAndSet(null, thrown);
+  private void onInternalError(Throwable thrown) {
+    internalError.compareAndSet(null, thrown);
   }
 
   private long elapsed() {
-    return env.clock().monotonicNanos() - beganNanos;
+    return env.clock().monotonicNanos() - startNanos;
   }
 
-  private void work() {
-    while (failed.isEmpty() && broken.get() == null && elapsed() < limit.nanos()) {
+  private void runSeeds() {
+    while (failed.isEmpty() && internalError.get() == null && elapsed() < limit.nanos()) {
       long seed = next.getAndIncrement();
       if (seed - settings.seed() >= limit.seeds()) {
         return;
       }
       var result = Simulation.run(settings.with(seed), null);
       runs.incrementAndGet();
-      worldNanos.addAndGet(result.tally().worldNanos());
+      virtualNanos.addAndGet(result.stats().virtualNanos());
       if (result.violation().isPresent()) {
         failed.put(seed, result);
       }
-      each.accept(result);
+      onResult.accept(result);
     }
   }
 }

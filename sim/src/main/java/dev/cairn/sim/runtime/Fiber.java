@@ -11,23 +11,23 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Used by the simulation thread and the fiber itself.
 public final class Fiber {
-  private static final long LOOK_NANOS = 10_000_000L;
-  private static final int LOOKS_MAX = 200;
+  private static final long MONITOR_POLL_NANOS = 10_000_000L;
+  private static final int MONITOR_POLLS_MAX = 200;
 
   private final World world;
   private final SimProcess process;
   private final Thread thread;
   private @Nullable Runnable continuation;
   private volatile @Nullable Runnable unblocked;
-  private boolean waits;
-  private boolean due;
+  private boolean parked;
+  private boolean sleepElapsed;
   private boolean stepping;
   private boolean ended;
 
   private Fiber(SimProcess process, String name, Runnable body) {
     this.world = process.machine().world();
     this.process = process;
-    this.thread = VirtualThreads.create(name, this::runnable, () -> run(body));
+    this.thread = VirtualThreads.create(name, this::schedule, () -> run(body));
   }
 
   static Fiber start(SimProcess process, String name, Runnable body) {
@@ -43,22 +43,22 @@ public final class Fiber {
     } catch (ProcessKilled killed) {
       // The process was killed; the thread just ends.
     } catch (Throwable thrown) {
-      process.broke(thrown);
+      process.onUncaughtException(thrown);
     } finally {
       ended = true;
     }
   }
 
   /// The virtual thread's scheduler: the JDK calls it with the next continuation.
-  private void runnable(Runnable piece) {
+  private void schedule(Runnable task) {
     var caller = Thread.currentThread();
     if (!caller.isVirtual() && !caller.equals(world.thread())) {
       // Called by the JDK thread that unblocks monitor waiters.
-      unblocked = piece;
+      unblocked = task;
       LockSupport.unpark(world.thread());
       return;
     }
-    continuation = piece;
+    continuation = task;
     if (!stepping) {
       process.after(process.machine().wakeUpNanos(), this::step);
     }
@@ -66,22 +66,22 @@ public final class Fiber {
 
   /// Runs the fiber until it next blocks.
   void step() {
-    var piece = continuation;
+    var task = continuation;
     continuation = null;
-    while (piece != null) {
+    while (task != null) {
       var before = world.current();
-      world.mounted(this);
+      world.setCurrent(this);
       try {
-        piece.run();
+        task.run();
       } finally {
-        world.mounted(before);
+        world.setCurrent(before);
       }
-      piece = waitsForMonitor() ? awaitMonitor() : null;
+      task = waitsForMonitor() ? awaitMonitor() : null;
     }
   }
 
   private boolean waitsForMonitor() {
-    if (ended || waits || continuation != null) {
+    if (ended || parked || continuation != null) {
       return false;
     }
     return switch (thread.getState()) {
@@ -92,13 +92,13 @@ public final class Fiber {
 
   /// Virtual time stands still meanwhile, so the length of the wait cannot affect the run.
   private Runnable awaitMonitor() {
-    for (int looks = 0; looks < LOOKS_MAX; looks++) {
-      var piece = unblocked;
-      if (piece != null) {
+    for (int polls = 0; polls < MONITOR_POLLS_MAX; polls++) {
+      var task = unblocked;
+      if (task != null) {
         unblocked = null;
-        return piece;
+        return task;
       }
-      LockSupport.parkNanos(this, LOOK_NANOS);
+      LockSupport.parkNanos(this, MONITOR_POLL_NANOS);
     }
     throw new IllegalStateException(
         thread.getName()
@@ -134,22 +134,22 @@ public final class Fiber {
 
   /// Parks until woken; may return spuriously. Called by the fiber itself.
   void await() {
-    waits = true;
+    parked = true;
     LockSupport.park(this);
-    waits = false;
+    parked = false;
     process.checkAlive();
   }
 
   /// Sleeps in virtual time. Called by the fiber itself.
-  public void pause(long nanos) {
-    due = false;
+  public void sleep(long nanos) {
+    sleepElapsed = false;
     process.after(
         nanos,
         () -> {
-          due = true;
+          sleepElapsed = true;
           wakeAndStep();
         });
-    while (!due) {
+    while (!sleepElapsed) {
       await();
     }
   }

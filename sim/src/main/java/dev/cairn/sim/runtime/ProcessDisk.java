@@ -34,8 +34,10 @@ final class ProcessDisk implements Disk {
     process.yieldPoint();
     if (disk.find(path) == null) {
       var parent = parent(path);
-      checkRoom(0);
-      disk.change(new NameChange(List.of(new NameChange.Place(parent, name(path), new SimFile()))));
+      checkFreeSpace(0);
+      disk.change(
+          new NameChange(
+              List.of(new NameChange.DirectoryEntry(parent, name(path), new SimFile()))));
     }
     return new OpenFile(path, file(path));
   }
@@ -78,7 +80,8 @@ final class ProcessDisk implements Disk {
       disk.change(
           new NameChange(
               List.of(
-                  new NameChange.Place(parent(directory), name(directory), new SimDirectory()))));
+                  new NameChange.DirectoryEntry(
+                      parent(directory), name(directory), new SimDirectory()))));
       disk.syncDirectory(parent(directory));
     }
   }
@@ -107,7 +110,8 @@ final class ProcessDisk implements Disk {
     if (node instanceof SimDirectory directory && !directory.names().isEmpty()) {
       throw new IOException(path + ": directory not empty");
     }
-    disk.change(new NameChange(List.of(new NameChange.Place(parent(path), name(path), null))));
+    disk.change(
+        new NameChange(List.of(new NameChange.DirectoryEntry(parent(path), name(path), null))));
   }
 
   @Override
@@ -127,21 +131,21 @@ final class ProcessDisk implements Disk {
     if (node == null) {
       throw new NoSuchFileException(from.toString());
     }
-    var places = new ArrayList<NameChange.Place>();
-    places.add(new NameChange.Place(parent(from), name(from), null));
-    places.add(new NameChange.Place(parent(to), name(to), node));
-    disk.change(new NameChange(places));
+    var entries = new ArrayList<NameChange.DirectoryEntry>();
+    entries.add(new NameChange.DirectoryEntry(parent(from), name(from), null));
+    entries.add(new NameChange.DirectoryEntry(parent(to), name(to), node));
+    disk.change(new NameChange(entries));
   }
 
   @Override
   public void syncDirectory(Path directory) throws IOException {
     var found = directory(directory);
-    takeTime(directory);
+    awaitSync(directory);
     disk.syncDirectory(found);
   }
 
   /// Waits for the duration of a sync; throws if the sync fails.
-  private void takeTime(Path path) throws IOException {
+  private void awaitSync(Path path) throws IOException {
     process.yieldPoint();
     if (!disk.health().sync(process)) {
       throw new IOException("Input/output error: " + path);
@@ -157,10 +161,10 @@ final class ProcessDisk implements Disk {
   @Override
   public long totalBytes(Path path) {
     process.checkAlive();
-    return DiskHealth.CAPACITY;
+    return SimDiskHealth.CAPACITY;
   }
 
-  private void checkRoom(long more) throws IOException {
+  private void checkFreeSpace(long more) throws IOException {
     if (disk.usedBytes() + more > disk.health().capacityBytes()) {
       throw new IOException("No space left on device");
     }
@@ -190,7 +194,7 @@ final class ProcessDisk implements Disk {
       this.file = file;
     }
 
-    private void use() throws IOException {
+    private void beforeAccess() throws IOException {
       process.yieldPoint();
       if (closed) {
         throw new IOException(path + " is closed");
@@ -199,32 +203,32 @@ final class ProcessDisk implements Disk {
 
     @Override
     public int read(ByteBuffer buffer, long position) throws IOException {
-      use();
+      beforeAccess();
       disk.health().awaitReadable(process);
       return file.read(buffer, position);
     }
 
     @Override
     public void write(ByteBuffer buffer, long position) throws IOException {
-      use();
+      beforeAccess();
       long more = Math.max(0, position + buffer.remaining() - file.size());
       if (more > 0) {
-        checkRoom(more);
+        checkFreeSpace(more);
       }
       file.write(buffer, position);
     }
 
     @Override
     public void sync() throws IOException {
-      use();
-      boolean lies = disk.health().syncLies();
+      beforeAccess();
+      boolean ignored = disk.health().ignoresNextSync();
       try {
-        takeTime(path);
+        awaitSync(path);
       } catch (IOException e) {
-        file.syncFailed(disk.chance());
+        file.syncFailed(disk.random());
         throw e;
       }
-      if (!lies) {
+      if (!ignored) {
         file.sync();
       }
     }
@@ -240,7 +244,7 @@ final class ProcessDisk implements Disk {
 
     @Override
     public void truncate(long size) throws IOException {
-      use();
+      beforeAccess();
       file.truncate(Math.toIntExact(size));
     }
 

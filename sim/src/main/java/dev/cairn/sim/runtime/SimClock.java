@@ -11,7 +11,7 @@ final class SimClock {
   private final World world;
   private final Set<SimTimer> timers = new LinkedHashSet<>();
   private double rate = 1;
-  private long anchorWorld;
+  private long anchorVirtual;
   private long anchorLocal;
   private long wallOffsetMillis;
 
@@ -22,7 +22,7 @@ final class SimClock {
   }
 
   long monotonicNanos() {
-    return anchorLocal + (long) ((world.now() - anchorWorld) * rate);
+    return anchorLocal + (long) ((world.now() - anchorVirtual) * rate);
   }
 
   long wallMillis() {
@@ -33,49 +33,49 @@ final class SimClock {
   void drift(double rate) {
     anchor(0);
     this.rate = rate;
-    changed();
+    rescheduleTimers();
   }
 
   /// Jumps both the monotonic and the wall clock forward.
-  void leap(long nanos) {
+  void jump(long nanos) {
     anchor(nanos);
-    changed();
+    rescheduleTimers();
   }
 
   /// Shifts the wall clock forward, or back if negative.
-  void setWall(long byMillis) {
+  void shiftWall(long byMillis) {
     wallOffsetMillis += byMillis;
   }
 
   private void anchor(long leapNanos) {
     anchorLocal = monotonicNanos() + leapNanos;
-    anchorWorld = world.now();
+    anchorVirtual = world.now();
   }
 
-  private void changed() {
+  private void rescheduleTimers() {
     List.copyOf(timers).forEach(SimTimer::clockChanged);
   }
 
   /// The virtual time until this clock reads `localNanos`.
-  long worldNanosUntil(long localNanos) {
+  long virtualNanosUntil(long localNanos) {
     return Math.max(0, (long) Math.ceil((localNanos - monotonicNanos()) / rate));
   }
 
-  void watch(SimTimer timer) {
+  void addTimer(SimTimer timer) {
     timers.add(timer);
   }
 
-  void forget(SimTimer timer) {
+  void removeTimer(SimTimer timer) {
     timers.remove(timer);
   }
 
   /// Drops all timers, after their process has ended.
-  void forgetAll() {
+  void clearTimers() {
     timers.clear();
   }
 
   /// A process's view of the clocks; reading them throws once the process is dead.
-  Clock seenBy(SimProcess process) {
+  Clock viewFor(SimProcess process) {
     return new Clock() {
       @Override
       public long monotonicNanos() {

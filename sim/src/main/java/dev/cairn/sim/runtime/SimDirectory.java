@@ -4,27 +4,27 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// A simulated directory: its current entries and its durable ones.
-final class SimDirectory implements SimNode {
-  private final TreeMap<String, SimNode> names = new TreeMap<>();
-  private TreeMap<String, SimNode> durable = new TreeMap<>();
+final class SimDirectory implements SimInode {
+  private final TreeMap<String, SimInode> names = new TreeMap<>();
+  private TreeMap<String, SimInode> durable = new TreeMap<>();
 
-  Map<String, SimNode> names() {
+  Map<String, SimInode> names() {
     return names;
   }
 
-  Map<String, SimNode> durable() {
+  Map<String, SimInode> durable() {
     return durable;
   }
 
   /// Reverts to the durable entries and applies a power loss to each. [SimDisk] has already decided
   /// which unsynced name changes survive.
-  void losePower(Chance chance) {
+  void losePower(SeededRandom random) {
     names.clear();
     names.putAll(durable);
     for (var node : names.values()) {
       switch (node) {
-        case SimFile file -> file.losePower(chance);
-        case SimDirectory directory -> directory.losePower(chance);
+        case SimFile file -> file.losePower(random);
+        case SimDirectory directory -> directory.losePower(random);
       }
     }
     durable = new TreeMap<>(names);

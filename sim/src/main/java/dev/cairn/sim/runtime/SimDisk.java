@@ -13,46 +13,46 @@ import org.jspecify.annotations.Nullable;
 /// A machine's disk, which outlives its processes. A power loss may drop everything that [Disk]
 /// allows: unsynced content, and names in unsynced directories.
 public final class SimDisk {
-  private final Chance chance;
-  private final DiskHealth health;
+  private final SeededRandom random;
+  private final SimDiskHealth health;
   private final SimDirectory root = new SimDirectory();
-  private final List<NameChange> notDurable = new ArrayList<>();
+  private final List<NameChange> unsyncedChanges = new ArrayList<>();
   private final Set<Path> locked = new HashSet<>();
 
   /// An atomic change of directory entries. A null node removes the entry.
-  record NameChange(List<Place> places) {
-    record Place(SimDirectory directory, String name, @Nullable SimNode node) {}
+  record NameChange(List<DirectoryEntry> entries) {
+    record DirectoryEntry(SimDirectory directory, String name, @Nullable SimInode node) {}
 
     boolean touches(SimDirectory directory) {
-      return places.stream().anyMatch(place -> place.directory() == directory);
+      return entries.stream().anyMatch(entry -> entry.directory() == directory);
     }
 
     void makeDurable() {
-      for (var place : places) {
-        var durable = place.directory().durable();
-        if (place.node() == null) {
-          durable.remove(place.name());
+      for (var entry : entries) {
+        var durable = entry.directory().durable();
+        if (entry.node() == null) {
+          durable.remove(entry.name());
         } else {
-          durable.put(place.name(), place.node());
+          durable.put(entry.name(), entry.node());
         }
       }
     }
   }
 
-  SimDisk(Chance chance) {
-    this.chance = chance;
-    this.health = new DiskHealth(chance.fork());
+  SimDisk(SeededRandom random) {
+    this.random = random;
+    this.health = new SimDiskHealth(random.fork());
   }
 
-  public DiskHealth health() {
+  public SimDiskHealth health() {
     return health;
   }
 
-  Chance chance() {
-    return chance;
+  SeededRandom random() {
+    return random;
   }
 
-  Disk usedBy(SimProcess process) {
+  Disk viewFor(SimProcess process) {
     return new ProcessDisk(this, process);
   }
 
@@ -63,32 +63,32 @@ public final class SimDisk {
 
   /// Drops a random part of the unsynced state. No process may be running.
   public void losePower() {
-    for (var change : notDurable) {
-      if (chance.is(0.5)) {
+    for (var change : unsyncedChanges) {
+      if (random.nextBoolean(0.5)) {
         change.makeDurable();
       }
     }
-    notDurable.clear();
-    root.losePower(chance);
+    unsyncedChanges.clear();
+    root.losePower(random);
   }
 
   /// Erases everything.
   public void wipe() {
     root.names().clear();
     root.durable().clear();
-    notDurable.clear();
+    unsyncedChanges.clear();
   }
 
-  /// Flips a random bit in a random file that `wanted` accepts, at an offset where the damage must
+  /// Flips a random bit in a random file that `filter` accepts, at an offset where the damage must
   /// be detected ([SimFile#checkableSize]). Returns the file's path, or null if no file qualifies.
-  public @Nullable Path flipBit(Predicate<Path> wanted) {
+  public @Nullable Path flipBit(Predicate<Path> filter) {
     var files = new ArrayList<Path>();
     var contents = new ArrayList<SimFile>();
     visit(
         root,
         Path.of("/"),
         (path, file) -> {
-          if (file.checkableSize() > 0 && wanted.test(path)) {
+          if (file.checkableSize() > 0 && filter.test(path)) {
             files.add(path);
             contents.add(file);
           }
@@ -96,9 +96,9 @@ public final class SimDisk {
     if (files.isEmpty()) {
       return null;
     }
-    int chosen = chance.nextInt(files.size());
+    int chosen = random.nextInt(files.size());
     var file = contents.get(chosen);
-    file.flip(chance.between(0, file.checkableSize() * 8L - 1));
+    file.flip(random.between(0, file.checkableSize() * 8L - 1));
     return files.get(chosen);
   }
 
@@ -114,8 +114,8 @@ public final class SimDisk {
         });
   }
 
-  @Nullable SimNode find(Path path) {
-    SimNode at = root;
+  @Nullable SimInode find(Path path) {
+    SimInode at = root;
     for (var name : path.toAbsolutePath()) {
       if (!(at instanceof SimDirectory directory)) {
         return null;
@@ -131,28 +131,28 @@ public final class SimDisk {
 
   /// Applies the change atomically; it becomes durable with the next directory sync.
   void change(NameChange change) {
-    for (var place : change.places()) {
-      var names = place.directory().names();
-      if (place.node() == null) {
-        names.remove(place.name());
+    for (var entry : change.entries()) {
+      var names = entry.directory().names();
+      if (entry.node() == null) {
+        names.remove(entry.name());
       } else {
-        names.put(place.name(), place.node());
+        names.put(entry.name(), entry.node());
       }
     }
-    notDurable.add(change);
+    unsyncedChanges.add(change);
   }
 
   void syncDirectory(SimDirectory directory) {
     var kept = new ArrayList<NameChange>();
-    for (var change : notDurable) {
+    for (var change : unsyncedChanges) {
       if (change.touches(directory)) {
         change.makeDurable();
       } else {
         kept.add(change);
       }
     }
-    notDurable.clear();
-    notDurable.addAll(kept);
+    unsyncedChanges.clear();
+    unsyncedChanges.addAll(kept);
   }
 
   boolean lock(Path directory) {

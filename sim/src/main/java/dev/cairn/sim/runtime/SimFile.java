@@ -7,7 +7,7 @@ import java.util.TreeSet;
 
 /// A simulated file. A power loss keeps everything up to the last sync; each sector written since
 /// then ends up with either its old or its new content.
-final class SimFile implements SimNode {
+final class SimFile implements SimInode {
   static final int SECTOR = 512;
 
   private byte[] bytes = {};
@@ -16,13 +16,13 @@ final class SimFile implements SimNode {
   private int unsyncedFrom = Integer.MAX_VALUE;
 
   /// The previous content of each sector changed since the last sync.
-  private final TreeMap<Integer, byte[]> before = new TreeMap<>();
+  private final TreeMap<Integer, byte[]> oldSectors = new TreeMap<>();
 
   /// For each sector that a failed sync marked clean without writing it, what the disk holds.
   private final TreeMap<Integer, byte[]> unwritten = new TreeMap<>();
 
   /// The start offset of each synced run of writes.
-  private final TreeSet<Integer> pieces = new TreeSet<>();
+  private final TreeSet<Integer> syncedRunStarts = new TreeSet<>();
 
   int size() {
     return size;
@@ -41,15 +41,15 @@ final class SimFile implements SimNode {
     int length = buffer.remaining();
     reserve(at + length);
     unsyncedFrom = Math.min(unsyncedFrom, at);
-    keepOld(at, at + length);
+    saveOldSectors(at, at + length);
     buffer.get(bytes, at, length);
     size = Math.max(size, at + length);
   }
 
   void truncate(int newSize) {
     if (newSize < size) {
-      pieces.tailSet(newSize, true).clear();
-      keepOld(newSize, size);
+      syncedRunStarts.tailSet(newSize, true).clear();
+      saveOldSectors(newSize, size);
       Arrays.fill(bytes, newSize, size, (byte) 0);
     } else {
       reserve(newSize);
@@ -63,12 +63,12 @@ final class SimFile implements SimNode {
     }
   }
 
-  private void keepOld(int from, int to) {
+  private void saveOldSectors(int from, int to) {
     for (int sector = from / SECTOR; sector * SECTOR < to; sector++) {
-      if (!before.containsKey(sector)) {
+      if (!oldSectors.containsKey(sector)) {
         int start = sector * SECTOR;
         byte[] onDisk = unwritten.remove(sector);
-        before.put(
+        oldSectors.put(
             sector, onDisk != null ? onDisk : Arrays.copyOfRange(bytes, start, start + SECTOR));
       }
     }
@@ -76,9 +76,9 @@ final class SimFile implements SimNode {
 
   void sync() {
     durableSize = size;
-    before.clear();
+    oldSectors.clear();
     if (unsyncedFrom != Integer.MAX_VALUE) {
-      pieces.add(unsyncedFrom);
+      syncedRunStarts.add(unsyncedFrom);
       unsyncedFrom = Integer.MAX_VALUE;
     }
   }
@@ -87,24 +87,24 @@ final class SimFile implements SimNode {
   /// once, otherwise everything before the last synced run. Damage to that run is indistinguishable
   /// from a torn write.
   int checkableSize() {
-    return pieces.size() < 2 ? size : Math.min(pieces.last(), size);
+    return syncedRunStarts.size() < 2 ? size : Math.min(syncedRunStarts.last(), size);
   }
 
   /// The sync failed, as on Linux: all dirty sectors are marked clean, but only some were written.
   /// The others stay readable until power is lost, and no later sync writes them unless they are
   /// changed again. Sometimes the cache is dropped at once, as Btrfs does.
-  void syncFailed(Chance chance) {
-    if (chance.is(0.25)) {
-      losePower(chance);
+  void syncFailed(SeededRandom random) {
+    if (random.nextBoolean(0.25)) {
+      losePower(random);
       return;
     }
-    double lost = chance.nextInt(5) / 4.0;
-    before.forEach((sector, old) -> {
-      if (chance.is(lost)) {
+    double lost = random.nextInt(5) / 4.0;
+    oldSectors.forEach((sector, old) -> {
+      if (random.nextBoolean(lost)) {
         unwritten.put(sector, old);
       }
     });
-    before.clear();
+    oldSectors.clear();
     unsyncedFrom = Integer.MAX_VALUE;
   }
 
@@ -115,16 +115,16 @@ final class SimFile implements SimNode {
   }
 
   /// Drops a random part of the unsynced writes.
-  void losePower(Chance chance) {
+  void losePower(SeededRandom random) {
     int newSize =
-        switch (chance.nextInt(3)) {
+        switch (random.nextInt(3)) {
           case 0 -> durableSize;
           case 1 -> size;
-          default -> (int) chance.between(Math.min(size, durableSize), Math.max(size, durableSize));
+          default -> (int) random.between(Math.min(size, durableSize), Math.max(size, durableSize));
         };
-    double lost = chance.nextInt(5) / 4.0;
-    before.forEach((sector, old) -> {
-      if (chance.is(lost)) {
+    double lost = random.nextInt(5) / 4.0;
+    oldSectors.forEach((sector, old) -> {
+      if (random.nextBoolean(lost)) {
         restore(sector, old);
       }
     });

@@ -37,15 +37,15 @@ final class SimLoops implements Loops {
   }
 
   /// Fibers that share one task queue.
-  private abstract class Workers {
+  private abstract class WorkerGroup {
     private final Deque<Runnable> tasks = new ArrayDeque<>();
     private final Deque<Fiber> idle = new ArrayDeque<>();
-    private final List<Fiber> awaitingEnd = new ArrayList<>();
-    private int working;
+    private final List<Fiber> terminationWaiters = new ArrayList<>();
+    private int liveWorkers;
     private boolean closed;
 
     void start(String name) {
-      working++;
+      liveWorkers++;
       process.fiber(name, this::work);
     }
 
@@ -55,7 +55,7 @@ final class SimLoops implements Loops {
         var task = tasks.poll();
         if (task != null) {
           run(task);
-          self.pause(process.machine().taskNanos());
+          self.sleep(process.machine().taskNanos());
         } else if (closed) {
           break;
         } else {
@@ -64,9 +64,9 @@ final class SimLoops implements Loops {
           idle.remove(self);
         }
       }
-      working--;
-      if (working == 0) {
-        awaitingEnd.forEach(Fiber::wake);
+      liveWorkers--;
+      if (liveWorkers == 0) {
+        terminationWaiters.forEach(Fiber::wake);
       }
     }
 
@@ -78,13 +78,13 @@ final class SimLoops implements Loops {
       } catch (Throwable thrown) {
         // Ignore failures in a dead process: they may be caused by the kill itself.
         process.checkAlive();
-        failed(thrown);
+        onTaskFailure(thrown);
       }
     }
 
-    abstract void failed(Throwable thrown);
+    abstract void onTaskFailure(Throwable thrown);
 
-    int waiting() {
+    int queueSize() {
       return tasks.size();
     }
 
@@ -105,21 +105,21 @@ final class SimLoops implements Loops {
       tasks.clear();
     }
 
-    void end() {
+    void shutdown() {
       closed = true;
       idle.forEach(Fiber::wake);
     }
 
-    void awaitEnd() {
+    void awaitTermination() {
       var self = process.machine().world().fiber();
-      awaitingEnd.add(self);
-      while (working > 0) {
+      terminationWaiters.add(self);
+      while (liveWorkers > 0) {
         self.await();
       }
     }
   }
 
-  private final class SimLoop extends Workers implements Loop {
+  private final class SimLoop extends WorkerGroup implements Loop {
     private final Consumer<Throwable> onFatal;
     private @Nullable Fiber worker;
 
@@ -161,21 +161,21 @@ final class SimLoops implements Loops {
     }
 
     @Override
-    void failed(Throwable thrown) {
+    void onTaskFailure(Throwable thrown) {
       dropAll();
       onFatal.accept(thrown);
     }
 
     @Override
     public void close() {
-      end();
+      shutdown();
       if (!inLoop()) {
-        awaitEnd();
+        awaitTermination();
       }
     }
   }
 
-  private final class SimPool extends Workers implements Pool {
+  private final class SimPool extends WorkerGroup implements Pool {
     private final int queueCapacity;
     private final Consumer<Throwable> onFatal;
 
@@ -189,7 +189,7 @@ final class SimLoops implements Loops {
 
     @Override
     public boolean tryExecute(Runnable task) {
-      if (isClosed() || !process.isAlive() || waiting() >= queueCapacity) {
+      if (isClosed() || !process.isAlive() || queueSize() >= queueCapacity) {
         return false;
       }
       add(task);
@@ -197,14 +197,14 @@ final class SimLoops implements Loops {
     }
 
     @Override
-    void failed(Throwable thrown) {
+    void onTaskFailure(Throwable thrown) {
       onFatal.accept(thrown);
     }
 
     @Override
     public void close() {
-      end();
-      awaitEnd();
+      shutdown();
+      awaitTermination();
     }
   }
 }

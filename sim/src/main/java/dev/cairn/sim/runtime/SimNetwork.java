@@ -6,7 +6,7 @@ import java.util.List;
 /// The simulated network. Each directed link has its own latency, loss rate and partition state.
 public final class SimNetwork {
   private final World world;
-  private final Chance chance;
+  private final SeededRandom random;
   private final List<List<Link>> links = new ArrayList<>();
 
   /// One direction between two machines. A new link is lossless and ordered.
@@ -18,32 +18,32 @@ public final class SimNetwork {
     private long maxNanos = MAX_NANOS;
     private double loss;
     private double duplication;
-    private boolean keepsOrder = true;
+    private boolean ordered = true;
     private boolean cut;
     private long lastArrivalNanos;
 
-    public void takes(long minNanos, long maxNanos) {
+    public void setLatency(long minNanos, long maxNanos) {
       this.minNanos = minNanos;
       this.maxNanos = maxNanos;
     }
 
-    public void takesNormally() {
-      takes(MIN_NANOS, MAX_NANOS);
+    public void resetLatency() {
+      setLatency(MIN_NANOS, MAX_NANOS);
     }
 
     /// Sets the fraction of messages that are dropped, from 0 to 1.
-    public void loses(double rate) {
+    public void setLossRate(double rate) {
       loss = rate;
     }
 
     /// Sets the fraction of messages that are duplicated, from 0 to 1.
-    public void doubles(double rate) {
+    public void setDuplicationRate(double rate) {
       duplication = rate;
     }
 
     /// Sets whether messages arrive in sending order.
-    public void keepsOrder(boolean keeps) {
-      keepsOrder = keeps;
+    public void setOrdered(boolean inOrder) {
+      ordered = inOrder;
     }
 
     /// Drops all messages, including those in flight.
@@ -52,7 +52,7 @@ public final class SimNetwork {
     }
 
     /// Undoes [#cut].
-    public void mend() {
+    public void reconnect() {
       cut = false;
     }
 
@@ -62,16 +62,16 @@ public final class SimNetwork {
 
     /// Clears all faults. Messages in flight keep their delay.
     public void heal() {
-      takesNormally();
-      loses(0);
-      doubles(0);
-      keepsOrder = true;
+      resetLatency();
+      setLossRate(0);
+      setDuplicationRate(0);
+      ordered = true;
       cut = false;
     }
   }
 
   /// The immediate result of sending a message.
-  public enum Fate {
+  public enum SendStatus {
     /// The message is in flight.
     SENT,
     /// The message was dropped; a real sender would not notice.
@@ -81,9 +81,9 @@ public final class SimNetwork {
   }
 
   /// Fully connects that many machines, numbered from 0.
-  public SimNetwork(World world, int machines, Chance chance) {
+  public SimNetwork(World world, int machines, SeededRandom random) {
     this.world = world;
-    this.chance = chance;
+    this.random = random;
     for (int from = 0; from < machines; from++) {
       var row = new ArrayList<Link>();
       for (int to = 0; to < machines; to++) {
@@ -93,7 +93,7 @@ public final class SimNetwork {
     }
   }
 
-  public int machines() {
+  public int machineCount() {
     return links.size();
   }
 
@@ -101,23 +101,23 @@ public final class SimNetwork {
     return links.get(from).get(to);
   }
 
-  public List<Link> all() {
+  public List<Link> allLinks() {
     return links.stream().flatMap(List::stream).toList();
   }
 
-  /// Sends a message. `arrive` runs once for each copy that arrives.
-  public Fate send(int from, int to, Runnable arrive) {
+  /// Sends a message. `onArrival` runs once for each copy that arrives.
+  public SendStatus send(int from, int to, Runnable onArrival) {
     var link = link(from, to);
     if (link.cut) {
-      return Fate.CUT;
+      return SendStatus.CUT;
     }
-    if (chance.is(link.loss)) {
-      return Fate.LOST;
+    if (random.nextBoolean(link.loss)) {
+      return SendStatus.LOST;
     }
-    int copies = chance.is(link.duplication) ? 2 : 1;
+    int copies = random.nextBoolean(link.duplication) ? 2 : 1;
     for (int copy = 0; copy < copies; copy++) {
-      long arrival = world.now() + chance.skewed(link.minNanos, link.maxNanos);
-      if (link.keepsOrder) {
+      long arrival = world.now() + random.logUniform(link.minNanos, link.maxNanos);
+      if (link.ordered) {
         arrival = Math.max(arrival, link.lastArrivalNanos + 1);
         link.lastArrivalNanos = arrival;
       }
@@ -126,10 +126,10 @@ public final class SimNetwork {
           () -> {
             // A cut also drops messages in flight.
             if (!link.cut) {
-              arrive.run();
+              onArrival.run();
             }
           });
     }
-    return Fate.SENT;
+    return SendStatus.SENT;
   }
 }

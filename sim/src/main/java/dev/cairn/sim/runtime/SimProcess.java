@@ -12,31 +12,31 @@ import org.jspecify.annotations.Nullable;
 public final class SimProcess {
   private static final int UNWINDING_PASSES_MAX = 1000;
 
-  private final Machine machine;
+  private final SimMachine machine;
   private final SimLoops loops;
   private final Env env;
-  private final Consumer<Throwable> onBroken;
+  private final Consumer<Throwable> onFatal;
   private final List<Fiber> fibers = new ArrayList<>();
   private List<Runnable> postponed = new ArrayList<>();
   private boolean alive = true;
   private boolean paused;
-  private long portCallsLeft = Long.MAX_VALUE;
+  private long yieldPointsLeft = Long.MAX_VALUE;
   private @Nullable Runnable onDeath;
 
-  /// @param onBroken receives uncaught exceptions
-  SimProcess(Machine machine, Consumer<Throwable> onBroken) {
+  /// @param onFatal receives uncaught exceptions
+  SimProcess(SimMachine machine, Consumer<Throwable> onFatal) {
     this.machine = machine;
-    this.onBroken = onBroken;
+    this.onFatal = onFatal;
     this.loops = new SimLoops(this);
     this.env =
         new Env(
-            machine.clock().seenBy(this),
-            new SimDice(machine.chance().fork()),
-            machine.disk().usedBy(this),
+            machine.clock().viewFor(this),
+            new SimRandomSource(machine.random().fork()),
+            machine.disk().viewFor(this),
             loops);
   }
 
-  public Machine machine() {
+  public SimMachine machine() {
     return machine;
   }
 
@@ -75,9 +75,9 @@ public final class SimProcess {
     postponed.add(action);
   }
 
-  void broke(Throwable thrown) {
+  void onUncaughtException(Throwable thrown) {
     if (alive) {
-      onBroken.accept(thrown);
+      onFatal.accept(thrown);
     }
   }
 
@@ -91,22 +91,22 @@ public final class SimProcess {
   /// Marks an external access, at which the process may stall or be killed.
   public void yieldPoint() {
     checkAlive();
-    if (--portCallsLeft == 0) {
-      die();
+    if (--yieldPointsLeft == 0) {
+      killFromFiber();
       throw new ProcessKilled(machine.name());
     }
-    if (machine.stalls()) {
+    if (machine.shouldStall()) {
       var fiber = machine.world().current();
       if (fiber != null && fiber.process() == this) {
-        fiber.pause(machine.stallNanos());
+        fiber.sleep(machine.stallNanos());
       }
     }
   }
 
-  /// Kills the process at its `portCalls`-th yield point from now, and then runs `then`.
-  public void killAfter(long portCalls, Runnable then) {
-    portCallsLeft = portCalls;
-    onDeath = then;
+  /// Kills the process at its `yieldPoints`-th yield point from now, and then runs `afterDeath`.
+  public void killAfter(long yieldPoints, Runnable afterDeath) {
+    yieldPointsLeft = yieldPoints;
+    onDeath = afterDeath;
   }
 
   /// Suspends all its threads while virtual time continues.
@@ -125,30 +125,30 @@ public final class SimProcess {
   public void kill() {
     if (alive) {
       alive = false;
-      bury();
+      cleanUp();
     }
   }
 
   /// Kills the process from one of its fibers, which cannot unwind the others itself.
-  private void die() {
+  private void killFromFiber() {
     alive = false;
     machine
         .world()
         .after(
             0,
             () -> {
-              bury();
+              cleanUp();
               if (onDeath != null) {
                 onDeath.run();
               }
             });
   }
 
-  private void bury() {
+  private void cleanUp() {
     paused = false;
     postponed.clear();
     unwind();
-    machine.processEnded();
+    machine.onProcessExit();
   }
 
   private void unwind() {

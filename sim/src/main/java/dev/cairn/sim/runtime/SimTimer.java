@@ -9,7 +9,7 @@ final class SimTimer implements Loop.Timer {
   private final Consumer<Runnable> loop;
   private final Runnable task;
   private final long dueNanos;
-  private boolean over;
+  private boolean done;
 
   SimTimer(SimProcess process, long delayNanos, Consumer<Runnable> loop, Runnable task) {
     this.process = process;
@@ -21,28 +21,28 @@ final class SimTimer implements Loop.Timer {
   /// Schedules a check for when the clock, at its current rate, reaches the deadline.
   void arm() {
     var clock = process.machine().clock();
-    process.after(clock.worldNanosUntil(dueNanos), this::look);
-    clock.watch(this);
+    process.after(clock.virtualNanosUntil(dueNanos), this::fireIfDue);
+    clock.addTimer(this);
   }
 
-  private void look() {
+  private void fireIfDue() {
     var clock = process.machine().clock();
-    if (over) {
+    if (done) {
       return;
     }
     if (clock.monotonicNanos() < dueNanos) {
-      process.after(clock.worldNanosUntil(dueNanos), this::look);
+      process.after(clock.virtualNanosUntil(dueNanos), this::fireIfDue);
       return;
     }
-    over = true;
-    clock.forget(this);
+    done = true;
+    clock.removeTimer(this);
     loop.accept(this::run);
   }
 
   /// Reschedules after the clock's rate changed or the clock jumped.
   void clockChanged() {
-    if (!over && process.isAlive()) {
-      process.after(process.machine().clock().worldNanosUntil(dueNanos), this::look);
+    if (!done && process.isAlive()) {
+      process.after(process.machine().clock().virtualNanosUntil(dueNanos), this::fireIfDue);
     }
   }
 
@@ -57,7 +57,7 @@ final class SimTimer implements Loop.Timer {
   @Override
   public void cancel() {
     cancelled = true;
-    over = true;
-    process.machine().clock().forget(this);
+    done = true;
+    process.machine().clock().removeTimer(this);
   }
 }

@@ -14,7 +14,7 @@ public final class World {
   private final PriorityQueue<Event> events = new PriorityQueue<>();
   private long nowNanos;
   private long sequence;
-  private long happened;
+  private long eventCount;
   private @Nullable Fiber current;
 
   private static final class Event implements Comparable<Event> {
@@ -43,8 +43,8 @@ public final class World {
   }
 
   /// The number of events processed so far.
-  public long happened() {
-    return happened;
+  public long eventCount() {
+    return eventCount;
   }
 
   /// Schedules an action after a delay.
@@ -81,14 +81,14 @@ public final class World {
     return fiber;
   }
 
-  void mounted(@Nullable Fiber fiber) {
+  void setCurrent(@Nullable Fiber fiber) {
     current = fiber;
   }
 
   /// Processes events up to that virtual time.
   public void runUntil(long nanos) {
     while (!events.isEmpty() && events.peek().atNanos <= nanos) {
-      happen(events.poll());
+      process(events.poll());
     }
     nowNanos = Math.max(nowNanos, nanos);
   }
@@ -99,14 +99,14 @@ public final class World {
       if (events.isEmpty() || events.peek().atNanos > deadlineNanos) {
         return false;
       }
-      happen(events.poll());
+      process(events.poll());
     }
     return true;
   }
 
-  private void happen(Event event) {
+  private void process(Event event) {
     nowNanos = event.atNanos;
-    happened++;
+    eventCount++;
     var owner = event.owner;
     if (owner == null) {
       event.action.run();

@@ -3,11 +3,11 @@
 /// Regions or Raft. It provides the guarantees of [dev.cairn.base.env.Env] and no more.
 ///
 /// - [dev.cairn.sim.runtime.World] holds the time and the event queue.
-/// - [dev.cairn.sim.runtime.Machine] holds what survives a crash: the clock and the disk.
+/// - [dev.cairn.sim.runtime.SimMachine] holds what survives a crash: the clock and the disk.
 /// - [dev.cairn.sim.runtime.SimProcess] holds what does not: its [dev.cairn.sim.runtime.Fiber]s.
 /// - [dev.cairn.sim.runtime.SimNetwork] carries messages between machines.
 ///
-/// All randomness comes from [dev.cairn.sim.runtime.Chance], initialized with the seed.
+/// All randomness comes from [dev.cairn.sim.runtime.SeededRandom], initialized with the seed.
 @NullMarked
 package dev.cairn.sim.runtime;
 

@@ -1,6 +1,6 @@
 package dev.cairn.sim.trace;
 
-import dev.cairn.sim.history.Operation;
+import dev.cairn.sim.history.RegisterOperation;
 import dev.cairn.sim.trace.TraceEvent.Kind;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -20,24 +20,24 @@ public final class Timeline {
   private static final int PIXELS_PER_SECOND = 24;
   private static final int WIDTH_MAX = 6000;
 
-  private final List<TraceEvent> landmarks;
-  private final List<Operation> operations;
+  private final List<TraceEvent> majorEvents;
+  private final List<RegisterOperation> operations;
   private final Map<String, Integer> rows = new LinkedHashMap<>();
   private final StringBuilder svg = new StringBuilder();
   private final double end;
   private final double scale;
 
-  /// @param landmarks all events except messages and operations
+  /// @param majorEvents all events except messages and operations
   /// @param operations the operations to show
-  public Timeline(List<TraceEvent> landmarks, List<Operation> operations, long endNanos) {
-    this.landmarks = landmarks;
+  public Timeline(List<TraceEvent> majorEvents, List<RegisterOperation> operations, long endNanos) {
+    this.majorEvents = majorEvents;
     this.operations = operations;
     this.end = endNanos / 1e9;
     this.scale = Math.min(PIXELS_PER_SECOND, WIDTH_MAX / Math.max(1, end));
   }
 
   /// Renders the page, with `summary` above the chart and `text` below it.
-  public String page(String title, List<String> summary, List<String> text) {
+  public String render(String title, List<String> summary, List<String> text) {
     draw();
     return """
     <!doctype html>
@@ -88,9 +88,9 @@ public final class Timeline {
     drawAxis(height);
     rows.forEach((node, row) ->
         svg.append("<text x=\"8\" y=\"%d\">%s</text>".formatted(top(row) + 22, escape(node))));
-    drawLives();
+    drawUptimes();
     drawFaults();
-    for (var event : landmarks) {
+    for (var event : majorEvents) {
       switch (event.kind()) {
         case LEADER -> mark(event, "#2f6f4f", 4);
         case ORDER -> mark(event, "#7a4fb5", 12);
@@ -105,7 +105,7 @@ public final class Timeline {
 
   private void findRows() {
     Set<String> nodes = new TreeSet<>();
-    landmarks.stream().map(TraceEvent::node).filter(node -> !node.isEmpty()).forEach(nodes::add);
+    majorEvents.stream().map(TraceEvent::node).filter(node -> !node.isEmpty()).forEach(nodes::add);
     nodes.forEach(node -> rows.put(node, rows.size()));
     var clients = new TreeSet<Integer>();
     operations.forEach(operation -> clients.add(operation.client()));
@@ -129,10 +129,10 @@ public final class Timeline {
     }
   }
 
-  private void drawLives() {
+  private void drawUptimes() {
     for (var row : rows.entrySet()) {
       double since = -1;
-      for (var event : landmarks) {
+      for (var event : majorEvents) {
         if (event.node().equals(row.getKey())) {
           if (event.kind() == Kind.START) {
             since = event.nanos() / 1e9;
@@ -150,7 +150,7 @@ public final class Timeline {
 
   private void drawFaults() {
     Map<String, TraceEvent> open = new LinkedHashMap<>();
-    for (var event : landmarks) {
+    for (var event : majorEvents) {
       var row = rows.get(event.node());
       if (row == null) {
         continue;
@@ -166,7 +166,7 @@ public final class Timeline {
     }
   }
 
-  private record Bar(int below, int height, String colour, String title) {}
+  private record Bar(int yOffset, int height, String colour, String title) {}
 
   private void bar(int row, double from, double to, Bar bar) {
     svg.append(
@@ -174,7 +174,7 @@ public final class Timeline {
             Locale.ROOT,
             "<rect x=\"%.1f\" y=\"%d\" width=\"%.1f\" height=\"%d\" rx=\"2\" fill=\"%s\"><title>%.3f to %.3f s: %s</title></rect>",
             x(from),
-            top(row) + bar.below(),
+            top(row) + bar.yOffset(),
             Math.max(1, x(to) - x(from)),
             bar.height(),
             bar.colour(),
@@ -183,7 +183,7 @@ public final class Timeline {
             escape(bar.title())));
   }
 
-  private void mark(TraceEvent event, String colour, int below) {
+  private void mark(TraceEvent event, String colour, int yOffset) {
     var row = rows.get(event.node());
     if (row != null) {
       svg.append(
@@ -191,7 +191,7 @@ public final class Timeline {
               Locale.ROOT,
               "<rect x=\"%.1f\" y=\"%d\" width=\"2.5\" height=\"9\" fill=\"%s\"><title>%s</title></rect>",
               x(event.nanos() / 1e9),
-              top(row) + below,
+              top(row) + yOffset,
               colour,
               escape(event.line().strip())));
     }
@@ -207,10 +207,11 @@ public final class Timeline {
             escape(event.text())));
   }
 
-  private void drawOperation(Operation operation) {
+  private void drawOperation(RegisterOperation operation) {
     var row = rows.getOrDefault("client " + operation.client(), 0);
-    double from = operation.asked() / 1e9;
-    double to = operation.answered() == Operation.NEVER ? end : operation.answered() / 1e9;
+    double from = operation.invokedAt() / 1e9;
+    double to =
+        operation.completedAt() == RegisterOperation.NEVER ? end : operation.completedAt() / 1e9;
     bar(
         row,
         from,
@@ -218,7 +219,7 @@ public final class Timeline {
         new Bar(
             10,
             18,
-            operation.answered() == Operation.NEVER ? "#e9a3aa" : "#c22b3a",
+            operation.completedAt() == RegisterOperation.NEVER ? "#e9a3aa" : "#c22b3a",
             "#" + operation.number() + " " + operation.call() + " -> " + operation.outcome()));
   }
 
@@ -230,8 +231,9 @@ public final class Timeline {
   }
 
   /// Selects the operations with these numbers.
-  public static List<Operation> chosen(List<Operation> history, List<Integer> numbers) {
-    var chosen = new ArrayList<Operation>();
+  public static List<RegisterOperation> select(
+      List<RegisterOperation> history, List<Integer> numbers) {
+    var chosen = new ArrayList<RegisterOperation>();
     for (var operation : history) {
       if (numbers.contains(operation.number())) {
         chosen.add(operation);

@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 /// Collects trace events. It keeps the most recent ones and those that the timeline needs, and
 /// hashes all of them, including their text. Not thread-safe.
 public final class Trace {
-  private static final int LAST_MAX = 400;
+  private static final int RECENT_MAX = 400;
   private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 
   private final LongSupplier clock;
   private final @Nullable Consumer<TraceEvent> listener;
-  private final Deque<TraceEvent> last = new ArrayDeque<>();
-  private final List<TraceEvent> landmarks = new ArrayList<>();
+  private final Deque<TraceEvent> recent = new ArrayDeque<>();
+  private final List<TraceEvent> majorEvents = new ArrayList<>();
   private long hash = 1;
   private long count;
 
@@ -39,12 +39,12 @@ public final class Trace {
     mix(region);
     mix(number);
     mix(text.hashCode());
-    if (last.size() == LAST_MAX) {
-      last.removeFirst();
+    if (recent.size() == RECENT_MAX) {
+      recent.removeFirst();
     }
-    last.addLast(event);
-    if (isLandmark(kind)) {
-      landmarks.add(event);
+    recent.addLast(event);
+    if (isMajor(kind)) {
+      majorEvents.add(event);
     }
     if (listener != null) {
       listener.accept(event);
@@ -55,7 +55,7 @@ public final class Trace {
     hash = Long.rotateLeft((hash ^ value) * MULTIPLIER, 29);
   }
 
-  private static boolean isLandmark(Kind kind) {
+  private static boolean isMajor(Kind kind) {
     return switch (kind) {
       case START, END, SERVES, LEADER, SNAPSHOT, ORDER, FAULT, HEAL, VIOLATION -> true;
       case ARRIVES, LOST, ASKS, ANSWER -> false;
@@ -72,12 +72,12 @@ public final class Trace {
   }
 
   /// The most recent few hundred events.
-  public List<TraceEvent> last() {
-    return List.copyOf(last);
+  public List<TraceEvent> lastEvents() {
+    return List.copyOf(recent);
   }
 
   /// All events except messages and operations.
-  public List<TraceEvent> landmarks() {
-    return List.copyOf(landmarks);
+  public List<TraceEvent> majorEvents() {
+    return List.copyOf(majorEvents);
   }
 }

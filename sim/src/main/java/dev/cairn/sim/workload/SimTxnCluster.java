@@ -8,7 +8,7 @@ import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.server.grpc.UndeterminedCommits;
 import dev.cairn.sim.node.StoreNode;
 import dev.cairn.sim.runtime.Fiber;
-import dev.cairn.sim.runtime.SimNetwork.Fate;
+import dev.cairn.sim.runtime.SimNetwork.SendStatus;
 import dev.cairn.store.region.RegionCodec;
 import java.time.Duration;
 import java.util.List;
@@ -38,14 +38,14 @@ final class SimTxnCluster implements TxnCluster {
 
   private final Workload.Client client;
   private final boolean commitsTooEarly;
-  private final Set<Long> tried = new TreeSet<>();
-  private final Detours detours;
+  private final Set<Long> committedEarly = new TreeSet<>();
+  private final ReplicaReadRouter replicaRouter;
 
   /// @param commitsTooEarly whether to commit at `start_ts + 1`
   SimTxnCluster(Workload.Client client, boolean commitsTooEarly) {
     this.client = client;
     this.commitsTooEarly = commitsTooEarly;
-    this.detours = new Detours(client.chance().fork());
+    this.replicaRouter = new ReplicaReadRouter(client.random().fork());
   }
 
   private Fiber fiber() {
@@ -56,7 +56,7 @@ final class SimTxnCluster implements TxnCluster {
   public OptionalLong timestamp() {
     return client
         .session()
-        .askPd(room -> room.oracle().next(1))
+        .callPd(services -> services.oracle().next(1))
         .map(last -> OptionalLong.of((last.physical() << LOGICAL_BITS) + last.logical()))
         .orElse(OptionalLong.empty());
   }
@@ -71,7 +71,7 @@ final class SimTxnCluster implements TxnCluster {
   public Optional<Led> region(Key stored) {
     return client
         .session()
-        .askPd(room -> Optional.ofNullable(room.driver().regionOf(stored)))
+        .callPd(services -> Optional.ofNullable(services.driver().regionOf(stored)))
         .flatMap(found -> found)
         .map(this::led);
   }
@@ -79,27 +79,27 @@ final class SimTxnCluster implements TxnCluster {
   private Led led(RegionInfo info) {
     var leader = info.leader();
     var region = RegionCodec.toProto(info.region());
-    detours.learn(region);
+    replicaRouter.updateRegion(region);
     return new Led(
         region, leader == null ? Peer.getDefaultInstance() : RegionCodec.toProto(leader));
   }
 
   @Override
-  public <Q, R> Reply<R> send(Peer to, Rpc<Q, R> rpc, Q request, Duration patience) {
-    return call(to, request, patience);
+  public <Q, R> Reply<R> send(Peer to, Rpc<Q, R> rpc, Q request, Duration timeout) {
+    return call(to, request, timeout);
   }
 
   /// Sends any request that stores serve, and waits for its response.
   <Q, R> Reply<R> call(Peer to, Q request, Duration timeout) {
-    var way = detours.choose(to, request);
-    var node = client.cluster().nodeOf(way.to().getStoreId());
+    var route = replicaRouter.route(to, request);
+    var node = client.cluster().nodeOf(route.to().getStoreId());
     if (node == null) {
       return new Reply.NotSent<>();
     }
-    var asking = fiber();
+    var caller = fiber();
     var reply = new AtomicReference<@Nullable Reply<R>>();
-    Consumer<Reply<R>> back =
-        answer ->
+    Consumer<Reply<R>> respond =
+        response ->
             client
                 .cluster()
                 .network()
@@ -107,14 +107,14 @@ final class SimTxnCluster implements TxnCluster {
                     node.machine().number(),
                     client.machine().number(),
                     () -> {
-                      if (reply.compareAndSet(null, answer)) {
-                        asking.wake();
+                      if (reply.compareAndSet(null, response)) {
+                        caller.wake();
                       }
                     });
-    if (send(node, way.request(), back) == Fate.CUT) {
+    if (send(node, route.request(), respond) == SendStatus.CUT) {
       return new Reply.NotSent<>();
     }
-    asking.await(() -> reply.get() != null, timeout.toNanos());
+    caller.await(() -> reply.get() != null, timeout.toNanos());
     Reply<R> received = Objects.requireNonNullElseGet(reply.get(), Reply.Lost::new);
     return received instanceof Reply.Answered<R>(var response)
         ? new Reply.Answered<>(asUpstreamReads(response))
@@ -122,8 +122,8 @@ final class SimTxnCluster implements TxnCluster {
   }
 
   @SuppressWarnings("unchecked") // the service returns the response type that matches the request
-  private <R> Fate send(StoreNode node, Object request, Consumer<Reply<R>> back) {
-    var sent = commitsTooEarly ? early(request) : request;
+  private <R> SendStatus send(StoreNode node, Object request, Consumer<Reply<R>> respond) {
+    var sent = commitsTooEarly ? withEarlyCommitTs(request) : request;
     return client
         .cluster()
         .network()
@@ -131,17 +131,17 @@ final class SimTxnCluster implements TxnCluster {
             client.machine().number(),
             node.machine().number(),
             () -> {
-              boolean isHeard =
-                  node.transact(door ->
-                      door.serve(
+              boolean isServing =
+                  node.serveTxn(service ->
+                      service.serve(
                           sent,
-                          answer ->
-                              back.accept(
-                                  UndeterminedCommits.failure(sent, answer) == null
-                                      ? new Reply.Answered<>((R) answer)
+                          response ->
+                              respond.accept(
+                                  UndeterminedCommits.failure(sent, response) == null
+                                      ? new Reply.Answered<>((R) response)
                                       : new Reply.Lost<>())));
-              if (!isHeard) {
-                back.accept(new Reply.NotSent<>());
+              if (!isServing) {
+                respond.accept(new Reply.NotSent<>());
               }
             });
   }
@@ -157,7 +157,9 @@ final class SimTxnCluster implements TxnCluster {
       return response;
     }
     var error = (Error) message.getField(field);
-    if (error.hasStaleCommand() && !client.until().isOver() && client.chance().is(0.5)) {
+    if (error.hasStaleCommand()
+        && !client.control().isStopped()
+        && client.random().nextBoolean(0.5)) {
       pause(LONG_BACKOFF);
     }
     var plain = error.toBuilder().clearStaleCommand().clearUndeterminedResult().build();
@@ -166,29 +168,29 @@ final class SimTxnCluster implements TxnCluster {
 
   /// Applies only to a transaction's first commit; after a rejection the client gets a new
   /// timestamp.
-  private Object early(Object request) {
-    return request instanceof CommitRequest commit && tried.add(commit.getStartVersion())
+  private Object withEarlyCommitTs(Object request) {
+    return request instanceof CommitRequest commit && committedEarly.add(commit.getStartVersion())
         ? commit.toBuilder().setCommitVersion(commit.getStartVersion() + 1).build()
         : request;
   }
 
   @Override
   public void pause(Duration time) {
-    fiber().pause(time.toNanos());
+    fiber().sleep(time.toNanos());
   }
 
   @Override
   public void atOnce(List<Runnable> tasks) {
     var self = fiber();
-    var left = new AtomicInteger(tasks.size());
+    var remaining = new AtomicInteger(tasks.size());
     for (var task : tasks) {
       spawn(() -> {
         task.run();
-        left.decrementAndGet();
+        remaining.decrementAndGet();
         self.wake();
       });
     }
-    if (!self.await(() -> left.get() == 0, TASK_NANOS)) {
+    if (!self.await(() -> remaining.get() == 0, TASK_NANOS)) {
       throw new IllegalStateException("a client's task does not end");
     }
   }

@@ -1,12 +1,12 @@
 package dev.cairn.sim.workload;
 
 import dev.cairn.sim.node.SimulatedCluster;
-import dev.cairn.sim.runtime.Chance;
-import dev.cairn.sim.runtime.Machine;
+import dev.cairn.sim.runtime.SeededRandom;
+import dev.cairn.sim.runtime.SimMachine;
 
 /// Generates one client's operations. [#run] is called on a dedicated fiber.
 public interface Workload {
-  /// Issues operations one at a time until [Until#isOver].
+  /// Issues operations one at a time until [Control#isStopped].
   void run();
 
   /// The context that a workload runs in.
@@ -16,27 +16,27 @@ public interface Workload {
   record Client(
       int number,
       SimulatedCluster cluster,
-      Machine machine,
-      ClientSession session,
-      Recorder recorder,
-      Chance chance,
+      SimMachine machine,
+      SimRawClient session,
+      HistoryRecorder recorder,
+      SeededRandom random,
       long thinkNanos,
-      Until until) {
+      Control control) {
     /// Pauses between two operations.
     void think() {
       var fiber = cluster.world().fiber();
-      fiber.pause(chance.between(1, 2 * thinkNanos));
-      for (long silence = until.silenceNanos(); silence > 0; silence = until.silenceNanos()) {
-        fiber.pause(silence);
+      fiber.sleep(random.between(1, 2 * thinkNanos));
+      for (long remaining = control.pauseNanos(); remaining > 0; remaining = control.pauseNanos()) {
+        fiber.sleep(remaining);
       }
     }
   }
 
   /// Tells clients when to pause and when to stop.
-  interface Until {
-    boolean isOver();
+  interface Control {
+    boolean isStopped();
 
     /// The remaining time for which clients must pause; 0 or less if they need not.
-    long silenceNanos();
+    long pauseNanos();
   }
 }

@@ -1,4 +1,4 @@
-/// Client workloads and the histories they record. [dev.cairn.sim.workload.ClientSession] finds
+/// Client workloads and the histories they record. [dev.cairn.sim.workload.SimRawClient] finds
 /// Regions and leaders as real clients do; each workload issues operations that one of the checkers
 /// can verify.
 @NullMarked

@@ -11,13 +11,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// A store dies in the middle of a change of a Region or a commit. The seed selects the store and
 /// the step; `cairn sim --swarm --crash-in` goes through all of them.
-@ExtendWith(Quiet.class)
+@ExtendWith(QuietLogsExtension.class)
 final class CrashDrillTest {
   private static final int THREADS = 2;
 
   @ParameterizedTest
   @EnumSource
-  void aCrashLosesNothingWithAFewFixedSeeds(CrashDrill.Change change) {
+  void aCrashLosesNothingWithAFewFixedSeeds(CrashDrill.CrashPoint change) {
     assertClean(change, 40, THREADS);
     assertClean(change, 402, THREADS);
   }
@@ -25,7 +25,7 @@ final class CrashDrillTest {
   @Tag("full")
   @ParameterizedTest
   @EnumSource
-  void aCrashLosesNothingWithMoreFixedSeeds(CrashDrill.Change change) {
+  void aCrashLosesNothingWithMoreFixedSeeds(CrashDrill.CrashPoint change) {
     // Consecutive seeds crash different stores at the same step, so space these out.
     for (long first = 10; first < 3L * CrashDrill.STEPS; first += 151) {
       assertClean(change, first, THREADS);
@@ -36,15 +36,15 @@ final class CrashDrillTest {
   @Tag("soak")
   @ParameterizedTest
   @EnumSource
-  void aCrashLosesNothingWithFreshSeeds(CrashDrill.Change change) {
+  void aCrashLosesNothingWithFreshSeeds(CrashDrill.CrashPoint change) {
     assertClean(change, Long.getLong("sim.seed", SystemEnv.create().dice().nextLong() >>> 24), 50);
   }
 
-  private static void assertClean(CrashDrill.Change change, long first, int seeds) {
-    var settings = Settings.of(first).crashingIn(change);
+  private static void assertClean(CrashDrill.CrashPoint change, long first, int seeds) {
+    var settings = SimulationSettings.of(first).crashingIn(change);
     var limit = new Swarm.Limit(seeds, Long.MAX_VALUE / 2);
     var outcome = new Swarm(SystemEnv.create(), settings, limit, _ -> {}).run(THREADS);
-    outcome.failed().ifPresent(Clean::check);
+    outcome.failed().ifPresent(SimulationAssertions::assertNoViolation);
     assertThat(outcome.runs()).isEqualTo(seeds);
   }
 }

@@ -3,13 +3,13 @@ package dev.cairn.sim.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.engine.replicated.RegionError;
-import dev.cairn.sim.node.Mutation;
+import dev.cairn.sim.node.ClusterTopology;
+import dev.cairn.sim.node.Mutant;
 import dev.cairn.sim.node.PdNode;
-import dev.cairn.sim.node.Shape;
 import dev.cairn.sim.node.SimulatedCluster;
 import dev.cairn.sim.node.StoreNode;
-import dev.cairn.sim.runtime.Chance;
-import dev.cairn.sim.runtime.DiskHealth;
+import dev.cairn.sim.runtime.SeededRandom;
+import dev.cairn.sim.runtime.SimDiskHealth;
 import dev.cairn.sim.runtime.World;
 import dev.cairn.sim.trace.Trace;
 import dev.cairn.store.Store;
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests where the leaders of three simulated stores move when disks degrade.
-@ExtendWith(Quiet.class)
+@ExtendWith(QuietLogsExtension.class)
 final class DegradedDiskTest {
   private static final long MILLISECOND = 1_000_000;
   private static final int REGIONS = 4;
@@ -33,9 +33,9 @@ final class DegradedDiskTest {
       new SimulatedCluster(
           world,
           new Trace(world::now, null),
-          new Chance(1),
-          Shape.ordinary(3, REGIONS),
-          Mutation.NONE,
+          new SeededRandom(1),
+          ClusterTopology.withDefaults(3, REGIONS),
+          Mutant.NONE,
           1);
   private final StoreNode busiest;
   private final List<StoreNode> others;
@@ -43,7 +43,7 @@ final class DegradedDiskTest {
   DegradedDiskTest() {
     cluster.start();
     run(30);
-    assertThat(cluster.watch().whatIsUnsettled()).isEmpty();
+    assertThat(cluster.monitor().convergenceProblem()).isEmpty();
     var sorted =
         cluster.stores().stream()
             .sorted(Comparator.comparingInt(node -> store(node).leaderCount()))
@@ -54,7 +54,7 @@ final class DegradedDiskTest {
 
   @AfterEach
   void stop() {
-    cluster.switchOff();
+    cluster.killAll();
     assertThat(cluster.violation()).isNull();
   }
 
@@ -66,17 +66,17 @@ final class DegradedDiskTest {
     return Objects.requireNonNull(node.store());
   }
 
-  private static DiskHealth disk(StoreNode node) {
+  private static SimDiskHealth disk(StoreNode node) {
     return node.machine().disk().health();
   }
 
   private static void degrade(StoreNode node, String fault) {
     switch (fault) {
-      case "syncs hang" -> disk(node).hang();
+      case "syncs hang" -> disk(node).hangSyncs();
       case "reads hang" -> disk(node).hangReads();
       default ->
           disk(node)
-              .syncsTake(
+              .setSyncLatency(
                   Long.parseLong(fault) * MILLISECOND,
                   Long.parseLong(fault) * MILLISECOND * 11 / 10);
     }
@@ -108,14 +108,14 @@ final class DegradedDiskTest {
   @ParameterizedTest
   @ValueSource(strings = {"syncs hang", "reads hang", "70", "200", "1500"})
   void leadersStayWhenAllDisksDegradeAndRecoverTogether(String fault) {
-    int elections = cluster.watch().elections();
+    int elections = cluster.monitor().elections();
     cluster.stores().forEach(node -> degrade(node, fault));
     run(25);
     assertThat(store(busiest).health().state().isDegraded()).isTrue();
     cluster.stores().forEach(node -> disk(node).heal());
     run(10);
-    assertThat(cluster.watch().elections()).isEqualTo(elections);
-    assertThat(cluster.stores()).allMatch(StoreNode::runs);
+    assertThat(cluster.monitor().elections()).isEqualTo(elections);
+    assertThat(cluster.stores()).allMatch(StoreNode::isRunning);
   }
 
   @ParameterizedTest

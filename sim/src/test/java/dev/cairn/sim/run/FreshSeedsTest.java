@@ -11,25 +11,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Runs new random seeds. `-Dsim.seed=N` sets the first, and `-Dsim.minutes=M` the duration.
-@ExtendWith(Quiet.class)
+@ExtendWith(QuietLogsExtension.class)
 @Tag("soak")
 final class FreshSeedsTest {
   private static final Logger log = LoggerFactory.getLogger(FreshSeedsTest.class);
   private static final int THREADS = 2;
 
   @Test
-  void seedsThatNobodyTriedBeforeHold() {
+  void freshSeedsHaveNoViolation() {
     var env = SystemEnv.create();
     long first = Long.getLong("sim.seed", env.dice().nextLong() >>> 24);
     long minutes = Long.getLong("sim.minutes", 1);
     var limit = new Swarm.Limit(Long.MAX_VALUE, Duration.ofMinutes(minutes).toNanos());
-    var outcome = new Swarm(env, Settings.of(first), limit, _ -> {}).run(THREADS);
+    var outcome = new Swarm(env, SimulationSettings.of(first), limit, _ -> {}).run(THREADS);
     log.info(
         "simulated seeds {} to {}, {} h of virtual time",
         first,
         first + outcome.runs() - 1,
-        Duration.ofNanos(outcome.worldNanos()).toHours());
-    outcome.failed().ifPresent(Clean::check);
+        Duration.ofNanos(outcome.virtualNanos()).toHours());
+    outcome.failed().ifPresent(SimulationAssertions::assertNoViolation);
     assertThat(outcome.runs()).isPositive();
   }
 }

@@ -2,18 +2,18 @@ package dev.cairn.sim.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.sim.history.Call;
-import dev.cairn.sim.history.Outcome;
-import dev.cairn.sim.node.Mutation;
-import dev.cairn.sim.node.Shape;
+import dev.cairn.sim.history.RegisterCall;
+import dev.cairn.sim.history.RegisterOutcome;
+import dev.cairn.sim.node.ClusterTopology;
+import dev.cairn.sim.node.Mutant;
 import dev.cairn.sim.node.SimulatedCluster;
 import dev.cairn.sim.node.StoreNode;
-import dev.cairn.sim.runtime.Chance;
-import dev.cairn.sim.runtime.DiskHealth;
+import dev.cairn.sim.runtime.SeededRandom;
+import dev.cairn.sim.runtime.SimDiskHealth;
 import dev.cairn.sim.runtime.SimProcess;
 import dev.cairn.sim.runtime.World;
 import dev.cairn.sim.trace.Trace;
-import dev.cairn.sim.workload.ClientSession;
+import dev.cairn.sim.workload.SimRawClient;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Tests a cluster whose disks fill up. The stores reserve 1 MiB.
-@ExtendWith(Quiet.class)
+@ExtendWith(QuietLogsExtension.class)
 final class FullDisksTest {
   private static final long SECOND = 1_000_000_000L;
   private static final long RESERVE = 1 << 20;
@@ -36,103 +36,108 @@ final class FullDisksTest {
       new SimulatedCluster(
           world,
           new Trace(world::now, null),
-          new Chance(7),
-          Shape.ordinary(3, 1),
-          Mutation.NONE,
+          new SeededRandom(7),
+          ClusterTopology.withDefaults(3, 1),
+          Mutant.NONE,
           1);
   private SimProcess clientProcess;
-  private ClientSession client;
+  private SimRawClient client;
 
   @BeforeEach
-  void clusterServes() {
+  void startCluster() {
     cluster.start();
     var machine = cluster.clients().getFirst();
-    clientProcess = machine.start(cluster::broke);
-    client = new ClientSession(cluster, machine, new Chance(8));
-    assertThat(run(new Call.Put("old", "value"))).isEqualTo(new Outcome.Done());
-    pass(30);
+    clientProcess = machine.start(cluster::reportException);
+    client = new SimRawClient(cluster, machine, new SeededRandom(8));
+    assertThat(run(new RegisterCall.Put("old", "value"))).isEqualTo(new RegisterOutcome.Done());
+    advanceSeconds(30);
   }
 
   @AfterEach
-  void nothingBroke() {
+  void assertNoViolation() {
     var violation = cluster.violation();
-    cluster.switchOff();
+    cluster.killAll();
     assertThat(violation).isNull();
   }
 
-  private void pass(long seconds) {
+  private void advanceSeconds(long seconds) {
     world.runUntil(world.now() + seconds * SECOND);
   }
 
-  private Outcome run(Call call) {
-    var outcome = new AtomicReference<Outcome>();
+  private RegisterOutcome run(RegisterCall call) {
+    var outcome = new AtomicReference<RegisterOutcome>();
     clientProcess.spawn("client", () -> outcome.set(client.run(call, false)));
     world.runUntil(() -> outcome.get() != null, world.now() + 120 * SECOND);
     return outcome.get();
   }
 
-  private void leave(long bytes, List<StoreNode> stores) {
+  private void limitFreeSpace(long bytes, List<StoreNode> stores) {
     for (var store : stores) {
       var disk = store.machine().disk();
-      disk.health().capacity(disk.usedBytes() + bytes);
+      disk.health().setCapacity(disk.usedBytes() + bytes);
     }
-    pass(3);
+    advanceSeconds(3);
   }
 
-  private void roomAgain() {
+  private void restoreCapacity() {
     cluster
         .stores()
-        .forEach(store -> store.machine().disk().health().capacity(DiskHealth.CAPACITY));
-    pass(3);
+        .forEach(store -> store.machine().disk().health().setCapacity(SimDiskHealth.CAPACITY));
+    advanceSeconds(3);
   }
 
   @Test
-  void onAlmostFullDisksReadsAndDeletesGoOnAndPutsDoNot() {
-    leave(ALMOST, cluster.stores());
-    assertThat(run(new Call.Put("new", "value"))).isEqualTo(new Outcome.Refused());
-    assertThat(run(new Call.CompareAndSet("old", Optional.of("value"), "other")))
-        .isEqualTo(new Outcome.Refused());
-    assertThat(run(new Call.Get("old"))).isEqualTo(new Outcome.Read(Optional.of("value")));
-    assertThat(run(new Call.Delete("old"))).isEqualTo(new Outcome.Done());
-    assertThat(run(new Call.Get("old"))).isEqualTo(new Outcome.Read(Optional.empty()));
+  void almostFullDisksRejectPutsButAllowReadsAndDeletes() {
+    limitFreeSpace(ALMOST, cluster.stores());
+    assertThat(run(new RegisterCall.Put("new", "value"))).isEqualTo(new RegisterOutcome.Refused());
+    assertThat(run(new RegisterCall.CompareAndSet("old", Optional.of("value"), "other")))
+        .isEqualTo(new RegisterOutcome.Refused());
+    assertThat(run(new RegisterCall.Get("old")))
+        .isEqualTo(new RegisterOutcome.Read(Optional.of("value")));
+    assertThat(run(new RegisterCall.Delete("old"))).isEqualTo(new RegisterOutcome.Done());
+    assertThat(run(new RegisterCall.Get("old")))
+        .isEqualTo(new RegisterOutcome.Read(Optional.empty()));
 
-    roomAgain();
-    assertThat(run(new Call.Put("new", "value"))).isEqualTo(new Outcome.Done());
+    restoreCapacity();
+    assertThat(run(new RegisterCall.Put("new", "value"))).isEqualTo(new RegisterOutcome.Done());
   }
 
   @Test
-  void onFullDisksOnlyReadsGoOn() {
-    leave(ALREADY, cluster.stores());
-    assertThat(run(new Call.Delete("old"))).isEqualTo(new Outcome.Refused());
-    assertThat(run(new Call.Get("old"))).isEqualTo(new Outcome.Read(Optional.of("value")));
+  void fullDisksAllowOnlyReads() {
+    limitFreeSpace(ALREADY, cluster.stores());
+    assertThat(run(new RegisterCall.Delete("old"))).isEqualTo(new RegisterOutcome.Refused());
+    assertThat(run(new RegisterCall.Get("old")))
+        .isEqualTo(new RegisterOutcome.Read(Optional.of("value")));
 
-    roomAgain();
-    assertThat(run(new Call.Delete("old"))).isEqualTo(new Outcome.Done());
+    restoreCapacity();
+    assertThat(run(new RegisterCall.Delete("old"))).isEqualTo(new RegisterOutcome.Done());
   }
 
   @Test
-  void oneFullFollowerTakesNothingAndCatchesUpOnceItHasRoom() {
+  void aFullFollowerStopsAppendingAndCatchesUpOnceItHasSpace() {
     var full = followers().getFirst();
-    leave(ALREADY, List.of(full));
+    limitFreeSpace(ALREADY, List.of(full));
     long before = full.machine().disk().usedBytes();
     for (int i = 0; i < 40; i++) {
-      assertThat(run(new Call.Put("key" + i, "x".repeat(4096)))).isEqualTo(new Outcome.Done());
+      assertThat(run(new RegisterCall.Put("key" + i, "x".repeat(4096))))
+          .isEqualTo(new RegisterOutcome.Done());
     }
     assertThat(full.machine().disk().usedBytes() - before).isLessThan(40 * 4096);
 
-    roomAgain();
-    world.runUntil(cluster.watch()::isSettled, world.now() + 60 * SECOND);
-    assertThat(cluster.watch().isSettled()).as(cluster.watch().whatIsUnsettled()).isTrue();
+    restoreCapacity();
+    world.runUntil(cluster.monitor()::isConverged, world.now() + 60 * SECOND);
+    assertThat(cluster.monitor().isConverged()).as(cluster.monitor().convergenceProblem()).isTrue();
   }
 
   @Test
-  void whereNoQuorumHasRoomTheLeaderRefuses() {
-    leave(ALREADY, followers());
-    assertThat(run(new Call.Put("new", "value"))).isEqualTo(new Outcome.Refused());
-    assertThat(run(new Call.Get("old"))).isEqualTo(new Outcome.Read(Optional.of("value")));
+  void theLeaderRejectsWritesIfNoQuorumHasSpace() {
+    limitFreeSpace(ALREADY, followers());
+    assertThat(run(new RegisterCall.Put("new", "value"))).isEqualTo(new RegisterOutcome.Refused());
+    assertThat(run(new RegisterCall.Get("old")))
+        .isEqualTo(new RegisterOutcome.Read(Optional.of("value")));
 
-    roomAgain();
-    assertThat(run(new Call.Put("new", "value"))).isEqualTo(new Outcome.Done());
+    restoreCapacity();
+    assertThat(run(new RegisterCall.Put("new", "value"))).isEqualTo(new RegisterOutcome.Done());
   }
 
   private List<StoreNode> followers() {

@@ -2,16 +2,16 @@ package dev.cairn.sim.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.sim.history.Call;
-import dev.cairn.sim.history.Outcome;
-import dev.cairn.sim.node.Mutation;
-import dev.cairn.sim.node.Shape;
+import dev.cairn.sim.history.RegisterCall;
+import dev.cairn.sim.history.RegisterOutcome;
+import dev.cairn.sim.node.ClusterTopology;
+import dev.cairn.sim.node.Mutant;
 import dev.cairn.sim.node.SimulatedCluster;
-import dev.cairn.sim.runtime.Chance;
+import dev.cairn.sim.runtime.SeededRandom;
 import dev.cairn.sim.runtime.SimProcess;
 import dev.cairn.sim.runtime.World;
 import dev.cairn.sim.trace.Trace;
-import dev.cairn.sim.workload.ClientSession;
+import dev.cairn.sim.workload.SimRawClient;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Tests many Regions whose Raft logs are each below the compaction threshold, but together exceed
 /// the store's limit of 256 KiB.
-@ExtendWith(Quiet.class)
+@ExtendWith(QuietLogsExtension.class)
 final class LongLogTest {
   private static final long SECOND = 1_000_000_000L;
   private static final int REGIONS = 10;
@@ -33,28 +33,28 @@ final class LongLogTest {
       new SimulatedCluster(
           world,
           new Trace(world::now, null),
-          new Chance(7),
-          Shape.ordinary(3, REGIONS).withRaftLogBytesMax(256 << 10),
-          Mutation.NONE,
+          new SeededRandom(7),
+          ClusterTopology.withDefaults(3, REGIONS).withRaftLogBytesMax(256 << 10),
+          Mutant.NONE,
           1);
 
   @AfterEach
-  void nothingBroke() {
+  void assertNoViolation() {
     var violation = cluster.violation();
-    cluster.switchOff();
+    cluster.killAll();
     assertThat(violation).isNull();
   }
 
   @Test
-  void theyDropThemOnceTheStoresLogIsTooLarge() {
+  void logsAreCompactedOnceTheStoreLimitIsExceeded() {
     cluster.start();
     var machine = cluster.clients().getFirst();
-    var process = machine.start(cluster::broke);
-    var client = new ClientSession(cluster, machine, new Chance(8));
+    var process = machine.start(cluster::reportException);
+    var client = new SimRawClient(cluster, machine, new SeededRandom(8));
     for (int region = 0; region < REGIONS; region++) {
       for (int i = 0; i < WRITES; i++) {
         var key = (char) ('a' + region) + "key";
-        write(client, process, new Call.Put(key, "v".repeat(VALUE_CHARS)));
+        write(client, process, new RegisterCall.Put(key, "v".repeat(VALUE_CHARS)));
       }
     }
     world.runUntil(world.now() + 120 * SECOND);
@@ -66,10 +66,10 @@ final class LongLogTest {
     }
   }
 
-  private void write(ClientSession client, SimProcess process, Call call) {
-    var answer = new AtomicReference<Outcome>();
+  private void write(SimRawClient client, SimProcess process, RegisterCall call) {
+    var answer = new AtomicReference<RegisterOutcome>();
     process.spawn("client", () -> answer.set(client.run(call, false)));
     world.runUntil(() -> answer.get() != null, world.now() + 60 * SECOND);
-    assertThat(answer.get()).isEqualTo(new Outcome.Done());
+    assertThat(answer.get()).isEqualTo(new RegisterOutcome.Done());
   }
 }

@@ -2,12 +2,12 @@ package dev.cairn.sim.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.sim.node.Mutation;
+import dev.cairn.sim.node.ClusterTopology;
+import dev.cairn.sim.node.Mutant;
 import dev.cairn.sim.node.PdNode;
-import dev.cairn.sim.node.PdRoom;
-import dev.cairn.sim.node.Shape;
+import dev.cairn.sim.node.SimPdServices;
 import dev.cairn.sim.node.SimulatedCluster;
-import dev.cairn.sim.runtime.Chance;
+import dev.cairn.sim.runtime.SeededRandom;
 import dev.cairn.sim.runtime.World;
 import dev.cairn.sim.trace.Trace;
 import java.util.Objects;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Tests leader priority and member admission in a PD cluster of three.
-@ExtendWith(Quiet.class)
+@ExtendWith(QuietLogsExtension.class)
 final class PdMembersTest {
   private static final long SECOND = 1_000_000_000L;
 
@@ -26,28 +26,28 @@ final class PdMembersTest {
       new SimulatedCluster(
           world,
           new Trace(world::now, null),
-          new Chance(7),
-          Shape.ordinary(3, 1).withPds(3),
-          Mutation.NONE,
+          new SeededRandom(7),
+          ClusterTopology.withDefaults(3, 1).withPds(3),
+          Mutant.NONE,
           1);
 
   @BeforeEach
-  void clusterServes() {
+  void startCluster() {
     cluster.start();
-    pass(10);
+    advanceSeconds(10);
   }
 
   @AfterEach
-  void end() {
-    cluster.switchOff();
+  void stopCluster() {
+    cluster.killAll();
   }
 
-  private void pass(long seconds) {
+  private void advanceSeconds(long seconds) {
     world.runUntil(world.now() + seconds * SECOND);
   }
 
-  private PdRoom leader() {
-    return Objects.requireNonNull(cluster.pd().room(), "PD serves");
+  private SimPdServices leader() {
+    return Objects.requireNonNull(cluster.pd().leaderServices(), "PD serves");
   }
 
   private String leaderName() {
@@ -61,10 +61,10 @@ final class PdMembersTest {
         .orElseThrow();
   }
 
-  private void prefer(String name, int priority) {
+  private void setPriority(String name, int priority) {
     cluster
         .pd()
-        .ask(
+        .call(
             cluster.clients().getFirst(),
             room -> {
               room.roster().setLeaderPriority(name, priority);
@@ -76,40 +76,40 @@ final class PdMembersTest {
   @Test
   void theMemberWithTheHighestPriorityLeadsAndStays() {
     var preferred = follower().machine().name();
-    pass(30);
-    prefer(preferred, 5);
-    pass(10);
+    advanceSeconds(30);
+    setPriority(preferred, 5);
+    advanceSeconds(10);
     assertThat(leaderName()).isEqualTo(preferred);
-    int term = leader().life();
-    pass(120);
-    assertThat(leader().life()).isEqualTo(term);
+    int term = leader().term();
+    advanceSeconds(120);
+    assertThat(leader().term()).isEqualTo(term);
     assertThat(cluster.violation()).isNull();
   }
 
   @Test
-  void oneThatComesBackLeadsAgainOnlyAfterAWhile() {
+  void aRestartedMemberRegainsLeadershipOnlyAfterADelay() {
     var preferred = follower();
     var name = preferred.machine().name();
-    prefer(name, 5);
-    pass(60);
+    setPriority(name, 5);
+    advanceSeconds(60);
     preferred.kill();
-    pass(5);
+    advanceSeconds(5);
     preferred.start();
-    pass(20);
+    advanceSeconds(20);
     assertThat(leaderName()).isNotEqualTo(name);
-    pass(20);
+    advanceSeconds(20);
     assertThat(leaderName()).isEqualTo(name);
     assertThat(cluster.violation()).isNull();
   }
 
   @Test
-  void aMemberWhoseDiskWasEmptiedTakesNoPart() {
+  void aMemberWithAWipedDiskCannotParticipate() {
     var emptied = follower();
     emptied.kill();
     emptied.wipe();
     emptied.start();
-    pass(5);
-    assertThat(Objects.requireNonNull(cluster.violation()).why())
+    advanceSeconds(5);
+    assertThat(Objects.requireNonNull(cluster.violation()).description())
         .contains("this member's data directory was wiped or restored from an old copy");
   }
 }

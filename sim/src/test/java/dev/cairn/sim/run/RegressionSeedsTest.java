@@ -3,7 +3,7 @@ package dev.cairn.sim.run;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.cairn.sim.fault.FaultPlan;
-import dev.cairn.sim.workload.Load;
+import dev.cairn.sim.workload.WorkloadKind;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -19,20 +19,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Runs the seeds in `regression-seeds.txt`, each of which once found a bug.
-@ExtendWith(Quiet.class)
+@ExtendWith(QuietLogsExtension.class)
 final class RegressionSeedsTest {
-  record Known(long seed, String faults, String reason) {
-    Settings settings() {
-      var settings = Settings.of(seed);
+  record RegressionSeed(long seed, String faults, String reason) {
+    SimulationSettings settings() {
+      var settings = SimulationSettings.of(seed);
       if (faults.equals("any")) {
         return settings;
       }
       return settings.with(
-          Stream.of(faults.split(",", -1)).map(FaultPlan::kind).collect(Collectors.toSet()));
+          Stream.of(faults.split(",", -1)).map(FaultPlan::parseKind).collect(Collectors.toSet()));
     }
   }
 
-  static List<Known> seeds() {
+  static List<RegressionSeed> seeds() {
     var file =
         Objects.requireNonNull(
             RegressionSeedsTest.class.getResourceAsStream("/regression-seeds.txt"));
@@ -41,7 +41,7 @@ final class RegressionSeedsTest {
           .lines()
           .filter(line -> !line.isBlank() && !line.startsWith("#"))
           .map(line -> line.strip().split("\\s+", 3))
-          .map(parts -> new Known(Long.parseLong(parts[0]), parts[1], parts[2]))
+          .map(parts -> new RegressionSeed(Long.parseLong(parts[0]), parts[1], parts[2]))
           .toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -50,15 +50,16 @@ final class RegressionSeedsTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void whatFailedOnceHolds(Known known) {
-    Clean.check(Simulation.run(known.settings(), null));
+  void regressionSeedHasNoViolation(RegressionSeed regression) {
+    SimulationAssertions.assertNoViolation(Simulation.run(regression.settings(), null));
   }
 
   /// A restarted store was applying its log when its first transactional request arrived. The
   /// simulator attached the key indexes only then, so a follower read missed the newest version.
   @Test
   void keyIndexesIncludeWritesAppliedDuringStartUp() {
-    var settings = Settings.of(42_000_700).lasting(Duration.ofSeconds(30)).with(Load.TXN);
-    Clean.check(Simulation.run(settings, null));
+    var settings =
+        SimulationSettings.of(42_000_700).withLength(Duration.ofSeconds(30)).with(WorkloadKind.TXN);
+    SimulationAssertions.assertNoViolation(Simulation.run(settings, null));
   }
 }

@@ -23,23 +23,23 @@ final class SimDiskTest {
   private static final long SECOND = 1_000_000_000L;
 
   private World world = new World();
-  private Machine machine = new Machine(world, 0, "machine", new Chance(0));
+  private SimMachine machine = new SimMachine(world, 0, "machine", new SeededRandom(0));
 
   private interface Body {
     void run(Disk disk) throws IOException;
   }
 
-  private void fresh(long seed) {
+  private void resetWithSeed(long seed) {
     world = new World();
-    machine = new Machine(world, 0, "machine", new Chance(seed));
-    live(disk -> {
+    machine = new SimMachine(world, 0, "machine", new SeededRandom(seed));
+    runInProcess(disk -> {
       disk.createDirectories(HOME);
       disk.syncDirectory(Path.of("/"));
     });
   }
 
   /// Runs `body` in a new process and then kills the process.
-  private void live(Body body) {
+  private void runInProcess(Body body) {
     var thrown = new ArrayList<Throwable>();
     var process = machine.start(thrown::add);
     process.spawn(
@@ -67,7 +67,7 @@ final class SimDiskTest {
 
   private String read(Path path) {
     var texts = new ArrayList<String>();
-    live(disk -> {
+    runInProcess(disk -> {
       if (disk.exists(path)) {
         try (var file = disk.openForRead(path)) {
           var bytes = new byte[Math.toIntExact(file.size())];
@@ -84,8 +84,8 @@ final class SimDiskTest {
   private Map<String, Integer> leftAfterPowerCut(Body before, Path path) {
     var left = new TreeMap<String, Integer>();
     for (int seed = 0; seed < CHANCES; seed++) {
-      fresh(seed);
-      live(before);
+      resetWithSeed(seed);
+      runInProcess(before);
       machine.disk().losePower();
       left.merge(read(path), 1, Integer::sum);
     }
@@ -93,7 +93,7 @@ final class SimDiskTest {
   }
 
   @Test
-  void whatIsSyncedWithItsDirectoryStays() {
+  void aSyncedFileInASyncedDirectorySurvives() {
     var left =
         leftAfterPowerCut(
             disk -> {
@@ -105,13 +105,13 @@ final class SimDiskTest {
   }
 
   @Test
-  void aNameMayBeLostWithoutItsDirectory() {
+  void aFileMayBeLostWithoutADirectorySync() {
     var left = leftAfterPowerCut(disk -> write(disk, FILE, "synced", true), FILE);
     assertThat(left.keySet()).containsExactlyInAnyOrder("synced", "(none)");
   }
 
   @Test
-  void whatIsNotSyncedMayBeThereOrCutShortOrLost() {
+  void unsyncedDataMaySurviveBeTruncatedOrBeLost() {
     var left =
         leftAfterPowerCut(
             disk -> {
@@ -147,11 +147,11 @@ final class SimDiskTest {
   }
 
   @Test
-  void aRenameHappensAsAWholeOrNotAtAll() {
+  void aRenameIsAtomic() {
     var other = HOME.resolve("other");
     for (int seed = 0; seed < CHANCES; seed++) {
-      fresh(seed);
-      live(disk -> {
+      resetWithSeed(seed);
+      runInProcess(disk -> {
         write(disk, FILE, "new", true);
         write(disk, other, "old", true);
         disk.syncDirectory(HOME);
@@ -165,19 +165,19 @@ final class SimDiskTest {
 
   @Test
   void aKilledProcessLosesNothing() {
-    fresh(1);
-    live(disk -> write(disk, FILE, "not synced", false));
+    resetWithSeed(1);
+    runInProcess(disk -> write(disk, FILE, "not synced", false));
     assertThat(read(FILE)).isEqualTo("not synced");
   }
 
   @Test
-  void aLyingDiskLosesWhatItSaidWasSynced() {
+  void anIgnoredSyncMayLoseData() {
     var left =
         leftAfterPowerCut(
             disk -> {
               write(disk, FILE, "", true);
               disk.syncDirectory(HOME);
-              machine.disk().health().syncsLie(1);
+              machine.disk().health().setSyncIgnoreRate(1);
               write(disk, FILE, "x", true);
             },
             FILE);
@@ -188,10 +188,10 @@ final class SimDiskTest {
   void aFailedSyncThrowsAndMayLeaveTheOldContent() {
     var left = new TreeSet<String>();
     for (int seed = 0; seed < CHANCES; seed++) {
-      fresh(seed);
-      live(disk -> {
+      resetWithSeed(seed);
+      runInProcess(disk -> {
         write(disk, FILE, "old", true);
-        machine.disk().health().syncsFail(1);
+        machine.disk().health().setSyncFailureRate(1);
         assertThatThrownBy(() -> write(disk, FILE, "new", true))
             .isInstanceOf(IOException.class)
             .hasMessageContaining("Input/output error");
@@ -202,11 +202,11 @@ final class SimDiskTest {
   }
 
   @Test
-  void aFullDiskRefusesMore() {
-    fresh(1);
-    live(disk -> {
+  void aFullDiskRejectsWrites() {
+    resetWithSeed(1);
+    runInProcess(disk -> {
       write(disk, FILE, "four", true);
-      machine.disk().health().capacity(6);
+      machine.disk().health().setCapacity(6);
       assertThatThrownBy(() -> write(disk, HOME.resolve("more"), "more", true))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("No space left");
@@ -215,11 +215,11 @@ final class SimDiskTest {
   }
 
   @Test
-  void aHangingSyncReturnsOnceTheDiskGoesOn() {
-    fresh(1);
+  void aHungSyncReturnsOnceTheDiskRecovers() {
+    resetWithSeed(1);
     var steps = new ArrayList<String>();
     var process = machine.start(thrown -> steps.add(thrown.toString()));
-    machine.disk().health().hang();
+    machine.disk().health().hangSyncs();
     process.spawn(
         "body",
         () -> {
@@ -240,12 +240,12 @@ final class SimDiskTest {
 
   /// Damage to the last synced run is indistinguishable from a torn write.
   @Test
-  void noBitOfTheLastPieceOfAGrowingFileIsFlipped() {
+  void noBitIsFlippedInTheLastAppendOfAFile() {
     for (int seed = 1; seed <= 50; seed++) {
-      fresh(seed);
-      live(disk -> write(disk, FILE, "a", true));
-      live(disk -> append(disk, 1, "bbbb"));
-      live(disk -> append(disk, 5, "cccccccccccc"));
+      resetWithSeed(seed);
+      runInProcess(disk -> write(disk, FILE, "a", true));
+      runInProcess(disk -> append(disk, 1, "bbbb"));
+      runInProcess(disk -> append(disk, 5, "cccccccccccc"));
       assertThat(machine.disk().flipBit(FILE::equals)).isEqualTo(FILE);
       assertThat(read(FILE)).endsWith("cccccccccccc").doesNotStartWith("abbbb");
     }
@@ -260,8 +260,8 @@ final class SimDiskTest {
 
   @Test
   void aFlippedBitChangesOneByte() {
-    fresh(1);
-    live(disk -> write(disk, FILE, "aaaa", true));
+    resetWithSeed(1);
+    runInProcess(disk -> write(disk, FILE, "aaaa", true));
     assertThat(machine.disk().flipBit(FILE::equals)).isEqualTo(FILE);
     var bytes = read(FILE).getBytes(java.nio.charset.StandardCharsets.ISO_8859_1);
     int changed = 0;
@@ -280,11 +280,11 @@ final class SimDiskTest {
   private List<String> afterFailedSyncAndPowerLoss(String writtenAgain) {
     var outcomes = new TreeSet<String>();
     for (int seed = 0; seed < CHANCES; seed++) {
-      fresh(seed);
-      live(disk -> {
+      resetWithSeed(seed);
+      runInProcess(disk -> {
         write(disk, FILE, "old", true);
         disk.syncDirectory(HOME);
-        machine.disk().health().syncsFail(1);
+        machine.disk().health().setSyncFailureRate(1);
         assertThatThrownBy(() -> write(disk, FILE, "new", true)).isInstanceOf(IOException.class);
         machine.disk().health().heal();
         write(disk, FILE, writtenAgain, true);
@@ -300,10 +300,10 @@ final class SimDiskTest {
   void createdDirectoriesSurvivePowerLoss() {
     var nested = HOME.resolve("a/b");
     for (int seed = 0; seed < CHANCES; seed++) {
-      fresh(seed);
-      live(disk -> disk.createDirectories(nested));
+      resetWithSeed(seed);
+      runInProcess(disk -> disk.createDirectories(nested));
       machine.disk().losePower();
-      live(disk -> assertThat(disk.exists(nested)).isTrue());
+      runInProcess(disk -> assertThat(disk.exists(nested)).isTrue());
     }
   }
 }

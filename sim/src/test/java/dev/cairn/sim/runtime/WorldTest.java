@@ -16,57 +16,57 @@ final class WorldTest {
   private static final long SECOND = 1_000_000_000L;
 
   private final World world = new World();
-  private final List<String> said = new ArrayList<>();
+  private final List<String> events = new ArrayList<>();
 
-  private Machine machine(long seed) {
-    return new Machine(world, 0, "machine", new Chance(seed));
+  private SimMachine machine(long seed) {
+    return new SimMachine(world, 0, "machine", new SeededRandom(seed));
   }
 
   @Test
-  void eventsHappenByTimeAndThenInTheOrderOfTheirMaking() {
-    world.after(2, () -> said.add("third at " + world.now()));
-    world.after(1, () -> said.add("first at " + world.now()));
-    world.after(1, () -> said.add("second at " + world.now()));
+  void eventsRunInTimeOrderAndThenInSchedulingOrder() {
+    world.after(2, () -> events.add("third at " + world.now()));
+    world.after(1, () -> events.add("first at " + world.now()));
+    world.after(1, () -> events.add("second at " + world.now()));
     world.runUntil(10);
-    assertThat(said).containsExactly("first at 1", "second at 1", "third at 2");
+    assertThat(events).containsExactly("first at 1", "second at 1", "third at 2");
     assertThat(world.now()).isEqualTo(10);
   }
 
   @Test
-  void aFiberWaitsWhileOthersGoOn() {
-    var process = machine(1).start(thrown -> said.add(thrown.toString()));
+  void aSleepingFiberDoesNotBlockOthers() {
+    var process = machine(1).start(thrown -> events.add(thrown.toString()));
     process.spawn(
         "slow",
         () -> {
-          world.fiber().pause(SECOND);
-          said.add("slow");
+          world.fiber().sleep(SECOND);
+          events.add("slow");
         });
-    process.spawn("quick", () -> said.add("quick"));
+    process.spawn("quick", () -> events.add("quick"));
     world.runUntil(2 * SECOND);
-    assertThat(said).containsExactly("quick", "slow");
+    assertThat(events).containsExactly("quick", "slow");
     process.kill();
   }
 
   @Test
   void fibersWaitForLocks() {
     var lock = new ReentrantLock();
-    var process = machine(1).start(thrown -> said.add(thrown.toString()));
+    var process = machine(1).start(thrown -> events.add(thrown.toString()));
     for (var name : List.of("one", "other")) {
       process.spawn(
           name,
           () -> {
             lock.lock();
             try {
-              said.add(name + " in");
-              world.fiber().pause(SECOND);
-              said.add(name + " out");
+              events.add(name + " in");
+              world.fiber().sleep(SECOND);
+              events.add(name + " out");
             } finally {
               lock.unlock();
             }
           });
     }
     world.runUntil(10 * SECOND);
-    assertThat(said)
+    assertThat(events)
         .isIn(
             List.of("one in", "one out", "other in", "other out"),
             List.of("other in", "other out", "one in", "one out"));
@@ -90,32 +90,32 @@ final class WorldTest {
               }
             });
     held.await();
-    var process = machine(1).start(thrown -> said.add(thrown.toString()));
+    var process = machine(1).start(thrown -> events.add(thrown.toString()));
     process.spawn(
         "one",
         () -> {
           fiber.complete(Thread.currentThread());
           synchronized (monitor) {
-            said.add("in at " + world.now());
+            events.add("in at " + world.now());
           }
         });
-    process.after(SECOND, () -> said.add("later"));
+    process.after(SECOND, () -> events.add("later"));
     world.runUntil(2 * SECOND);
-    assertThat(said).hasSize(2).last().isEqualTo("later");
+    assertThat(events).hasSize(2).last().isEqualTo("later");
     other.join();
     process.kill();
   }
 
   @Test
-  void fibersOfOneWorldMustNotFightOverAMonitor() {
+  void monitorContentionWithinOneWorldIsDetected() {
     var monitor = new Object();
-    var process = machine(1).start(thrown -> said.add(thrown.toString()));
+    var process = machine(1).start(thrown -> events.add(thrown.toString()));
     for (var name : List.of("one", "other")) {
       process.spawn(
           name,
           () -> {
             synchronized (monitor) {
-              world.fiber().pause(SECOND);
+              world.fiber().sleep(SECOND);
             }
           });
     }
@@ -125,53 +125,53 @@ final class WorldTest {
   }
 
   @Test
-  void aPausedProcessGoesOnWhereItWas() {
-    var process = machine(1).start(thrown -> said.add(thrown.toString()));
-    process.after(SECOND, () -> said.add("late, at " + world.now() / SECOND));
+  void aPausedProcessResumesWhereItStopped() {
+    var process = machine(1).start(thrown -> events.add(thrown.toString()));
+    process.after(SECOND, () -> events.add("late, at " + world.now() / SECOND));
     process.pause();
     world.runUntil(5 * SECOND);
-    assertThat(said).isEmpty();
+    assertThat(events).isEmpty();
     process.resume();
     world.runUntil(6 * SECOND);
-    assertThat(said).containsExactly("late, at 5");
+    assertThat(events).containsExactly("late, at 5");
     process.kill();
   }
 
   @Test
   void aKilledProcessDoesNothingMoreAndItsThreadsUnwind() {
     var machine = machine(1);
-    var process = machine.start(thrown -> said.add(thrown.toString()));
+    var process = machine.start(thrown -> events.add(thrown.toString()));
     process.spawn(
         "body",
         () -> {
           try {
-            world.fiber().pause(10 * SECOND);
-            said.add("not killed");
+            world.fiber().sleep(10 * SECOND);
+            events.add("not killed");
           } finally {
-            said.add("unwound");
+            events.add("unwound");
           }
         });
-    process.after(10 * SECOND, () -> said.add("event of the dead"));
+    process.after(10 * SECOND, () -> events.add("event of the dead"));
     world.runUntil(SECOND);
     process.kill();
     world.runUntil(20 * SECOND);
-    assertThat(said).containsExactly("unwound");
+    assertThat(events).containsExactly("unwound");
     assertThat(machine.process()).isNull();
   }
 
   @Test
-  void clocksDriftAndLeapAndAreSetEachForItself() {
+  void clocksDriftJumpAndShiftIndependently() {
     var machine = machine(1);
-    var process = machine.start(thrown -> said.add(thrown.toString()));
+    var process = machine.start(thrown -> events.add(thrown.toString()));
     var clock = process.env().clock();
     long monotonic = clock.monotonicNanos();
     long wall = clock.wallMillis();
 
-    machine.setWall(-5_000);
+    machine.shiftWallClock(-5_000);
     assertThat(clock.wallMillis()).isEqualTo(wall - 5_000);
     assertThat(clock.monotonicNanos()).isEqualTo(monotonic);
 
-    machine.leap(SECOND);
+    machine.jumpClock(SECOND);
     assertThat(clock.monotonicNanos()).isEqualTo(monotonic + SECOND);
 
     machine.drift(1.5);
@@ -181,34 +181,35 @@ final class WorldTest {
   }
 
   @Test
-  void linksLoseDoubleReorderAndCut() {
-    var network = new SimNetwork(world, 2, new Chance(1));
+  void linksDropDuplicateReorderAndPartition() {
+    var network = new SimNetwork(world, 2, new SeededRandom(1));
     var link = network.link(0, 1);
     var arrived = new ArrayList<Integer>();
 
     send(network, arrived);
     assertThat(arrived).hasSize(1_000).isSorted();
 
-    link.loses(0.5);
+    link.setLossRate(0.5);
     send(network, arrived);
     assertThat(arrived).hasSizeBetween(300, 700).isSorted();
 
     link.heal();
-    link.doubles(1);
+    link.setDuplicationRate(1);
     send(network, arrived);
     assertThat(arrived).hasSize(2_000);
 
     link.heal();
-    link.keepsOrder(false);
+    link.setOrdered(false);
     send(network, arrived);
     assertThat(arrived).hasSize(1_000).isNotEqualTo(List.copyOf(new TreeSet<>(arrived)));
 
     link.cut();
     send(network, arrived);
     assertThat(arrived).isEmpty();
-    assertThat(network.send(1, 0, () -> said.add("the other way"))).isEqualTo(SimNetwork.Fate.SENT);
+    assertThat(network.send(1, 0, () -> events.add("the other way")))
+        .isEqualTo(SimNetwork.SendStatus.SENT);
     world.runUntil(world.now() + SECOND);
-    assertThat(said).containsExactly("the other way");
+    assertThat(events).containsExactly("the other way");
   }
 
   private void send(SimNetwork network, List<Integer> arrived) {

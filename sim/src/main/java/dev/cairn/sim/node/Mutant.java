@@ -1,0 +1,92 @@
+package dev.cairn.sim.node;
+
+import java.util.Arrays;
+import java.util.Locale;
+
+/// A known bug, injected to show that the checkers detect it.
+public enum Mutant {
+  NONE("no injected bug"),
+  ACK_BEFORE_QUORUM("a write is acknowledged before a quorum has it"),
+  /// Leases last three election timeouts.
+  LEASE_TOO_LONG("a leader's lease outlasts the election timeout"),
+  VOTE_NOT_PERSISTED("votes are not persisted"),
+  APPLIED_AHEAD_OF_DATA("a crash keeps the applied index but loses the applied data"),
+  SNAPSHOT_WITHOUT_TAIL("snapshot files lack their last key"),
+  STALE_READ_AFTER_TRANSFER("lease reads continue after a leader transfer"),
+  TSO_RESET("a new PD leader ignores the persisted TSO bound"),
+  /// The engine is not flushed on a split.
+  CHILD_BEFORE_DATA("a new Region serves before its split is durable"),
+  MERGE_WITHOUT_TAIL("a merge loses the last key of the source Region"),
+  EPOCH_NOT_CHECKED("writes are applied without an epoch check"),
+  TOMBSTONE_FORGOTTEN("a destroyed peer leaves no tombstone"),
+  /// Every store always appears alive.
+  NEVER_WAKES("a hibernated Region does not wake up when its leader's store dies"),
+  ETCD_WITHOUT_LEASE("PD followers serve etcd reads from their local state"),
+  ETCD_BEFORE_QUORUM("PD acknowledges an etcd write before a quorum has it"),
+  WATCH_FORGETS("an etcd watch ignores its start revision"),
+  /// The lease clock runs three times too fast.
+  ETCD_LEASE_SHORT("etcd leases expire early"),
+  PENDING_HIDDEN("Region heartbeats omit pending peers"),
+  /// PD's scheduling clock is frozen.
+  NEVER_GIVEN_UP("PD never times out an operator or marks a store down"),
+  COMMIT_TOO_EARLY("commit_ts is start_ts + 1 instead of a fresh timestamp", true),
+  LOCK_SKIPPED("reads ignore locks", true),
+  READS_UNKNOWN("reads do not update max_ts for async commit and 1PC", true),
+  GUARD_NOT_ASKED("follower reads skip the leader's max_ts update and memory lock check", true),
+  PAST_NOT_OVER("the resolved ts ignores locks and runs ahead of pending commits", true),
+  ROLLBACK_LOST("rollbacks write no record, so late prewrites succeed", true),
+  READ_WITHOUT_LOCK("pessimistic transactions do not lock the keys they read", true),
+  LOCKS_LEFT_BEHIND("a leader transfer loses in-memory pessimistic locks", true),
+  /// A new leader gets timestamp 1 in place of PD's, and existing write records are not indexed.
+  PAST_FORGOTTEN("a new leader does not sync max_ts and ignores earlier writes", true),
+  RECORDS_MISSED("the newest-record index misses every other write record", true),
+  LOCKS_MISSED("the locked-key index misses every other lock", true),
+  /// A snapshot read is confirmed when the snapshot is taken, not after the read.
+  CONFIRM_BEFORE_READ("a read succeeds although its peer was destroyed meanwhile", true),
+  SAFE_POINT_IGNORED("requests below the GC safe point are served", true),
+  /// Undetermined writes get StaleCommand.
+  UNDETERMINED_AS_STALE("a commit that may still take effect is reported as failed", true),
+  /// A leader sends no TimeoutNow until it has itself applied the last configuration change.
+  TRANSFER_WAITS_FOR_LEADER("a leader with a pending configuration change refuses to transfer");
+
+  private final String description;
+  private final boolean needsTransactions;
+
+  Mutant(String description) {
+    this(description, false);
+  }
+
+  Mutant(String description, boolean needsTransactions) {
+    this.description = description;
+    this.needsTransactions = needsTransactions;
+  }
+
+  /// Whether only the transactional workload can detect it.
+  public boolean needsTransactions() {
+    return needsTransactions;
+  }
+
+  /// The description that `cairn sim --list` prints.
+  public String description() {
+    return description;
+  }
+
+  /// The name on the command line, such as `lease-too-long`.
+  public String label() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /// Parses a label; throws [IllegalArgumentException] if it is unknown.
+  public static Mutant of(String label) {
+    for (var mutant : values()) {
+      if (mutant.label().equals(label)) {
+        return mutant;
+      }
+    }
+    throw new IllegalArgumentException(
+        "unknown mutant '"
+            + label
+            + "'; valid values: "
+            + String.join(", ", Arrays.stream(values()).map(Mutant::label).toList()));
+  }
+}

@@ -1,0 +1,72 @@
+package dev.cairn.sim.node;
+
+import dev.cairn.pd.cluster.RegionInfo;
+import dev.cairn.pd.driver.OperatorRequestResult;
+import dev.cairn.pd.driver.PlacementDriver;
+import dev.cairn.pd.driver.RegionHeartbeatResult;
+import dev.cairn.pd.member.Membership;
+import dev.cairn.pd.meta.IdAllocator;
+import dev.cairn.pd.operator.ScheduleCommand;
+import dev.cairn.pd.operator.SplitPolicy;
+import dev.cairn.pd.roster.MembershipException;
+import dev.cairn.pd.roster.MembershipService;
+import dev.cairn.pd.tso.TsoAllocator;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// The components that a PD leader's gRPC services would use, for one term.
+///
+/// @param term the leader's Raft term
+/// @param commandSender sends commands to Region leaders
+public record SimPdServices(
+    int term,
+    Membership membership,
+    MembershipService roster,
+    PlacementDriver driver,
+    TsoAllocator oracle,
+    IdAllocator ids,
+    Consumer<List<ScheduleCommand>> commandSender) {
+  private static final String SCATTER_GROUP = "g";
+
+  /// Handles a Region heartbeat and sends the resulting command, if any.
+  void regionHeartbeat(RegionInfo info) {
+    if (driver.isBootstrapped()
+        && driver.regionHeartbeat(info) instanceof RegionHeartbeatResult.Accepted(var order)
+        && order != null) {
+      commandSender.accept(List.of(order));
+    }
+  }
+
+  /// Removes the named member, which then rejoins by itself. Returns the outcome for the trace.
+  public String replaceMember(String name) {
+    try {
+      roster.remove(roster.find(name).id());
+      return name + " is removed";
+    } catch (MembershipException e) {
+      return String.valueOf(e.getMessage());
+    }
+  }
+
+  /// Scatters a Region within one fixed group. Returns the outcome for the trace.
+  public String scatter(long region) {
+    return dispatch(region, driver.scatter(region, SCATTER_GROUP));
+  }
+
+  /// Splits a Region in half. Returns the outcome for the trace.
+  public String split(long region) {
+    return dispatch(region, driver.split(region, SplitPolicy.APPROXIMATE, List.of()));
+  }
+
+  private String dispatch(long region, OperatorRequestResult outcome) {
+    return switch (outcome) {
+      case OperatorRequestResult.Accepted(var order) -> {
+        if (order != null) {
+          commandSender.accept(List.of(order));
+        }
+        yield "Region " + region + ": " + (order == null ? "nothing to do at once" : order);
+      }
+      case OperatorRequestResult.Refused(var reason) -> reason;
+      case OperatorRequestResult.UnknownRegion _ -> "Region " + region + " is not known";
+    };
+  }
+}

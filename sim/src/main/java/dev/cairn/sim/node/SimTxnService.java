@@ -1,0 +1,183 @@
+package dev.cairn.sim.node;
+
+import dev.cairn.base.env.Env;
+import dev.cairn.base.env.Loop;
+import dev.cairn.base.env.QueueLoad;
+import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.engine.replicated.RegionView;
+import dev.cairn.engine.replicated.ReplicatedKv;
+import dev.cairn.mvcc.TxnScheduler;
+import dev.cairn.mvcc.flow.MaxTsLimit;
+import dev.cairn.mvcc.flow.PessimisticLockTable;
+import dev.cairn.mvcc.flow.WaiterManager;
+import dev.cairn.mvcc.read.ConcurrencyManager;
+import dev.cairn.mvcc.replica.ReplicaReadLockChecker;
+import dev.cairn.mvcc.resolved.ResolvedTsAdvancer;
+import dev.cairn.server.admission.MemoryQuota;
+import dev.cairn.server.operation.ReadExecutor;
+import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.txn.TxnHandlers;
+import dev.cairn.server.txn.TxnRules;
+import dev.cairn.store.Store;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import kvproto.kvrpcpb.BatchGetRequest;
+import kvproto.kvrpcpb.BatchRollbackRequest;
+import kvproto.kvrpcpb.CheckSecondaryLocksRequest;
+import kvproto.kvrpcpb.CheckTxnStatusRequest;
+import kvproto.kvrpcpb.CommitRequest;
+import kvproto.kvrpcpb.Context;
+import kvproto.kvrpcpb.GetRequest;
+import kvproto.kvrpcpb.IsolationLevel;
+import kvproto.kvrpcpb.PessimisticLockRequest;
+import kvproto.kvrpcpb.PessimisticRollbackRequest;
+import kvproto.kvrpcpb.PrewriteRequest;
+import kvproto.kvrpcpb.ResolveLockRequest;
+import kvproto.kvrpcpb.ScanLockRequest;
+import kvproto.kvrpcpb.ScanRequest;
+import kvproto.kvrpcpb.TxnHeartBeatRequest;
+
+/// A store's transaction service: the production request handlers without gRPC. Each request gets
+/// one response.
+///
+/// Used by the process's fibers.
+public final class SimTxnService {
+  /// Three or four in-memory locks per Region; further locks are pipelined through the Raft log.
+  private static final PessimisticLockTable.Limits LOCKS_IN_MEMORY =
+      new PessimisticLockTable.Limits(1 << 10, 1 << 20, true);
+
+  /// Ten seconds as a timestamp difference.
+  private static final long RESOLVED_TS_LEAD = 10_000L << 18;
+
+  private static final int THREADS = 2;
+  private static final int QUEUE_MAX = 1024;
+  private static final long IN_FLIGHT_BYTES_MAX = 64 << 20;
+  private static final long RESPONSE_BYTES_MAX = 16 << 20;
+  private static final int KEY_BYTES_MAX = 8 << 10;
+
+  private final Mutant mutant;
+
+  private final TxnScheduler transactions;
+  private final TxnHandlers operations;
+
+  /// @param kv serves reads and writes; the store, possibly wrapped by a mutant
+  /// @param timers runs delayed tasks
+  /// @param onFatal receives uncaught exceptions
+  SimTxnService(
+      ReplicatedKv kv,
+      Store store,
+      KeyIndexes indexes,
+      Env env,
+      Loop timers,
+      SimPdClient pd,
+      Mutant mutant,
+      Consumer<Throwable> onFatal) {
+    this.mutant = mutant;
+    var regions = mutant == Mutant.ROLLBACK_LOST ? new LostRollbackMutant(kv) : kv;
+    var clock = env.clock();
+    var pool = env.loops().pool("txn", THREADS, QUEUE_MAX, onFatal);
+    var locked = indexes.locked();
+    var memory = new ConcurrencyManager(locked);
+    var readerLocks = mutant == Mutant.READS_UNKNOWN ? new ConcurrencyManager(locked) : memory;
+    Supplier<CompletionStage<Long>> timestamps =
+        mutant == Mutant.PAST_FORGOTTEN
+            ? () -> CompletableFuture.completedFuture(1L)
+            : pd::timestamp;
+    this.transactions =
+        new TxnScheduler(
+            new TxnScheduler.Dependencies(
+                regions,
+                clock,
+                pool,
+                pool,
+                timers,
+                memory,
+                indexes.loadNewest(timers),
+                LOCKS_IN_MEMORY,
+                WaiterManager.DeadlockListener.NONE,
+                timestamps));
+    var maxTsLimit = new MaxTsLimit(clock, pd::timestamp);
+    var admission = new MemoryQuota("requests under way", IN_FLIGHT_BYTES_MAX, clock);
+    this.operations =
+        TxnHandlers.create(
+            new ReadExecutor(regions, pool, pool, new QueueLoad(clock, THREADS), admission, clock),
+            new TxnHandlers.Dependencies(transactions, readerLocks, pool, maxTsLimit),
+            new TxnRules(RawFormat.V1, KEY_BYTES_MAX, RESPONSE_BYTES_MAX));
+    if (mutant != Mutant.GUARD_NOT_ASKED) {
+      store.setReadGuard(new ReplicaReadLockChecker(readerLocks));
+    }
+    new ResolvedTsAdvancer(
+            new ResolvedTsAdvancer.Dependencies(
+                store::leaderRegions,
+                readerLocks,
+                transactions.pessimisticLocks(),
+                maxTsLimit::refresh,
+                resolved -> publishResolvedTs(store, resolved, readerLocks.maxTs()),
+                _ -> {},
+                clock,
+                env.loops().open("resolved", onFatal)))
+        .start();
+  }
+
+  private void publishResolvedTs(Store store, Map<RegionView, Long> resolved, long maxTs) {
+    if (mutant == Mutant.PAST_NOT_OVER) {
+      resolved.replaceAll((_, _) -> maxTs + RESOLVED_TS_LEAD);
+    }
+    store.publishResolvedTs(resolved);
+  }
+
+  /// Called before a planned change of a Region.
+  void beforeChange(long region, Runnable change) {
+    if (mutant == Mutant.LOCKS_LEFT_BEHIND) {
+      change.run();
+    } else {
+      transactions.persistLocksBefore(region, change);
+    }
+  }
+
+  /// Serves one kvproto request and passes the response to `callback`.
+  public void serve(Object request, Consumer<Object> callback) {
+    switch (request) {
+      case GetRequest typed ->
+          run(
+              operations.get(),
+              typed.toBuilder().setContext(withMutant(typed.getContext())).build(),
+              callback);
+      case ScanRequest typed ->
+          run(
+              operations.scan(),
+              typed.toBuilder().setContext(withMutant(typed.getContext())).build(),
+              callback);
+      case BatchGetRequest typed -> run(operations.batchGet(), typed, callback);
+      case ScanLockRequest typed -> run(operations.scanLock(), typed, callback);
+      case PrewriteRequest typed -> run(operations.prewrite(), typed, callback);
+      case CommitRequest typed -> run(operations.commit(), typed, callback);
+      case BatchRollbackRequest typed -> run(operations.batchRollback(), typed, callback);
+      case ResolveLockRequest typed -> run(operations.resolveLock(), typed, callback);
+      case CheckTxnStatusRequest typed -> run(operations.checkTxnStatus(), typed, callback);
+      case CheckSecondaryLocksRequest typed ->
+          run(operations.checkSecondaryLocks(), typed, callback);
+      case PessimisticLockRequest typed -> run(operations.pessimisticLock(), typed, callback);
+      case PessimisticRollbackRequest typed ->
+          run(operations.pessimisticRollback(), typed, callback);
+      case TxnHeartBeatRequest typed -> run(operations.heartBeat(), typed, callback);
+      default ->
+          throw new IllegalArgumentException("unsupported request type: " + request.getClass());
+    }
+  }
+
+  private static <Q, R> void run(
+      RequestHandler<Q, R> operation, Q request, Consumer<Object> callback) {
+    operation.handle(request, callback::accept);
+  }
+
+  /// Implements [Mutant#LOCK_SKIPPED] by downgrading the read to read committed.
+  private Context withMutant(Context context) {
+    return mutant == Mutant.LOCK_SKIPPED
+        ? context.toBuilder().setIsolationLevel(IsolationLevel.RC).build()
+        : context;
+  }
+}

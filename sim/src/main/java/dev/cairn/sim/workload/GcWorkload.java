@@ -1,0 +1,63 @@
+package dev.cairn.sim.workload;
+
+import dev.cairn.base.bytes.Key;
+import dev.cairn.client.txn.TxnCluster.Reply;
+import java.time.Duration;
+import kvproto.kvrpcpb.Context;
+import kvproto.kvrpcpb.Op;
+import kvproto.kvrpcpb.ScanLockRequest;
+import kvproto.kvrpcpb.ScanLockResponse;
+
+/// Keeps a few seconds of history: advances the GC safe point, but never past an unresolved lock.
+final class GcWorkload implements Workload {
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+  private final Client client;
+  private final SimTxnCluster cluster;
+  private final long lifeTime;
+
+  GcWorkload(Client client) {
+    this.client = client;
+    this.cluster = new SimTxnCluster(client, false);
+    this.lifeTime =
+        dev.cairn.mvcc.record.Timestamps.ofMillis(client.random().between(4_000, 12_000));
+  }
+
+  @Override
+  public void run() {
+    while (!client.control().isStopped()) {
+      cluster.pause(INTERVAL);
+      cluster.timestamp().ifPresent(now -> advance(now - lifeTime));
+    }
+  }
+
+  private void advance(long target) {
+    long safePoint = target;
+    var next = Key.EMPTY;
+    do {
+      var led = cluster.region(next).orElse(null);
+      if (led == null) {
+        return;
+      }
+      var context =
+          Context.newBuilder()
+              .setRegionId(led.region().getId())
+              .setRegionEpoch(led.region().getRegionEpoch())
+              .setPeer(led.leader());
+      var request = ScanLockRequest.newBuilder().setContext(context).setMaxVersion(target).build();
+      Reply<ScanLockResponse> reply = cluster.call(led.leader(), request, INTERVAL);
+      if (!(reply instanceof Reply.Answered<ScanLockResponse>(var response))
+          || response.hasRegionError()
+          || response.hasError()) {
+        return;
+      }
+      for (var lock : response.getLocksList()) {
+        if (lock.getLockType() != Op.PessimisticLock) {
+          safePoint = Math.min(safePoint, lock.getLockVersion() - 1);
+        }
+      }
+      next = Key.of(led.region().getEndKey().toByteArray());
+    } while (!next.isEmpty());
+    client.cluster().advanceGcSafePoint(safePoint);
+  }
+}

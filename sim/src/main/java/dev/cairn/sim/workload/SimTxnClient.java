@@ -1,0 +1,62 @@
+package dev.cairn.sim.workload;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.client.txn.TxnClient;
+import dev.cairn.client.txn.TxnConfig;
+import dev.cairn.sim.node.Mutant;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// One workload's transaction client, with random timeouts and a random choice of 1PC, async commit
+/// and 2PC.
+///
+/// Used by one fiber.
+final class SimTxnClient {
+  private final TxnClient transactions;
+  private final long lockTtlNanos;
+
+  SimTxnClient(Workload.Client client) {
+    var random = client.random();
+    var config =
+        new TxnConfig(
+            Duration.ofMillis(random.between(2_000, 20_000)),
+            Duration.ofMillis(random.logUniform(300, 3_000)),
+            random.nextBoolean(0.6) ? 256 : 0,
+            random.nextBoolean(0.5),
+            random.nextBoolean(0.5));
+    this.lockTtlNanos = config.lockTime().toNanos();
+    var env = Objects.requireNonNull(client.machine().process()).env();
+    boolean commitsTooEarly = client.cluster().mutant() == Mutant.COMMIT_TOO_EARLY;
+    this.transactions =
+        new TxnClient(new SimTxnCluster(client, commitsTooEarly), env.clock(), env.dice(), config);
+  }
+
+  TxnClient transactions() {
+    return transactions;
+  }
+
+  /// The minimum TTL of its locks.
+  long lockTtlNanos() {
+    return lockTtlNanos;
+  }
+
+  /// Returns the result of `work`, or empty if a request failed or timed out.
+  static <T> Optional<T> attempt(Supplier<T> work) {
+    try {
+      return Optional.of(work.get());
+    } catch (CairnException failure) {
+      if (failure.code() != ErrorCode.REQUEST_FAILED) {
+        throw failure;
+      }
+      return Optional.empty();
+    }
+  }
+
+  static ByteString bytes(String text) {
+    return ByteString.copyFromUtf8(text);
+  }
+}

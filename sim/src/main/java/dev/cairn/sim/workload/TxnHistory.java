@@ -1,0 +1,49 @@
+package dev.cairn.sim.workload;
+
+import dev.cairn.sim.check.Anomaly;
+import dev.cairn.sim.check.BankChecker;
+import dev.cairn.sim.check.CycleChecker;
+import dev.cairn.sim.check.IsolationModel;
+import dev.cairn.sim.check.LockLossChecker;
+import dev.cairn.sim.history.ListTransaction;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+
+/// The histories of the transactional workloads of one run.
+final class TxnHistory {
+  private final List<BankChecker.BalanceRead> balanceReads = new ArrayList<>();
+  private final List<ListTransaction> lists = new ArrayList<>();
+  private final List<ListTransaction> lockedLists = new ArrayList<>();
+  private final List<LockLossChecker.LockLoss> lockLosses = new ArrayList<>();
+  private final AtomicInteger numbers = new AtomicInteger();
+
+  TxnBankWorkload newBankWorkload(Workload.Client client) {
+    var accounts = TxnBankWorkload.accounts(client.cluster().topology().regions());
+    return new TxnBankWorkload(client, accounts, balanceReads);
+  }
+
+  TxnListAppendWorkload newListWorkload(Workload.Client client, boolean pessimistic) {
+    return new TxnListAppendWorkload(
+        client, pessimistic, pessimistic ? lockedLists : lists, lockLosses, numbers);
+  }
+
+  /// The number of recorded reads and transactions.
+  int size() {
+    return balanceReads.size() + lists.size() + lockedLists.size();
+  }
+
+  /// Returns the first anomaly of any checker. `isGraceful` means that all leader changes were
+  /// planned.
+  Optional<Anomaly> findAnomaly(boolean isGraceful) {
+    return Stream.<Optional<Anomaly>>of(
+            BankChecker.findAnomaly(balanceReads, TxnBankWorkload.TOTAL),
+            LockLossChecker.findAnomaly(isGraceful ? lockLosses : List.of()),
+            CycleChecker.findAnomaly(lists, IsolationModel.SNAPSHOT_ISOLATION),
+            CycleChecker.findAnomaly(lockedLists, IsolationModel.STRICT_SERIALIZABLE))
+        .flatMap(Optional::stream)
+        .findFirst();
+  }
+}

@@ -1,0 +1,207 @@
+package dev.cairn.sim.workload;
+
+import dev.cairn.sim.history.RegisterCall;
+import dev.cairn.sim.history.RegisterOperation;
+import dev.cairn.sim.history.RegisterOutcome;
+import dev.cairn.sim.node.SimulatedCluster;
+import dev.cairn.sim.node.Violation;
+import dev.cairn.sim.runtime.SeededRandom;
+import dev.cairn.sim.runtime.SimMachine;
+import dev.cairn.sim.runtime.SimProcess;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/// Runs the workloads of all clients, performs the final reads and runs the checkers.
+///
+/// Used on the simulation thread only.
+public final class WorkloadRunner {
+  private static final int KEYS_MAX = 12;
+  private static final double ETCD_PROBABILITY = 0.5;
+  private static final int ETCD_CLIENTS = 3;
+  private static final long THINK_MIN_NANOS = 10_000_000;
+  private static final long THINK_MAX_NANOS = 200_000_000;
+
+  /// A transaction is many requests, so its clients think longer.
+  private static final long THINK_MIN_TXN_NANOS = 20_000_000;
+
+  private static final long THINK_MAX_TXN_NANOS = 1_000_000_000;
+
+  /// Longer runs are slowed down to record no more than a run of this length, because the history
+  /// stays in memory until it is checked.
+  private static final long FULL_SPEED_NANOS = 600_000_000_000L;
+
+  private final SimulatedCluster cluster;
+  private final SeededRandom random;
+  private final RunHistory histories;
+  private final List<String> keys = new ArrayList<>();
+  private int nextClientNumber;
+  private int running;
+  private final Workload.Control control = new RunnerControl();
+  private boolean stopped;
+  private long pausedUntil;
+  private boolean finalReadDone;
+
+  public WorkloadRunner(SimulatedCluster cluster, SeededRandom random) {
+    this.cluster = cluster;
+    this.random = random;
+    this.histories = new RunHistory(new HistoryRecorder(cluster));
+    int regions = cluster.topology().regions();
+    int count = (int) random.between(1, KEYS_MAX);
+    for (int i = 0; i < count; i++) {
+      keys.add((char) ('a' + i % regions) + "/register" + i);
+    }
+  }
+
+  /// Starts the workloads. With [WorkloadKind#RAW], each client runs the register workload and one
+  /// other; with [WorkloadKind#TXN], the bank and list-append workloads.
+  public void start(WorkloadKind kind, long lengthNanos) {
+    long slowdown = Math.max(1, lengthNanos / FULL_SPEED_NANOS);
+    switch (kind) {
+      case RAW -> startRaw(random.logUniform(THINK_MIN_NANOS, THINK_MAX_NANOS) * slowdown);
+      case TXN ->
+          startTransactions(random.logUniform(THINK_MIN_TXN_NANOS, THINK_MAX_TXN_NANOS) * slowdown);
+    }
+  }
+
+  private void startTransactions(long think) {
+    var txnHistory = this.histories.transactional();
+    for (var machine : cluster.clients()) {
+      var process = machine.start(thrown -> cluster.reportException(thrown));
+      spawn(process, txnHistory.newBankWorkload(client(machine, think)));
+      spawn(process, txnHistory.newListWorkload(client(machine, think), random.nextBoolean(0.5)));
+    }
+    var first = cluster.clients().getFirst();
+    spawn(Objects.requireNonNull(first.process()), new GcWorkload(client(first, think)));
+  }
+
+  private void startRaw(long think) {
+    for (var machine : cluster.clients()) {
+      var process = machine.start(thrown -> cluster.reportException(thrown));
+      spawn(process, new RegisterWorkload(client(machine, think), keys));
+      spawn(process, randomWorkload(client(machine, 2 * think)));
+    }
+    if (random.nextBoolean(ETCD_PROBABILITY)) {
+      startEtcd(think);
+    }
+  }
+
+  /// Some clients also use PD's etcd API.
+  private void startEtcd(long think) {
+    var etcd = histories.etcd();
+    for (var machine : cluster.clients().subList(0, ETCD_CLIENTS)) {
+      var process = Objects.requireNonNull(machine.process());
+      spawn(process, new EtcdRegisterWorkload(client(machine, 2 * think), etcd));
+      spawn(process, new EtcdWatchWorkload(client(machine, think), etcd));
+      spawn(process, new EtcdLeaseWorkload(client(machine, think), etcd));
+    }
+  }
+
+  private Workload randomWorkload(Workload.Client client) {
+    return switch (random.nextInt(5)) {
+      case 0 -> histories.newListWorkload(client, List.of("a/list", lastRegion() + "/list"));
+      case 1 -> histories.newBankWorkload(client, "a/bank");
+      case 2 -> histories.newSetWorkload(client);
+      case 3 -> histories.newCounterWorkload(client, lastRegion() + "/counter");
+      default -> histories.newTimestampWorkload(client);
+    };
+  }
+
+  private char lastRegion() {
+    return (char) ('a' + cluster.topology().regions() - 1);
+  }
+
+  private Workload.Client client(SimMachine machine, long think) {
+    var own = random.fork();
+    return new Workload.Client(
+        nextClientNumber++,
+        cluster,
+        machine,
+        new SimRawClient(cluster, machine, own),
+        histories.recorder(),
+        own,
+        think,
+        control);
+  }
+
+  private void spawn(SimProcess process, Workload workload) {
+    running++;
+    process.spawn(
+        "client",
+        () -> {
+          workload.run();
+          running--;
+          if (stopped && running == 0) {
+            runFinalReads(process);
+          }
+        });
+  }
+
+  /// Pauses all clients for `nanos` after their current operation, so that Regions can hibernate.
+  public void pauseClients(long nanos) {
+    pausedUntil = cluster.world().now() + nanos;
+  }
+
+  private final class RunnerControl implements Workload.Control {
+    @Override
+    public boolean isStopped() {
+      return stopped;
+    }
+
+    @Override
+    public long pauseNanos() {
+      return stopped ? 0 : pausedUntil - cluster.world().now();
+    }
+  }
+
+  /// Lets clients finish their current operation, and then starts the final reads.
+  public void stop() {
+    stopped = true;
+  }
+
+  private void runFinalReads(SimProcess process) {
+    var client = client(process.machine(), 1);
+    for (String key : keys) {
+      var call = new RegisterCall.Get(key);
+      int number = client.recorder().invoke(client.number(), call);
+      client.recorder().complete(number, client.session().run(call, false));
+    }
+    for (String element : histories.attempted()) {
+      var read = client.session().run(new RegisterCall.Get(element), false);
+      if (read instanceof RegisterOutcome.Read(var value) && value.isPresent()) {
+        histories.recordFound(element);
+      }
+    }
+    finalReadDone = true;
+  }
+
+  /// Whether all workloads and the final reads have finished.
+  public boolean isDone() {
+    return finalReadDone;
+  }
+
+  /// The number of register operations in flight.
+  public int inFlight() {
+    return histories.recorder().inFlight();
+  }
+
+  /// The number of transactions recorded for the checkers.
+  public int transactions() {
+    return histories.transactional().size();
+  }
+
+  /// The register history.
+  public List<RegisterOperation> history() {
+    return histories.recorder().history();
+  }
+
+  /// Runs the checkers. `isGraceful` means that all leader changes were planned.
+  public void checkHistories(boolean isGraceful) {
+    histories
+        .findAnomaly(isGraceful)
+        .ifPresent(found ->
+            cluster.reportViolation(
+                new Violation(
+                    found.invariant(), found.description(), found.evidence(), found.operations())));
+  }
+}

@@ -1,0 +1,138 @@
+package dev.cairn.sim.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.base.env.SystemEnv;
+import dev.cairn.sim.fault.FaultKind;
+import dev.cairn.sim.node.Mutant;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Checks that the simulator detects every mutant. docs/testing.md lists how soon.
+@ExtendWith(QuietLogsExtension.class)
+final class MutantsTest {
+  private static final Logger log = LoggerFactory.getLogger(MutantsTest.class);
+  private static final int THREADS = 2;
+
+  /// The mutants of the default tier, which the first few seeds detect. The full tier has the rest.
+  static final Set<Mutant> QUICK =
+      EnumSet.of(
+          Mutant.ACK_BEFORE_QUORUM,
+          Mutant.APPLIED_AHEAD_OF_DATA,
+          Mutant.MERGE_WITHOUT_TAIL,
+          Mutant.PENDING_HIDDEN,
+          Mutant.LOCK_SKIPPED);
+
+  /// The seeds within which a mutant must be detected, and the faults that expose it.
+  ///
+  /// @param first the first seed; for rare mutants, shortly before a seed known to detect them, to
+  ///   keep the test fast
+  private record Bound(long first, int seeds, Set<FaultKind> faults) {
+    Bound(int seeds, Set<FaultKind> faults) {
+      this(1, seeds, faults);
+    }
+  }
+
+  private static Bound bound(Mutant mutant) {
+    return switch (mutant) {
+      case NONE -> throw new IllegalArgumentException("NONE is not a mutant");
+      case ACK_BEFORE_QUORUM -> new Bound(10, Set.of(FaultKind.KILL, FaultKind.PARTITION));
+      case LEASE_TOO_LONG ->
+          new Bound(10, Set.of(FaultKind.PARTITION, FaultKind.TRANSFER, FaultKind.PAUSE));
+      case VOTE_NOT_PERSISTED ->
+          new Bound(
+              50,
+              200,
+              Set.of(
+                  FaultKind.KILL,
+                  FaultKind.POWER,
+                  FaultKind.RESTART,
+                  FaultKind.SLOW_LINK,
+                  FaultKind.ONE_WAY,
+                  FaultKind.LOSS,
+                  FaultKind.PARTIAL));
+      case APPLIED_AHEAD_OF_DATA -> new Bound(10, Set.of(FaultKind.POWER, FaultKind.KILL));
+      case SNAPSHOT_WITHOUT_TAIL -> new Bound(10, Set.of(FaultKind.WIPE, FaultKind.MEMBERSHIP));
+      case STALE_READ_AFTER_TRANSFER -> new Bound(10, Set.of(FaultKind.TRANSFER));
+      case CHILD_BEFORE_DATA ->
+          new Bound(10, Set.of(FaultKind.SPLIT, FaultKind.KILL, FaultKind.POWER));
+      case MERGE_WITHOUT_TAIL -> new Bound(10, Set.of(FaultKind.MERGE, FaultKind.SPLIT));
+      case EPOCH_NOT_CHECKED ->
+          new Bound(70, 120, Set.of(FaultKind.SPLIT, FaultKind.TRANSFER, FaultKind.STALL));
+      case TOMBSTONE_FORGOTTEN ->
+          new Bound(50, 200, Set.of(FaultKind.MEMBERSHIP, FaultKind.PARTITION, FaultKind.PARTIAL));
+      case NEVER_WAKES -> new Bound(12, 30, Set.of(FaultKind.WIPE));
+      case TSO_RESET -> new Bound(10, Set.of(FaultKind.PD_KILL, FaultKind.WALL_CLOCK));
+      case ETCD_WITHOUT_LEASE -> new Bound(30, Set.of(FaultKind.PD_CUT, FaultKind.PAUSE));
+      case ETCD_BEFORE_QUORUM -> new Bound(30, Set.of(FaultKind.PD_KILL, FaultKind.PD_CUT));
+      case WATCH_FORGETS, ETCD_LEASE_SHORT -> new Bound(10, Set.of(FaultKind.PD_KILL));
+      case PENDING_HIDDEN -> new Bound(10, Set.of(FaultKind.WIPE));
+      case NEVER_GIVEN_UP -> new Bound(10, Set.of(FaultKind.SPLIT_WISH));
+      case COMMIT_TOO_EARLY, LOCK_SKIPPED, READS_UNKNOWN, READ_WITHOUT_LOCK, PAST_NOT_OVER ->
+          new Bound(10, Set.of());
+      case CONFIRM_BEFORE_READ ->
+          new Bound(60, Set.of(FaultKind.SLOW_READ, FaultKind.MEMBERSHIP, FaultKind.SHUFFLE));
+      case SAFE_POINT_IGNORED -> new Bound(10, Set.of());
+      case UNDETERMINED_AS_STALE -> new Bound(100, Set.of(FaultKind.ONE_WAY));
+      case TRANSFER_WAITS_FOR_LEADER -> new Bound(40, Set.of(FaultKind.IO_HANG));
+      case GUARD_NOT_ASKED -> new Bound(30, Set.of());
+      case LOCKS_LEFT_BEHIND -> new Bound(30, Set.of(FaultKind.TRANSFER));
+      case PAST_FORGOTTEN -> new Bound(30, Set.of(FaultKind.KILL, FaultKind.PAUSE));
+      case RECORDS_MISSED, LOCKS_MISSED -> new Bound(30, Set.of());
+      case ROLLBACK_LOST -> new Bound(30, Set.of(FaultKind.LOSS, FaultKind.PAUSE));
+    };
+  }
+
+  static Stream<Mutant> remaining() {
+    return Arrays.stream(Mutant.values())
+        .filter(mutant -> mutant != Mutant.NONE && !QUICK.contains(mutant));
+  }
+
+  @ParameterizedTest
+  @FieldSource("QUICK")
+  void aQuickMutantIsDetected(Mutant mutant) {
+    assertDetected(mutant);
+  }
+
+  @Tag("full")
+  @ParameterizedTest
+  @MethodSource("remaining")
+  void everyOtherMutantIsDetected(Mutant mutant) {
+    assertDetected(mutant);
+  }
+
+  private static void assertDetected(Mutant mutant) {
+    var bound = bound(mutant);
+    var settings = SimulationSettings.of(bound.first()).with(mutant).with(bound.faults());
+    var limit = new Swarm.Limit(bound.seeds(), Long.MAX_VALUE / 2);
+    var failed = new Swarm(SystemEnv.create(), settings, limit, _ -> {}).run(THREADS).failed();
+    assertThat(failed)
+        .as("%s within %d seeds from %d", mutant, bound.seeds(), bound.first())
+        .isPresent();
+    var result = failed.get();
+    log.info(
+        "{} is detected by seed {}: {}",
+        mutant.label(),
+        result.settings().seed(),
+        result.violation().orElseThrow().invariant());
+    // The same seed must pass without the mutant.
+    SimulationAssertions.assertNoViolation(
+        Simulation.run(result.settings().with(Mutant.NONE), null));
+  }
+
+  @Test
+  void everyMutantHasAUniqueLabel() {
+    assertThat(Arrays.stream(Mutant.values()).map(Mutant::label)).doesNotHaveDuplicates();
+    assertThat(EnumSet.allOf(Mutant.class)).allMatch(one -> Mutant.of(one.label()) == one);
+  }
+}
