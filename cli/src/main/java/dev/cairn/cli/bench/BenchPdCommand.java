@@ -6,11 +6,11 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.tools.bench.EachSecond;
-import dev.cairn.tools.bench.Figures;
-import dev.cairn.tools.bench.PlacementLoad;
-import dev.cairn.tools.bench.PretendRegions;
-import dev.cairn.tools.bench.Tally;
+import dev.cairn.tools.bench.FakeTopology;
+import dev.cairn.tools.bench.LatencyRecorder;
+import dev.cairn.tools.bench.OperationStats;
+import dev.cairn.tools.bench.PdWorkload;
+import dev.cairn.tools.bench.ProgressTicker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -89,17 +89,17 @@ public final class BenchPdCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    PretendRegions all;
+    FakeTopology all;
     Duration measured;
     try {
-      all = new PretendRegions(regions, stores);
+      all = new FakeTopology(regions, stores);
       measured = DurationText.parse(duration);
     } catch (IllegalArgumentException wrong) {
       throw new CairnException(ErrorCode.CONFIG_INVALID, String.valueOf(wrong.getMessage()), wrong);
     }
-    try (var load = new PlacementLoad(pd, all)) {
+    try (var load = new PdWorkload(pd, all)) {
       long begun = System.nanoTime();
-      load.found();
+      load.bootstrap();
       console.note(
           String.format(
               Locale.ROOT,
@@ -107,16 +107,16 @@ public final class BenchPdCommand implements Callable<Integer> {
               regions,
               stores,
               (System.nanoTime() - begun) / 1e9));
-      load.begin(rate);
-      load.storm(storm);
-      double seconds = EachSecond.pass(measured, (since, _) -> note(load, since));
-      show(load.figures(seconds));
+      load.start(rate);
+      load.startOverload(storm);
+      double seconds = ProgressTicker.runFor(measured, (since, _) -> note(load, since));
+      show(load.stats(seconds));
     }
     return Exit.OK;
   }
 
-  private void note(PlacementLoad load, double since) {
-    var latest = load.tallies().stream().map(Tally::takeInterval).toList();
+  private void note(PdWorkload load, double since) {
+    var latest = load.recorders().stream().map(LatencyRecorder::takeInterval).toList();
     if (!quiet) {
       console.note(
           String.format(
@@ -134,14 +134,14 @@ public final class BenchPdCommand implements Callable<Integer> {
     }
   }
 
-  private void show(List<Figures> figures) {
+  private void show(List<OperationStats> figures) {
     if (json) {
       var out = JsonNodeFactory.instance.objectNode();
       out.put("regions", regions).put("stores", stores).put("heartbeats_per_second", rate);
       figures.forEach(one -> out.set(one.name().replace(' ', '_'), one.json()));
       console.say(out.toString());
     } else {
-      Figures.table(figures).forEach(console::say);
+      OperationStats.table(figures).forEach(console::say);
     }
   }
 }

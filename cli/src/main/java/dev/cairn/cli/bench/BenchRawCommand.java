@@ -7,14 +7,14 @@ import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.tools.bench.BatchTarget;
-import dev.cairn.tools.bench.Callers;
-import dev.cairn.tools.bench.EachSecond;
+import dev.cairn.tools.bench.BenchmarkTarget;
+import dev.cairn.tools.bench.ClosedLoopDriver;
 import dev.cairn.tools.bench.EtcdTarget;
-import dev.cairn.tools.bench.Report;
-import dev.cairn.tools.bench.Tally;
-import dev.cairn.tools.bench.Target;
+import dev.cairn.tools.bench.LatencyRecorder;
+import dev.cairn.tools.bench.ProgressTicker;
+import dev.cairn.tools.bench.RawBenchmarkReport;
+import dev.cairn.tools.bench.RawWorkloadSpec;
 import dev.cairn.tools.bench.UnaryTarget;
-import dev.cairn.tools.bench.Workload;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -143,22 +143,22 @@ public final class BenchRawCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    Workload workload;
+    RawWorkloadSpec workload;
     Duration measured;
     Duration before;
     try {
-      workload = new Workload(keys, keySize, valueSize, gets);
+      workload = new RawWorkloadSpec(keys, keySize, valueSize, gets);
       measured = DurationText.parse(duration);
       before = DurationText.parse(warmUp);
     } catch (IllegalArgumentException wrong) {
       throw new CairnException(ErrorCode.CONFIG_INVALID, String.valueOf(wrong.getMessage()), wrong);
     }
-    var puts = new Tally();
-    var getTally = new Tally();
+    var puts = new LatencyRecorder();
+    var getTally = new LatencyRecorder();
     long seed = System.nanoTime();
     try (var system = connect()) {
       system.open();
-      var all = new Callers(system, workload, puts, getTally, seed);
+      var all = new ClosedLoopDriver(system, workload, puts, getTally, seed);
       if (gets > 0 && !noLoad) {
         note("writing " + keys + " keys");
         long begun = System.nanoTime();
@@ -175,14 +175,16 @@ public final class BenchRawCommand implements Callable<Integer> {
       double seconds = watch("", measured, puts, getTally);
       all.stop();
       left.await(DRAIN_MAX.toMillis(), TimeUnit.MILLISECONDS);
-      var report = new Report(describe(), workload, callers, connections, seconds, puts, getTally);
+      var report =
+          new RawBenchmarkReport(
+              describe(), workload, callers, connections, seconds, puts, getTally);
       show(report);
       long done = puts.total().getTotalCount() + getTally.total().getTotalCount();
       return done == 0 ? Exit.FAILED : Exit.OK;
     }
   }
 
-  private void show(Report report) {
+  private void show(RawBenchmarkReport report) {
     if (json) {
       console.say(report.json().toString());
     } else {
@@ -197,7 +199,7 @@ public final class BenchRawCommand implements Callable<Integer> {
     };
   }
 
-  private Target connect() {
+  private BenchmarkTarget connect() {
     return switch (target) {
       case CAIRN -> {
         var cluster = ClusterConnection.connect(pd, PATIENCE, clientThreads);
@@ -208,9 +210,9 @@ public final class BenchRawCommand implements Callable<Integer> {
   }
 
   /// Prints progress every second for `time`, and returns the elapsed seconds.
-  private double watch(String phase, Duration time, Tally puts, Tally getTally)
+  private double watch(String phase, Duration time, LatencyRecorder puts, LatencyRecorder getTally)
       throws InterruptedException {
-    return EachSecond.pass(
+    return ProgressTicker.runFor(
         time,
         (since, passed) -> {
           var put = puts.takeInterval();

@@ -10,9 +10,9 @@ import dev.cairn.client.internal.RemoteTxnCluster;
 import dev.cairn.client.txn.TxnClient;
 import dev.cairn.client.txn.TxnConfig;
 import dev.cairn.tools.bench.TpccRun;
-import dev.cairn.tools.bench.tpcc.Audit;
-import dev.cairn.tools.bench.tpcc.Population;
 import dev.cairn.tools.bench.tpcc.Terminal;
+import dev.cairn.tools.bench.tpcc.TpccConsistencyCheck;
+import dev.cairn.tools.bench.tpcc.TpccLoader;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -121,7 +121,7 @@ public final class BenchTpccCommand implements Callable<Integer> {
   }
 
   private void prepare(TxnClient client) {
-    var population = new Population(client, warehouses);
+    var population = new TpccLoader(client, warehouses);
     long begun = System.nanoTime();
     telling(population::rows, () -> population.load(Math.max(threads, PREPARING_MIN)));
     double took = (System.nanoTime() - begun) / 1e9;
@@ -153,22 +153,22 @@ public final class BenchTpccCommand implements Callable<Integer> {
   }
 
   private int measure(TxnClient client, Duration time) throws InterruptedException {
-    int there = Population.warehouses(client);
+    int there = TpccLoader.warehouses(client);
     if (there == 0) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED, "no warehouses found; run without --no-prepare to load them");
     }
     var run = new TpccRun();
-    run.go(terminals(client, there), time, this::note);
+    run.runFor(terminals(client, there), time, this::note);
     console.say(
         "TPC-C: %d warehouses, %d threads, %s, %s"
             .formatted(
                 there, threads, DurationText.of(time), optimistic ? "optimistic" : "locking"));
     run.report().forEach(console::say);
     note("checking the consistency of all tables");
-    var broken = Audit.run(client, there, threads);
-    Audit.lines(broken).forEach(console::say);
-    var loss = run.loss();
+    var broken = TpccConsistencyCheck.run(client, there, threads);
+    TpccConsistencyCheck.lines(broken).forEach(console::say);
+    var loss = run.dataLoss();
     if (loss != null) {
       throw loss;
     }

@@ -6,9 +6,9 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.tools.bench.Figures;
+import dev.cairn.tools.bench.OperationStats;
 import dev.cairn.tools.bench.TsoBenchmark;
-import dev.cairn.tools.bench.TsoBenchmark.Shape;
+import dev.cairn.tools.bench.TsoBenchmark.RequestLayout;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -87,11 +87,11 @@ public final class BenchTsoCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    Shape shape;
+    RequestLayout shape;
     Duration before;
     Duration measured;
     try {
-      shape = Shape.of(callers, streams, requests);
+      shape = RequestLayout.of(callers, streams, requests);
       before = DurationText.parse(warmUp);
       measured = DurationText.parse(duration);
     } catch (IllegalArgumentException wrong) {
@@ -100,12 +100,12 @@ public final class BenchTsoCommand implements Callable<Integer> {
     var figures =
         new TsoBenchmark(pd, shape, quiet ? _ -> {} : console::note).run(before, measured);
     show(shape, figures);
-    var tally = figures.tally();
+    var tally = figures.recorder();
     boolean good = tally.total().getTotalCount() > 0 && tally.failureCount() == 0;
     return good ? Exit.OK : Exit.FAILED;
   }
 
-  private void show(Shape shape, Figures figures) {
+  private void show(RequestLayout shape, OperationStats figures) {
     double perSecond = figures.perSecond() * shape.count();
     if (json) {
       var out = JsonNodeFactory.instance.objectNode();
@@ -125,6 +125,6 @@ public final class BenchTsoCommand implements Callable<Integer> {
             shape.requests(),
             shape.count(),
             figures.seconds()));
-    Figures.table(List.of(figures)).forEach(console::say);
+    OperationStats.table(List.of(figures)).forEach(console::say);
   }
 }

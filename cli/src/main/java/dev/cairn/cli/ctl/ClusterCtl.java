@@ -2,7 +2,7 @@ package dev.cairn.cli.ctl;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.cli.terminal.Console;
-import dev.cairn.tools.io.Table;
+import dev.cairn.tools.io.TextTable;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,7 +38,7 @@ final class ClusterCtl implements Callable<Integer> {
     answer.set("version", version);
     var begun = status.path("raft_bootstrap_time").asText();
     var table =
-        new Table("CLUSTER", "VERSION", "REPLICAS", "BEGUN", "REPLICATED")
+        new TextTable("CLUSTER", "VERSION", "REPLICAS", "BEGUN", "REPLICATED")
             .row(
                 cluster.path("id").asText(),
                 version.asText(),

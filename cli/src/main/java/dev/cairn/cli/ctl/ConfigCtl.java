@@ -6,8 +6,8 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.CommandGroup;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.tools.io.PdHttp;
-import dev.cairn.tools.io.Table;
+import dev.cairn.tools.io.PdHttpClient;
+import dev.cairn.tools.io.TextTable;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -75,7 +75,7 @@ final class ConfigCtl extends CommandGroup {
 
     private int pd() {
       var answer = flags.http().get("/config");
-      var table = new Table("GROUP", "SETTING", "VALUE");
+      var table = new TextTable("GROUP", "SETTING", "VALUE");
       for (var group : answer.properties()) {
         for (var setting : group.getValue().properties()) {
           var value = setting.getValue().asText();
@@ -86,14 +86,14 @@ final class ConfigCtl extends CommandGroup {
     }
 
     private int store(StoreHttp asked) {
-      var answer = PdHttp.parse(asked.ask("/config"));
-      var changed = PdHttp.parse(asked.ask("/config/changed"));
-      var table = new Table("SETTING", "VALUE", "");
+      var answer = PdHttpClient.parse(asked.ask("/config"));
+      var changed = PdHttpClient.parse(asked.ask("/config/changed"));
+      var table = new TextTable("SETTING", "VALUE", "");
       addAll("", answer, changed, table);
       return flags.show(console, answer, table);
     }
 
-    private static void addAll(String prefix, JsonNode group, JsonNode changed, Table table) {
+    private static void addAll(String prefix, JsonNode group, JsonNode changed, TextTable table) {
       for (var one : group.properties()) {
         var key = prefix + one.getKey();
         var value = one.getValue();
@@ -161,7 +161,7 @@ final class ConfigCtl extends CommandGroup {
       var form = NODES.objectNode();
       form.put(setting, value.equals("default") ? null : value);
       for (var one : flags().stores(which.equals("all") ? null : Long.valueOf(which))) {
-        var answer = PdHttp.parse(one.change("/config", form));
+        var answer = PdHttpClient.parse(one.change("/config", form));
         boolean isLater = !answer.path("after_restart").isEmpty();
         console()
             .say("store " + one.id() + (isLater ? ": takes effect after a restart" : ": done"));
@@ -170,7 +170,7 @@ final class ConfigCtl extends CommandGroup {
     }
 
     @Override
-    JsonNode send(PdHttp pd) {
+    JsonNode send(PdHttpClient pd) {
       var path = "/config" + (seconds == null ? "" : "?ttlSecond=" + seconds);
       return pd.send("POST", path, NODES.objectNode().put(setting, value));
     }

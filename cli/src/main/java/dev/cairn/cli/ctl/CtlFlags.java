@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.tools.io.JsonHttp;
-import dev.cairn.tools.io.PdHttp;
-import dev.cairn.tools.io.Table;
+import dev.cairn.tools.io.JsonHttpClient;
+import dev.cairn.tools.io.PdHttpClient;
+import dev.cairn.tools.io.TextTable;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -27,23 +27,24 @@ final class CtlFlags {
     return json;
   }
 
-  PdHttp http() {
-    return new PdHttp(cluster.pd(), new JsonHttp(cluster.timeout(), cluster.tls()));
+  PdHttpClient http() {
+    return new PdHttpClient(cluster.pd(), new JsonHttpClient(cluster.timeout(), cluster.tls()));
   }
 
   /// A client of the PD member at `endpoint` only.
-  PdHttp http(String endpoint) {
-    return new PdHttp(List.of(endpoint), new JsonHttp(cluster.timeout(), cluster.tls()));
+  PdHttpClient http(String endpoint) {
+    return new PdHttpClient(
+        List.of(endpoint), new JsonHttpClient(cluster.timeout(), cluster.tls()));
   }
 
   /// The store with this ID, or all stores if it is null.
   List<StoreHttp> stores(@Nullable Long id) {
-    return StoreHttp.of(http(), new JsonHttp(cluster.timeout(), cluster.tls()), id);
+    return StoreHttp.of(http(), new JsonHttpClient(cluster.timeout(), cluster.tls()), id);
   }
 
-  int show(Console console, JsonNode answer, Table table) {
+  int show(Console console, JsonNode answer, TextTable table) {
     if (json) {
-      console.say(PdHttp.pretty(answer));
+      console.say(PdHttpClient.pretty(answer));
     } else {
       table.lines().forEach(console::say);
     }

@@ -2,8 +2,8 @@ package dev.cairn.cli.ctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.cli.terminal.Console;
-import dev.cairn.tools.io.PdHttp;
-import dev.cairn.tools.io.Table;
+import dev.cairn.tools.io.PdHttpClient;
+import dev.cairn.tools.io.TextTable;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,7 +35,7 @@ final class FormatLevelCtl implements Callable<Integer> {
                   answer.path("required").asText(),
                   answer.path("hold").asText("none")));
     }
-    var table = new Table("KIND", "ID", "NAME", "SUPPORTED", "MARKED");
+    var table = new TextTable("KIND", "ID", "NAME", "SUPPORTED", "MARKED");
     for (var member : answer.path("members")) {
       table.row(
           member.path("kind").asText(),
@@ -60,7 +60,7 @@ final class FormatLevelCtl implements Callable<Integer> {
     }
 
     @Override
-    JsonNode send(PdHttp pd) {
+    JsonNode send(PdHttpClient pd) {
       return pd.send("POST", "/format-level/hold", NODES.objectNode().put("level", level));
     }
   }
@@ -75,7 +75,7 @@ final class FormatLevelCtl implements Callable<Integer> {
     }
 
     @Override
-    JsonNode send(PdHttp pd) {
+    JsonNode send(PdHttpClient pd) {
       return pd.send("DELETE", "/format-level/hold", null);
     }
   }

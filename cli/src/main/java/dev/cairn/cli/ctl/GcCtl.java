@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.base.bytes.Printable;
 import dev.cairn.cli.terminal.Console;
-import dev.cairn.tools.io.PdHttp;
-import dev.cairn.tools.io.Table;
+import dev.cairn.tools.io.PdHttpClient;
+import dev.cairn.tools.io.TextTable;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.StringJoiner;
@@ -52,7 +52,7 @@ final class GcCtl implements Callable<Integer> {
   public Integer call() {
     var answer = flags.http().get(PATH);
     var table =
-        new Table("SCOPE", "KEYSPACE", "OWNER", "TXN SAFE POINT", "GC SAFE POINT", "BARRIERS");
+        new TextTable("SCOPE", "KEYSPACE", "OWNER", "TXN SAFE POINT", "GC SAFE POINT", "BARRIERS");
     for (var scope : answer.path("scopes")) {
       var barriers = new StringJoiner(", ").setEmptyValue("-");
       scope.path("barriers").forEach(one -> barriers.add(barrier(one)));
@@ -104,7 +104,7 @@ final class GcCtl implements Callable<Integer> {
     }
 
     @Override
-    JsonNode send(PdHttp pd) {
+    JsonNode send(PdHttpClient pd) {
       var form = NODES.objectNode().put("owner", owner);
       if (keyspace != null) {
         form.put("keyspace", keyspace);

@@ -2,7 +2,7 @@ package dev.cairn.cli.ctl;
 
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.tools.io.Table;
+import dev.cairn.tools.io.TextTable;
 import java.util.ArrayList;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -30,7 +30,7 @@ final class HealthCtl implements Callable<Integer> {
   @Override
   public Integer call() {
     var answer = flags.http().get("/health");
-    var table = new Table("NAME", "ID", "CLIENT URLS", "HEALTH");
+    var table = new TextTable("NAME", "ID", "CLIENT URLS", "HEALTH");
     boolean all = true;
     for (var member : answer) {
       boolean healthy = member.path("health").asBoolean();

@@ -2,7 +2,7 @@ package dev.cairn.cli.ctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.cli.terminal.Console;
-import dev.cairn.tools.io.Table;
+import dev.cairn.tools.io.TextTable;
 import java.util.ArrayList;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -72,8 +72,8 @@ final class HotCtl implements Callable<Integer> {
   }
 
   /// One row per Region, from its leader's statistics.
-  private static Table regions(JsonNode answer) {
-    var table = new Table("REGION", "LEADER", "PEERS", "BYTES/S", "KEYS/S", "PERIODS");
+  private static TextTable regions(JsonNode answer) {
+    var table = new TextTable("REGION", "LEADER", "PEERS", "BYTES/S", "KEYS/S", "PERIODS");
     answer
         .path("as_leader")
         .valueStream()
@@ -97,9 +97,9 @@ final class HotCtl implements Callable<Integer> {
     return region.path("flow_bytes").asDouble();
   }
 
-  private static Table stores(JsonNode answer) {
+  private static TextTable stores(JsonNode answer) {
     var table =
-        new Table("STORE", "WRITTEN BYTES/S", "WRITTEN KEYS/S", "READ BYTES/S", "READ KEYS/S");
+        new TextTable("STORE", "WRITTEN BYTES/S", "WRITTEN KEYS/S", "READ BYTES/S", "READ KEYS/S");
     answer
         .path("bytes-write-rate")
         .properties()

@@ -2,8 +2,8 @@ package dev.cairn.cli.ctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.cli.terminal.Console;
-import dev.cairn.tools.io.PdHttp;
-import dev.cairn.tools.io.Table;
+import dev.cairn.tools.io.PdHttpClient;
+import dev.cairn.tools.io.TextTable;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -45,7 +45,7 @@ final class KeyspaceCtl implements Callable<Integer> {
   @Override
   public Integer call() {
     var answer = flags.http().get(PATH);
-    var table = new Table("ID", "NAME", "STATE", "SINCE");
+    var table = new TextTable("ID", "NAME", "STATE", "SINCE");
     for (var one : answer.path("keyspaces")) {
       table.row(
           one.path("id").asText(),
@@ -69,7 +69,7 @@ final class KeyspaceCtl implements Callable<Integer> {
     }
 
     @Override
-    JsonNode send(PdHttp pd) {
+    JsonNode send(PdHttpClient pd) {
       return told(pd.send("POST", PATH, NODES.objectNode().put("name", name)));
     }
   }
@@ -99,7 +99,7 @@ final class KeyspaceCtl implements Callable<Integer> {
     }
 
     @Override
-    JsonNode send(PdHttp pd) {
+    JsonNode send(PdHttpClient pd) {
       var form = NODES.objectNode().put("state", state);
       return told(pd.send("PUT", PATH + "/" + MemberCtl.escaped(name) + "/state", form));
     }

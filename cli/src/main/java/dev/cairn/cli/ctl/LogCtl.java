@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.tools.io.Table;
+import dev.cairn.tools.io.TextTable;
 import java.net.URI;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +48,7 @@ final class LogCtl implements Callable<Integer> {
   public Integer call() {
     int exit = Exit.OK;
     var answer = JsonNodeFactory.instance.objectNode();
-    var table = new Table("PD", "LEVEL");
+    var table = new TextTable("PD", "LEVEL");
     for (var member : flags.http().get("/members").path("members")) {
       var url = URI.create(member.path("client_urls").path(0).asText());
       var pd = flags.http(url.getAuthority());

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.tools.io.PdHttp;
-import dev.cairn.tools.io.Table;
+import dev.cairn.tools.io.PdHttpClient;
+import dev.cairn.tools.io.TextTable;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -55,7 +55,8 @@ final class MemberCtl implements Callable<Integer> {
       healthy.put(one.path("member_id").asText(), one.path("health").asBoolean());
     }
     var leader = answer.path("leader").path("member_id").asText();
-    var table = new Table("NAME", "ID", "CLIENT URLS", "PEER URLS", "ROLE", "HEALTH", "PRIORITY");
+    var table =
+        new TextTable("NAME", "ID", "CLIENT URLS", "PEER URLS", "ROLE", "HEALTH", "PRIORITY");
     for (var member : answer.path("members")) {
       var id = member.path("member_id").asText();
       boolean fine = healthy.getOrDefault(id, false);
@@ -67,7 +68,7 @@ final class MemberCtl implements Callable<Integer> {
     return flags.show(console, answer, table);
   }
 
-  private static void add(Table table, JsonNode member, String role, String health) {
+  private static void add(TextTable table, JsonNode member, String role, String health) {
     table.row(
         member.path("name").asText(),
         member.path("member_id").asText(),
@@ -89,7 +90,7 @@ final class MemberCtl implements Callable<Integer> {
   }
 
   private static int tell(Console console, CtlFlags flags, JsonNode answer) {
-    console.say(flags.json() ? PdHttp.pretty(answer) : answer.asText());
+    console.say(flags.json() ? PdHttpClient.pretty(answer) : answer.asText());
     return Exit.OK;
   }
 
@@ -191,7 +192,7 @@ final class MemberCtl implements Callable<Integer> {
       var http = flags.http();
       if (what.equals("show") && heir == null) {
         var leader = http.get("/leader");
-        console.say(flags.json() ? PdHttp.pretty(leader) : leader.path("name").asText());
+        console.say(flags.json() ? PdHttpClient.pretty(leader) : leader.path("name").asText());
         return Exit.OK;
       }
       if (what.equals("resign") && heir == null) {

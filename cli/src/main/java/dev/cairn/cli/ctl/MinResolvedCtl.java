@@ -1,7 +1,7 @@
 package dev.cairn.cli.ctl;
 
 import dev.cairn.cli.terminal.Console;
-import dev.cairn.tools.io.Table;
+import dev.cairn.tools.io.TextTable;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,7 +25,7 @@ final class MinResolvedCtl implements Callable<Integer> {
     var answer = flags.http().get("/min-resolved-ts");
     boolean told = answer.path("min_resolved_ts").asLong() != 0;
     var table =
-        new Table("MIN RESOLVED TS")
+        new TextTable("MIN RESOLVED TS")
             .row(told ? answer.path("min_resolved_ts").asText() : "not yet reported by all stores");
     return flags.show(console, answer, table);
   }

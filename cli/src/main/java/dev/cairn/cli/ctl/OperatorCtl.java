@@ -3,8 +3,8 @@ package dev.cairn.cli.ctl;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.cli.terminal.CommandGroup;
 import dev.cairn.cli.terminal.Console;
-import dev.cairn.tools.io.PdHttp;
-import dev.cairn.tools.io.Table;
+import dev.cairn.tools.io.PdHttpClient;
+import dev.cairn.tools.io.TextTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +76,7 @@ final class OperatorCtl extends CommandGroup {
     @Override
     public Integer call() {
       var answer = flags.http().get(PATH + "?object");
-      var table = new Table("REGION", "OPERATOR", "KIND", "STEPS");
+      var table = new TextTable("REGION", "OPERATOR", "KIND", "STEPS");
       for (var one : answer) {
         table.row(
             one.path("region_id").asText(),
@@ -117,7 +117,7 @@ final class OperatorCtl extends CommandGroup {
     }
 
     @Override
-    JsonNode send(PdHttp pd) {
+    JsonNode send(PdHttpClient pd) {
       var fields = FORMS.get(name);
       if (fields == null) {
         throw new ParameterException(
@@ -151,7 +151,7 @@ final class OperatorCtl extends CommandGroup {
     }
 
     @Override
-    JsonNode send(PdHttp pd) {
+    JsonNode send(PdHttpClient pd) {
       return pd.send("DELETE", PATH + "/" + region, null);
     }
   }

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.tools.io.PdHttp;
+import dev.cairn.tools.io.PdHttpClient;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 
@@ -29,12 +29,12 @@ abstract class PdChange implements Callable<Integer> {
   }
 
   /// Sends the change and returns PD's response.
-  abstract JsonNode send(PdHttp pd);
+  abstract JsonNode send(PdHttpClient pd);
 
   @Override
   public Integer call() {
     var answer = send(flags.http());
-    console.say(flags.json() ? PdHttp.pretty(answer) : answer.asText());
+    console.say(flags.json() ? PdHttpClient.pretty(answer) : answer.asText());
     return Exit.OK;
   }
 }

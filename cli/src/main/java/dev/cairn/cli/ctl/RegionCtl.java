@@ -6,8 +6,8 @@ import dev.cairn.cli.raw.KeyText;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.tools.check.RegionCheck;
-import dev.cairn.tools.io.PdHttp;
-import dev.cairn.tools.io.Table;
+import dev.cairn.tools.io.PdHttpClient;
+import dev.cairn.tools.io.TextTable;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -106,7 +106,7 @@ final class RegionCtl implements Callable<Integer> {
   private int show() {
     var listed = flags.http().get(path());
     var answer = choice == null ? listed : choice.filter(listed);
-    var table = new Table("ID", "START", "END", "EPOCH", "LEADER", "PEERS", "KEYS", "MIB");
+    var table = new TextTable("ID", "START", "END", "EPOCH", "LEADER", "PEERS", "KEYS", "MIB");
     for (var region : answer.has("regions") ? answer.path("regions") : List.of(answer)) {
       var epoch = region.path("epoch");
       table.row(
@@ -163,11 +163,11 @@ final class RegionCtl implements Callable<Integer> {
       var found =
           new RegionCheck(cluster, console::note, flags.cluster().timeout(), only).run(!noData);
       if (flags.json()) {
-        console.say(PdHttp.pretty(found.json()));
+        console.say(PdHttpClient.pretty(found.json()));
       } else {
         found.lines().forEach(console::say);
       }
-      return found.isWell() ? Exit.OK : Exit.FAILED;
+      return found.isConsistent() ? Exit.OK : Exit.FAILED;
     }
   }
 }

@@ -9,7 +9,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.tools.io.Table;
+import dev.cairn.tools.io.TextTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,7 +88,7 @@ final class RuleCtl implements Runnable {
     public Integer call() {
       var answer =
           flags.http().get(region == null ? "/config/rules" : "/config/rules/region/" + region);
-      var table = new Table("GROUP", "RULE", "FROM", "TO", "ROLE", "COUNT", "WHERE");
+      var table = new TextTable("GROUP", "RULE", "FROM", "TO", "ROLE", "COUNT", "WHERE");
       for (var rule : answer) {
         table.row(
             rule.path("group_id").asText(),

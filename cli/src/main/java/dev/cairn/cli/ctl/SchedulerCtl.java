@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.cli.raw.KeyText;
 import dev.cairn.cli.terminal.CommandGroup;
 import dev.cairn.cli.terminal.Console;
-import dev.cairn.tools.io.PdHttp;
-import dev.cairn.tools.io.Table;
+import dev.cairn.tools.io.PdHttpClient;
+import dev.cairn.tools.io.TextTable;
 import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -105,7 +105,7 @@ final class SchedulerCtl extends CommandGroup {
       var answer = http.get(PATH);
       var paused = new HashSet<String>();
       http.get(PATH + "?status=paused").forEach(name -> paused.add(name.asText()));
-      var table = new Table("SCHEDULER", "STATE", "SETTINGS");
+      var table = new TextTable("SCHEDULER", "STATE", "SETTINGS");
       for (var one : answer) {
         var name = one.asText();
         var settings = flags.json() ? "" : http.get("/scheduler-config/" + name).toString();
@@ -149,7 +149,7 @@ final class SchedulerCtl extends CommandGroup {
     }
 
     @Override
-    JsonNode send(PdHttp pd) {
+    JsonNode send(PdHttpClient pd) {
       var fields = FORMS.getOrDefault(name(), List.of());
       if (values.size() > fields.size()) {
         throw new ParameterException(
@@ -200,7 +200,7 @@ final class SchedulerCtl extends CommandGroup {
     }
 
     @Override
-    JsonNode send(PdHttp pd) {
+    JsonNode send(PdHttpClient pd) {
       var form = NODES.objectNode().put(setting, value);
       return pd.send("POST", "/scheduler-config/" + name() + "/config", form);
     }
@@ -221,7 +221,7 @@ final class SchedulerCtl extends CommandGroup {
     }
 
     @Override
-    JsonNode send(PdHttp pd) {
+    JsonNode send(PdHttpClient pd) {
       return pd.send("DELETE", PATH + "/" + name() + (store == null ? "" : "-" + store), null);
     }
   }
@@ -243,7 +243,7 @@ final class SchedulerCtl extends CommandGroup {
     }
 
     @Override
-    JsonNode send(PdHttp pd) {
+    JsonNode send(PdHttpClient pd) {
       return pd.send("POST", PATH + "/" + name(), NODES.objectNode().put("delay", seconds));
     }
   }

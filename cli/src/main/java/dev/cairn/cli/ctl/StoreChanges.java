@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.tools.io.PdHttp;
-import dev.cairn.tools.io.Table;
+import dev.cairn.tools.io.PdHttpClient;
+import dev.cairn.tools.io.TextTable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,14 +40,14 @@ final class StoreChanges {
     }
 
     /// Applies the change and returns the message to print.
-    abstract String change(PdHttp pd, String store);
+    abstract String change(PdHttpClient pd, String store);
 
     @Override
     public Integer call() {
       var pd = flags.http();
       var store = "/store/" + Long.toUnsignedString(id);
       var news = change(pd, store);
-      console.say(flags.json() ? PdHttp.pretty(pd.get(store)) : news);
+      console.say(flags.json() ? PdHttpClient.pretty(pd.get(store)) : news);
       return Exit.OK;
     }
 
@@ -87,7 +87,7 @@ final class StoreChanges {
     }
 
     @Override
-    String change(PdHttp pd, String store) {
+    String change(PdHttpClient pd, String store) {
       pd.send("DELETE", store + (force ? "?force" : ""), null);
       var regions = pd.get(store).path("status").path("region_count").asText("0");
       return force
@@ -118,7 +118,7 @@ final class StoreChanges {
     }
 
     @Override
-    String change(PdHttp pd, String store) {
+    String change(PdHttpClient pd, String store) {
       pd.send("POST", store + "/state?state=Up", null);
       return name() + " is no longer being removed";
     }
@@ -140,7 +140,7 @@ final class StoreChanges {
     }
 
     @Override
-    JsonNode send(PdHttp pd) {
+    JsonNode send(PdHttpClient pd) {
       return pd.send("DELETE", "/stores/remove-tombstone", null);
     }
   }
@@ -188,7 +188,7 @@ final class StoreChanges {
     }
 
     @Override
-    String change(PdHttp pd, String store) {
+    String change(PdHttpClient pd, String store) {
       if (labels.isEmpty() && removed.isEmpty() && !replace) {
         throw new ParameterException(spec.commandLine(), "specify KEY=VALUE or --remove KEY");
       }
@@ -229,7 +229,7 @@ final class StoreChanges {
     }
 
     @Override
-    String change(PdHttp pd, String store) {
+    String change(PdHttpClient pd, String store) {
       pd.send(
           "POST",
           store + "/weight",
@@ -313,7 +313,7 @@ final class StoreChanges {
       return flags.show(console, limits, table(limits));
     }
 
-    private void set(PdHttp pd, String store, double perMinute) {
+    private void set(PdHttpClient pd, String store, double perMinute) {
       var form = NODES.objectNode().put("rate", perMinute);
       if (kind != null) {
         form.put("type", kind);
@@ -330,8 +330,8 @@ final class StoreChanges {
       pd.send("POST", path + (seconds == null ? "" : "?ttlSecond=" + seconds), form);
     }
 
-    private static Table table(JsonNode limits) {
-      var table = new Table("STORE", "ADD-PEER/MIN", "REMOVE-PEER/MIN");
+    private static TextTable table(JsonNode limits) {
+      var table = new TextTable("STORE", "ADD-PEER/MIN", "REMOVE-PEER/MIN");
       limits
           .properties()
           .forEach(one ->

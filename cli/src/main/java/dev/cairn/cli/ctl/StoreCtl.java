@@ -2,7 +2,7 @@ package dev.cairn.cli.ctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.cli.terminal.Console;
-import dev.cairn.tools.io.Table;
+import dev.cairn.tools.io.TextTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -86,9 +86,9 @@ final class StoreCtl implements Callable<Integer> {
     return states.isEmpty() ? "/stores" : "/stores/check?state=" + String.join("&state=", states);
   }
 
-  static Table table(JsonNode answer) {
+  static TextTable table(JsonNode answer) {
     var table =
-        new Table(
+        new TextTable(
             "ID", "ADDRESS", "STATE", "LEADERS", "REGIONS", "USED", "FREE", "LABELS", "SLOW-SCORE");
     for (var one : answer.has("stores") ? answer.path("stores") : List.of(answer)) {
       var store = one.path("store");

@@ -4,17 +4,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.channel.HostPort;
-import dev.cairn.tools.io.JsonHttp;
-import dev.cairn.tools.io.PdHttp;
+import dev.cairn.tools.io.JsonHttpClient;
+import dev.cairn.tools.io.PdHttpClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A client of one store's HTTP status port, at the address registered with PD.
-record StoreHttp(long id, HostPort address, JsonHttp http) {
+record StoreHttp(long id, HostPort address, JsonHttpClient http) {
   /// The store with this ID, or all stores that PD lists if it is null.
-  static List<StoreHttp> of(PdHttp pd, JsonHttp http, @Nullable Long id) {
+  static List<StoreHttp> of(PdHttpClient pd, JsonHttpClient http, @Nullable Long id) {
     var found = new ArrayList<StoreHttp>();
     for (var one : pd.get("/stores").path("stores")) {
       var store = one.path("store");

@@ -4,7 +4,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.tools.io.Table;
+import dev.cairn.tools.io.TextTable;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -102,10 +102,10 @@ final class TopCtl implements Callable<Integer> {
     return found;
   }
 
-  private static Table stores(
+  private static TextTable stores(
       Map<Long, @Nullable Scrape> before, Map<Long, @Nullable Scrape> after) {
     var table =
-        new Table(
+        new TextTable(
             "STORE", "CPU", "MEMORY", "REGIONS", "LEADERS", "REQUESTS/S", "COMMIT", "APPLY", "LOG");
     after.forEach((store, now) -> {
       var then = before.get(store);
@@ -146,7 +146,7 @@ final class TopCtl implements Callable<Integer> {
     return Double.isInfinite(seconds) ? "longer" : "%.2f ms".formatted(seconds * MILLIS);
   }
 
-  private static Table requests(
+  private static TextTable requests(
       Map<Long, @Nullable Scrape> before, Map<Long, @Nullable Scrape> after) {
     var types = new HashMap<String, Latencies>();
     var rates = new HashMap<String, Double>();
@@ -159,7 +159,7 @@ final class TopCtl implements Callable<Integer> {
         }
       }
     });
-    var table = new Table("REQUEST", "PER SECOND", "P50", "P99");
+    var table = new TextTable("REQUEST", "PER SECOND", "P50", "P99");
     List<Map.Entry<String, Latencies>> busiest = new ArrayList<>(types.entrySet());
     busiest.sort((a, b) -> Double.compare(b.getValue().count(), a.getValue().count()));
     for (var one : busiest) {

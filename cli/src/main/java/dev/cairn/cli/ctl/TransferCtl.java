@@ -6,7 +6,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.tools.io.PdHttp;
+import dev.cairn.tools.io.PdHttpClient;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -56,7 +56,7 @@ final class TransferCtl implements Callable<Integer> {
     return Exit.OK;
   }
 
-  private void mustLead(PdHttp http) {
+  private void mustLead(PdHttpClient http) {
     var leader = http.get("/region/id/" + region).path("leader").path("store_id").asLong();
     if (leader == 0) {
       throw refused("PD has no known leader for Region " + region);

@@ -3,7 +3,7 @@ package dev.cairn.cli.ctl;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.net.placement.PdClient;
-import dev.cairn.tools.io.Table;
+import dev.cairn.tools.io.TextTable;
 import java.time.Instant;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +53,9 @@ final class TsoCtl implements Callable<Integer> {
             .put("logical", logical)
             .put("time", time);
     return flags.show(
-        console, answer, new Table("TIMESTAMP", "TIME", "LOGICAL").row(timestamp, time, logical));
+        console,
+        answer,
+        new TextTable("TIMESTAMP", "TIME", "LOGICAL").row(timestamp, time, logical));
   }
 
   private long taken() {

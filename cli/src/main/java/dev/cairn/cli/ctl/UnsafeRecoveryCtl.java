@@ -8,7 +8,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.tools.io.PdHttp;
+import dev.cairn.tools.io.PdHttpClient;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -140,7 +140,7 @@ class UnsafeRecoveryCtl implements Callable<Integer> {
     return giveUp(pd);
   }
 
-  private int giveUp(PdHttp pd) {
+  private int giveUp(PdHttpClient pd) {
     var form = JsonNodeFactory.instance.objectNode();
     var list = form.putArray("stores");
     stores.forEach(store -> list.add(Long.parseLong(store)));
@@ -149,7 +149,7 @@ class UnsafeRecoveryCtl implements Callable<Integer> {
   }
 
   /// Waits until all surviving stores have reported, and returns PD's plan.
-  private JsonNode plan(PdHttp pd) {
+  private JsonNode plan(PdHttpClient pd) {
     var said = "";
     for (int i = 0; i < PLAN_PAUSES_MAX; i++) {
       var answer = pd.get(UNSAFE + "/plan?stores=" + String.join(",", stores));
@@ -203,7 +203,7 @@ class UnsafeRecoveryCtl implements Callable<Integer> {
     }
   }
 
-  private JsonNode finished(PdHttp pd) {
+  private JsonNode finished(PdHttpClient pd) {
     var said = "";
     while (true) {
       var answer = pd.get(UNSAFE + "/plan");
@@ -224,7 +224,7 @@ class UnsafeRecoveryCtl implements Callable<Integer> {
 
   private int report(JsonNode answer) {
     if (flags.json()) {
-      console.say(PdHttp.pretty(answer));
+      console.say(PdHttpClient.pretty(answer));
       return Exit.OK;
     }
     answer.path("done").forEach(line -> console.say(line.asText()));

@@ -2,7 +2,7 @@ package dev.cairn.cli.drill;
 
 import dev.cairn.base.config.DurationText;
 import dev.cairn.tools.drill.DiskDrillConfig;
-import dev.cairn.tools.drill.Kind;
+import dev.cairn.tools.drill.DrillKind;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,7 +55,7 @@ final class DiskDrillOptions {
   @Nullable Path preload;
 
   /// Throws [IllegalArgumentException] for an invalid option, before anything is started.
-  void validate(Kind kind) {
+  void validate(DrillKind kind) {
     var _ = warmUpSeconds();
     var _ = faultSeconds();
     var _ = syncDelay();
@@ -90,7 +90,7 @@ final class DiskDrillOptions {
     return parse("--delay", delay, Duration.ofMillis(1), Duration.ofSeconds(10));
   }
 
-  Path chartFile(Kind kind) {
+  Path chartFile(DrillKind kind) {
     return svg == null ? Path.of(kind.label() + ".svg") : svg;
   }
 

@@ -6,11 +6,11 @@ import dev.cairn.cli.server.ChildServer;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.tools.drill.DiskDrillResult;
+import dev.cairn.tools.drill.DrillKind;
+import dev.cairn.tools.drill.DrillReport;
 import dev.cairn.tools.drill.DrillRunner;
-import dev.cairn.tools.drill.Kind;
 import dev.cairn.tools.drill.ServerLauncher;
-import dev.cairn.tools.drill.Verdict;
-import dev.cairn.tools.io.PdHttp;
+import dev.cairn.tools.io.PdHttpClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -140,14 +140,14 @@ public final class DrillCommand implements Callable<Integer> {
     }
     var verdict = pd.isEmpty() ? runner().runOnOwnCluster(kind, repeat) : onForeign(kind);
     if (json) {
-      console.say(PdHttp.pretty(verdict.json()));
+      console.say(PdHttpClient.pretty(verdict.json()));
     } else {
       verdict.lines().forEach(console::say);
     }
-    return verdict.isGood() ? Exit.OK : Exit.FAILED;
+    return verdict.passed() ? Exit.OK : Exit.FAILED;
   }
 
-  private Kind kind() {
+  private DrillKind kind() {
     if (stores < DrillRunner.REPLICAS
         || regions < 1
         || regions > 999
@@ -157,15 +157,15 @@ public final class DrillCommand implements Callable<Integer> {
           spec.commandLine(),
           "--stores must be at least 3, --regions 1 to 999, and --repeat and --within at least 1");
     }
-    return Kind.of(what)
+    return DrillKind.of(what)
         .orElseThrow(() ->
             new ParameterException(
                 spec.commandLine(),
                 "unknown drill '%s'; expected one of: %s"
                     .formatted(
                         what,
-                        Arrays.stream(Kind.values())
-                            .map(Kind::label)
+                        Arrays.stream(DrillKind.values())
+                            .map(DrillKind::label)
                             .collect(Collectors.joining(", ")))));
   }
 
@@ -175,8 +175,8 @@ public final class DrillCommand implements Callable<Integer> {
     }
   }
 
-  private Verdict onForeign(Kind kind) {
-    if (kind != Kind.REGION_DOWN) {
+  private DrillReport onForeign(DrillKind kind) {
+    if (kind != DrillKind.REGION_DOWN) {
       throw new ParameterException(
           spec.commandLine(),
           kind.label()
@@ -186,7 +186,7 @@ public final class DrillCommand implements Callable<Integer> {
     return runner().runOnExistingCluster(pd, repeat);
   }
 
-  private int runDiskDrill(Kind kind, DiskDrillOptions options) throws InterruptedException {
+  private int runDiskDrill(DrillKind kind, DiskDrillOptions options) throws InterruptedException {
     if (repeat > 1) {
       throw new ParameterException(
           spec.commandLine(),
@@ -204,7 +204,7 @@ public final class DrillCommand implements Callable<Integer> {
                 options.toConfig(),
                 result -> {
                   show("");
-                  (json ? List.of(PdHttp.pretty(result.json())) : result.lines())
+                  (json ? List.of(PdHttpClient.pretty(result.json())) : result.lines())
                       .forEach(console::say);
                   writeChart(options.chartFile(kind), result);
                 })

@@ -6,7 +6,7 @@ import dev.cairn.cli.log.Logs;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.tools.io.ErrorLine;
-import dev.cairn.tools.io.Scratch;
+import dev.cairn.tools.io.TempDirectory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -99,7 +99,7 @@ public final class PlaygroundCommand implements Callable<Integer> {
     var ports = new Plan.Ports(pdPort, storePort, statusPort);
     PortCheck.allFree(ports, stores);
     var kept = dataDir;
-    var dir = kept == null ? Scratch.make("cairn-playground-") : kept.toAbsolutePath();
+    var dir = kept == null ? TempDirectory.create("cairn-playground-") : kept.toAbsolutePath();
     var parts = new CompletableFuture<Parts>();
     var ended = new AtomicBoolean();
     Runnable end =
@@ -109,7 +109,7 @@ public final class PlaygroundCommand implements Callable<Integer> {
               parts.join().stop();
             }
             if (kept == null) {
-              Scratch.remove(dir, console::note);
+              TempDirectory.remove(dir, console::note);
             }
           }
         };

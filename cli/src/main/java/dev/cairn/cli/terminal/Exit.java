@@ -52,7 +52,8 @@ public final class Exit implements IExecutionExceptionHandler, IParameterExcepti
             ? unmatched.getSuggestions()
             : List.<String>of();
     var meant = suggestions.isEmpty() ? "" : "; did you mean " + suggestions.getFirst() + "?";
-    console.note("cairn: " + ErrorLine.flat(String.valueOf(wrong.getMessage())) + meant + help);
+    console.note(
+        "cairn: " + ErrorLine.joinLines(String.valueOf(wrong.getMessage())) + meant + help);
     return USAGE;
   }
 }

@@ -43,87 +43,87 @@ public final class BankBenchmark {
   /// and at least one transfer committed.
   public boolean run(Duration time, Consumer<String> report) throws InterruptedException {
     // The timestamp makes the keys unique to this run.
-    var load = new BankLoad(client, "bench-bank/%d/".formatted(client.now()), accounts, lock);
-    load.open();
+    var load = new BankWorkload(client, "bench-bank/%d/".formatted(client.now()), accounts, lock);
+    load.createAccounts();
     progress.accept("created %d accounts".formatted(accounts));
     var run = new Run(load);
-    double seconds = run.go(time);
-    long missing = load.missing();
-    Figures.table(
+    double seconds = run.runFor(time);
+    long missing = load.missingBalance();
+    OperationStats.table(
             List.of(
-                new Figures("transfer", run.transfers, seconds),
-                new Figures("sum", run.sums, seconds)))
+                new OperationStats("transfer", run.transfers, seconds),
+                new OperationStats("sum", run.sums, seconds)))
         .forEach(report);
-    boolean good =
-        missing == 0 && run.wrong.get() == 0 && run.transfers.total().getTotalCount() > 0;
+    boolean passed =
+        missing == 0 && run.wrongSums.get() == 0 && run.transfers.total().getTotalCount() > 0;
     report.accept(
-        missing == 0 && run.wrong.get() == 0
+        missing == 0 && run.wrongSums.get() == 0
             ? "the total balance was always correct"
             : "TOTAL BALANCE WRONG: %d missing at the end, %d earlier checks failed"
-                .formatted(missing, run.wrong.get()));
-    if (good) {
-      load.close();
+                .formatted(missing, run.wrongSums.get()));
+    if (passed) {
+      load.deleteAccounts();
     }
-    return good;
+    return passed;
   }
 
   /// The transferring clients and one client that checks the total.
   private final class Run {
-    private final BankLoad load;
-    private final Tally transfers = new Tally();
-    private final Tally sums = new Tally();
-    private final AtomicLong wrong = new AtomicLong();
-    private final AtomicBoolean over = new AtomicBoolean();
+    private final BankWorkload load;
+    private final LatencyRecorder transfers = new LatencyRecorder();
+    private final LatencyRecorder sums = new LatencyRecorder();
+    private final AtomicLong wrongSums = new AtomicLong();
+    private final AtomicBoolean stopping = new AtomicBoolean();
 
-    Run(BankLoad load) {
+    Run(BankWorkload load) {
       this.load = load;
     }
 
-    double go(Duration time) throws InterruptedException {
+    double runFor(Duration time) throws InterruptedException {
       try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
         for (int i = 0; i < callers; i++) {
           threads.execute(() -> repeat(transfers, this::transfer));
         }
         threads.execute(() -> repeat(sums, this::sum));
         try {
-          return EachSecond.pass(time, this::tell);
+          return ProgressTicker.runFor(time, this::printProgress);
         } finally {
-          over.set(true);
+          stopping.set(true);
         }
       }
     }
 
-    private void repeat(Tally tally, Runnable work) {
-      while (!over.get()) {
+    private void repeat(LatencyRecorder recorder, Runnable work) {
+      while (!stopping.get()) {
         try {
           work.run();
         } catch (CairnException failed) {
-          wrong.addAndGet(failed.code() == ErrorCode.BUG ? 1 : 0);
-          tally.failure(String.valueOf(failed.getMessage()));
+          wrongSums.addAndGet(failed.code() == ErrorCode.BUG ? 1 : 0);
+          recorder.failure(String.valueOf(failed.getMessage()));
         }
       }
     }
 
     private void transfer() {
-      long begun = System.nanoTime();
+      long startNanos = System.nanoTime();
       switch (load.transfer()) {
-        case DONE -> transfers.success(System.nanoTime() - begun);
+        case COMMITTED -> transfers.success(System.nanoTime() - startNanos);
         case CONFLICT -> transfers.failure("conflict");
         case UNKNOWN -> transfers.failure("outcome unknown");
       }
     }
 
     private void sum() {
-      long begun = System.nanoTime();
-      if (load.missing() != 0) {
-        wrong.incrementAndGet();
+      long startNanos = System.nanoTime();
+      if (load.missingBalance() != 0) {
+        wrongSums.incrementAndGet();
       }
-      sums.success(System.nanoTime() - begun);
+      sums.success(System.nanoTime() - startNanos);
     }
 
-    private void tell(double since, double passed) {
+    private void printProgress(double since, double passed) {
       var done = transfers.takeInterval();
-      long added = sums.takeInterval().getTotalCount();
+      long sumCount = sums.takeInterval().getTotalCount();
       if (!quiet) {
         progress.accept(
             String.format(
@@ -133,8 +133,8 @@ public final class BankBenchmark {
                 done.getTotalCount() / passed,
                 done.getValueAtPercentile(99),
                 transfers.failureCount(),
-                added,
-                wrong.get()));
+                sumCount,
+                wrongSums.get()));
       }
     }
   }

@@ -24,15 +24,15 @@ import org.jspecify.annotations.Nullable;
 final class BatchStream extends ClientCall.Listener<BatchCommandsResponse> {
   private static final int BATCH_MAX = 256;
 
-  private record Waiting(RegionRoute location, Target.Done done) {}
+  private record PendingRequest(RegionRoute route, BenchmarkTarget.Callback done) {}
 
   private final ClientCall<BatchCommandsRequest, BatchCommandsResponse> call;
   private final RouteCache regions;
-  private final Map<Long, Waiting> waiting = new HashMap<>();
+  private final Map<Long, PendingRequest> pending = new HashMap<>();
   private BatchCommandsRequest.Builder next = BatchCommandsRequest.newBuilder();
   private long lastId;
-  private boolean handingOut;
-  private @Nullable String broken;
+  private boolean delivering;
+  private @Nullable String streamError;
 
   private BatchStream(
       ClientCall<BatchCommandsRequest, BatchCommandsResponse> call, RouteCache regions) {
@@ -49,24 +49,25 @@ final class BatchStream extends ClientCall.Listener<BatchCommandsResponse> {
   }
 
   synchronized boolean isBroken() {
-    return broken != null;
+    return streamError != null;
   }
 
-  void send(BatchCommandsRequest.Request request, RegionRoute location, Target.Done done) {
+  void send(
+      BatchCommandsRequest.Request request, RegionRoute route, BenchmarkTarget.Callback done) {
     String failed;
     synchronized (this) {
-      failed = broken;
+      failed = streamError;
       if (failed == null) {
         long id = ++lastId;
-        waiting.put(id, new Waiting(location, done));
+        pending.put(id, new PendingRequest(route, done));
         next.addRequests(request).addRequestIds(id);
-        if (!handingOut || next.getRequestsCount() >= BATCH_MAX) {
+        if (!delivering || next.getRequestsCount() >= BATCH_MAX) {
           flush();
         }
       }
     }
     if (failed != null) {
-      done.done(failed);
+      done.onComplete(failed);
     }
   }
 
@@ -79,60 +80,60 @@ final class BatchStream extends ClientCall.Listener<BatchCommandsResponse> {
   }
 
   @Override
-  public void onMessage(BatchCommandsResponse answers) {
-    var callers = new ArrayList<Waiting>(answers.getRequestIdsCount());
+  public void onMessage(BatchCommandsResponse responses) {
+    var callers = new ArrayList<PendingRequest>(responses.getRequestIdsCount());
     synchronized (this) {
-      handingOut = true;
-      for (int i = 0; i < answers.getRequestIdsCount(); i++) {
-        callers.add(waiting.remove(answers.getRequestIds(i)));
+      delivering = true;
+      for (int i = 0; i < responses.getRequestIdsCount(); i++) {
+        callers.add(pending.remove(responses.getRequestIds(i)));
       }
     }
     for (int i = 0; i < callers.size(); i++) {
-      answer(callers.get(i), answers.getResponses(i));
+      complete(callers.get(i), responses.getResponses(i));
     }
     synchronized (this) {
-      handingOut = false;
+      delivering = false;
       flush();
     }
   }
 
-  private void answer(@Nullable Waiting caller, BatchCommandsResponse.Response answer) {
+  private void complete(@Nullable PendingRequest caller, BatchCommandsResponse.Response response) {
     if (caller == null) {
       return;
     }
-    @Nullable Error refusal = null;
+    @Nullable Error regionError = null;
     String failure;
-    switch (answer.getCmdCase()) {
+    switch (response.getCmdCase()) {
       case RAWPUT -> {
-        var put = answer.getRawPut();
-        refusal = put.hasRegionError() ? put.getRegionError() : null;
+        var put = response.getRawPut();
+        regionError = put.hasRegionError() ? put.getRegionError() : null;
         failure = put.getError();
       }
       case RAWGET -> {
-        var get = answer.getRawGet();
-        refusal = get.hasRegionError() ? get.getRegionError() : null;
+        var get = response.getRawGet();
+        regionError = get.hasRegionError() ? get.getRegionError() : null;
         failure = get.getNotFound() ? "key not found" : get.getError();
       }
-      default -> failure = "unexpected response type: " + answer.getCmdCase();
+      default -> failure = "unexpected response type: " + response.getCmdCase();
     }
-    if (refusal != null) {
-      Refusals.learn(regions, caller.location, refusal);
+    if (regionError != null) {
+      RegionErrorHandler.updateCache(regions, caller.route, regionError);
     }
-    caller.done.done(Refusals.kind(refusal, failure));
+    caller.done.onComplete(RegionErrorHandler.errorName(regionError, failure));
   }
 
   @Override
   public void onClose(Status status, Metadata trailers) {
-    List<Waiting> failed;
-    var error = OneAnswer.BROKEN + status.getCode();
+    List<PendingRequest> failed;
+    var error = UnaryCallListener.STATUS_ERROR_PREFIX + status.getCode();
     synchronized (this) {
-      broken = error;
-      failed = new ArrayList<>(waiting.values());
-      waiting.clear();
+      streamError = error;
+      failed = new ArrayList<>(pending.values());
+      pending.clear();
     }
     for (var caller : failed) {
-      regions.invalidate(caller.location, null);
-      caller.done.done(error);
+      regions.invalidate(caller.route, null);
+      caller.done.onComplete(error);
     }
   }
 }

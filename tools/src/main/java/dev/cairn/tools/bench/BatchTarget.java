@@ -12,7 +12,7 @@ import kvproto.kvrpcpb.RawPutRequest;
 import kvproto.tikvpb.BatchCommandsRequest;
 
 /// Runs raw operations on Cairn or TiKV over `BatchCommands` streams.
-public final class BatchTarget implements Target {
+public final class BatchTarget implements BenchmarkTarget {
   private final ClusterConnection cluster;
   private final int connections;
   private final Map<Lane, BatchStream> streams = new ConcurrentHashMap<>();
@@ -26,46 +26,46 @@ public final class BatchTarget implements Target {
 
   @Override
   public void open() {
-    Refusals.warmUp();
+    RegionErrorHandler.warmUp();
     cluster.regions().locate(ByteString.EMPTY).join();
   }
 
   @Override
-  public void put(int caller, byte[] key, byte[] value, Done done) {
+  public void put(int caller, byte[] key, byte[] value, Callback done) {
     var keyBytes = UnsafeByteOperations.unsafeWrap(key);
-    var location = cluster.regions().cached(keyBytes);
-    if (location == null) {
+    var route = cluster.regions().cached(keyBytes);
+    if (route == null) {
       locate(keyBytes, () -> put(caller, key, value, done), done);
       return;
     }
     var put =
         RawPutRequest.newBuilder()
-            .setContext(location.context())
+            .setContext(route.context())
             .setKey(keyBytes)
             .setValue(UnsafeByteOperations.unsafeWrap(value));
     var request = BatchCommandsRequest.Request.newBuilder().setRawPut(put).build();
-    send(caller, location, request, done);
+    send(caller, route, request, done);
   }
 
   @Override
-  public void get(int caller, byte[] key, Done done) {
+  public void get(int caller, byte[] key, Callback done) {
     var keyBytes = UnsafeByteOperations.unsafeWrap(key);
-    var location = cluster.regions().cached(keyBytes);
-    if (location == null) {
+    var route = cluster.regions().cached(keyBytes);
+    if (route == null) {
       locate(keyBytes, () -> get(caller, key, done), done);
       return;
     }
-    var get = RawGetRequest.newBuilder().setContext(location.context()).setKey(keyBytes);
+    var get = RawGetRequest.newBuilder().setContext(route.context()).setKey(keyBytes);
     var request = BatchCommandsRequest.Request.newBuilder().setRawGet(get).build();
-    send(caller, location, request, done);
+    send(caller, route, request, done);
   }
 
   private void send(
-      int caller, RegionRoute location, BatchCommandsRequest.Request request, Done done) {
-    var lane = new Lane(location.address(), caller % connections);
+      int caller, RegionRoute route, BatchCommandsRequest.Request request, Callback done) {
+    var lane = new Lane(route.address(), caller % connections);
     var stream =
         streams.compute(lane, (_, old) -> old == null || old.isBroken() ? connect(lane) : old);
-    stream.send(request, location, done);
+    stream.send(request, route, done);
   }
 
   private BatchStream connect(Lane lane) {
@@ -73,7 +73,7 @@ public final class BatchTarget implements Target {
         cluster.channels().channel(lane.address, lane.number), cluster.regions());
   }
 
-  private void locate(ByteString key, Runnable then, Done done) {
+  private void locate(ByteString key, Runnable then, Callback done) {
     var _ =
         cluster
             .regions()
@@ -82,13 +82,13 @@ public final class BatchTarget implements Target {
               if (failed == null) {
                 then.run();
               } else {
-                done.done("no location");
+                done.onComplete("no location");
               }
             });
   }
 
   @Override
-  public void later(long millis, Runnable task) {
+  public void schedule(long millis, Runnable task) {
     var _ = cluster.eventLoops().group().schedule(task, millis, TimeUnit.MILLISECONDS);
   }
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// The few fields needed are encoded by hand, which is cheaper than generated messages, so any bias
 /// favors etcd. Field numbers from etcd's `rpc.proto`: PutRequest.key 1, value 2; RangeRequest.key
 /// 1; RangeResponse.count 4.
-public final class EtcdTarget implements Target {
+public final class EtcdTarget implements BenchmarkTarget {
   private static final String SERVICE = "etcdserverpb.KV/";
   private static final int RANGE_COUNT = 4;
   private static final MethodDescriptor<byte[], byte[]> PUT = method("Put");
@@ -44,38 +44,42 @@ public final class EtcdTarget implements Target {
   public void open() {}
 
   @Override
-  public void put(int caller, byte[] key, byte[] value, Done done) {
+  public void put(int caller, byte[] key, byte[] value, Callback done) {
     call(caller, PUT, message(key, value), done, _ -> true);
   }
 
   @Override
-  public void get(int caller, byte[] key, Done done) {
-    call(caller, RANGE, message(key, null), done, EtcdTarget::hasOne);
+  public void get(int caller, byte[] key, Callback done) {
+    call(caller, RANGE, message(key, null), done, EtcdTarget::hasKey);
   }
 
   private interface Check {
-    boolean holds(byte[] answer) throws IOException;
+    boolean holds(byte[] response) throws IOException;
   }
 
   private void call(
-      int caller, MethodDescriptor<byte[], byte[]> method, byte[] request, Done done, Check check) {
+      int caller,
+      MethodDescriptor<byte[], byte[]> method,
+      byte[] request,
+      Callback done,
+      Check check) {
     int lane = caller % connections;
     var channel = channels.channel(endpoints.get(lane % endpoints.size()), lane);
-    OneAnswer.call(
+    UnaryCallListener.call(
         channel.newCall(method, CallOptions.DEFAULT),
         request,
-        answer -> {
+        response -> {
           try {
-            return check.holds(answer) ? null : "key not found";
-          } catch (IOException malformed) {
-            throw new UncheckedIOException(malformed);
+            return check.holds(response) ? null : "key not found";
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
           }
         },
         done);
   }
 
-  private static boolean hasOne(byte[] answer) throws IOException {
-    var in = CodedInputStream.newInstance(answer);
+  private static boolean hasKey(byte[] response) throws IOException {
+    var in = CodedInputStream.newInstance(response);
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       if (tag >>> 3 == RANGE_COUNT) {
         return in.readInt64() > 0;
@@ -98,8 +102,8 @@ public final class EtcdTarget implements Target {
         out.writeByteArray(2, value);
       }
       return bytes;
-    } catch (IOException full) {
-      throw new UncheckedIOException(full);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
@@ -122,14 +126,14 @@ public final class EtcdTarget implements Target {
     public byte[] parse(InputStream in) {
       try {
         return in.readAllBytes();
-      } catch (IOException broken) {
-        throw new UncheckedIOException(broken);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
       }
     }
   }
 
   @Override
-  public void later(long millis, Runnable task) {
+  public void schedule(long millis, Runnable task) {
     var _ = eventLoops.group().schedule(task, millis, TimeUnit.MILLISECONDS);
   }
 

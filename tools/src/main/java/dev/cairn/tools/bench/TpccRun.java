@@ -4,8 +4,8 @@ import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.channel.Backoff;
-import dev.cairn.tools.bench.tpcc.Profile;
 import dev.cairn.tools.bench.tpcc.Terminal;
+import dev.cairn.tools.bench.tpcc.TpccTransaction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -26,39 +26,42 @@ public final class TpccRun {
   private static final Duration PAUSE_MAX = Duration.ofMillis(50);
 
   /// How long one transaction is retried; long enough for a failed store to return or be replaced.
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  private final Map<Profile.Kind, Tally> tallies = new EnumMap<>(Profile.Kind.class);
+  private final Map<TpccTransaction.Kind, LatencyRecorder> recorders =
+      new EnumMap<>(TpccTransaction.Kind.class);
   private final LongAdder completed = new LongAdder();
   private final LongAdder abandoned = new LongAdder();
-  private final LongAdder withdrawn = new LongAdder();
-  private final AtomicReference<@Nullable CairnException> loss = new AtomicReference<>();
-  private volatile boolean over;
+  private final LongAdder userRollbacks = new LongAdder();
+  private final AtomicReference<@Nullable CairnException> dataLoss = new AtomicReference<>();
+  private volatile boolean stopping;
   private double seconds;
 
   public TpccRun() {
-    for (var kind : Profile.Kind.values()) {
-      tallies.put(kind, new Tally());
+    for (var kind : TpccTransaction.Kind.values()) {
+      recorders.put(kind, new LatencyRecorder());
     }
   }
 
   /// Runs all terminals for `time`.
   ///
   /// @param show receives a progress line every second
-  public void go(List<Terminal> terminals, Duration time, Consumer<String> show)
+  public void runFor(List<Terminal> terminals, Duration time, Consumer<String> show)
       throws InterruptedException {
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       terminals.forEach(terminal -> threads.execute(() -> work(terminal)));
       try {
-        seconds = EachSecond.pass(time, (since, passed) -> show.accept(tick(since, passed)));
+        seconds =
+            ProgressTicker.runFor(
+                time, (since, passed) -> show.accept(progressLine(since, passed)));
       } finally {
-        over = true;
+        stopping = true;
       }
     }
   }
 
   void stop() {
-    over = true;
+    stopping = true;
   }
 
   long completed() {
@@ -72,14 +75,14 @@ public final class TpccRun {
 
   /// Runs one terminal until [#stop].
   void work(Terminal terminal) {
-    while (!over && loss.get() == null) {
+    while (!stopping && dataLoss.get() == null) {
       var profile = terminal.next();
-      var tally = tally(profile.kind());
+      var recorder = recorder(profile.kind());
       var backoff = new Backoff(PAUSE_FIRST, PAUSE_MAX, SystemEnv.create().dice());
-      long begun = System.nanoTime();
-      while (!isDone(terminal, profile, begun)) {
-        if (System.nanoTime() - begun > PATIENCE.toNanos()) {
-          tally.failure("timed out");
+      long startNanos = System.nanoTime();
+      while (!attempt(terminal, profile, startNanos)) {
+        if (System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
+          recorder.failure("timed out");
           abandoned.increment();
           break;
         }
@@ -96,48 +99,48 @@ public final class TpccRun {
     }
   }
 
-  private boolean isDone(Terminal terminal, Profile profile, long begun) {
-    var tally = tally(profile.kind());
+  private boolean attempt(Terminal terminal, TpccTransaction profile, long startNanos) {
+    var recorder = recorder(profile.kind());
     try {
       switch (terminal.attempt(profile)) {
-        case DONE -> {
-          tally.success(System.nanoTime() - begun);
+        case COMMITTED -> {
+          recorder.success(System.nanoTime() - startNanos);
           completed.increment();
         }
-        case WITHDRAWN -> withdrawn.increment();
+        case USER_ROLLBACK -> userRollbacks.increment();
         case CONFLICT -> {
-          tally.failure("conflict");
+          recorder.failure("conflict");
           return false;
         }
         // A retry could apply it twice.
         case UNKNOWN -> {
-          tally.failure("outcome unknown, not retried");
+          recorder.failure("outcome unknown, not retried");
           abandoned.increment();
         }
       }
       return true;
     } catch (CairnException failed) {
       if (failed.code() == ErrorCode.BUG) {
-        loss.compareAndSet(null, failed);
+        dataLoss.compareAndSet(null, failed);
         return true;
       }
-      tally.failure(String.valueOf(failed.getMessage()));
+      recorder.failure(String.valueOf(failed.getMessage()));
       return false;
     }
   }
 
-  private Tally tally(Profile.Kind kind) {
-    return tallies.computeIfAbsent(kind, _ -> new Tally());
+  private LatencyRecorder recorder(TpccTransaction.Kind kind) {
+    return recorders.computeIfAbsent(kind, _ -> new LatencyRecorder());
   }
 
-  private String tick(double since, double passed) {
+  private String progressLine(double since, double passed) {
     long done = 0;
     long orders = 0;
     long p99 = 0;
-    for (var kind : Profile.Kind.values()) {
-      Histogram last = tally(kind).takeInterval();
+    for (var kind : TpccTransaction.Kind.values()) {
+      Histogram last = recorder(kind).takeInterval();
       done += last.getTotalCount();
-      if (kind == Profile.Kind.NEW_ORDER) {
+      if (kind == TpccTransaction.Kind.NEW_ORDER) {
         orders = last.getTotalCount();
         p99 = last.getValueAtPercentile(99);
       }
@@ -149,25 +152,25 @@ public final class TpccRun {
         done / passed,
         orders / passed,
         p99 / 1e3,
-        tallies.values().stream().mapToLong(Tally::failureCount).sum());
+        recorders.values().stream().mapToLong(LatencyRecorder::failureCount).sum());
   }
 
   /// The error of a transaction that found committed data missing; null if none did.
-  public @Nullable CairnException loss() {
-    return loss.get();
+  public @Nullable CairnException dataLoss() {
+    return dataLoss.get();
   }
 
   /// Committed New-Order transactions per minute.
   public double tpmC() {
-    return tally(Profile.Kind.NEW_ORDER).total().getTotalCount() * 60 / seconds;
+    return recorder(TpccTransaction.Kind.NEW_ORDER).total().getTotalCount() * 60 / seconds;
   }
 
   public List<String> report() {
-    long all = tallies.values().stream().mapToLong(one -> one.total().getTotalCount()).sum();
+    long all = recorders.values().stream().mapToLong(entry -> entry.total().getTotalCount()).sum();
     var lines = new ArrayList<String>();
     lines.add("                  done  % of all   retries    p50 ms    p95 ms    p99 ms    max ms");
-    tallies.forEach((kind, tally) -> {
-      var took = tally.total();
+    recorders.forEach((kind, recorder) -> {
+      var took = recorder.total();
       lines.add(
           String.format(
               Locale.ROOT,
@@ -175,14 +178,14 @@ public final class TpccRun {
               kind.label(),
               took.getTotalCount(),
               100.0 * took.getTotalCount() / Math.max(1, all),
-              tally.failureCount(),
+              recorder.failureCount(),
               took.getValueAtPercentile(50) / 1e3,
               took.getValueAtPercentile(95) / 1e3,
               took.getValueAtPercentile(99) / 1e3,
               took.getMaxValue() / 1e3));
-      tally.failures().forEach((why, count) -> lines.add("      " + count + " × " + why));
+      recorder.failures().forEach((why, count) -> lines.add("      " + count + " × " + why));
     });
-    lines.add("New-Orders rolled back as the specification requires: " + withdrawn.sum());
+    lines.add("New-Orders rolled back as the specification requires: " + userRollbacks.sum());
     lines.add(String.format(Locale.ROOT, "tpmC %.0f", tpmC()));
     return lines;
   }

@@ -6,9 +6,9 @@ import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.internal.RemoteTxnCluster;
 import dev.cairn.client.txn.TxnClient;
 import dev.cairn.client.txn.TxnConfig;
-import dev.cairn.tools.bench.tpcc.Audit;
-import dev.cairn.tools.bench.tpcc.Population;
 import dev.cairn.tools.bench.tpcc.Terminal;
+import dev.cairn.tools.bench.tpcc.TpccConsistencyCheck;
+import dev.cairn.tools.bench.tpcc.TpccLoader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,14 +36,14 @@ public final class TpccWorkload implements CheckedWorkload {
 
   @Override
   public List<ByteString> splitKeys(int regions) {
-    return Population.splitKeys(regions - 1).stream()
+    return TpccLoader.splitKeys(regions - 1).stream()
         .map(key -> ByteString.copyFrom(MemComparable.encode(key.toByteArray())))
         .toList();
   }
 
   @Override
   public void start() {
-    new Population(client, 1).load(TERMINALS);
+    new TpccLoader(client, 1).load(TERMINALS);
     var random = new SplittableRandom();
     for (int i = 0; i < TERMINALS; i++) {
       var terminal = new Terminal(client, true, random.split(), 1, 1);
@@ -63,9 +63,9 @@ public final class TpccWorkload implements CheckedWorkload {
       thread.join();
     }
     var problems = new ArrayList<String>();
-    Audit.run(client, 1, TERMINALS)
+    TpccConsistencyCheck.run(client, 1, TERMINALS)
         .forEach((condition, detail) -> problems.add("inconsistent: " + condition + ": " + detail));
-    var loss = run.loss();
+    var loss = run.dataLoss();
     if (loss != null) {
       problems.add("inconsistent: " + loss.getMessage());
     }

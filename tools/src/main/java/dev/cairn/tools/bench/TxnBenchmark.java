@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 /// alternate, so that background load affects both equally.
 public final class TxnBenchmark {
   private static final int COMMITTERS = 16;
-  private static final Duration COMMITTERS_PACE = Duration.ofMillis(40);
+  private static final Duration COMMIT_INTERVAL = Duration.ofMillis(40);
 
   /// Shorter than a memtable flush (a second or two), so that one side does not pay for the writes
   /// of both.
@@ -69,136 +69,140 @@ public final class TxnBenchmark {
   /// Loads the keys, runs the comparisons and reports the results.
   public void run(ClusterConnection cluster, RawKvClient raw, TxnClient client, Times times)
       throws InterruptedException {
-    PairLoad.clear(client);
+    KeyValueWorkload.clear(client);
     // Reads run last, on their own keys: load-based splits would leave the two sides with different
     // numbers of Regions.
-    var written = new PairLoad(raw, client, "put", 1, 1, keys, valueSize);
-    var read = new PairLoad(raw, client, "get", READ_REGIONS, VERSIONS, keys, valueSize);
-    var asked = new ArrayList<Question>();
-    asked.addAll(ask(cluster, written, writes(written), times));
-    asked.addAll(ask(cluster, read, reads(read), times));
-    Figures.table(asked.stream().flatMap(one -> one.sides.stream()).map(Side::figures).toList())
+    var written = new KeyValueWorkload(raw, client, "put", 1, 1, keys, valueSize);
+    var read = new KeyValueWorkload(raw, client, "get", READ_REGIONS, VERSIONS, keys, valueSize);
+    var completed = new ArrayList<Comparison>();
+    completed.addAll(runSelected(cluster, written, writes(written), times));
+    completed.addAll(runSelected(cluster, read, reads(read), times));
+    OperationStats.table(
+            completed.stream().flatMap(entry -> entry.sides.stream()).map(Side::stats).toList())
         .forEach(report);
-    asked.forEach(one -> tell(one.what, one.figure.getAsDouble(), one.aim));
-    PairLoad.clear(client);
+    completed.forEach(entry -> printResult(entry.label, entry.result.getAsDouble(), entry.target));
+    KeyValueWorkload.clear(client);
   }
 
   /// One comparison.
   ///
   /// @param sides the operations that alternate
-  /// @param what the label of the result
-  /// @param aim the target value
-  private record Question(
+  /// @param label the label of the result
+  /// @param target the target value
+  private record Comparison(
       String kind,
-      Callers callers,
+      ClientGroup callers,
       List<Side> sides,
-      String what,
-      DoubleSupplier figure,
-      String aim) {}
+      String label,
+      DoubleSupplier result,
+      String target) {}
 
   /// How long each side warms up and is measured.
   public record Times(Duration warmUp, Duration measured) {}
 
-  /// Runs the selected comparisons among `questions` and returns them.
-  private List<Question> ask(
-      ClusterConnection cluster, PairLoad load, List<Question> questions, Times times)
+  /// Runs the selected comparisons among `comparisons` and returns them.
+  private List<Comparison> runSelected(
+      ClusterConnection cluster, KeyValueWorkload load, List<Comparison> comparisons, Times times)
       throws InterruptedException {
-    var wanted =
-        questions.stream().filter(one -> kinds.isEmpty() || kinds.contains(one.kind)).toList();
-    if (!wanted.isEmpty()) {
+    var selected =
+        comparisons.stream()
+            .filter(entry -> kinds.isEmpty() || kinds.contains(entry.kind))
+            .toList();
+    if (!selected.isEmpty()) {
       progress.accept("writing %,d raw and transactional keys".formatted(keys));
-      load.divide(cluster);
+      load.splitRegions(cluster);
       load.fill();
     }
-    for (var question : wanted) {
-      compare(question.callers, times, question.sides);
+    for (var comparison : selected) {
+      compare(comparison.callers, times, comparison.sides);
     }
-    return wanted;
+    return selected;
   }
 
-  private List<Question> writes(PairLoad load) {
+  private List<Comparison> writes(KeyValueWorkload load) {
     var putRaw = Side.of("raw put", load::putRaw);
     var put = Side.of("put", load::putInTransaction);
     var putFew = Side.of("raw put, 16", load::putRaw);
     var commit = new Side("commit, 16", () -> load::commitInTwoRegions);
     return List.of(
-        new Question(
+        new Comparison(
             "put",
-            new Callers(callers, Duration.ZERO, WRITERS_TURN),
+            new ClientGroup(callers, Duration.ZERO, WRITERS_TURN),
             List.of(putRaw, put),
             "put: transactions / raw puts",
             () -> put.rate() / putRaw.rate(),
             "0.7 or more"),
-        new Question(
+        new Comparison(
             "commit",
-            new Callers(COMMITTERS, COMMITTERS_PACE, WRITERS_TURN),
+            new ClientGroup(COMMITTERS, COMMIT_INTERVAL, WRITERS_TURN),
             List.of(putFew, commit),
             "commit: median latency / raw put",
             () -> commit.median() / putFew.median(),
             "1.3 or less"));
   }
 
-  private List<Question> reads(PairLoad load) {
+  private List<Comparison> reads(KeyValueWorkload load) {
     var getRaw = Side.of("raw get", load::getRaw);
     var get = new Side("get", () -> timed(load.reader()));
     var scan = Side.of("scan", load::scan);
     return List.of(
-        new Question(
+        new Comparison(
             "get",
-            new Callers(callers, Duration.ZERO, READERS_TURN),
+            new ClientGroup(callers, Duration.ZERO, READERS_TURN),
             List.of(getRaw, get),
             "get: of ten versions / raw gets",
             () -> get.rate() / getRaw.rate(),
             "0.8 or more"),
-        new Question(
+        new Comparison(
             "scan",
-            new Callers(1, Duration.ZERO, READERS_TURN),
+            new ClientGroup(1, Duration.ZERO, READERS_TURN),
             List.of(scan),
             "scan: pairs per second",
             () -> scan.rate() * keys,
             "500,000 or more"));
   }
 
-  private void tell(String what, double measured, String aim) {
+  private void printResult(String label, double measured, String target) {
     report.accept(
         String.format(
             Locale.ROOT,
             measured < 100 ? "%-34s %10.2f   aim: %s" : "%-34s %,10.0f   aim: %s",
-            what,
+            label,
             measured,
-            aim));
+            target));
   }
 
   private static LongSupplier timed(Runnable work) {
     return () -> {
-      long begun = System.nanoTime();
+      long startNanos = System.nanoTime();
       work.run();
-      return System.nanoTime() - begun;
+      return System.nanoTime() - startNanos;
     };
   }
 
   /// The clients of a comparison.
   ///
-  /// @param pace the minimum interval between one client's requests
+  /// @param interval the minimum interval between one client's requests
   /// @param turn how long one side runs before the other
-  private record Callers(int number, Duration pace, Duration turn) {
-    Callers atFullSpeed() {
-      return new Callers(number, Duration.ZERO, turn);
+  private record ClientGroup(int number, Duration interval, Duration turn) {
+    ClientGroup atFullSpeed() {
+      return new ClientGroup(number, Duration.ZERO, turn);
     }
   }
 
   /// The warm-up alternates too, because the JIT recompiles code that it optimized for one side
   /// alone.
-  private void compare(Callers callers, Times times, List<Side> sides) throws InterruptedException {
+  private void compare(ClientGroup callers, Times times, List<Side> sides)
+      throws InterruptedException {
     var names = sides.stream().map(side -> side.name).collect(Collectors.joining(" and "));
     progress.accept("%s, %d callers, warming up".formatted(names, callers.number()));
     takeTurns(callers.atFullSpeed(), times.warmUp, sides);
-    sides.forEach(Side::forget);
+    sides.forEach(Side::reset);
     progress.accept("%s, %d callers".formatted(names, callers.number()));
     takeTurns(callers, times.measured, sides);
   }
 
-  private static void takeTurns(Callers callers, Duration each, List<Side> sides)
+  private static void takeTurns(ClientGroup callers, Duration each, List<Side> sides)
       throws InterruptedException {
     do {
       for (var side : sides) {
@@ -211,7 +215,7 @@ public final class TxnBenchmark {
   private static final class Side {
     private final String name;
     private final Supplier<LongSupplier> work;
-    private final Tally tally = new Tally();
+    private final LatencyRecorder recorder = new LatencyRecorder();
     private double seconds;
 
     /// @param work creates, for each client, a task that runs the operation once and returns its
@@ -225,57 +229,57 @@ public final class TxnBenchmark {
       return new Side(name, () -> timed(work));
     }
 
-    void turn(Callers callers) throws InterruptedException {
-      var over = new AtomicBoolean();
-      long begun = System.nanoTime();
+    void turn(ClientGroup callers) throws InterruptedException {
+      var stopping = new AtomicBoolean();
+      long startNanos = System.nanoTime();
       try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
         for (int i = 0; i < callers.number(); i++) {
           // Stagger the clients, or they would all send at once and queue.
-          var first = callers.pace().multipliedBy(i).dividedBy(callers.number());
-          threads.execute(() -> repeat(first, callers.pace(), over));
+          var first = callers.interval().multipliedBy(i).dividedBy(callers.number());
+          threads.execute(() -> repeat(first, callers.interval(), stopping));
         }
         try {
           TimeUnit.NANOSECONDS.sleep(callers.turn().toNanos());
         } finally {
-          over.set(true);
+          stopping.set(true);
         }
       }
-      seconds += (System.nanoTime() - begun) / 1e9;
-      tally.takeInterval();
+      seconds += (System.nanoTime() - startNanos) / 1e9;
+      recorder.takeInterval();
     }
 
     /// Each client keeps its own schedule. Otherwise clients that were delayed together would stay
     /// together and queue.
-    private void repeat(Duration first, Duration pace, AtomicBoolean over) {
-      var mine = work.get();
+    private void repeat(Duration first, Duration interval, AtomicBoolean stopping) {
+      var operation = work.get();
       long next = System.nanoTime() + first.toNanos();
-      while (!over.get()) {
+      while (!stopping.get()) {
         LockSupport.parkNanos(next - System.nanoTime());
         try {
-          tally.success(mine.getAsLong());
+          recorder.success(operation.getAsLong());
         } catch (CairnException failed) {
-          tally.failure(String.valueOf(failed.getMessage()));
+          recorder.failure(String.valueOf(failed.getMessage()));
         }
         long missed = Math.max(0, System.nanoTime() - next);
-        next += pace.isZero() ? missed : (missed / pace.toNanos() + 1) * pace.toNanos();
+        next += interval.isZero() ? missed : (missed / interval.toNanos() + 1) * interval.toNanos();
       }
     }
 
-    void forget() {
-      tally.reset();
+    void reset() {
+      recorder.reset();
       seconds = 0;
     }
 
     double rate() {
-      return tally.total().getTotalCount() / seconds;
+      return recorder.total().getTotalCount() / seconds;
     }
 
     double median() {
-      return tally.total().getValueAtPercentile(50);
+      return recorder.total().getValueAtPercentile(50);
     }
 
-    Figures figures() {
-      return new Figures(name, tally, seconds);
+    OperationStats stats() {
+      return new OperationStats(name, recorder, seconds);
     }
   }
 }

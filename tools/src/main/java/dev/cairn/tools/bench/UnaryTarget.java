@@ -15,7 +15,7 @@ import kvproto.tikvpb.TikvGrpc;
 import org.jspecify.annotations.Nullable;
 
 /// Runs raw operations on Cairn or TiKV with one gRPC call each.
-public final class UnaryTarget implements Target {
+public final class UnaryTarget implements BenchmarkTarget {
   private final ClusterConnection cluster;
   private final int connections;
 
@@ -26,61 +26,61 @@ public final class UnaryTarget implements Target {
 
   @Override
   public void open() {
-    Refusals.warmUp();
+    RegionErrorHandler.warmUp();
     cluster.regions().locate(ByteString.EMPTY).join();
   }
 
   @Override
-  public void put(int caller, byte[] key, byte[] value, Done done) {
+  public void put(int caller, byte[] key, byte[] value, Callback done) {
     var keyBytes = UnsafeByteOperations.unsafeWrap(key);
-    var location = cluster.regions().cached(keyBytes);
-    if (location == null) {
+    var route = cluster.regions().cached(keyBytes);
+    if (route == null) {
       locate(keyBytes, () -> put(caller, key, value, done), done);
       return;
     }
     var request =
         RawPutRequest.newBuilder()
-            .setContext(location.context())
+            .setContext(route.context())
             .setKey(keyBytes)
             .setValue(UnsafeByteOperations.unsafeWrap(value))
             .build();
     call(
-        new To(caller, location),
+        new Destination(caller, route),
         TikvGrpc.getRawPutMethod(),
         request,
-        answer -> {
-          refused(location, answer.hasRegionError() ? answer.getRegionError() : null);
-          return Refusals.kind(
-              answer.hasRegionError() ? answer.getRegionError() : null, answer.getError());
+        response -> {
+          onRegionError(route, response.hasRegionError() ? response.getRegionError() : null);
+          return RegionErrorHandler.errorName(
+              response.hasRegionError() ? response.getRegionError() : null, response.getError());
         },
         done);
   }
 
   @Override
-  public void get(int caller, byte[] key, Done done) {
+  public void get(int caller, byte[] key, Callback done) {
     var keyBytes = UnsafeByteOperations.unsafeWrap(key);
-    var location = cluster.regions().cached(keyBytes);
-    if (location == null) {
+    var route = cluster.regions().cached(keyBytes);
+    if (route == null) {
       locate(keyBytes, () -> get(caller, key, done), done);
       return;
     }
-    var request =
-        RawGetRequest.newBuilder().setContext(location.context()).setKey(keyBytes).build();
+    var request = RawGetRequest.newBuilder().setContext(route.context()).setKey(keyBytes).build();
     call(
-        new To(caller, location),
+        new Destination(caller, route),
         TikvGrpc.getRawGetMethod(),
         request,
-        answer -> {
-          refused(location, answer.hasRegionError() ? answer.getRegionError() : null);
-          return answer.getNotFound()
+        response -> {
+          onRegionError(route, response.hasRegionError() ? response.getRegionError() : null);
+          return response.getNotFound()
               ? "key not found"
-              : Refusals.kind(
-                  answer.hasRegionError() ? answer.getRegionError() : null, answer.getError());
+              : RegionErrorHandler.errorName(
+                  response.hasRegionError() ? response.getRegionError() : null,
+                  response.getError());
         },
         done);
   }
 
-  private void locate(ByteString key, Runnable then, Done done) {
+  private void locate(ByteString key, Runnable then, Callback done) {
     var _ =
         cluster
             .regions()
@@ -89,41 +89,41 @@ public final class UnaryTarget implements Target {
               if (failed == null) {
                 then.run();
               } else {
-                done.done("no location");
+                done.onComplete("no location");
               }
             });
   }
 
-  private void refused(RegionRoute location, @Nullable Error refusal) {
-    if (refusal != null) {
-      Refusals.learn(cluster.regions(), location, refusal);
+  private void onRegionError(RegionRoute route, @Nullable Error regionError) {
+    if (regionError != null) {
+      RegionErrorHandler.updateCache(cluster.regions(), route, regionError);
     }
   }
 
-  private record To(int caller, RegionRoute location) {}
+  private record Destination(int caller, RegionRoute route) {}
 
   private <Q, R> void call(
-      To to,
+      Destination to,
       MethodDescriptor<Q, R> method,
       Q request,
-      Function<R, @Nullable String> judge,
-      Done done) {
-    var address = to.location.address();
+      Function<R, @Nullable String> errorOf,
+      Callback done) {
+    var address = to.route.address();
     var channel = cluster.channels().channel(address, to.caller % connections);
-    OneAnswer.call(
+    UnaryCallListener.call(
         channel.newCall(method, CallOptions.DEFAULT),
         request,
-        judge,
+        errorOf,
         error -> {
-          if (error != null && error.startsWith(OneAnswer.BROKEN)) {
-            cluster.regions().invalidate(to.location, null);
+          if (error != null && error.startsWith(UnaryCallListener.STATUS_ERROR_PREFIX)) {
+            cluster.regions().invalidate(to.route, null);
           }
-          done.done(error);
+          done.onComplete(error);
         });
   }
 
   @Override
-  public void later(long millis, Runnable task) {
+  public void schedule(long millis, Runnable task) {
     var _ = cluster.eventLoops().group().schedule(task, millis, TimeUnit.MILLISECONDS);
   }
 

@@ -25,8 +25,8 @@ record ClusterView(List<PdRegion> regions, Map<Long, StoreView> stores) {
   /// A store and its peers.
   ///
   /// @param peers by Region ID
-  /// @param silence why the store could not be queried; null on success
-  record StoreView(long id, String address, Map<Long, PeerView> peers, @Nullable String silence) {
+  /// @param error why the store could not be queried; null on success
+  record StoreView(long id, String address, Map<Long, PeerView> peers, @Nullable String error) {
     StoreView {
       peers = new TreeMap<>(peers);
     }
@@ -39,9 +39,9 @@ record ClusterView(List<PdRegion> regions, Map<Long, StoreView> stores) {
   /// @param applied its applied index
   /// @param properties its in-memory state
   record PeerView(
-      long id, @Nullable Region region, PeerState phase, long applied, PeerProperties properties) {
+      long id, @Nullable Region region, PeerState state, long applied, PeerProperties properties) {
     /// Whether the peer considers itself the leader.
-    boolean leads() {
+    boolean isLeader() {
       return region != null && properties.isLeader();
     }
   }
@@ -53,9 +53,9 @@ record ClusterView(List<PdRegion> regions, Map<Long, StoreView> stores) {
   }
 
   /// Whether the store reported its peers.
-  boolean hasTold(long store) {
+  boolean hasResponded(long store) {
     var view = stores.get(store);
-    return view != null && view.silence() == null;
+    return view != null && view.error() == null;
   }
 
   /// "store 3 at 127.0.0.1:20160".

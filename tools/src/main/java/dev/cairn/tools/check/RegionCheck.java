@@ -16,76 +16,77 @@ import org.jspecify.annotations.Nullable;
 /// The cluster consistency check. It compares the metadata of PD and the stores until the result is
 /// stable or the timeout expires, then compares the replicas' data. Single use, from one thread.
 public final class RegionCheck {
-  private static final Duration LOOK_INTERVAL = Duration.ofMillis(700);
-  private static final Duration SAY_INTERVAL = Duration.ofSeconds(2);
-  private static final Duration DATA_PATIENCE_MIN = Duration.ofSeconds(60);
+  private static final Duration SCAN_INTERVAL = Duration.ofMillis(700);
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration DATA_TIMEOUT_MIN = Duration.ofSeconds(60);
 
-  private final Survey survey;
+  private final ClusterStateCollector collector;
   private final Consumer<String> progress;
-  private final Duration patience;
-  private final @Nullable Long only;
-  private final AtomicLong saidNanos = new AtomicLong(System.nanoTime());
+  private final Duration timeout;
+  private final @Nullable Long regionId;
+  private final AtomicLong lastProgressNanos = new AtomicLong(System.nanoTime());
 
   /// The result, as text and as JSON.
   ///
-  /// @param isWell whether no problem was found
-  public record Answer(boolean isWell, List<String> lines, JsonNode json) {
+  /// @param isConsistent whether no problem was found
+  public record Result(boolean isConsistent, List<String> lines, JsonNode json) {
     /// Copies the list.
-    public Answer {
+    public Result {
       lines = List.copyOf(lines);
     }
   }
 
   /// Creates a check.
   ///
-  /// @param patience how long to wait for PD and the stores to agree, and for each response
-  /// @param only a Region ID, or null for all Regions
+  /// @param timeout how long to wait for PD and the stores to agree, and for each response
+  /// @param regionId a Region ID, or null for all Regions
   public RegionCheck(
       ClusterConnection cluster,
       Consumer<String> progress,
-      Duration patience,
-      @Nullable Long only) {
-    this.survey = new Survey(cluster, patience);
+      Duration timeout,
+      @Nullable Long regionId) {
+    this.collector = new ClusterStateCollector(cluster, timeout);
     this.progress = progress;
-    this.patience = patience;
-    this.only = only;
+    this.timeout = timeout;
+    this.regionId = regionId;
   }
 
   /// Runs the check; `withData` also compares the replicas' data.
-  public Answer run(boolean withData) {
-    var persistence = new Persistence();
-    var view = look(persistence);
-    var problems = new ArrayList<>(persistence.certain());
-    var compared = new Verdict.Extent(view.regions().size(), view.stores().size(), 0, 0, 0);
+  public Result run(boolean withData) {
+    var filter = new TransientProblemFilter();
+    var view = scanUntilStable(filter);
+    var problems = new ArrayList<>(filter.certain());
+    var compared =
+        new ConsistencyReport.Coverage(view.regions().size(), view.stores().size(), 0, 0, 0);
     if (withData) {
-      var data = data(view);
-      problems.addAll(data.run(done -> say(done, view.regions().size())));
+      var data = newDataCheck(view);
+      problems.addAll(data.run(done -> reportProgress(done, view.regions().size())));
       compared =
-          new Verdict.Extent(
+          new ConsistencyReport.Coverage(
               view.regions().size(),
               view.stores().size(),
               data.regions(),
               data.replicas(),
               data.pairs());
     }
-    var verdict = new Verdict(compared, problems, persistence.passing());
-    return new Answer(verdict.isWell(), verdict.lines(), verdict.json());
+    var report = new ConsistencyReport(compared, problems, filter.unconfirmed());
+    return new Result(report.isConsistent(), report.lines(), report.json());
   }
 
-  private ClusterView look(Persistence persistence) {
-    long begun = System.nanoTime();
+  private ClusterView scanUntilStable(TransientProblemFilter filter) {
+    long startNanos = System.nanoTime();
     while (true) {
-      var view = survey.look(only);
+      var view = collector.collect(regionId);
       long now = System.nanoTime();
-      if (only != null && isUnknown(view, only)) {
+      if (regionId != null && isUnknown(view, regionId)) {
         throw new CairnException(
-            ErrorCode.REQUEST_FAILED, "neither PD nor any store knows Region " + only);
+            ErrorCode.REQUEST_FAILED, "neither PD nor any store knows Region " + regionId);
       }
-      persistence.look(MapCheck.problems(view, only == null), now);
-      if (persistence.isDecided() || now - begun >= patience.toNanos()) {
+      filter.recordScan(RegionMetadataCheck.problems(view, regionId == null), now);
+      if (filter.isDecided() || now - startNanos >= timeout.toNanos()) {
         return view;
       }
-      if (isTimeToSay()) {
+      if (isProgressDue()) {
         progress.accept("  PD and the stores do not agree yet; checking again");
       }
       pause();
@@ -97,13 +98,13 @@ public final class RegionCheck {
         && view.stores().values().stream().allMatch(store -> view.peer(store.id(), region) == null);
   }
 
-  private DataCheck data(ClusterView view) {
+  private ReplicaDataCheck newDataCheck(ClusterView view) {
     var byStore =
         view.stores().values().stream()
             .collect(
                 Collectors.toMap(
-                    ClusterView.StoreView::id, store -> survey.debug(store.address())));
-    Function<Long, StoreDebug> debug =
+                    ClusterView.StoreView::id, store -> collector.debug(store.address())));
+    Function<Long, StoreDebugClient> debug =
         store -> {
           var known = byStore.get(store);
           if (known == null) {
@@ -111,25 +112,25 @@ public final class RegionCheck {
           }
           return known;
         };
-    var longest = patience.compareTo(DATA_PATIENCE_MIN) > 0 ? patience : DATA_PATIENCE_MIN;
-    return new DataCheck(view, debug, survey::region, longest);
+    var longest = timeout.compareTo(DATA_TIMEOUT_MIN) > 0 ? timeout : DATA_TIMEOUT_MIN;
+    return new ReplicaDataCheck(view, debug, collector::region, longest);
   }
 
-  private void say(long done, int all) {
-    if (done < all && isTimeToSay()) {
+  private void reportProgress(long done, int all) {
+    if (done < all && isProgressDue()) {
       progress.accept(String.format("  %,d of %,d Regions compared", done, all));
     }
   }
 
-  private boolean isTimeToSay() {
-    long said = saidNanos.get();
+  private boolean isProgressDue() {
+    long last = lastProgressNanos.get();
     long now = System.nanoTime();
-    return now - said >= SAY_INTERVAL.toNanos() && saidNanos.compareAndSet(said, now);
+    return now - last >= PROGRESS_INTERVAL.toNanos() && lastProgressNanos.compareAndSet(last, now);
   }
 
   private static void pause() {
     try {
-      Thread.sleep(LOOK_INTERVAL);
+      Thread.sleep(SCAN_INTERVAL);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted", interrupted);

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe, with one writer at a time.
 final class CountedKey {
   private final ByteString key;
-  private final AtomicLong known = new AtomicLong();
-  private volatile long tried;
+  private final AtomicLong lowerBound = new AtomicLong();
+  private volatile long attempted;
 
   CountedKey(String key) {
     this.key = ByteString.copyFromUtf8(key);
@@ -25,22 +25,22 @@ final class CountedKey {
   /// Writes the next number. If this throws, the write may still be applied, so do not write the
   /// key again.
   void write(RawKvClient client) {
-    long next = tried + 1;
-    tried = next;
+    long next = attempted + 1;
+    attempted = next;
     client.put(key, ByteString.copyFromUtf8(Long.toString(next)));
-    known.accumulateAndGet(next, Math::max);
+    lowerBound.accumulateAndGet(next, Math::max);
   }
 
   /// Reads the key and returns a description of the violation, or null.
   @Nullable String check(RawKvClient client) {
-    long atLeast = known.get();
+    long atLeast = lowerBound.get();
     var value = client.get(key);
     long found = value.map(text -> Long.parseLong(text.toStringUtf8())).orElse(0L);
-    if (found < atLeast || found > tried) {
+    if (found < atLeast || found > attempted) {
       return "%s holds %s, but %d was acknowledged or read before"
           .formatted(key.toStringUtf8(), found == 0 ? "nothing" : Long.toString(found), atLeast);
     }
-    known.accumulateAndGet(found, Math::max);
+    lowerBound.accumulateAndGet(found, Math::max);
     return null;
   }
 }

@@ -7,8 +7,8 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.tools.bench.CheckedWorkload;
-import dev.cairn.tools.io.JsonHttp;
-import dev.cairn.tools.io.PdHttp;
+import dev.cairn.tools.io.JsonHttpClient;
+import dev.cairn.tools.io.PdHttpClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,55 +25,57 @@ final class DiskDrill {
   private static final String EVICTED_WITH_CONF_CHANGE =
       "cairn_leader_evictions_total{pending_conf_change=\"true\"}";
 
-  private final Kind kind;
+  private final DrillKind kind;
   private final DiskDrillConfig options;
-  private final Fleet fleet;
+  private final ServerProcessGroup processes;
   private final CheckedWorkload workload;
-  private final Consumer<String> show;
-  private final PdHttp pd;
+  private final Consumer<String> progress;
+  private final PdHttpClient pd;
   private long sampledNanos;
   private long sampledCount;
   private long scale;
 
-  private record Target(long id, Server server, String statusAddress) {}
+  private record TargetStore(long id, ServerProcess server, String statusAddress) {}
 
   DiskDrill(
-      Kind kind,
+      DrillKind kind,
       DiskDrillConfig options,
-      Fleet fleet,
+      ServerProcessGroup processes,
       CheckedWorkload workload,
-      Consumer<String> show) {
+      Consumer<String> progress) {
     this.kind = kind;
     this.options = options;
-    this.fleet = fleet;
+    this.processes = processes;
     this.workload = workload;
-    this.show = show;
-    this.pd = new PdHttp(fleet.pdAddresses(), new JsonHttp(Load.PATIENCE, Tls.NONE));
+    this.progress = progress;
+    this.pd =
+        new PdHttpClient(
+            processes.pdAddresses(), new JsonHttpClient(DrillWorkload.TIMEOUT, Tls.NONE));
   }
 
-  DiskDrillResult run(Health health, int withinSeconds) throws InterruptedException {
-    show.accept("Preparing the workload: " + workload.unit());
+  DiskDrillResult run(ClusterHealthWaiter health, int withinSeconds) throws InterruptedException {
+    progress.accept("Preparing the workload: " + workload.unit());
     workload.start();
     int baselineSeconds = Math.min(BASELINE_SECONDS, options.warmUpSeconds());
-    show.accept("Warming up for " + options.warmUpSeconds() + " s");
+    progress.accept("Warming up for " + options.warmUpSeconds() + " s");
     Thread.sleep(Duration.ofSeconds(options.warmUpSeconds() - baselineSeconds));
     var target = busiestStore();
     var before = measure(target, -baselineSeconds, baselineSeconds);
     inject(target);
     var during = measure(target, 0, options.faultSeconds());
-    fleet.disk(target.server()).end();
-    show.accept("The disk works again");
+    processes.disk(target.server()).end();
+    progress.accept("The disk works again");
     var after = measure(target, options.faultSeconds(), AFTER_SECONDS);
 
-    show.accept("Checking the data");
+    progress.accept("Checking the data");
     var problems = new ArrayList<>(workload.stopAndCheck());
-    int pending = Health.metric(target.statusAddress(), EVICTED_WITH_CONF_CHANGE);
+    int pending = ClusterHealthWaiter.metric(target.statusAddress(), EVICTED_WITH_CONF_CHANGE);
     // On a slow disk the change is usually applied before the leader moves.
-    if (options.pendingConfChange() && kind == Kind.IO_HANG && pending == 0) {
+    if (options.pendingConfChange() && kind == DrillKind.IO_HANG && pending == 0) {
       problems.add(
           "No leader was evicted with a configuration change pending, so that case was not tested.");
     }
-    health.awaitWhole(true);
+    health.awaitHealthy(true);
     return new DiskDrillResult(
         kind,
         workload.unit(),
@@ -83,15 +85,15 @@ final class DiskDrill {
         problems);
   }
 
-  private Target busiestStore() {
+  private TargetStore busiestStore() {
     var store =
         stores()
-            .max(Comparator.comparingInt(one -> one.at("/status/leader_count").asInt()))
+            .max(Comparator.comparingInt(entry -> entry.at("/status/leader_count").asInt()))
             .orElseThrow()
             .path("store");
-    return new Target(
+    return new TargetStore(
         store.path("id").asLong(),
-        fleet.at(store.path("address").asText()),
+        processes.serverAt(store.path("address").asText()),
         store.path("status_address").asText());
   }
 
@@ -99,28 +101,28 @@ final class DiskDrill {
     return pd.get("/stores").path("stores").valueStream();
   }
 
-  private void inject(Target target) {
+  private void inject(TargetStore target) {
     // Plan first: the leader must receive the operator before it detects the fault.
     var move = options.pendingConfChange() ? planMove(target) : null;
-    var disk = fleet.disk(target.server());
+    var disk = processes.disk(target.server());
     restartSample();
-    if (kind == Kind.IO_HANG) {
+    if (kind == DrillKind.IO_HANG) {
       disk.hang();
-      show.accept("The disk of " + target.server() + " hangs");
+      progress.accept("The disk of " + target.server() + " hangs");
     } else {
       disk.delaySyncs(options.syncDelay());
-      show.accept(
+      progress.accept(
           "Each sync of %s takes %s longer"
               .formatted(target.server(), DurationText.of(options.syncDelay())));
     }
     if (move != null) {
       pd.send("POST", "/operators", move);
-      show.accept("PD starts to move its replica of Region " + move.path("region_id"));
+      progress.accept("PD starts to move its replica of Region " + move.path("region_id"));
     }
   }
 
   /// An operator that moves the most written Region that the store leads to another store.
-  private JsonNode planMove(Target target) {
+  private JsonNode planMove(TargetStore target) {
     var ids = stores().map(store -> store.at("/store/id").asLong()).toList();
     var led =
         pd.get("/regions")
@@ -152,7 +154,7 @@ final class DiskDrill {
     sampledCount = workload.completed();
   }
 
-  private List<Long> measure(Target target, int firstSecond, int seconds)
+  private List<Long> measure(TargetStore target, int firstSecond, int seconds)
       throws InterruptedException {
     if (firstSecond < 0) {
       restartSample();
@@ -167,13 +169,13 @@ final class DiskDrill {
       long rate = Math.round((sampledCount - previousCount) * 1e9 / (sampledNanos - previousNanos));
       rates.add(rate);
       scale = scale == 0 ? 2 * rate : scale;
-      fleet.mustLive();
-      show.accept(
+      processes.checkAlive();
+      progress.accept(
           "%s leaders on store %d: %d"
               .formatted(
                   ThroughputChart.line(firstSecond + second, rate, scale),
                   target.id(),
-                  Health.metric(target.statusAddress(), LEADERS)));
+                  ClusterHealthWaiter.metric(target.statusAddress(), LEADERS)));
     }
     return rates;
   }

@@ -12,13 +12,13 @@ import java.util.List;
 /// @param pendingConfChanges leaders that were evicted with a configuration change pending
 /// @param problems client errors, inconsistencies, and parts of the drill that did not happen
 public record DiskDrillResult(
-    Kind kind,
+    DrillKind kind,
     String unit,
     Throughput throughput,
     int withinSeconds,
     int pendingConfChanges,
     List<String> problems) {
-  public boolean isGood() {
+  public boolean passed() {
     return problems.isEmpty()
         && throughput.recoverySeconds().stream().anyMatch(seconds -> seconds <= withinSeconds);
   }
@@ -52,7 +52,7 @@ public record DiskDrillResult(
         problems.isEmpty()
             ? List.of("No client saw an error, the data is consistent, and all replicas are equal.")
             : problems);
-    lines.add(isGood() ? "Verdict: passed" : "Verdict: FAILED");
+    lines.add(passed() ? "Verdict: passed" : "Verdict: FAILED");
     return lines;
   }
 
@@ -61,7 +61,7 @@ public record DiskDrillResult(
         JsonNodeFactory.instance
             .objectNode()
             .put("drill", kind.label())
-            .put("good", isGood())
+            .put("good", passed())
             .put("unit", unit)
             .put("baseline_per_second", throughput.baseline())
             .put("pending_conf_changes", pendingConfChanges)

@@ -3,7 +3,7 @@ package dev.cairn.tools.drill;
 import com.google.protobuf.ByteString;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.net.placement.PdClient;
-import dev.cairn.tools.io.Scratch;
+import dev.cairn.tools.io.TempDirectory;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -17,46 +17,47 @@ final class DrillCluster implements AutoCloseable {
   private final Path directory;
   private final boolean temporary;
   private final Consumer<String> warn;
-  private final Fleet fleet;
+  private final ServerProcessGroup fleet;
   private final ClusterConnection connection;
-  private final Health health;
+  private final ClusterHealthWaiter health;
   private final AtomicBoolean stopped = new AtomicBoolean();
 
   /// @param dataDir where to keep data and logs, null for a temporary directory
   /// @param preload see [DiskFault]
   DrillCluster(
       ServerLauncher launcher,
-      Kind kind,
+      DrillKind kind,
       int stores,
       @Nullable Path dataDir,
       @Nullable Path preload,
       Consumer<String> warn) {
-    this.directory = dataDir == null ? Scratch.make("cairn-drill-") : dataDir.toAbsolutePath();
+    this.directory =
+        dataDir == null ? TempDirectory.create("cairn-drill-") : dataDir.toAbsolutePath();
     this.temporary = dataDir == null;
     this.warn = warn;
-    this.fleet = new Fleet(launcher, directory, kind, stores, preload);
-    this.connection = ClusterConnection.connect(fleet.pdAddresses(), Load.PATIENCE, 1);
-    this.health = new Health(fleet, connection);
+    this.fleet = new ServerProcessGroup(launcher, directory, kind, stores, preload);
+    this.connection = ClusterConnection.connect(fleet.pdAddresses(), DrillWorkload.TIMEOUT, 1);
+    this.health = new ClusterHealthWaiter(fleet, connection);
   }
 
   /// Starts all processes, then splits at these keys and scatters the Regions.
-  void start(List<ByteString> splitKeys, Consumer<String> show) {
+  void start(List<ByteString> splitKeys, Consumer<String> progress) {
     Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "shutdown"));
-    show.accept(
+    progress.accept(
         "Starting %d PD members and %d stores"
             .formatted(fleet.pds().size(), fleet.stores().size()));
     fleet.startPds();
     health.awaitPds();
     fleet.start();
-    health.awaitWhole(false);
+    health.awaitHealthy(false);
     while (!splitKeys.isEmpty()
         && PdClient.await(connection.pd().splitRegions(splitKeys, SPLIT_RETRIES, true)) < 100) {
-      show.accept("Splitting and scattering Regions");
+      progress.accept("Splitting and scattering Regions");
     }
-    health.awaitWhole(false);
+    health.awaitHealthy(false);
   }
 
-  Fleet fleet() {
+  ServerProcessGroup fleet() {
     return fleet;
   }
 
@@ -64,7 +65,7 @@ final class DrillCluster implements AutoCloseable {
     return connection;
   }
 
-  Health health() {
+  ClusterHealthWaiter health() {
     return health;
   }
 
@@ -72,7 +73,7 @@ final class DrillCluster implements AutoCloseable {
     if (stopped.compareAndSet(false, true)) {
       fleet.close();
       if (temporary) {
-        Scratch.remove(directory, warn);
+        TempDirectory.remove(directory, warn);
       }
     }
   }

@@ -4,8 +4,8 @@ import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.tools.bench.CheckedWorkload;
 import dev.cairn.tools.bench.TpccWorkload;
-import dev.cairn.tools.io.JsonHttp;
-import dev.cairn.tools.io.PdHttp;
+import dev.cairn.tools.io.JsonHttpClient;
+import dev.cairn.tools.io.PdHttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,14 +19,14 @@ public final class DrillRunner {
   public static final int REPLICAS = 3;
 
   /// The number of writers on an existing cluster.
-  private static final int FOREIGN_PLACES = 4;
+  private static final int EXISTING_CLUSTER_WRITERS = 4;
 
   private final ServerLauncher launcher;
   private final int stores;
   private final int regions;
   private final @Nullable Path dataDir;
   private final int withinSeconds;
-  private final Consumer<String> show;
+  private final Consumer<String> progress;
   private final Consumer<String> warn;
 
   /// The cluster that a drill starts for itself.
@@ -37,79 +37,86 @@ public final class DrillRunner {
   /// Creates a runner.
   ///
   /// @param withinSeconds the longest outage with which a drill passes
-  /// @param show receives progress lines
+  /// @param progress receives progress lines
   public DrillRunner(
       ServerLauncher launcher,
       Layout layout,
       int withinSeconds,
-      Consumer<String> show,
+      Consumer<String> progress,
       Consumer<String> warn) {
     this.launcher = launcher;
     this.stores = layout.stores();
     this.regions = layout.regions();
     this.dataDir = layout.dataDir();
     this.withinSeconds = withinSeconds;
-    this.show = show;
+    this.progress = progress;
     this.warn = warn;
   }
 
   /// Runs `region-down`, the only drill that needs no control over processes or the network.
-  public Verdict runOnExistingCluster(List<String> pd, int repeat) {
-    return rounds(
-        Kind.REGION_DOWN,
+  public DrillReport runOnExistingCluster(List<String> pd, int repeat) {
+    return runRounds(
+        DrillKind.REGION_DOWN,
         repeat,
         pd,
-        Load.places(FOREIGN_PLACES),
-        new Site.Foreign(new PdHttp(pd, new JsonHttp(Load.PATIENCE, Tls.NONE))));
+        DrillWorkload.prefixes(EXISTING_CLUSTER_WRITERS),
+        new TargetCluster.External(
+            new PdHttpClient(pd, new JsonHttpClient(DrillWorkload.TIMEOUT, Tls.NONE))));
   }
 
   /// Starts a cluster and runs `repeat` rounds of a drill on it.
-  public Verdict runOnOwnCluster(Kind kind, int repeat) {
+  public DrillReport runOnOwnCluster(DrillKind kind, int repeat) {
     try (var own = new DrillCluster(launcher, kind, stores, dataDir, null, warn)) {
-      own.start(Load.splitKeys(regions), show);
-      var places = Load.places(regions);
-      var used = places.stream().filter(place -> places.indexOf(place) % 2 == 0).toList();
-      var site = new Site.Own(kind, own.fleet(), own.health(), regions - used.size());
-      return rounds(kind, repeat, own.fleet().pdAddresses(), used, site);
+      own.start(DrillWorkload.splitKeys(regions), progress);
+      var prefixes = DrillWorkload.prefixes(regions);
+      var used = prefixes.stream().filter(prefix -> prefixes.indexOf(prefix) % 2 == 0).toList();
+      var cluster =
+          new TargetCluster.Managed(kind, own.fleet(), own.health(), regions - used.size());
+      return runRounds(kind, repeat, own.fleet().pdAddresses(), used, cluster);
     }
   }
 
   /// Starts a cluster, runs `io-hang` or `slow-disk` on it, and returns whether the drill passed.
   /// `report` receives the result before the cluster is stopped.
-  public boolean runDiskDrill(Kind kind, DiskDrillConfig options, Consumer<DiskDrillResult> report)
+  public boolean runDiskDrill(
+      DrillKind kind, DiskDrillConfig options, Consumer<DiskDrillResult> report)
       throws InterruptedException {
     int storeCount = options.pendingConfChange() ? Math.max(stores, REPLICAS + 1) : stores;
     try (var own = new DrillCluster(launcher, kind, storeCount, dataDir, options.preload(), warn);
         CheckedWorkload workload =
             switch (options.workload()) {
               case RAW -> new RawWorkload(own.connection(), regions);
-              case TPCC -> new TpccWorkload(own.connection(), Load.PATIENCE);
+              case TPCC -> new TpccWorkload(own.connection(), DrillWorkload.TIMEOUT);
             }) {
-      own.start(workload.splitKeys(regions), show);
+      own.start(workload.splitKeys(regions), progress);
       var result =
-          new DiskDrill(kind, options, own.fleet(), workload, show)
+          new DiskDrill(kind, options, own.fleet(), workload, progress)
               .run(own.health(), withinSeconds);
       report.accept(result);
-      return result.isGood();
+      return result.passed();
     }
   }
 
-  private Verdict rounds(
-      Kind kind, int repeat, List<String> endpoints, List<String> places, Site site) {
+  private DrillReport runRounds(
+      DrillKind kind,
+      int repeat,
+      List<String> endpoints,
+      List<String> prefixes,
+      TargetCluster cluster) {
     var within = Duration.ofSeconds(withinSeconds);
-    var figures = new ArrayList<Figures>();
-    try (var writers = ClusterConnection.connect(endpoints, Load.PATIENCE, 1);
-        var others = ClusterConnection.connect(endpoints, Load.PATIENCE, 1)) {
-      var scene = new Round.Scene(writers, others, places, within, show);
+    var results = new ArrayList<RoundResult>();
+    try (var writers = ClusterConnection.connect(endpoints, DrillWorkload.TIMEOUT, 1);
+        var others = ClusterConnection.connect(endpoints, DrillWorkload.TIMEOUT, 1)) {
+      var context = new DrillRound.RoundContext(writers, others, prefixes, within, progress);
       for (int n = 1; n <= repeat; n++) {
-        show.accept("");
-        figures.add(new Round(scene).run(System.currentTimeMillis() + "-" + n, site));
+        progress.accept("");
+        results.add(new DrillRound(context).run(System.currentTimeMillis() + "-" + n, cluster));
         if (repeat > 1) {
-          show.accept("Round %d of %d: %s".formatted(n, repeat, figures.getLast()));
+          progress.accept("Round %d of %d: %s".formatted(n, repeat, results.getLast()));
         }
       }
     }
-    show.accept("");
-    return new Verdict(kind, within, figures);
+    progress.accept("");
+    return new DrillReport(kind, within, results);
   }
 }

@@ -46,9 +46,9 @@ final class LeaderTable {
     }
   }
 
-  private record Loss(long from, long sinceNanos, boolean led) {}
+  private record LeaderLoss(long from, long sinceNanos, boolean hasLeader) {}
 
-  private final Map<Long, Loss> losses = new TreeMap<>();
+  private final Map<Long, LeaderLoss> losses = new TreeMap<>();
   private final Set<Long> used;
   private Map<Long, Long> leaders;
   private Duration longest = Duration.ZERO;
@@ -73,14 +73,15 @@ final class LeaderTable {
   /// Records that a Region lost its leader.
   synchronized Row regionLost(long region, long nowNanos) {
     long from = leaders.getOrDefault(region, 0L);
-    losses.put(region, new Loss(from, nowNanos, false));
+    losses.put(region, new LeaderLoss(from, nowNanos, false));
     return new Row(region, from, 0, State.NO_LEADER, Duration.ZERO);
   }
 
   /// Updates the current leaders and returns the state changes.
   ///
   /// @param written whether a Region has accepted writes that started after a given time
-  synchronized List<Row> look(Map<Long, Long> now, BiPredicate<Long, Long> written, long nowNanos) {
+  synchronized List<Row> update(
+      Map<Long, Long> now, BiPredicate<Long, Long> written, long nowNanos) {
     leaders = Map.copyOf(now);
     var rows = new ArrayList<Row>();
     for (var entry : List.copyOf(losses.entrySet())) {
@@ -88,15 +89,15 @@ final class LeaderTable {
       var loss = entry.getValue();
       long to = leaders.getOrDefault(region, 0L);
       var after = Duration.ofNanos(nowNanos - loss.sinceNanos);
-      if (!loss.led && to != 0 && to != loss.from) {
+      if (!loss.hasLeader && to != 0 && to != loss.from) {
         rows.add(new Row(region, loss.from, to, State.LED, after));
         longest = after.compareTo(longest) > 0 ? after : longest;
-        loss = new Loss(loss.from, loss.sinceNanos, true);
+        loss = new LeaderLoss(loss.from, loss.sinceNanos, true);
         losses.put(region, loss);
       }
-      if (loss.led && !used.contains(region)) {
+      if (loss.hasLeader && !used.contains(region)) {
         losses.remove(region);
-      } else if (loss.led && written.test(region, loss.sinceNanos)) {
+      } else if (loss.hasLeader && written.test(region, loss.sinceNanos)) {
         rows.add(new Row(region, loss.from, to, State.WRITTEN, after));
         losses.remove(region);
       }

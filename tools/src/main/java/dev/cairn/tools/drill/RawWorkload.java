@@ -26,8 +26,8 @@ final class RawWorkload implements CheckedWorkload {
   private volatile boolean stopping;
 
   RawWorkload(ClusterConnection cluster, int regions) {
-    this.client = RawKvClient.retryingWrites(cluster, Load.PATIENCE);
-    this.prefixes = Load.places(regions);
+    this.client = RawKvClient.retryingWrites(cluster, DrillWorkload.TIMEOUT);
+    this.prefixes = DrillWorkload.prefixes(regions);
   }
 
   @Override
@@ -37,7 +37,7 @@ final class RawWorkload implements CheckedWorkload {
 
   @Override
   public List<ByteString> splitKeys(int regions) {
-    return Load.splitKeys(regions);
+    return DrillWorkload.splitKeys(regions);
   }
 
   @Override
@@ -67,11 +67,11 @@ final class RawWorkload implements CheckedWorkload {
   }
 
   private boolean check(CountedKey key) {
-    String wrong = key.check(client);
-    if (wrong != null) {
-      problems.add(wrong);
+    String violation = key.check(client);
+    if (violation != null) {
+      problems.add(violation);
     }
-    return wrong == null;
+    return violation == null;
   }
 
   @Override

@@ -16,9 +16,9 @@ public final class ErrorLine {
     }
     var cause = thrown.getCause();
     while (cause != null) {
-      var deeper = message(cause);
-      if (!message.contains(deeper)) {
-        message += ": " + deeper;
+      var causeMessage = message(cause);
+      if (!message.contains(causeMessage)) {
+        message += ": " + causeMessage;
       }
       cause = cause.getCause();
     }
@@ -29,11 +29,11 @@ public final class ErrorLine {
 
   private static String message(Throwable thrown) {
     @Nullable String message = thrown.getMessage();
-    return message == null ? thrown.getClass().getSimpleName() : flat(message);
+    return message == null ? thrown.getClass().getSimpleName() : joinLines(message);
   }
 
   /// Joins the lines of `text` with spaces.
-  public static String flat(String text) {
+  public static String joinLines(String text) {
     return text.strip().replaceAll("\\s*\\R\\s*", " ");
   }
 }

@@ -16,8 +16,9 @@ final class DiskDrillResultTest {
   }
 
   private static boolean passes(Throughput throughput, int within, String... problems) {
-    return new DiskDrillResult(Kind.IO_HANG, "requests", throughput, within, 0, List.of(problems))
-        .isGood();
+    return new DiskDrillResult(
+            DrillKind.IO_HANG, "requests", throughput, within, 0, List.of(problems))
+        .passed();
   }
 
   @Test

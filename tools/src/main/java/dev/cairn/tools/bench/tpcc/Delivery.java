@@ -6,13 +6,13 @@ import java.util.List;
 import kvproto.kvrpcpb.KvPair;
 
 /// The Delivery transaction (clause 2.7): delivers the oldest new order of each district.
-record Delivery(int warehouse, int carrier, long deliveredAt) implements Profile {
-  static Delivery draw(Draws draws, int warehouse) {
+record Delivery(int warehouse, int carrier, long deliveredAt) implements TpccTransaction {
+  static Delivery draw(TpccRandom draws, int warehouse) {
     return new Delivery(warehouse, draws.between(1, 10), System.currentTimeMillis());
   }
 
   /// An order to deliver.
-  private record Parcel(int district, int number, Row.Order order) {}
+  private record PendingOrder(int district, int number, TpccRow.Order order) {}
 
   @Override
   public Kind kind() {
@@ -20,61 +20,62 @@ record Delivery(int warehouse, int carrier, long deliveredAt) implements Profile
   }
 
   @Override
-  public Step run(Rows rows) {
-    var parcels = oldest(rows);
-    var claimed = new ArrayList<ByteString>();
-    parcels.forEach(one -> claimed.add(Keys.newOrder(warehouse, one.district, one.number)));
+  public Step run(TransactionRows rows) {
+    var pendingOrders = oldest(rows);
+    var lockKeys = new ArrayList<ByteString>();
+    pendingOrders.forEach(
+        entry -> lockKeys.add(TpccKeys.newOrder(warehouse, entry.district, entry.number)));
     // Lock customers after orders, the order that all transactions use.
-    parcels.forEach(one -> claimed.add(customer(one)));
-    if (!parcels.isEmpty() && !rows.claim(claimed)) {
-      return Step.AGAIN;
+    pendingOrders.forEach(entry -> lockKeys.add(customer(entry)));
+    if (!pendingOrders.isEmpty() && !rows.fetchForUpdate(lockKeys)) {
+      return Step.RETRY;
     }
-    for (var one : parcels) {
-      var waiting = Keys.newOrder(warehouse, one.district, one.number);
-      if (rows.find(waiting, Row.Entry::read).isEmpty()) {
-        return Step.AGAIN;
+    for (var entry : pendingOrders) {
+      var newOrderKey = TpccKeys.newOrder(warehouse, entry.district, entry.number);
+      if (rows.find(newOrderKey, TpccRow.Entry::read).isEmpty()) {
+        return Step.RETRY;
       }
-      rows.delete(waiting);
-      deliver(rows, one);
+      rows.delete(newOrderKey);
+      deliver(rows, entry);
     }
     return Step.COMMIT;
   }
 
-  private ByteString customer(Parcel one) {
-    return Keys.customer(warehouse, one.district, one.order.customer());
+  private ByteString customer(PendingOrder entry) {
+    return TpccKeys.customer(warehouse, entry.district, entry.order.customer());
   }
 
-  private List<Parcel> oldest(Rows rows) {
-    var numbers = new int[Population.DISTRICTS + 1];
+  private List<PendingOrder> oldest(TransactionRows rows) {
+    var numbers = new int[TpccLoader.DISTRICTS + 1];
     var keys = new ArrayList<ByteString>();
-    for (int district = 1; district <= Population.DISTRICTS; district++) {
-      for (var first : rows.first(Keys.newOrders(warehouse, district), 1)) {
-        numbers[district] = Keys.lastNumber(first.getKey());
-        keys.add(Keys.order(warehouse, district, numbers[district]));
+    for (int district = 1; district <= TpccLoader.DISTRICTS; district++) {
+      for (var first : rows.first(TpccKeys.newOrders(warehouse, district), 1)) {
+        numbers[district] = TpccKeys.lastNumber(first.getKey());
+        keys.add(TpccKeys.order(warehouse, district, numbers[district]));
       }
     }
     rows.fetch(keys);
-    var parcels = new ArrayList<Parcel>();
-    for (int district = 1; district <= Population.DISTRICTS; district++) {
+    var pendingOrders = new ArrayList<PendingOrder>();
+    for (int district = 1; district <= TpccLoader.DISTRICTS; district++) {
       int number = numbers[district];
       if (number > 0) {
-        var order = rows.get(Keys.order(warehouse, district, number), Row.Order::read);
-        parcels.add(new Parcel(district, number, order));
+        var order = rows.get(TpccKeys.order(warehouse, district, number), TpccRow.Order::read);
+        pendingOrders.add(new PendingOrder(district, number, order));
       }
     }
-    return parcels;
+    return pendingOrders;
   }
 
-  private void deliver(Rows rows, Parcel one) {
-    rows.put(Keys.order(warehouse, one.district, one.number), one.order.deliver(carrier));
+  private void deliver(TransactionRows rows, PendingOrder entry) {
+    rows.put(TpccKeys.order(warehouse, entry.district, entry.number), entry.order.deliver(carrier));
     long sum = 0;
-    var lines = Keys.lines(warehouse, one.district, one.number);
+    var lines = TpccKeys.lines(warehouse, entry.district, entry.number);
     for (KvPair pair : rows.first(lines, Integer.MAX_VALUE)) {
-      var line = Row.Line.read(new RowInput(pair.getValue()));
+      var line = TpccRow.Line.read(new RowInput(pair.getValue()));
       rows.put(pair.getKey(), line.deliver(deliveredAt));
       sum += line.amount();
     }
-    var customerKey = customer(one);
-    rows.put(customerKey, rows.get(customerKey, Row.Customer::read).receiveOrder(sum));
+    var customerKey = customer(entry);
+    rows.put(customerKey, rows.get(customerKey, TpccRow.Customer::read).receiveOrder(sum));
   }
 }

@@ -4,20 +4,20 @@ import java.util.List;
 
 /// The Payment transaction (clause 2.5): a customer, possibly of another warehouse, pays at this
 /// one.
-record Payment(int warehouse, int district, Buyer buyer, long amount, long paidAt)
-    implements Profile {
+record Payment(int warehouse, int district, CustomerSelector buyer, long amount, long paidAt)
+    implements TpccTransaction {
   private static final int DATA_MAX = 500;
 
-  static Payment draw(Draws draws, int warehouse, int warehouses) {
-    int district = draws.between(1, Population.DISTRICTS);
+  static Payment draw(TpccRandom draws, int warehouse, int warehouses) {
+    int district = draws.between(1, TpccLoader.DISTRICTS);
     boolean isRemote = warehouses > 1 && draws.happens(15);
     var buyer =
         isRemote
-            ? Buyer.draw(
+            ? CustomerSelector.draw(
                 draws,
-                Terminal.other(draws, warehouse, warehouses),
-                draws.between(1, Population.DISTRICTS))
-            : Buyer.draw(draws, warehouse, district);
+                Terminal.remoteWarehouse(draws, warehouse, warehouses),
+                draws.between(1, TpccLoader.DISTRICTS))
+            : CustomerSelector.draw(draws, warehouse, district);
     return new Payment(
         warehouse, district, buyer, draws.between(100, 500_000), System.currentTimeMillis());
   }
@@ -28,36 +28,37 @@ record Payment(int warehouse, int district, Buyer buyer, long amount, long paidA
   }
 
   @Override
-  public Step run(Rows rows) {
+  public Step run(TransactionRows rows) {
     int customer = buyer.find(rows);
-    var warehouseKey = Keys.warehouse(warehouse);
-    var districtKey = Keys.district(warehouse, district);
-    var customerKey = Keys.customer(buyer.warehouse(), buyer.district(), customer);
-    if (!rows.claim(List.of(warehouseKey, districtKey, customerKey))) {
-      return Step.AGAIN;
+    var warehouseKey = TpccKeys.warehouse(warehouse);
+    var districtKey = TpccKeys.district(warehouse, district);
+    var customerKey = TpccKeys.customer(buyer.warehouse(), buyer.district(), customer);
+    if (!rows.fetchForUpdate(List.of(warehouseKey, districtKey, customerKey))) {
+      return Step.RETRY;
     }
-    var here = rows.get(warehouseKey, Row.Warehouse::read);
-    rows.put(warehouseKey, here.receive(amount));
-    var desk = rows.get(districtKey, Row.District::read);
-    rows.put(districtKey, desk.receive(amount));
-    var payer = rows.get(customerKey, Row.Customer::read);
+    var warehouseRow = rows.get(warehouseKey, TpccRow.Warehouse::read);
+    rows.put(warehouseKey, warehouseRow.receive(amount));
+    var districtRow = rows.get(districtKey, TpccRow.District::read);
+    rows.put(districtKey, districtRow.receive(amount));
+    var payer = rows.get(customerKey, TpccRow.Customer::read);
     rows.put(
         customerKey,
-        payer.pay(amount, payer.terms().isBadCredit() ? note(payer, customer) : payer.data()));
+        payer.pay(
+            amount, payer.terms().isBadCredit() ? badCreditData(payer, customer) : payer.data()));
     rows.put(
-        Keys.history(warehouse, district, rows.timestamp()),
-        new Row.History(
+        TpccKeys.history(warehouse, district, rows.timestamp()),
+        new TpccRow.History(
             buyer.warehouse(),
             buyer.district(),
             customer,
             paidAt,
             amount,
-            here.contact().name() + "    " + desk.contact().name()));
+            warehouseRow.contact().name() + "    " + districtRow.contact().name()));
     return Step.COMMIT;
   }
 
   /// C_DATA for a customer with bad credit: the newest payment first, truncated to fit.
-  private String note(Row.Customer payer, int customer) {
+  private String badCreditData(TpccRow.Customer payer, int customer) {
     var note =
         "%d %d %d %d %d %d|"
             .formatted(customer, buyer.district(), buyer.warehouse(), district, warehouse, amount);

@@ -7,41 +7,41 @@ import java.util.random.RandomGenerator;
 /// A TPC-C terminal: generates and runs transactions for one home warehouse. Not thread-safe.
 public final class Terminal {
   private final TxnClient client;
-  private final boolean locks;
-  private final Draws draws;
+  private final boolean pessimistic;
+  private final TpccRandom draws;
   private final int home;
   private final int warehouses;
 
   /// The outcome of one attempt.
-  public enum Ending {
-    DONE,
+  public enum AttemptOutcome {
+    COMMITTED,
     /// Rolled back for an invalid input, as the specification requires.
-    WITHDRAWN,
+    USER_ROLLBACK,
     /// Rolled back after a conflict; it can be retried.
     CONFLICT,
     /// The commit timed out.
     UNKNOWN
   }
 
-  /// @param locks whether contended rows are locked before they are read
+  /// @param pessimistic whether contended rows are locked before they are read
   /// @param home the home warehouse
   /// @param warehouses the total number of warehouses
   public Terminal(
-      TxnClient client, boolean locks, RandomGenerator random, int home, int warehouses) {
+      TxnClient client, boolean pessimistic, RandomGenerator random, int home, int warehouses) {
     this.client = client;
-    this.locks = locks;
-    this.draws = new Draws(random);
+    this.pessimistic = pessimistic;
+    this.draws = new TpccRandom(random);
     this.home = home;
     this.warehouses = warehouses;
   }
 
-  static int other(Draws draws, int warehouse, int warehouses) {
+  static int remoteWarehouse(TpccRandom draws, int warehouse, int warehouses) {
     int other = draws.between(1, warehouses - 1);
     return other < warehouse ? other : other + 1;
   }
 
   /// Generates the next transaction.
-  public Profile next() {
+  public TpccTransaction next() {
     return switch (nextKind()) {
       case NEW_ORDER -> NewOrder.draw(draws, home, warehouses);
       case PAYMENT -> Payment.draw(draws, home, warehouses);
@@ -51,9 +51,9 @@ public final class Terminal {
     };
   }
 
-  private Profile.Kind nextKind() {
+  private TpccTransaction.Kind nextKind() {
     int drawn = draws.between(1, 100);
-    for (var kind : Profile.Kind.values()) {
+    for (var kind : TpccTransaction.Kind.values()) {
       drawn -= kind.percent;
       if (drawn <= 0) {
         return kind;
@@ -63,17 +63,17 @@ public final class Terminal {
   }
 
   /// Runs one attempt. A timeout throws [dev.cairn.base.error.CairnException].
-  public Ending attempt(Profile profile) {
+  public AttemptOutcome attempt(TpccTransaction profile) {
     var transaction = client.begin();
     try {
-      return switch (profile.run(new Rows(transaction, locks))) {
-        case ROLL_BACK -> Ending.WITHDRAWN;
-        case AGAIN -> Ending.CONFLICT;
+      return switch (profile.run(new TransactionRows(transaction, pessimistic))) {
+        case ROLL_BACK -> AttemptOutcome.USER_ROLLBACK;
+        case RETRY -> AttemptOutcome.CONFLICT;
         case COMMIT ->
             switch (transaction.commit()) {
-              case CommitOutcome.Committed _ -> Ending.DONE;
-              case CommitOutcome.RolledBack _ -> Ending.CONFLICT;
-              case CommitOutcome.Unknown _ -> Ending.UNKNOWN;
+              case CommitOutcome.Committed _ -> AttemptOutcome.COMMITTED;
+              case CommitOutcome.RolledBack _ -> AttemptOutcome.CONFLICT;
+              case CommitOutcome.Unknown _ -> AttemptOutcome.UNKNOWN;
             };
       };
     } finally {

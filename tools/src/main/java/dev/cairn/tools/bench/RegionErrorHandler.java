@@ -1,0 +1,37 @@
+package dev.cairn.tools.bench;
+
+import dev.cairn.client.internal.RegionRoute;
+import dev.cairn.client.internal.RouteCache;
+import kvproto.errorpb.Error;
+import kvproto.errorpb.NotLeader;
+import org.jspecify.annotations.Nullable;
+
+/// Names Region errors for the report, and updates the Region cache from them.
+final class RegionErrorHandler {
+  private RegionErrorHandler() {}
+
+  /// Loads the classes that [#errorName] needs. Otherwise the first error would stall all clients
+  /// for half a second, which would be blamed on the cluster.
+  static void warmUp() {
+    var _ = errorName(Error.newBuilder().setNotLeader(NotLeader.getDefaultInstance()).build(), "");
+  }
+
+  static @Nullable String errorName(@Nullable Error regionError, String failure) {
+    if (regionError == null) {
+      return failure.isEmpty() ? null : "refused: " + failure;
+    }
+    for (var field : regionError.getAllFields().keySet()) {
+      if (!field.getName().equals("message")) {
+        return field.getName();
+      }
+    }
+    return regionError.getMessage();
+  }
+
+  static void updateCache(RouteCache regions, RegionRoute route, Error regionError) {
+    if (!regionError.hasServerIsBusy()) {
+      boolean hinted = regionError.hasNotLeader() && regionError.getNotLeader().hasLeader();
+      regions.invalidate(route, hinted ? regionError.getNotLeader().getLeader() : null);
+    }
+  }
+}

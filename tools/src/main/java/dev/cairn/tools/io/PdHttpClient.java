@@ -1,0 +1,84 @@
+package dev.cairn.tools.io;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.net.channel.HostPort;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A client of PD's HTTP API.
+public final class PdHttpClient {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private final List<String> endpoints;
+  private final JsonHttpClient http;
+
+  /// Tries these PD members (`host:port`) in order.
+  public PdHttpClient(List<String> endpoints, JsonHttpClient http) {
+    this.endpoints = List.copyOf(endpoints);
+    this.http = http;
+  }
+
+  /// Sends a GET to the first reachable member. `path` is relative to `/pd/api/v1` unless it starts
+  /// with `/pd/`.
+  public JsonNode get(String path) {
+    return send("GET", path, null);
+  }
+
+  /// Like [#get], with any method and an optional body.
+  public JsonNode send(String method, String path, @Nullable JsonNode body) {
+    var json = body == null ? null : body.toString();
+    var failures = new StringBuilder();
+    for (var endpoint : endpoints) {
+      var address = HostPort.parse(endpoint, "--pd");
+      var uri = http.uri(address, path.startsWith("/pd/") ? path : "/pd/api/v1" + path);
+      try {
+        var response = http.send(method, uri, json);
+        if (response.statusCode() == 403) {
+          throw new CairnException(
+              ErrorCode.REQUEST_FAILED,
+              address + " rejected the request: " + response.body().strip());
+        }
+        var parsed = JSON.readTree(response.body());
+        if (response.statusCode() == 200) {
+          return parsed;
+        }
+        throw new CairnException(
+            ErrorCode.REQUEST_FAILED, "PD rejected the request: " + parsed.asText());
+      } catch (JsonProcessingException e) {
+        throw new CairnException(
+            ErrorCode.PD_UNREACHABLE, uri + " is not a PD: its response is not JSON", e);
+      } catch (IOException failed) {
+        failures.append(failures.isEmpty() ? "" : "; ").append(address).append(": ");
+        failures.append(failed.getMessage() == null ? "no connection" : failed.getMessage());
+      } catch (InterruptedException interrupted) {
+        Thread.currentThread().interrupt();
+        throw new CairnException(ErrorCode.REQUEST_FAILED, "interrupted", interrupted);
+      }
+    }
+    throw new CairnException(ErrorCode.PD_UNREACHABLE, "PD is unreachable: " + failures);
+  }
+
+  /// Parses a response body.
+  public static JsonNode parse(String response) {
+    try {
+      return JSON.readTree(response);
+    } catch (JsonProcessingException e) {
+      throw new CairnException(
+          ErrorCode.REQUEST_FAILED, "the response is not JSON: " + response, e);
+    }
+  }
+
+  /// Formats JSON with indentation.
+  public static String pretty(JsonNode node) {
+    try {
+      return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(node);
+    } catch (JsonProcessingException e) {
+      throw new CairnException(ErrorCode.BUG, "cannot format the response as JSON", e);
+    }
+  }
+}
