@@ -25,9 +25,9 @@ final class DirectNetwork implements AutoCloseable {
   private final Loop loop;
   private final Path root;
   private final Map<Long, TransportListener> stores = new ConcurrentHashMap<>();
-  private final Set<Long> cutOff = ConcurrentHashMap.newKeySet();
+  private final Set<Long> isolated = ConcurrentHashMap.newKeySet();
   private final AtomicLong snapshots = new AtomicLong();
-  private volatile Predicate<GroupMessage> lost = _ -> false;
+  private volatile Predicate<GroupMessage> dropFilter = _ -> false;
 
   DirectNetwork(Env env, Path root, Consumer<Throwable> onFatal) {
     this.disk = env.disk();
@@ -43,16 +43,16 @@ final class DirectNetwork implements AutoCloseable {
     stores.remove(store);
   }
 
-  void cutOff(long store) {
-    cutOff.add(store);
+  void isolate(long store) {
+    isolated.add(store);
   }
 
   void reconnect(long store) {
-    cutOff.remove(store);
+    isolated.remove(store);
   }
 
-  void lose(Predicate<GroupMessage> which) {
-    lost = which;
+  void dropMessages(Predicate<GroupMessage> filter) {
+    dropFilter = filter;
   }
 
   long snapshotsDelivered() {
@@ -78,12 +78,12 @@ final class DirectNetwork implements AutoCloseable {
   }
 
   private void deliver(long from, GroupMessage message) {
-    if (lost.test(message)) {
+    if (dropFilter.test(message)) {
       return;
     }
     long to = message.to().store();
     var inbound = stores.get(to);
-    if (inbound != null && !cutOff.contains(from) && !cutOff.contains(to)) {
+    if (inbound != null && !isolated.contains(from) && !isolated.contains(to)) {
       inbound.deliver(message);
       return;
     }
@@ -100,18 +100,18 @@ final class DirectNetwork implements AutoCloseable {
       Consumer<Transport.SnapshotResult> done) {
     long to = message.to().store();
     var inbound = stores.get(to);
-    if (inbound == null || cutOff.contains(from) || cutOff.contains(to)) {
+    if (inbound == null || isolated.contains(from) || isolated.contains(to)) {
       done.accept(Transport.SnapshotResult.FAILED);
       return;
     }
     var target = root.resolve("received-" + snapshots.incrementAndGet());
     try {
       disk.createDirectories(target);
-      for (int place = 0; place < snapshot.fileCount(); place++) {
-        Copies.copyFile(
+      for (int index = 0; index < snapshot.fileCount(); index++) {
+        FileCopier.copyFile(
             disk,
-            ReceivedSnapshot.fileIn(snapshot.directory(), place),
-            ReceivedSnapshot.fileIn(target, place));
+            ReceivedSnapshot.fileIn(snapshot.directory(), index),
+            ReceivedSnapshot.fileIn(target, index));
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

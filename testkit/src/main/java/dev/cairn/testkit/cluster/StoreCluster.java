@@ -62,7 +62,7 @@ public final class StoreCluster implements AutoCloseable {
   private final SplitLimits limits;
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
   private final DirectNetwork network;
-  private final ScriptedPlacement placement = new ScriptedPlacement();
+  private final FakePd pd = new FakePd();
   private final Map<Integer, Node> nodes = new TreeMap<>();
 
   private record Node(
@@ -86,14 +86,13 @@ public final class StoreCluster implements AutoCloseable {
     env.disk().createDirectories(dir);
     var engine = RocksEngine.open(dir.resolve("db"), RocksOptions.unwalled());
     var log = SegmentRaftLog.open(env.disk(), dir.resolve("raft"), SegmentRaftLogConfig.defaults());
-    long id = new Bootstrap(engine, log, placement).run();
-    var parts =
-        new Store.Dependencies(
-            id, env, engine, log, network.transportOf(id), placement, failures::add);
-    var store = new Store(parts, config(dir));
+    long id = new Bootstrap(engine, log, pd).run();
+    var dependencies =
+        new Store.Dependencies(id, env, engine, log, network.transportOf(id), pd, failures::add);
+    var store = new Store(dependencies, config(dir));
     network.join(id, store.inbound());
     store.start();
-    nodes.put(number, new Node(id, engine, log, store, placement.newest()));
+    nodes.put(number, new Node(id, engine, log, store, pd.lastListener()));
     return id;
   }
 
@@ -136,13 +135,13 @@ public final class StoreCluster implements AutoCloseable {
   /// Crashes a store: it loses unflushed engine data but keeps its Raft log.
   public void kill(int number) throws IOException {
     var dir = root.resolve("store" + number);
-    var asOfNow = root.resolve("killed" + number);
+    var crashImage = root.resolve("killed" + number);
     for (String part : List.of("db", "raft")) {
-      Copies.copyDirectory(env.disk(), dir.resolve(part), asOfNow.resolve(part));
+      FileCopier.copyDirectory(env.disk(), dir.resolve(part), crashImage.resolve(part));
     }
     stop(number);
     wipe(number);
-    env.disk().rename(asOfNow, dir);
+    env.disk().rename(crashImage, dir);
   }
 
   /// Stops a store gracefully.
@@ -161,28 +160,28 @@ public final class StoreCluster implements AutoCloseable {
   }
 
   /// Drops all messages to and from the store.
-  public void cutOff(int number) {
-    network.cutOff(node(number).id());
+  public void isolate(int number) {
+    network.isolate(node(number).id());
   }
 
-  /// Undoes [#cutOff].
+  /// Undoes [#isolate].
   public void reconnect(int number) {
     network.reconnect(node(number).id());
   }
 
   /// Drops matching messages from now on, except snapshots.
-  public void lose(Predicate<GroupMessage> which) {
-    network.lose(which);
+  public void dropMessages(Predicate<GroupMessage> filter) {
+    network.dropMessages(filter);
   }
 
   /// Sets whether PD drops Region heartbeats. It still responds to lookups.
-  public void deafenPlacement(boolean deaf) {
-    placement.deaf(deaf);
+  public void dropRegionHeartbeats(boolean drop) {
+    pd.dropHeartbeats(drop);
   }
 
   /// How often peers have looked up their Region in PD.
-  public long questionsToPlacement() {
-    return placement.questions();
+  public long pdRegionLookups() {
+    return pd.regionLookups();
   }
 
   private Node node(int number) {
@@ -219,38 +218,38 @@ public final class StoreCluster implements AutoCloseable {
     return nodes.values().stream()
         .flatMap(node -> node.log().groups().stream())
         .findFirst()
-        .flatMap(placement::report)
+        .flatMap(pd::report)
         .map(report -> report.region());
   }
 
   /// The Region with this id as its leader last reported it.
   public Optional<Region> region(long id) {
-    return placement.report(id).map(report -> report.region());
+    return pd.report(id).map(report -> report.region());
   }
 
   /// The number of the store that last reported leading the Region.
   public Optional<Integer> leaderStore(long region) {
-    return placement.report(region).flatMap(report -> numberOf(report.leader().store()));
+    return pd.report(region).flatMap(report -> numberOf(report.leader().store()));
   }
 
   /// Whether the Region's leader reports no pending peers.
-  public boolean nobodyIsPending(long region) {
-    return placement.report(region).map(report -> report.pending().isEmpty()).orElse(false);
+  public boolean hasNoPendingPeers(long region) {
+    return pd.report(region).map(report -> report.pending().isEmpty()).orElse(false);
   }
 
   /// Sends a command to the Region's leader, as PD would.
-  public void order(RegionScheduleCommand order) {
-    placement.order(order);
+  public void sendCommand(RegionScheduleCommand command) {
+    pd.sendCommand(command);
   }
 
   /// The peer that last reported leading the first Region.
   public Optional<Peer> leader() {
-    return region().flatMap(region -> placement.report(region.id())).map(one -> one.leader());
+    return region().flatMap(region -> pd.report(region.id())).map(one -> one.leader());
   }
 
   /// Whether the first Region's leader reports no pending peers.
-  public boolean nobodyIsPending() {
-    return region().map(region -> nobodyIsPending(region.id())).orElse(false);
+  public boolean hasNoPendingPeers() {
+    return region().map(region -> hasNoPendingPeers(region.id())).orElse(false);
   }
 
   /// The number of the store that leads the first Region.
@@ -266,38 +265,38 @@ public final class StoreCluster implements AutoCloseable {
   }
 
   /// Sends an unsafe recovery command to one store.
-  public void order(int number, LocalRecoveryPlan order) {
-    node(number).orders().onRecoveryPlan(order);
+  public void sendCommand(int number, LocalRecoveryPlan command) {
+    node(number).orders().onRecoveryPlan(command);
   }
 
   /// Notifies a store that it was removed from the cluster.
-  public void tellRemoved(int number) {
+  public void notifyRemoved(int number) {
     node(number).orders().onStoreRemoved();
   }
 
   /// Requests a conf change of the first Region, at its last reported epoch.
-  public void order(List<ChangePeers.PeerChange> changes) {
+  public void sendCommand(List<ChangePeers.PeerChange> changes) {
     var region = region().orElseThrow();
-    placement.order(new RegionScheduleCommand.ConfChange(region.id(), region.epoch(), changes));
+    pd.sendCommand(new RegionScheduleCommand.ConfChange(region.id(), region.epoch(), changes));
   }
 
   /// Requests a transfer of the first Region's leader to that store.
-  public void orderTransfer(int number) {
+  public void requestLeaderTransfer(int number) {
     var region = region().orElseThrow();
-    placement.order(
+    pd.sendCommand(
         new RegionScheduleCommand.TransferLeader(region.id(), region.epoch(), peerOn(number)));
   }
 
   /// The buckets of the first Region, if they were reported.
   public Optional<RegionBuckets> buckets() {
-    return placement.buckets(region().orElseThrow().id());
+    return pd.buckets(region().orElseThrow().id());
   }
 
   /// Requests a split of the first Region at these keys, or in half if there are none.
-  public void orderSplit(String... keys) {
+  public void requestSplit(String... keys) {
     var region = region().orElseThrow();
-    var places = Arrays.stream(keys).map(Key::of).toList();
-    placement.order(new RegionScheduleCommand.Split(region.id(), region.epoch(), places));
+    var splitKeys = Arrays.stream(keys).map(Key::of).toList();
+    pd.sendCommand(new RegionScheduleCommand.Split(region.id(), region.epoch(), splitKeys));
   }
 
   /// The first Region's peer on a running store.
@@ -311,7 +310,7 @@ public final class StoreCluster implements AutoCloseable {
 
   /// Allocates an id, for example for a new peer.
   public long newId() {
-    return placement.allocateId();
+    return pd.allocateId();
   }
 
   /// The id of a running store.
@@ -339,7 +338,7 @@ public final class StoreCluster implements AutoCloseable {
     return await(done);
   }
 
-  /// Reads from that Region through the store; throws [RefusedException] on a Region error.
+  /// Reads from that Region through the store; throws [ReadRejectedException] on a Region error.
   public Optional<String> get(int number, Region region, String key) {
     return get(number, context(number, region, false), key);
   }
@@ -376,7 +375,7 @@ public final class StoreCluster implements AutoCloseable {
   }
 
   /// Reads from the first Region through the store. Returns empty for a missing key, and throws
-  /// [RefusedException] on a Region error.
+  /// [ReadRejectedException] on a Region error.
   public Optional<String> get(int number, String key, boolean anyReplica) {
     return get(number, context(number, anyReplica), key);
   }
@@ -387,13 +386,13 @@ public final class StoreCluster implements AutoCloseable {
     return switch (await(done)) {
       case ReadOutcome.Granted(var view) -> {
         byte[] value = view.reads().get(ColumnFamily.DEFAULT, key.getBytes(UTF_8));
-        var refusal = view.confirm();
-        if (refusal != null) {
-          throw new RefusedException(refusal);
+        var regionError = view.confirm();
+        if (regionError != null) {
+          throw new ReadRejectedException(regionError);
         }
         yield Optional.ofNullable(value).map(bytes -> new String(bytes, UTF_8));
       }
-      case ReadOutcome.Refused(var error) -> throw new RefusedException(error);
+      case ReadOutcome.Refused(var error) -> throw new ReadRejectedException(error);
     };
   }
 

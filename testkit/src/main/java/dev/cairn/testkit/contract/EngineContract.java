@@ -34,7 +34,7 @@ public abstract class EngineContract extends EngineDurabilityContract {
   protected EngineContract() {}
 
   @Test
-  void whatWasPutIsThere() {
+  void getReturnsTheLatestPut() {
     put(DEFAULT, "a", "1");
     assertThat(get(DEFAULT, "a")).isEqualTo("1");
     put(DEFAULT, "a", "2");
@@ -87,7 +87,7 @@ public abstract class EngineContract extends EngineDurabilityContract {
   }
 
   @Test
-  void familiesDoNotSeeEachOther() {
+  void columnFamiliesAreIndependent() {
     for (ColumnFamily family : ColumnFamily.values()) {
       put(family, "k", family.familyName());
     }
@@ -130,7 +130,7 @@ public abstract class EngineContract extends EngineDurabilityContract {
   }
 
   @Test
-  void aBatchCopiesWhatItIsGiven() {
+  void keysAndValuesAreCopied() {
     byte[] key = bytes("a");
     byte[] value = bytes("1");
     write(batch -> {
@@ -146,7 +146,7 @@ public abstract class EngineContract extends EngineDurabilityContract {
   }
 
   @Test
-  void aRangeIsDeletedWithoutItsEnd() {
+  void deleteRangeExcludesTheEndKey() {
     putAll(DEFAULT, "a", "b", "bb", "c", "d");
     write(batch -> batch.deleteRange(DEFAULT, range("b", "c")));
     assertThat(keys(engine, DEFAULT, KeyRange.ALL)).containsExactly("a", "c", "d");
@@ -224,7 +224,7 @@ public abstract class EngineContract extends EngineDurabilityContract {
   }
 
   @Test
-  void aCursorThatStandsNowhereHasNoPair() {
+  void anInvalidCursorThrows() {
     try (Cursor cursor = engine.cursor(DEFAULT, KeyRange.ALL)) {
       assertThat(cursor.seekToFirst()).isFalse();
       assertThat(cursor.seekToLast()).isFalse();
@@ -235,7 +235,7 @@ public abstract class EngineContract extends EngineDurabilityContract {
   }
 
   @Test
-  void aCursorSeesTheStateOfItsBirth() {
+  void aCursorSeesTheStateAtItsCreation() {
     putAll(DEFAULT, "a", "b", "c");
     try (Cursor cursor = engine.cursor(DEFAULT, KeyRange.ALL)) {
       assertThat(cursor.seekToFirst()).isTrue();
@@ -250,7 +250,7 @@ public abstract class EngineContract extends EngineDurabilityContract {
   }
 
   @Test
-  void aSnapshotIsOneMomentOfAllFamilies() {
+  void aSnapshotIsConsistentAcrossColumnFamilies() {
     putAll(DEFAULT, "a", "b");
     put(LOCK, "l", "1");
     try (Snapshot before = engine.snapshot()) {
@@ -283,7 +283,7 @@ public abstract class EngineContract extends EngineDurabilityContract {
   }
 
   @Test
-  void manyValuesComeInTheOrderOfTheirKeys() {
+  void getAllReturnsValuesInRequestOrder() {
     putAll(DEFAULT, "a", "b", "c");
     List<byte[]> wanted = List.of(bytes("c"), bytes("x"), bytes("a"), bytes("c"));
     assertThat(texts(engine.getAll(DEFAULT, wanted)))
@@ -292,8 +292,8 @@ public abstract class EngineContract extends EngineDurabilityContract {
   }
 
   @Test
-  void bigValuesAreValues() {
-    byte[] big = noise(6 << 20, 1);
+  void largeValuesRoundTrip() {
+    byte[] big = randomBytes(6 << 20, 1);
     write(batch -> batch.put(DEFAULT, bytes("big"), big));
     assertThat(engine.get(DEFAULT, bytes("big"))).isEqualTo(big);
     engine.flush();
@@ -326,12 +326,12 @@ public abstract class EngineContract extends EngineDurabilityContract {
         };
     Callable<Integer> reader =
         () -> {
-          int looks = 0;
+          int reads = 0;
           while (!stop.get()) {
             checkThatFamiliesAgree();
-            looks++;
+            reads++;
           }
-          return looks;
+          return reads;
         };
     try (var threads = Executors.newFixedThreadPool(3)) {
       for (Future<Integer> done : threads.invokeAll(List.of(writer, reader, reader))) {
@@ -342,15 +342,15 @@ public abstract class EngineContract extends EngineDurabilityContract {
   }
 
   @Test
-  void aRandomLifeIsThatOfAModel() {
+  void randomOperationsMatchTheModel() {
     long seed = Long.getLong("cairn.seed", SystemEnv.create().dice().nextLong());
     var model = new EngineModel(seed, engine, directory, this::crash, this::restart);
     try {
-      engine = model.live(STEPS);
+      engine = model.run(STEPS);
     } catch (AssertionError | CairnException e) {
       throw new AssertionError("reproduce with -Dcairn.seed=" + seed + ": " + e.getMessage(), e);
     } finally {
-      model.forgetPasts();
+      model.closeSnapshots();
       engine = model.engine();
     }
   }

@@ -48,7 +48,7 @@ abstract class EngineDurabilityContract extends EngineFixture {
   }
 
   @Test
-  void aFlushIsOfAllFamilies() {
+  void aFlushCoversAllColumnFamilies() {
     for (ColumnFamily family : ColumnFamily.values()) {
       put(family, "k", family.familyName());
     }
@@ -91,7 +91,7 @@ abstract class EngineDurabilityContract extends EngineFixture {
   }
 
   @Test
-  void withALogOfItsOwnEveryWriteIsDurable() {
+  void withAWalEveryWriteIsDurable() {
     engine.close();
     engine = open(directory.resolve("walled"), true);
     putAll(DEFAULT, "a");
@@ -109,36 +109,36 @@ abstract class EngineDurabilityContract extends EngineFixture {
   }
 
   @Test
-  void aFlushIsToldWhenWhatItWroteIsDurable() {
-    var told = new AtomicReference<>("nothing");
-    engine.onFlushed(() -> told.set(String.valueOf(getDurable(RAFT, "applied"))));
+  void theFlushListenerRunsOnceTheDataIsDurable() {
+    var notified = new AtomicReference<>("nothing");
+    engine.onFlushed(() -> notified.set(String.valueOf(getDurable(RAFT, "applied"))));
     put(DEFAULT, "a", "1");
     put(RAFT, "applied", "7");
-    assertThat(told.get()).isEqualTo("nothing");
+    assertThat(notified.get()).isEqualTo("nothing");
     engine.flush();
     // The listener may run on another thread, shortly after the flush returns.
-    while (told.get().equals("nothing")) {
+    while (notified.get().equals("nothing")) {
       Thread.onSpinWait();
     }
-    assertThat(told.get()).isEqualTo("7");
+    assertThat(notified.get()).isEqualTo("7");
   }
 
   @Test
-  void whoAsksHearsOfEachKeyBeforeItIsThere() {
-    var heard = new ArrayList<String>();
+  void putListenersSeeEachKeyBeforeItIsVisible() {
+    var events = new ArrayList<String>();
     engine.onPut(
         WRITE,
         () ->
             new PutListener() {
               @Override
               public void comes(byte[] key) {
-                heard.add(new String(key, StandardCharsets.UTF_8) + (isThere(key) ? "!" : ""));
+                events.add(new String(key, StandardCharsets.UTF_8) + (isVisible(key) ? "!" : ""));
               }
 
               @Override
               public void over() {
-                heard.add(
-                    isThere(heard.getLast().getBytes(StandardCharsets.UTF_8)) ? "there" : "-");
+                events.add(
+                    isVisible(events.getLast().getBytes(StandardCharsets.UTF_8)) ? "there" : "-");
               }
             });
     write(batch -> {
@@ -149,18 +149,18 @@ abstract class EngineDurabilityContract extends EngineFixture {
     try (var dropped = engine.batch()) {
       dropped.put(WRITE, bytes("g"), bytes("1"));
     }
-    engine.ingest(DEFAULT, List.of(file("other.sst", "d", "1")));
-    engine.ingest(WRITE, List.of(file("one.sst", "e", "1", "f", "2")));
-    assertThat(heard).containsExactly("a", "there", "g", "-", "e", "f", "there");
+    engine.ingest(DEFAULT, List.of(sstFile("other.sst", "d", "1")));
+    engine.ingest(WRITE, List.of(sstFile("one.sst", "e", "1", "f", "2")));
+    assertThat(events).containsExactly("a", "there", "g", "-", "e", "f", "there");
   }
 
-  private boolean isThere(byte[] key) {
+  private boolean isVisible(byte[] key) {
     return engine.get(WRITE, key) != null;
   }
 
   @Test
   void deletedFilesDisappearFromOpenSnapshotsButNotFromOpenCursors() {
-    engine.ingest(DEFAULT, List.of(file("one.sst", "b", "1", "c", "2")));
+    engine.ingest(DEFAULT, List.of(sstFile("one.sst", "b", "1", "c", "2")));
     try (Snapshot snapshot = engine.snapshot();
         var cursor = snapshot.cursor(DEFAULT, KeyRange.ALL)) {
       engine.deleteFilesIn(DEFAULT, new KeyRange(Key.of("a"), Key.of("d")));
@@ -170,9 +170,9 @@ abstract class EngineDurabilityContract extends EngineFixture {
   }
 
   @Test
-  void aFileWinsOverWhatIsThere() {
+  void anIngestedFileOverwritesExistingKeys() {
     putAll(DEFAULT, "a", "b", "c");
-    Path file = file("one.sst", "b", "from file", "bb", "from file");
+    Path file = sstFile("one.sst", "b", "from file", "bb", "from file");
     try (Snapshot before = engine.snapshot()) {
       engine.ingest(DEFAULT, List.of(file));
       assertThat(before.get(DEFAULT, bytes("b"))).isEqualTo(bytes("value of b"));
@@ -187,9 +187,9 @@ abstract class EngineDurabilityContract extends EngineFixture {
   }
 
   @Test
-  void aFileIsTakenOverAfterItsRangeWasDeleted() {
+  void aFileIngestedAfterADeleteRangeIsVisible() {
     putAll(DEFAULT, "a", "b", "c");
-    Path file = file("one.sst", "b", "from file");
+    Path file = sstFile("one.sst", "b", "from file");
     write(batch -> batch.deleteRange(DEFAULT, range("b", "")));
     engine.ingest(DEFAULT, List.of(file));
     assertThat(keys(engine, DEFAULT, KeyRange.ALL)).containsExactly("a", "b");
@@ -200,8 +200,9 @@ abstract class EngineDurabilityContract extends EngineFixture {
   }
 
   @Test
-  void whatCameInFilesIsDurable() {
-    List<Path> files = List.of(file("one.sst", "a", "1", "b", "2"), file("two.sst", "c", "3"));
+  void ingestedFilesAreDurable() {
+    List<Path> files =
+        List.of(sstFile("one.sst", "a", "1", "b", "2"), sstFile("two.sst", "c", "3"));
     engine.ingest(WRITE, files);
     assertThat(getDurable(WRITE, "c")).isEqualTo("3");
     engine = crash(engine);
@@ -215,7 +216,7 @@ abstract class EngineDurabilityContract extends EngineFixture {
     Path file = directory.resolve("damaged.sst");
     try (SstWriter writer = engine.sstWriter(file)) {
       for (int i = 0; i < 200; i++) {
-        writer.put(bytes("%04d".formatted(i)), noise(100, i));
+        writer.put(bytes("%04d".formatted(i)), randomBytes(100, i));
       }
       writer.finish();
       assertThat(writer.sizeBytes()).isBetween(200L * 100, 200L * 200);
@@ -241,7 +242,7 @@ abstract class EngineDurabilityContract extends EngineFixture {
   }
 
   @Test
-  void aCheckpointIsTheEngineAsItWas() {
+  void aCheckpointIsAPointInTimeCopy() {
     putAll(DEFAULT, "a", "b");
     put(LOCK, "", "");
     Path checkpoint = directory.resolve("checkpoint");
@@ -272,17 +273,17 @@ abstract class EngineDurabilityContract extends EngineFixture {
   }
 
   @Test
-  void splitKeysCutARangeIntoLikeParts() {
+  void splitKeysGivePartsOfSimilarSize() {
     fill();
     // An engine may only roughly estimate unflushed data.
-    List<String> guesses = cuts(KeyRange.ALL, 10);
+    List<String> guesses = splitKeys(KeyRange.ALL, 10);
     assertThat(guesses).hasSizeBetween(1, 9).isSorted().doesNotHaveDuplicates();
     assertThat(guesses.getFirst()).isGreaterThan("000000");
     engine.flush();
-    checkCuts(KeyRange.ALL, 0, MANY, 10);
-    checkCuts(range("004000", "014000"), 4_000, 14_000, 5);
-    checkCuts(range("004000", "014000"), 4_000, 14_000, 2);
-    checkCuts(range("004000", "004100"), 4_000, 4_100, 4);
+    checkSplitKeys(KeyRange.ALL, 0, MANY, 10);
+    checkSplitKeys(range("004000", "014000"), 4_000, 14_000, 5);
+    checkSplitKeys(range("004000", "014000"), 4_000, 14_000, 2);
+    checkSplitKeys(range("004000", "004100"), 4_000, 4_100, 4);
   }
 
   @Test
@@ -291,7 +292,7 @@ abstract class EngineDurabilityContract extends EngineFixture {
     putAll(DEFAULT, "a", "z");
     write(batch -> {
       for (int i = 0; i < MANY; i++) {
-        batch.put(DEFAULT, bytes(prefix + "%06d".formatted(i)), noise(VALUE_BYTES, i));
+        batch.put(DEFAULT, bytes(prefix + "%06d".formatted(i)), randomBytes(VALUE_BYTES, i));
       }
     });
     engine.flush();
@@ -334,14 +335,14 @@ abstract class EngineDurabilityContract extends EngineFixture {
       int first = from;
       write(batch -> {
         for (int i = first; i < first + 1_000; i++) {
-          batch.put(DEFAULT, bytes("%06d".formatted(i)), noise(VALUE_BYTES, i));
+          batch.put(DEFAULT, bytes("%06d".formatted(i)), randomBytes(VALUE_BYTES, i));
         }
       });
     }
   }
 
-  private void checkCuts(KeyRange range, int from, int to, int parts) {
-    List<String> cuts = cuts(range, parts);
+  private void checkSplitKeys(KeyRange range, int from, int to, int parts) {
+    List<String> cuts = splitKeys(range, parts);
     assertThat(cuts).hasSize(parts - 1);
     var ends = new ArrayList<Integer>();
     cuts.forEach(cut -> ends.add(Integer.parseInt(cut)));
@@ -356,7 +357,7 @@ abstract class EngineDurabilityContract extends EngineFixture {
     }
   }
 
-  private List<String> cuts(KeyRange range, int parts) {
+  private List<String> splitKeys(KeyRange range, int parts) {
     var cuts = new ArrayList<String>();
     for (byte[] cut : engine.splitKeys(DEFAULT, range, parts)) {
       assertThat(range.contains(Key.of(cut))).isTrue();

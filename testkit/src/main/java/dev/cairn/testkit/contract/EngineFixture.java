@@ -36,7 +36,7 @@ abstract class EngineFixture {
 
   /// Opens a new engine, optionally with a WAL. Its files, if any, go in `home`, which does not
   /// exist yet.
-  protected abstract Engine open(Path home, boolean walled);
+  protected abstract Engine open(Path home, boolean withWal);
 
   /// Closes the engine and opens it again.
   protected abstract Engine restart(Engine running);
@@ -92,7 +92,7 @@ abstract class EngineFixture {
   }
 
   /// Writes an SST file from alternating keys and values.
-  final Path file(String name, String... pairs) {
+  final Path sstFile(String name, String... pairs) {
     Path path = directory.resolve(name);
     try (SstWriter writer = engine.sstWriter(path)) {
       for (int i = 0; i < pairs.length; i += 2) {
@@ -144,7 +144,7 @@ abstract class EngineFixture {
   }
 
   /// Incompressible bytes, determined by the seed.
-  static byte[] noise(int length, long seed) {
+  static byte[] randomBytes(int length, long seed) {
     var bytes = new byte[length];
     new Random(seed).nextBytes(bytes);
     return bytes;

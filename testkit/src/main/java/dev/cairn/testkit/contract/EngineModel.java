@@ -36,9 +36,9 @@ final class EngineModel {
   private final UnaryOperator<Engine> crash;
   private final UnaryOperator<Engine> restart;
 
-  private Map<ColumnFamily, NavigableMap<Key, Key>> now = empty();
+  private Map<ColumnFamily, NavigableMap<Key, Key>> current = empty();
   private Map<ColumnFamily, NavigableMap<Key, Key>> durable = empty();
-  private final List<Past> pasts = new ArrayList<>();
+  private final List<OpenSnapshot> snapshots = new ArrayList<>();
   private int files;
 
   private Engine engine;
@@ -57,11 +57,11 @@ final class EngineModel {
   }
 
   /// Runs the steps and returns the engine that is open at the end.
-  Engine live(int steps) {
+  Engine run(int steps) {
     for (int i = 0; i < steps; i++) {
       step();
     }
-    forgetPasts();
+    closeSnapshots();
     return engine;
   }
 
@@ -70,22 +70,22 @@ final class EngineModel {
     return engine;
   }
 
-  void forgetPasts() {
-    pasts.forEach(past -> past.snapshot.close());
-    pasts.clear();
+  void closeSnapshots() {
+    snapshots.forEach(open -> open.snapshot.close());
+    snapshots.clear();
   }
 
   private void step() {
     switch (random.nextInt(64)) {
       case 0 -> flushOrIngest();
-      case 1, 2 -> endOfLife();
+      case 1, 2 -> maybeRestartOrCrash();
       case 3, 4, 5, 6 -> takeSnapshot();
-      case 7, 8, 9, 10 -> comparePast();
+      case 7, 8, 9, 10 -> compareSnapshot();
       case 11, 12, 13, 14 -> compareDurable();
       default -> {
         writeBatch();
-        compareGets(engine, now);
-        compareWalk(engine, now);
+        compareGets(engine, current);
+        compareCursor(engine, current);
       }
     }
   }
@@ -102,14 +102,14 @@ final class EngineModel {
   }
 
   private void change(WriteBatch batch) {
-    ColumnFamily family = family();
-    NavigableMap<Key, Key> model = of(now, family);
-    Key key = key();
+    ColumnFamily family = randomFamily();
+    NavigableMap<Key, Key> model = of(current, family);
+    Key key = randomKey();
     switch (random.nextInt(10)) {
       case 0 -> {
-        KeyRange range = range();
+        KeyRange range = randomRange();
         batch.deleteRange(family, range);
-        part(model, range).clear();
+        subMap(model, range).clear();
       }
       case 1, 2, 3 -> {
         batch.delete(family, key.bytes());
@@ -124,11 +124,11 @@ final class EngineModel {
   }
 
   private void compareGets(Reads reads, Map<ColumnFamily, NavigableMap<Key, Key>> model) {
-    ColumnFamily family = family();
+    ColumnFamily family = randomFamily();
     var keys = new ArrayList<byte[]>();
     var expected = new ArrayList<@Nullable Key>();
     for (int i = 0; i < 5; i++) {
-      Key key = key();
+      Key key = randomKey();
       keys.add(key.bytes());
       expected.add(of(model, family).get(key));
       assertThat(asKey(reads.get(family, key.bytes())))
@@ -141,10 +141,10 @@ final class EngineModel {
     }
   }
 
-  private void compareWalk(Reads reads, Map<ColumnFamily, NavigableMap<Key, Key>> model) {
-    ColumnFamily family = family();
-    KeyRange range = range();
-    NavigableMap<Key, Key> part = part(of(model, family), range);
+  private void compareCursor(Reads reads, Map<ColumnFamily, NavigableMap<Key, Key>> model) {
+    ColumnFamily family = randomFamily();
+    KeyRange range = randomRange();
+    NavigableMap<Key, Key> part = subMap(of(model, family), range);
     try (Cursor cursor = reads.cursor(family, range)) {
       Entry<Key, Key> at = null;
       for (int i = 0; i < 20; i++) {
@@ -161,7 +161,7 @@ final class EngineModel {
 
   private @Nullable Entry<Key, Key> move(
       Cursor cursor, NavigableMap<Key, Key> part, @Nullable Entry<Key, Key> at) {
-    Key key = key();
+    Key key = randomKey();
     return switch (random.nextInt(at == null ? 4 : 12)) {
       case 0 -> {
         cursor.seekToFirst();
@@ -191,24 +191,24 @@ final class EngineModel {
   }
 
   private void takeSnapshot() {
-    if (pasts.size() == SNAPSHOTS_MAX) {
-      pasts.removeFirst().snapshot.close();
+    if (snapshots.size() == SNAPSHOTS_MAX) {
+      snapshots.removeFirst().snapshot.close();
     }
-    pasts.add(new Past(engine.snapshot(), copy(now)));
+    snapshots.add(new OpenSnapshot(engine.snapshot(), copy(current)));
   }
 
-  private void comparePast() {
-    if (!pasts.isEmpty()) {
-      Past past = pasts.get(random.nextInt(pasts.size()));
-      compareGets(past.snapshot, past.model);
-      compareWalk(past.snapshot, past.model);
+  private void compareSnapshot() {
+    if (!snapshots.isEmpty()) {
+      OpenSnapshot open = snapshots.get(random.nextInt(snapshots.size()));
+      compareGets(open.snapshot, open.model);
+      compareCursor(open.snapshot, open.model);
     }
   }
 
   private void compareDurable() {
-    ColumnFamily family = family();
+    ColumnFamily family = randomFamily();
     for (int i = 0; i < 5; i++) {
-      Key key = key();
+      Key key = randomKey();
       assertThat(asKey(engine.getDurable(family, key.bytes())))
           .as("durable %s in %s", key, family)
           .isEqualTo(of(durable, family).get(key));
@@ -220,14 +220,14 @@ final class EngineModel {
     if (random.nextInt(3) == 0) {
       ingest();
     }
-    durable = copy(now);
+    durable = copy(current);
   }
 
   private void ingest() {
-    ColumnFamily family = family();
+    ColumnFamily family = randomFamily();
     var pairs = new TreeMap<Key, Key>();
     for (int i = 0; i < 4; i++) {
-      pairs.put(key(), Key.of("from file " + files));
+      pairs.put(randomKey(), Key.of("from file " + files));
     }
     Path path = directory.resolve("random-" + files++ + ".sst");
     try (SstWriter writer = engine.sstWriter(path)) {
@@ -235,30 +235,30 @@ final class EngineModel {
       writer.finish();
     }
     engine.ingest(family, List.of(path));
-    of(now, family).putAll(pairs);
+    of(current, family).putAll(pairs);
   }
 
-  private void endOfLife() {
+  private void maybeRestartOrCrash() {
     if (random.nextInt(20) > 0) {
       return;
     }
-    forgetPasts();
+    closeSnapshots();
     if (random.nextBoolean()) {
       engine = restart.apply(engine);
-      durable = copy(now);
+      durable = copy(current);
     } else {
       engine = crash.apply(engine);
-      now = copy(durable);
+      current = copy(durable);
     }
   }
 
-  private ColumnFamily family() {
+  private ColumnFamily randomFamily() {
     ColumnFamily[] families = ColumnFamily.values();
     return families[random.nextInt(families.length)];
   }
 
   /// Draws from a small key space, so that keys often collide.
-  private Key key() {
+  private Key randomKey() {
     var key = new byte[random.nextInt(4)];
     for (int i = 0; i < key.length; i++) {
       key[i] = ALPHABET[random.nextInt(ALPHABET.length)];
@@ -266,16 +266,16 @@ final class EngineModel {
     return Key.of(key);
   }
 
-  private KeyRange range() {
-    Key one = key();
-    Key other = key();
+  private KeyRange randomRange() {
+    Key one = randomKey();
+    Key other = randomKey();
     if (one.compareTo(other) > 0) {
       return new KeyRange(other, one);
     }
     return new KeyRange(one, other);
   }
 
-  private static NavigableMap<Key, Key> part(NavigableMap<Key, Key> model, KeyRange range) {
+  private static NavigableMap<Key, Key> subMap(NavigableMap<Key, Key> model, KeyRange range) {
     return range.end().isEmpty()
         ? model.tailMap(range.start(), true)
         : model.subMap(range.start(), true, range.end(), false);
@@ -305,5 +305,5 @@ final class EngineModel {
     return value == null ? null : Key.of(value);
   }
 
-  private record Past(Snapshot snapshot, Map<ColumnFamily, NavigableMap<Key, Key>> model) {}
+  private record OpenSnapshot(Snapshot snapshot, Map<ColumnFamily, NavigableMap<Key, Key>> model) {}
 }

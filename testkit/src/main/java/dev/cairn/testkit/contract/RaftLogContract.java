@@ -120,7 +120,7 @@ public abstract class RaftLogContract {
   }
 
   @Test
-  void anAppendReplacesWhateverTheLogHoldsFromItsFirstEntryOn() {
+  void anAppendOverwritesTheConflictingSuffix() {
     step(batch -> batch.append(1, entries(1, 10, 1)));
     step(batch -> batch.append(1, entries(6, 7, 2)));
     assertThat(log().lastIndex(1)).isEqualTo(7);
@@ -152,7 +152,7 @@ public abstract class RaftLogContract {
   }
 
   @Test
-  void truncatingBeyondTheEndLetsTheLogGoOnThere() {
+  void truncatingBeyondTheEndContinuesFromThatIndex() {
     step(batch -> batch.append(1, entries(1, 10, 1)));
     step(batch -> batch.truncate(1, 50, 3));
     assertThat(log().lastIndex(1)).isEqualTo(50);
@@ -201,7 +201,7 @@ public abstract class RaftLogContract {
   }
 
   @Test
-  void theLastHardStateCounts() {
+  void theLastHardStateWins() {
     step(batch -> batch.hardState(1, new HardStateRecord(1, 2, 3)));
     step(batch -> batch.hardState(1, new HardStateRecord(Long.MAX_VALUE, 9, 0)));
     step(batch -> batch.hardState(2, HardStateRecord.NONE));
@@ -217,7 +217,7 @@ public abstract class RaftLogContract {
   }
 
   @Test
-  void theNoteOfTheCallerIsNotTheLogs() {
+  void aNoteIsCopied() {
     byte[] note = {1};
     write(batch -> batch.note(1, note));
     note[0] = 2;
@@ -225,7 +225,7 @@ public abstract class RaftLogContract {
   }
 
   @Test
-  void aDeletedGroupIsForgottenAndMayComeAgain() {
+  void aDeletedGroupIsGoneAndCanBeRecreated() {
     step(batch -> {
       batch.append(1, entries(1, 10, 1));
       batch.hardState(1, new HardStateRecord(1, 1, 1));
@@ -249,7 +249,7 @@ public abstract class RaftLogContract {
   }
 
   @Test
-  void readsEndWhereTheBytesEndButReturnAtLeastOneEntry() {
+  void readsRespectTheByteLimitButReturnAtLeastOneEntry() {
     step(batch -> batch.append(1, entries(1, 10, 1)));
     assertThat(log().entries(1, 1, 11, 30)).hasSize(3);
     assertThat(log().entries(1, 1, 11, 39)).hasSize(3);
@@ -266,7 +266,7 @@ public abstract class RaftLogContract {
   }
 
   @Test
-  void whatIsNotThereCannotBeRead() {
+  void readsOutsideTheLogThrow() {
     step(batch -> batch.append(1, entries(1, 10, 1)));
     step(batch -> batch.truncate(1, 3, 1));
     assertThatThrownBy(() -> log().entries(1, 3, 5, 100)).isInstanceOf(CairnException.class);
@@ -278,7 +278,7 @@ public abstract class RaftLogContract {
   }
 
   @Test
-  void aBatchThatTheLogCannotHoldIsRefusedAsAWholeAndTheLogGoesOn() {
+  void anInvalidBatchIsRejectedAtomicallyAndTheLogStaysUsable() {
     step(batch -> batch.append(1, entries(1, 10, 1)));
     step(batch -> batch.truncate(1, 3, 1));
     for (long first : new long[] {2, 3, 12}) {
@@ -292,7 +292,7 @@ public abstract class RaftLogContract {
   }
 
   @Test
-  void groupsAscendAndDoNotMeetEachOther() {
+  void groupsAreSortedAndIndependent() {
     step(batch -> {
       for (long group : new long[] {900, 3, 77, Long.MAX_VALUE, 1}) {
         batch.append(group, entries(1, 3, group % 5));
@@ -304,7 +304,7 @@ public abstract class RaftLogContract {
   }
 
   @Test
-  void sizesCountThePayloadThatIsThere() {
+  void sizesCountOnlyLiveEntries() {
     step(batch -> batch.append(1, entries(1, 10, 1)));
     assertThat(log().sizeBytes(1)).isEqualTo(100);
     step(batch -> batch.append(1, entries(6, 6, 2)));
@@ -316,20 +316,20 @@ public abstract class RaftLogContract {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void anyStepsLeadWhereTheModelLeads(long ordinarySeed) {
-    long seed = Long.getLong("raftlog.seed", ordinarySeed);
+  void randomStepsMatchTheModel(long defaultSeed) {
+    long seed = Long.getLong("raftlog.seed", defaultSeed);
     var random = new SplittableRandom(seed);
     try {
       for (int i = 0; i < STEPS; i++) {
-        anyStep(random);
+        randomStep(random);
       }
     } catch (AssertionError | RuntimeException thrown) {
       throw new AssertionError("reproduce with -Draftlog.seed=" + seed, thrown);
     }
   }
 
-  private void anyStep(SplittableRandom random) {
-    var next = RaftLogSteps.any(random, model);
+  private void randomStep(SplittableRandom random) {
+    var next = RaftLogChangeGenerator.randomBatch(random, model);
     write(batch -> next.forEach(change -> change.accept(batch)));
     switch (random.nextInt(12)) {
       case 0 -> reopen();

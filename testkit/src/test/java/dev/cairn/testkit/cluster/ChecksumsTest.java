@@ -1,7 +1,7 @@
 package dev.cairn.testkit.cluster;
 
-import static dev.cairn.testkit.cluster.Steps.join;
-import static dev.cairn.testkit.cluster.Steps.until;
+import static dev.cairn.testkit.cluster.ClusterSetup.addVoter;
+import static dev.cairn.testkit.cluster.ClusterSetup.until;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,12 +28,12 @@ final class ChecksumsTest {
   private StoreCluster cluster;
 
   @BeforeEach
-  void found() throws IOException {
+  void startCluster() throws IOException {
     cluster = new StoreCluster(root);
     cluster.start(1);
     until(() -> cluster.leaderStore().isPresent());
     for (int number = 2; number <= 3; number++) {
-      join(cluster, number);
+      addVoter(cluster, number);
     }
   }
 
@@ -52,26 +52,28 @@ final class ChecksumsTest {
     until(() -> cluster.put(leader(), key, value) instanceof WriteOutcome.Applied);
   }
 
-  private WriteOutcome wish(int number, long region) {
+  private WriteOutcome requestChecksum(int number, long region) {
     var done = new CompletableFuture<WriteOutcome>();
     cluster.store(number).computeChecksum(region, done::complete);
     return done.join();
   }
 
-  private List<RegionChecksum> taken(int number, long region) {
+  private List<RegionChecksum> checksumsOn(int number, long region) {
     return cluster.store(number).inspection().checksums(region);
   }
 
   /// Requests a checksum and returns each store's result, all for the same log index.
   private List<RegionChecksum> checksums(long region) {
-    until(() -> wish(leader(), region) instanceof WriteOutcome.Applied);
-    until(() -> !taken(leader(), region).isEmpty());
-    long index = taken(leader(), region).getLast().at().index();
+    until(() -> requestChecksum(leader(), region) instanceof WriteOutcome.Applied);
+    until(() -> !checksumsOn(leader(), region).isEmpty());
+    long index = checksumsOn(leader(), region).getLast().at().index();
     var all = new ArrayList<RegionChecksum>();
     for (int number = 1; number <= 3; number++) {
       int store = number;
-      until(() -> taken(store, region).stream().anyMatch(one -> one.at().index() == index));
-      taken(store, region).stream().filter(one -> one.at().index() == index).forEach(all::add);
+      until(() -> checksumsOn(store, region).stream().anyMatch(one -> one.at().index() == index));
+      checksumsOn(store, region).stream()
+          .filter(one -> one.at().index() == index)
+          .forEach(all::add);
     }
     return all;
   }
@@ -97,7 +99,7 @@ final class ChecksumsTest {
   }
 
   @Test
-  void aPairThatIsAnotherOnOneStoreShowsThereOnly() {
+  void aCorruptValueChangesOnlyThatStoresChecksum() {
     put("a", "1");
     put("b", "2");
     int damaged = leader() % 3 + 1;
@@ -119,25 +121,25 @@ final class ChecksumsTest {
   }
 
   @Test
-  void onlyTheLeaderIsAskedAndOnlyForWhatItHas() {
+  void onlyTheLeaderOfAnExistingRegionAcceptsTheRequest() {
     int follower = leader() % 3 + 1;
-    assertThat(wish(follower, region()))
+    assertThat(requestChecksum(follower, region()))
         .isInstanceOfSatisfying(
             WriteOutcome.Refused.class,
             refused -> assertThat(refused.error()).isInstanceOf(RegionError.NotLeader.class));
-    assertThat(wish(leader(), 999))
+    assertThat(requestChecksum(leader(), 999))
         .isInstanceOfSatisfying(
             WriteOutcome.Refused.class,
             refused -> assertThat(refused.error()).isInstanceOf(RegionError.RegionNotFound.class));
   }
 
   @Test
-  void eachPartOfADividedRegionHasItsOwn() {
+  void eachRegionHasItsOwnChecksumAfterASplit() {
     put("a", "1");
     put("m", "2");
     put("z", "3");
     until(() -> cluster.split(leader(), "m") instanceof SplitOutcome.Done);
-    until(() -> wish(leader(), region()) instanceof WriteOutcome.Applied);
+    until(() -> requestChecksum(leader(), region()) instanceof WriteOutcome.Applied);
     var parts = checksums(region());
     assertThat(parts).allMatch(parts.getFirst()::equals);
     assertThat(parts.getFirst().pairs()).isLessThan(3);

@@ -22,7 +22,7 @@ final class DestroyRangeTest {
   private StoreCluster cluster;
 
   @BeforeEach
-  void found() throws IOException {
+  void startCluster() throws IOException {
     cluster = new StoreCluster(root);
     start();
   }
@@ -60,8 +60,7 @@ final class DestroyRangeTest {
   }
 
   @Test
-  void whatLiesInsideIsGoneForGoodAndWhatLiesBesideIsThere()
-      throws IOException, InterruptedException {
+  void destroysKeysInsideTheRangeDurablyAndKeepsTheRest() throws IOException, InterruptedException {
     for (char first = 'a'; first <= 'e'; first++) {
       for (int i = 0; i < 100; i++) {
         put(first + "%03d".formatted(i));
@@ -81,7 +80,7 @@ final class DestroyRangeTest {
   private void assertHolds() {
     await()
         .atMost(Duration.ofSeconds(30))
-        .ignoreException(RefusedException.class)
+        .ignoreException(ReadRejectedException.class)
         .until(() -> cluster.get(1, "a000", false).isPresent());
     for (String there : new String[] {"a099", "b000", "b049", "d000", "d099", "e099"}) {
       assertThat(cluster.get(1, there, false)).as(there).isPresent();

@@ -1,7 +1,7 @@
 package dev.cairn.testkit.cluster;
 
-import static dev.cairn.testkit.cluster.Steps.growToThree;
-import static dev.cairn.testkit.cluster.Steps.until;
+import static dev.cairn.testkit.cluster.ClusterSetup.growToThree;
+import static dev.cairn.testkit.cluster.ClusterSetup.until;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -59,7 +59,7 @@ final class FlashbackTest {
   }
 
   @BeforeEach
-  void found() throws IOException {
+  void startCluster() throws IOException {
     cluster = new StoreCluster(root);
     cluster.start(1);
     until(() -> cluster.leaderStore().isPresent());
@@ -153,7 +153,7 @@ final class FlashbackTest {
   }
 
   @Test
-  void nobodyElseIsServedUntilItIsOverNotEvenByANewLeaderOrAfterARestart() throws IOException {
+  void otherRequestsAreRejectedUntilItEndsEvenAfterALeaderChangeOrRestart() throws IOException {
     until(() -> isDone(prepare()));
     assertThat(read("a", 30)).isEqualTo("FlashbackInProgress");
     assertThat(read("a", 15)).isEqualTo("new");
@@ -182,10 +182,10 @@ final class FlashbackTest {
   }
 
   @Test
-  void aStoreThatWasAwayLearnsOfItFromASnapshot() {
+  void aLaggingStoreGetsTheFlashbackStateFromASnapshot() {
     long id = cluster.region().orElseThrow().id();
     int away = leader() % 3 + 1;
-    cluster.cutOff(away);
+    cluster.isolate(away);
     String large = "x".repeat(64 << 10);
     until(() -> {
       var _ = cluster.put(leader(), "raw", large);

@@ -1,9 +1,9 @@
 package dev.cairn.testkit.cluster;
 
-import static dev.cairn.testkit.cluster.Steps.growToThree;
-import static dev.cairn.testkit.cluster.Steps.loseAllBut;
-import static dev.cairn.testkit.cluster.Steps.rescue;
-import static dev.cairn.testkit.cluster.Steps.until;
+import static dev.cairn.testkit.cluster.ClusterSetup.growToThree;
+import static dev.cairn.testkit.cluster.ClusterSetup.loseAllBut;
+import static dev.cairn.testkit.cluster.ClusterSetup.runUnsafeRecovery;
+import static dev.cairn.testkit.cluster.ClusterSetup.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.KeyRange;
@@ -32,7 +32,7 @@ final class LostQuorumTest {
   private StoreCluster cluster;
 
   @BeforeEach
-  void found() throws IOException {
+  void startCluster() throws IOException {
     cluster = new StoreCluster(root);
     cluster.start(1);
     until(() -> cluster.leaderStore().isPresent());
@@ -53,7 +53,7 @@ final class LostQuorumTest {
   private boolean holds(int number, String key, String value, boolean anyReplica) {
     try {
       return cluster.get(number, key, anyReplica).equals(Optional.of(value));
-    } catch (RefusedException _) {
+    } catch (ReadRejectedException _) {
       return false;
     }
   }
@@ -69,7 +69,7 @@ final class LostQuorumTest {
     return survivor;
   }
 
-  private String refusalBy(int number) {
+  private String errorFrom(int number) {
     var refusal = new ArrayList<String>();
     until(() -> {
       boolean named =
@@ -82,13 +82,13 @@ final class LostQuorumTest {
   }
 
   @Test
-  void whoIsMissingIsNamedAndAllGoesOnWhenTheNetworkReturns() throws IOException {
+  void theErrorNamesTheMissingStoresAndServiceResumesAfterHealing() throws IOException {
     int survivor = fill();
     var others = new ArrayList<>(List.of(1, 2, 3));
     others.remove(Integer.valueOf(survivor));
-    cluster.cutOff(survivor);
+    cluster.isolate(survivor);
     long region = cluster.region().orElseThrow().id();
-    assertThat(refusalBy(survivor))
+    assertThat(errorFrom(survivor))
         .startsWith("region " + region + " has lost its quorum")
         .contains("store " + cluster.idOf(survivor) + " (this one)")
         .contains("store " + cluster.idOf(others.get(0)) + " (silent since ")
@@ -99,11 +99,11 @@ final class LostQuorumTest {
   }
 
   @Test
-  void theLastStoreGoesOnWithAllThatItHad() throws IOException {
+  void unsafeRecoveryKeepsTheSurvivorsData() throws IOException {
     int survivor = fill();
     var lost = loseAllBut(cluster, survivor);
-    var _ = refusalBy(survivor);
-    rescue(cluster, survivor, lost);
+    var _ = errorFrom(survivor);
+    runUnsafeRecovery(cluster, survivor, lost);
     until(() -> cluster.leaderStore().equals(Optional.of(survivor)));
     put("after", "rescue");
     for (int i = 0; i < 50; i++) {
@@ -117,12 +117,12 @@ final class LostQuorumTest {
     for (var peer : cluster.region().orElseThrow().peers()) {
       if (peer.isLearner()) {
         until(() -> {
-          cluster.order(List.of(new PeerChange(Kind.REMOVE, peer.id(), peer.store())));
+          cluster.sendCommand(List.of(new PeerChange(Kind.REMOVE, peer.id(), peer.store())));
           return cluster.region().orElseThrow().peer(peer.id()) == null;
         });
       }
     }
-    Steps.join(cluster, 4);
+    ClusterSetup.addVoter(cluster, 4);
     assertThat(cluster.get(survivor, "after", false)).contains("rescue");
   }
 
@@ -130,7 +130,7 @@ final class LostQuorumTest {
   @Test
   void aRemovedStoreThatLeadsServesNothingMore() {
     put("k", "v");
-    cluster.tellRemoved(1);
+    cluster.notifyRemoved(1);
     assertThat(cluster.put(1, "k", "w"))
         .isInstanceOfSatisfying(
             WriteOutcome.Refused.class,
@@ -142,14 +142,14 @@ final class LostQuorumTest {
   }
 
   @Test
-  void aCrashInTheMiddleDelaysItOnly() throws IOException {
+  void aCrashOnlyDelaysUnsafeRecovery() throws IOException {
     int survivor = fill();
     var lost = loseAllBut(cluster, survivor);
-    rescue(cluster, survivor, lost);
+    runUnsafeRecovery(cluster, survivor, lost);
     cluster.kill(survivor);
     cluster.start(survivor);
     until(() -> {
-      rescue(cluster, survivor, lost);
+      runUnsafeRecovery(cluster, survivor, lost);
       return cluster.put(survivor, "after", "crash") instanceof WriteOutcome.Applied;
     });
     for (int i = 0; i < 50; i++) {
@@ -158,7 +158,7 @@ final class LostQuorumTest {
   }
 
   @Test
-  void aRegionOfWhichNothingIsLeftBeginsWithoutData() throws IOException {
+  void aRegionWithNoSurvivingPeerIsRecreatedEmpty() throws IOException {
     put("k", "v");
     long store = cluster.start(2);
     cluster.stop(1);
@@ -169,10 +169,10 @@ final class LostQuorumTest {
             new Epoch(1, 9),
             List.of(new Peer(cluster.newId(), store, Peer.Role.VOTER)));
     var order = new LocalRecoveryPlan(Set.of(99L), List.of(), List.of(region));
-    cluster.order(2, order);
+    cluster.sendCommand(2, order);
     until(() -> cluster.put(2, region, "new", "life") instanceof WriteOutcome.Applied);
     // PD repeats the command until a report shows that it was applied.
-    cluster.order(2, order);
+    cluster.sendCommand(2, order);
     assertThat(cluster.get(2, region, "new")).contains("life");
     assertThat(cluster.get(2, region, "k")).isEmpty();
     assertThat(cluster.store(2).regionCount()).isEqualTo(1);

@@ -1,7 +1,7 @@
 package dev.cairn.testkit.cluster;
 
-import static dev.cairn.testkit.cluster.Steps.growToThree;
-import static dev.cairn.testkit.cluster.Steps.until;
+import static dev.cairn.testkit.cluster.ClusterSetup.growToThree;
+import static dev.cairn.testkit.cluster.ClusterSetup.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.Key;
@@ -36,7 +36,7 @@ final class MergeTest {
   private Region right;
 
   @BeforeEach
-  void divide() throws IOException {
+  void startAndSplit() throws IOException {
     cluster = new StoreCluster(root);
     cluster.start(1);
     until(() -> cluster.leaderStore().isPresent());
@@ -53,7 +53,7 @@ final class MergeTest {
     put(left, "a", "1");
     put(right, "z", "2");
     // A store that is isolated before it applies the split would block every merge.
-    until(() -> cluster.nobodyIsPending(left.id()) && cluster.nobodyIsPending(right.id()));
+    until(() -> cluster.hasNoPendingPeers(left.id()) && cluster.hasNoPendingPeers(right.id()));
   }
 
   private int leader() {
@@ -77,35 +77,39 @@ final class MergeTest {
   private String get(String key) {
     until(() -> {
       try {
-        return cluster.get(cluster.leaderStore(right.id()).orElseThrow(), whole(), key).isPresent();
-      } catch (RefusedException e) {
+        return cluster
+            .get(cluster.leaderStore(right.id()).orElseThrow(), mergedRegion(), key)
+            .isPresent();
+      } catch (ReadRejectedException e) {
         return false;
       }
     });
-    return cluster.get(cluster.leaderStore(right.id()).orElseThrow(), whole(), key).orElseThrow();
+    return cluster
+        .get(cluster.leaderStore(right.id()).orElseThrow(), mergedRegion(), key)
+        .orElseThrow();
   }
 
-  private Region whole() {
+  private Region mergedRegion() {
     return cluster.region(right.id()).orElseThrow();
   }
 
-  private void orderMerge() {
+  private void requestMerge() {
     var source = cluster.region(left.id()).orElseThrow();
-    cluster.order(new RegionScheduleCommand.Merge(left.id(), source.epoch(), whole()));
+    cluster.sendCommand(new RegionScheduleCommand.Merge(left.id(), source.epoch(), mergedRegion()));
   }
 
-  private boolean isWhole() {
-    return whole().range().equals(KeyRange.ALL);
+  private boolean isMerged() {
+    return mergedRegion().range().equals(KeyRange.ALL);
   }
 
   private void merge() {
     until(() -> {
-      orderMerge();
-      return isWhole();
+      requestMerge();
+      return isMerged();
     });
   }
 
-  private boolean isWholeOn(int number) {
+  private boolean isMergedOn(int number) {
     var source = LocalStateStorage.peer(cluster.engine(number), left.id());
     var target = LocalStateStorage.peer(cluster.engine(number), right.id());
     return source.isPresent()
@@ -118,57 +122,57 @@ final class MergeTest {
   }
 
   @Test
-  void twoNeighboursBecomeOneWithAllThatTheyHold() {
+  void aMergeKeepsTheDataOfBothRegions() {
     merge();
-    assertThat(whole().epoch().version())
+    assertThat(mergedRegion().epoch().version())
         .isGreaterThan(Math.max(left.epoch().version(), right.epoch().version()));
     assertThat(get("a")).isEqualTo("1");
     assertThat(get("z")).isEqualTo("2");
-    STORES.forEach(number -> until(() -> isWholeOn(number)));
+    STORES.forEach(number -> until(() -> isMergedOn(number)));
   }
 
   @Test
-  void aCrashOfEveryStoreRightBehindAMergeUndoesNothing() throws IOException {
+  void aMergeSurvivesACrashOfEveryStore() throws IOException {
     merge();
-    put(whole(), "b", "3");
+    put(mergedRegion(), "b", "3");
     for (int number : STORES) {
       cluster.kill(number);
     }
     for (int number : STORES) {
       cluster.start(number);
     }
-    STORES.forEach(number -> until(() -> isWholeOn(number)));
+    STORES.forEach(number -> until(() -> isMergedOn(number)));
     assertThat(get("a")).isEqualTo("1");
     assertThat(get("b")).isEqualTo("3");
   }
 
   @Test
-  void aStoreThatWasAwayFindsTheEndOfTheSourcesLogInTheTargets() {
+  void aLaggingStoreCatchesUpTheSourceLogFromTheTargetLog() {
     int away = STORES.stream().filter(number -> number != leaderOf(left)).findFirst().orElseThrow();
     until(() -> leaderOf(right) != away || stepAside(right));
-    cluster.cutOff(away);
+    cluster.isolate(away);
     put(left, "a", "later");
     merge();
     cluster.reconnect(away);
-    until(() -> isWholeOn(away));
+    until(() -> isMergedOn(away));
     assertThat(get("a")).isEqualTo("later");
   }
 
   /// The merge is committed or rolled back, depending on how far it had progressed.
   @Test
-  void regionsInTheMiddleOfAMergeAreBroughtBackWhenMostStoresAreLost() {
+  void unsafeRecoveryRestoresRegionsInTheMiddleOfAMerge() {
     long target = right.id();
-    cluster.lose(message -> message.group() == target);
+    cluster.dropMessages(message -> message.group() == target);
     until(() -> {
-      orderMerge();
+      requestMerge();
       return LocalStateStorage.peer(cluster.engine(3), left.id())
           .filter(source -> source.phase() == LocalPeerState.Phase.MERGING)
           .isPresent();
     });
-    var lost = Steps.loseAllBut(cluster, 3);
-    cluster.lose(_ -> false);
+    var lost = ClusterSetup.loseAllBut(cluster, 3);
+    cluster.dropMessages(_ -> false);
     until(() -> {
-      Steps.rescue(cluster, 3, lost);
+      ClusterSetup.runUnsafeRecovery(cluster, 3, lost);
       return isServedBy(3, "a", "1")
           && isServedBy(3, "z", "2")
           && cluster.store(3).inspection().peers().stream()
@@ -182,7 +186,7 @@ final class MergeTest {
         .anyMatch(peer -> {
           try {
             return cluster.get(number, peer.region(), key).equals(Optional.of(value));
-          } catch (RefusedException e) {
+          } catch (ReadRejectedException e) {
             return false;
           }
         });
@@ -198,49 +202,49 @@ final class MergeTest {
   }
 
   @Test
-  void aStoreThatWasAwayForLongGetsASnapshotInThePlaceOfBoth() {
+  void aFarLaggingStoreGetsOneSnapshotForBothRegions() {
     int away = STORES.stream().filter(number -> number != leaderOf(left)).findFirst().orElseThrow();
     until(() -> leaderOf(right) != away || stepAside(right));
-    cluster.cutOff(away);
+    cluster.isolate(away);
     merge();
     long before = cluster.snapshotsDelivered();
     String large = "x".repeat(64 << 10);
     until(() -> {
-      put(whole(), "b", large);
+      put(mergedRegion(), "b", large);
       return cluster.raftLog(leaderOf(right)).truncatedIndex(right.id())
           > cluster.raftLog(away).lastIndex(right.id());
     });
     cluster.reconnect(away);
-    until(() -> isWholeOn(away));
+    until(() -> isMergedOn(away));
     assertThat(cluster.snapshotsDelivered()).isGreaterThan(before);
   }
 
   @Test
-  void aMergeIntoARegionThatHasBecomeAnotherOneIsTakenBack() {
+  void aMergeIsRolledBackIfTheTargetEpochChanged() {
     int number = leaderOf(right);
-    cluster.lose(message ->
+    cluster.dropMessages(message ->
         message.group() == right.id()
             && message instanceof GroupMessage.OfRaft raft
             && raft.message() instanceof Message.Append);
-    var target = whole();
+    var target = mergedRegion();
     var learner =
         target.peers().stream()
             .filter(peer -> peer.store() != cluster.idOf(number))
             .findFirst()
             .orElseThrow();
-    cluster.order(
+    cluster.sendCommand(
         new RegionScheduleCommand.ConfChange(
             right.id(),
             target.epoch(),
             List.of(new PeerChange(Kind.ADD_LEARNER, learner.id(), learner.store()))));
     until(() -> {
-      orderMerge();
+      requestMerge();
       return cluster.region(left.id()).orElseThrow().epoch().version() > left.epoch().version();
     });
-    cluster.lose(_ -> false);
+    cluster.dropMessages(_ -> false);
     until(() ->
         cluster.region(left.id()).orElseThrow().epoch().version() == left.epoch().version() + 2);
-    assertThat(isWhole()).isFalse();
+    assertThat(isMerged()).isFalse();
     put(cluster.region(left.id()).orElseThrow(), "a", "again");
     merge();
     assertThat(get("a")).isEqualTo("again");

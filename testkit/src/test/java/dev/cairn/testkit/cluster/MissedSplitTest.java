@@ -1,7 +1,7 @@
 package dev.cairn.testkit.cluster;
 
-import static dev.cairn.testkit.cluster.Steps.growToThree;
-import static dev.cairn.testkit.cluster.Steps.until;
+import static dev.cairn.testkit.cluster.ClusterSetup.growToThree;
+import static dev.cairn.testkit.cluster.ClusterSetup.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.KeyRange;
@@ -41,7 +41,7 @@ final class MissedSplitTest {
   }
 
   @Test
-  void itVotesThoughNobodyWillEverTellItOfTheSplit() throws IOException {
+  void theStoreVotesAlthoughItNeverAppliesTheSplit() throws IOException {
     var whole = cluster.region().orElseThrow();
     int leader = cluster.leaderStore().orElseThrow();
     var others = List.of(1, 2, 3).stream().filter(store -> store != leader).toList();
@@ -49,18 +49,19 @@ final class MissedSplitTest {
     until(() -> cluster.put(leader, "a", "1") instanceof WriteOutcome.Applied);
 
     long lateId = cluster.idOf(late);
-    cluster.lose(message -> message.to().store() == lateId && !bringsEntries(message, whole.id()));
+    cluster.dropMessages(
+        message -> message.to().store() == lateId && !carriesEntries(message, whole.id()));
     var parts = ((SplitOutcome.Done) cluster.split(leader, "m")).regions();
     long split = cluster.raftLog(leader).lastIndex(whole.id());
     until(() -> cluster.raftLog(late).lastIndex(whole.id()) >= split);
-    cluster.cutOff(late);
+    cluster.isolate(late);
 
     long part = parts.getFirst().id();
     until(() -> cluster.leaderStore(part).isPresent());
     until(() -> {
       var target = cluster.region(part).orElseThrow();
       var source = cluster.region(whole.id()).orElseThrow();
-      cluster.order(new RegionScheduleCommand.Merge(whole.id(), source.epoch(), target));
+      cluster.sendCommand(new RegionScheduleCommand.Merge(whole.id(), source.epoch(), target));
       return cluster.region(part).orElseThrow().range().equals(KeyRange.ALL);
     });
     int lost = cluster.leaderStore(part).orElseThrow();
@@ -71,7 +72,7 @@ final class MissedSplitTest {
             .isPresent());
 
     cluster.stop(lost);
-    cluster.lose(_ -> false);
+    cluster.dropMessages(_ -> false);
     cluster.reconnect(late);
     until(() -> serves(left, part) || serves(late, part));
   }
@@ -81,7 +82,7 @@ final class MissedSplitTest {
     return cluster.put(store, region, "b", "2") instanceof WriteOutcome.Applied;
   }
 
-  private static boolean bringsEntries(GroupMessage message, long region) {
+  private static boolean carriesEntries(GroupMessage message, long region) {
     return message.group() == region
         && message instanceof GroupMessage.OfRaft raft
         && raft.message() instanceof Message.Append append

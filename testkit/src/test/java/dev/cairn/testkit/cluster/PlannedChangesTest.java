@@ -1,7 +1,7 @@
 package dev.cairn.testkit.cluster;
 
-import static dev.cairn.testkit.cluster.Steps.growToThree;
-import static dev.cairn.testkit.cluster.Steps.until;
+import static dev.cairn.testkit.cluster.ClusterSetup.growToThree;
+import static dev.cairn.testkit.cluster.ClusterSetup.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -111,7 +111,7 @@ final class PlannedChangesTest {
           if (view.region()
               .range()
               .contains(TxnProtoConverter.toStored(ByteString.copyFromUtf8(key)))) {
-            ask(store.getValue(), view.region(), request, answer);
+            sendLockRequest(store.getValue(), view.region(), request, answer);
           }
         }
       }
@@ -120,7 +120,7 @@ final class PlannedChangesTest {
     return Objects.requireNonNull(answer.get());
   }
 
-  private static void ask(
+  private static void sendLockRequest(
       TxnScheduler store,
       Region region,
       PessimisticLockRequest request,
@@ -135,7 +135,7 @@ final class PlannedChangesTest {
     }
   }
 
-  private void takes(String... keys) {
+  private void acquireLocks(String... keys) {
     for (String key : keys) {
       assertThat(lock(HOLDER, key).getErrorsList()).isEmpty();
       byte[] stored = TxnProtoConverter.toStored(ByteString.copyFromUtf8(key)).bytes();
@@ -146,7 +146,7 @@ final class PlannedChangesTest {
     }
   }
 
-  private void assertStillHas(String... keys) {
+  private void assertStillLocked(String... keys) {
     for (String key : keys) {
       assertThat(lock(OTHER, key).getErrorsList())
           .as(key)
@@ -160,32 +160,32 @@ final class PlannedChangesTest {
   }
 
   @Test
-  void aHandover() {
-    takes("c");
+  void locksSurviveALeaderTransfer() {
+    acquireLocks("c");
     int before = leader();
     int after = before % 3 + 1;
     until(() -> {
       if (leader() != after) {
-        cluster.orderTransfer(after);
+        cluster.requestLeaderTransfer(after);
       }
       return leader() == after;
     });
-    assertStillHas("c");
+    assertStillLocked("c");
   }
 
   @Test
-  void aStoreThatGivesAllItsLeadershipsAway() {
-    takes("c");
+  void locksSurviveTransferringAllLeaders() {
+    acquireLocks("c");
     int before = leader();
     cluster.store(before).transferAllLeaders();
     until(() -> leader() != before);
-    assertStillHas("c");
+    assertStillLocked("c");
   }
 
   /// Otherwise a key's lock and its versions could end up in different Regions.
   @Test
-  void noKeyIsPartedFromWhatIsRememberedOfIt() {
-    takes("c");
+  void aSplitNeverSeparatesAKeyFromItsVersions() {
+    acquireLocks("c");
     var stored = TxnProtoConverter.toStored(ByteString.copyFromUtf8("c"));
     var leader = cluster.store(leader());
     var region = leader.leaderRegions().getFirst().region();
@@ -201,8 +201,8 @@ final class PlannedChangesTest {
   }
 
   @Test
-  void aSplitAndAMerge() {
-    takes("c", "x");
+  void locksSurviveASplitAndAMerge() {
+    acquireLocks("c", "x");
     var parts = new AtomicReference<List<Region>>(List.of());
     until(() -> {
       if (cluster.split(leader(), "m") instanceof SplitOutcome.Done(var regions)) {
@@ -210,17 +210,17 @@ final class PlannedChangesTest {
       }
       return parts.get().size() == 2;
     });
-    assertStillHas("c", "x");
-    takes("d", "y");
+    assertStillLocked("c", "x");
+    acquireLocks("d", "y");
     long left = parts.get().getFirst().id();
     long right = parts.get().getLast().id();
-    until(() -> cluster.nobodyIsPending(left) && cluster.nobodyIsPending(right));
+    until(() -> cluster.hasNoPendingPeers(left) && cluster.hasNoPendingPeers(right));
     until(() -> {
       var source = cluster.region(left).orElseThrow();
       var target = cluster.region(right).orElseThrow();
-      cluster.order(new RegionScheduleCommand.Merge(left, source.epoch(), target));
+      cluster.sendCommand(new RegionScheduleCommand.Merge(left, source.epoch(), target));
       return target.range().equals(KeyRange.ALL);
     });
-    assertStillHas("c", "d", "x", "y");
+    assertStillLocked("c", "d", "x", "y");
   }
 }

@@ -1,6 +1,6 @@
 package dev.cairn.testkit.cluster;
 
-import static dev.cairn.testkit.cluster.Steps.until;
+import static dev.cairn.testkit.cluster.ClusterSetup.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.KeyRange;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A split deletes the data of a new Region whose peer was already removed from this store.
 final class ReadDuringSplitTest {
   @Test
-  void readsUnderWayAreInvalidatedBeforeTheDataIsDeleted(@TempDir Path root) throws IOException {
+  void readsInProgressAreInvalidatedBeforeTheDataIsDeleted(@TempDir Path root) throws IOException {
     try (var cluster = new StoreCluster(root)) {
       cluster.start(1);
       until(() -> cluster.leaderStore().isPresent());

@@ -1,7 +1,7 @@
 package dev.cairn.testkit.cluster;
 
-import static dev.cairn.testkit.cluster.Steps.growToThree;
-import static dev.cairn.testkit.cluster.Steps.until;
+import static dev.cairn.testkit.cluster.ClusterSetup.growToThree;
+import static dev.cairn.testkit.cluster.ClusterSetup.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.Key;
@@ -42,7 +42,7 @@ final class ReplicaReadsTest {
   private int follower;
 
   @BeforeEach
-  void found() throws IOException {
+  void startCluster() throws IOException {
     cluster = new StoreCluster(root);
     cluster.start(1);
     until(() -> cluster.leaderStore().isPresent());
@@ -94,7 +94,7 @@ final class ReplicaReadsTest {
   /// Otherwise an async commit or 1PC on the leader could change a result that the follower has
   /// already returned.
   @Test
-  void whoCommitsByItselfDoesSoLaterThanAFollowerWasRead() {
+  void aFollowerReadAdvancesTheLeadersMaxTs() {
     var memory = guard();
     until(() -> readNewest(follower, 50) instanceof ReadOutcome.Granted);
     try (var held = memory.newLockGuard()) {
@@ -103,7 +103,7 @@ final class ReplicaReadsTest {
   }
 
   @Test
-  void aFollowersReaderHearsOfALockThatOnlyTheLeaderKnows() {
+  void aFollowerReadSeesTheLeadersMemoryLocks() {
     var memory = guard();
     try (var held = memory.newLockGuard()) {
       held.put(KEY, 40, bound -> lock(40, bound));
@@ -117,7 +117,7 @@ final class ReplicaReadsTest {
 
   // Stale reads
 
-  private boolean isPast(int store, long timestamp) {
+  private boolean servesStaleRead(int store, long timestamp) {
     return read(store, new ReadFrom.Past(timestamp)) instanceof ReadOutcome.Granted;
   }
 
@@ -127,19 +127,19 @@ final class ReplicaReadsTest {
   }
 
   /// Keeps publishing the leader's resolved ts until the store can serve a stale read.
-  private void untilPast(int store, long timestamp) {
+  private void awaitSafeTs(int store, long timestamp) {
     until(() -> {
       IntStream.rangeClosed(1, 3)
           .forEach(one -> cluster.store(one).publishResolvedTs(resolved(one, timestamp)));
-      return isPast(store, timestamp);
+      return servesStaleRead(store, timestamp);
     });
   }
 
   @Test
-  void everyReplicaServesThePastOnceItIsOver() {
-    assertThat(isPast(follower, 500)).isFalse();
+  void everyReplicaServesStaleReadsUpToTheResolvedTs() {
+    assertThat(servesStaleRead(follower, 500)).isFalse();
     for (int store = 1; store <= 3; store++) {
-      untilPast(store, 500);
+      awaitSafeTs(store, 500);
     }
     assertThat(read(follower, new ReadFrom.Past(501)))
         .isEqualTo(
@@ -150,56 +150,56 @@ final class ReplicaReadsTest {
   }
 
   @Test
-  void aReplicaThatLagsBehindKnowsLess() {
-    untilPast(follower, 500);
+  void aLaggingReplicaHasALowerSafeTs() {
+    awaitSafeTs(follower, 500);
     long behind = cluster.idOf(follower);
-    cluster.lose(message ->
+    cluster.dropMessages(message ->
         message.to().store() == behind
             && message instanceof GroupMessage.OfRaft raft
             && raft.message() instanceof Message.Append);
     put("k", "2");
     int third = 6 - leader - follower;
-    untilPast(third, 600);
-    assertThat(isPast(follower, 600)).isFalse();
-    assertThat(isPast(follower, 500)).isTrue();
-    cluster.lose(_ -> false);
-    untilPast(follower, 600);
+    awaitSafeTs(third, 600);
+    assertThat(servesStaleRead(follower, 600)).isFalse();
+    assertThat(servesStaleRead(follower, 500)).isTrue();
+    cluster.dropMessages(_ -> false);
+    awaitSafeTs(follower, 600);
     assertThat(cluster.get(follower, "k", true)).contains("2");
   }
 
   @Test
-  void aRegionThatRestsIsReadableWithoutWaking() {
+  void aHibernatedRegionServesStaleReadsWithoutWakingUp() {
     for (int number = 1; number <= 3; number++) {
       var store = cluster.store(number);
       until(() -> store.hibernatedCount() == 1);
     }
-    untilPast(follower, 500);
+    awaitSafeTs(follower, 500);
     assertThat(cluster.store(follower).hibernatedCount()).isEqualTo(1);
   }
 
   @Test
-  void whoLeadsNoMoreIsNotBelieved() {
-    untilPast(follower, 500);
+  void aDeposedLeadersResolvedTsIsIgnored() {
+    awaitSafeTs(follower, 500);
     var before = resolved(leader, 900);
     until(() -> {
-      cluster.orderTransfer(follower);
+      cluster.requestLeaderTransfer(follower);
       return cluster.leaderStore().orElseThrow() == follower;
     });
     int third = 6 - leader - follower;
     cluster.store(leader).publishResolvedTs(before);
     cluster.store(leader).publishResolvedTs(before);
-    untilPast(third, 700);
-    assertThat(isPast(third, 900)).isFalse();
-    assertThat(isPast(third, 500)).isTrue();
+    awaitSafeTs(third, 700);
+    assertThat(servesStaleRead(third, 900)).isFalse();
+    assertThat(servesStaleRead(third, 500)).isTrue();
   }
 
   @Test
-  void afterASplitThereIsNoPastUntilThereIsNews() {
-    untilPast(follower, 500);
+  void aResolvedTsFromBeforeASplitIsIgnored() {
+    awaitSafeTs(follower, 500);
     var before = resolved(leader, 900);
     until(() -> cluster.split(leader, "m") instanceof SplitOutcome.Done);
     cluster.store(leader).publishResolvedTs(before);
-    untilPast(follower, 600);
-    assertThat(isPast(follower, 900)).isFalse();
+    awaitSafeTs(follower, 600);
+    assertThat(servesStaleRead(follower, 900)).isFalse();
   }
 }

@@ -1,6 +1,6 @@
 package dev.cairn.testkit.cluster;
 
-import static dev.cairn.testkit.cluster.Steps.until;
+import static dev.cairn.testkit.cluster.ClusterSetup.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.engine.replicated.GcSafePoints;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class SafePointReplicationTest {
-  private static void collect(StoreCluster cluster, long safePoint) {
+  private static void advanceSafePoint(StoreCluster cluster, long safePoint) {
     var gc =
         new WriteCommand.CollectGarbage(
             GcSafePoints.of(safePoint), new WriteCommand.Mutate(List.of()));
@@ -27,10 +27,10 @@ final class SafePointReplicationTest {
     try (var cluster = new StoreCluster(root)) {
       cluster.start(1);
       until(() -> cluster.leaderStore().isPresent());
-      collect(cluster, 10);
-      Steps.growToThree(cluster);
+      advanceSafePoint(cluster, 10);
+      ClusterSetup.growToThree(cluster);
       until(() -> cluster.store(3).safePoints().get().clusterWide() == 10);
-      collect(cluster, 20);
+      advanceSafePoint(cluster, 20);
       until(() -> cluster.store(3).safePoints().get().clusterWide() == 20);
       cluster.stop(3);
       cluster.start(3);

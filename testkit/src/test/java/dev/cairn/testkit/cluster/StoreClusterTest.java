@@ -1,8 +1,8 @@
 package dev.cairn.testkit.cluster;
 
-import static dev.cairn.testkit.cluster.Steps.growToThree;
-import static dev.cairn.testkit.cluster.Steps.join;
-import static dev.cairn.testkit.cluster.Steps.until;
+import static dev.cairn.testkit.cluster.ClusterSetup.addVoter;
+import static dev.cairn.testkit.cluster.ClusterSetup.growToThree;
+import static dev.cairn.testkit.cluster.ClusterSetup.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.Key;
@@ -44,7 +44,7 @@ final class StoreClusterTest {
   private StoreCluster cluster;
 
   @BeforeEach
-  void found() throws IOException {
+  void startCluster() throws IOException {
     cluster = new StoreCluster(root);
     cluster.start(1);
     until(() -> cluster.leaderStore().isPresent());
@@ -70,7 +70,7 @@ final class StoreClusterTest {
   private boolean holds(int number, String key, String value, boolean anyReplica) {
     try {
       return cluster.get(number, key, anyReplica).equals(Optional.of(value));
-    } catch (RefusedException _) {
+    } catch (ReadRejectedException _) {
       return false;
     }
   }
@@ -110,7 +110,7 @@ final class StoreClusterTest {
   }
 
   @Test
-  void aQuietRegionRestsOnAllStoresAndWakesForAWrite() throws IOException {
+  void anIdleRegionHibernatesOnAllStoresAndWakesUpForAWrite() throws IOException {
     growToThree(cluster);
     put("k", "v");
     for (int number = 1; number <= 3; number++) {
@@ -122,7 +122,7 @@ final class StoreClusterTest {
   }
 
   @Test
-  void theDeathOfTheLeaderLosesNothing() throws IOException {
+  void aLeaderCrashLosesNothing() throws IOException {
     growToThree(cluster);
     for (int i = 0; i < 50; i++) {
       put("k" + i, "v" + i);
@@ -157,12 +157,12 @@ final class StoreClusterTest {
   }
 
   @Test
-  void leadershipIsHandedOverWhenAsked() throws IOException {
+  void leadershipIsTransferredOnRequest() throws IOException {
     growToThree(cluster);
     put("a", "1");
     int target = leader() == 2 ? 3 : 2;
     until(() -> {
-      cluster.orderTransfer(target);
+      cluster.requestLeaderTransfer(target);
       return cluster.leaderStore().orElse(0) == target;
     });
     put("a", "2");
@@ -170,7 +170,7 @@ final class StoreClusterTest {
   }
 
   @Test
-  void aRegionIsDividedAndItsPartsServeEverythingEvenAfterAStop() throws IOException {
+  void splitRegionsServeAllDataEvenAfterARestart() throws IOException {
     growToThree(cluster);
     for (int i = 0; i < 50; i++) {
       put("k" + i, "v" + i);
@@ -197,7 +197,7 @@ final class StoreClusterTest {
   }
 
   @Test
-  void aRegionThatHasBecomeTooLargeIsDivided() throws IOException {
+  void anOversizedRegionSplits() throws IOException {
     cluster.close();
     var limits =
         new SplitLimits(
@@ -220,15 +220,15 @@ final class StoreClusterTest {
   }
 
   @Test
-  void aRegionIsDividedWherePdOrders() throws IOException {
+  void aRegionSplitsAtTheKeysPdRequests() throws IOException {
     growToThree(cluster);
     put("a", "1");
     until(() -> {
-      cluster.orderSplit("m", "t");
+      cluster.requestSplit("m", "t");
       return cluster.region().orElseThrow().range().start().equals(Key.of("t"));
     });
     // A repeated command has a stale epoch and is ignored, as is one with keys outside the Region.
-    cluster.orderSplit("m");
+    cluster.requestSplit("m");
     for (int store = 1; store <= 3; store++) {
       int replica = store;
       until(() -> cluster.store(replica).regionCount() == 3);
@@ -237,13 +237,13 @@ final class StoreClusterTest {
   }
 
   @Test
-  void aRegionIsDividedInTheMiddleWhenPdOrdersIt() {
+  void aRegionSplitsInHalfWhenPdRequestsIt() {
     var value = "v".repeat(1 << 10);
     for (int i = 0; i < 200; i++) {
       put("k%03d".formatted(i), value);
     }
     until(() -> {
-      cluster.orderSplit();
+      cluster.requestSplit();
       return !cluster.region().orElseThrow().range().start().isEmpty();
     });
     assertThat(cluster.region().orElseThrow().range().start())
@@ -251,7 +251,7 @@ final class StoreClusterTest {
   }
 
   @Test
-  void aRegionTellsPdItsBuckets() throws IOException {
+  void aRegionReportsItsBucketsToPd() throws IOException {
     cluster.close();
     var limits =
         new SplitLimits(
@@ -277,13 +277,13 @@ final class StoreClusterTest {
     assertThat(buckets.keys().getLast()).isEqualTo(Key.EMPTY);
     assertThat(buckets.keys().subList(0, buckets.keys().size() - 1)).isSorted();
     assertThat(buckets.version() >>> Integer.SIZE).as("a term").isPositive();
-    cluster.orderSplit("k100");
+    cluster.requestSplit("k100");
     until(() -> cluster.buckets().orElseThrow().keys().getFirst().equals(Key.of("k100")));
     assertThat(cluster.buckets().orElseThrow().version()).isGreaterThan(buckets.version());
   }
 
   @Test
-  void keysThatAreNoPlacesToSplitAtAreRefused() {
+  void invalidSplitKeysAreRejected() {
     put("b", "1");
     assertThat(cluster.split(1, "b", "b"))
         .isEqualTo(
@@ -299,12 +299,12 @@ final class StoreClusterTest {
   }
 
   @Test
-  void aStoreThatWasAwayDuringASplitCatchesUp() throws IOException {
+  void aStoreThatMissedASplitCatchesUp() throws IOException {
     growToThree(cluster);
     put("a", "1");
     put("z", "1");
     int away = leader() == 3 ? 2 : 3;
-    cluster.cutOff(away);
+    cluster.isolate(away);
     var parts = split("m");
     putTo(parts, "a", "2");
     putTo(parts, "z", "2");
@@ -359,7 +359,7 @@ final class StoreClusterTest {
         try {
           found.set(cluster.get(store, part, key));
           return true;
-        } catch (RefusedException _) {
+        } catch (ReadRejectedException _) {
           // Try the next store.
         }
       }
@@ -369,18 +369,18 @@ final class StoreClusterTest {
   }
 
   @Test
-  void aCutOffLeaderAnswersNoReadsAndLosesItsPlace() throws IOException {
+  void anIsolatedLeaderServesNoReadsAndIsReplaced() throws IOException {
     growToThree(cluster);
     put("a", "1");
     int old = leader();
-    cluster.cutOff(old);
+    cluster.isolate(old);
     until(() -> cluster.leaderStore().orElse(old) != old);
     put("a", "2");
     until(() -> {
       try {
         cluster.get(old, "a", false);
         return false;
-      } catch (RefusedException _) {
+      } catch (ReadRejectedException _) {
         return true;
       }
     });
@@ -389,14 +389,14 @@ final class StoreClusterTest {
   }
 
   @Test
-  void aRemovedPeerTakesItsDataWithIt() throws IOException {
+  void aRemovedPeersDataIsDeleted() throws IOException {
     growToThree(cluster);
     put("a", "1");
     int leader = leader();
     int victim = leader == 3 ? 2 : 3;
     var peer = cluster.peerOn(victim);
     until(() -> {
-      cluster.order(List.of(new PeerChange(Kind.REMOVE, peer.id(), peer.store())));
+      cluster.sendCommand(List.of(new PeerChange(Kind.REMOVE, peer.id(), peer.store())));
       return cluster.region().orElseThrow().peer(peer.id()) == null;
     });
     until(() -> cluster.store(victim).regionCount() == 0);
@@ -406,14 +406,14 @@ final class StoreClusterTest {
   }
 
   @Test
-  void aPeerRemovedWhileItWasAwayLearnsOfIt() throws IOException {
+  void aStalePeerLearnsOfItsRemoval() throws IOException {
     growToThree(cluster);
     int leader = leader();
     int victim = leader == 3 ? 2 : 3;
     var peer = cluster.peerOn(victim);
-    cluster.cutOff(victim);
+    cluster.isolate(victim);
     until(() -> {
-      cluster.order(List.of(new PeerChange(Kind.REMOVE, peer.id(), peer.store())));
+      cluster.sendCommand(List.of(new PeerChange(Kind.REMOVE, peer.id(), peer.store())));
       return cluster.region().orElseThrow().peer(peer.id()) == null;
     });
     put("a", "1");
@@ -423,41 +423,42 @@ final class StoreClusterTest {
 
   /// Found by `cairn sim --seed 8000979`.
   @Test
-  void aPeerThatSleptThroughItsRemovalLearnsOfIt() throws IOException {
+  void aHibernatedStalePeerLearnsOfItsRemoval() throws IOException {
     growToThree(cluster);
     put("a", "1");
     int victim = leader() == 3 ? 2 : 3;
     var peer = cluster.peerOn(victim);
     until(() -> cluster.store(leader()).hibernatedCount() == 1);
     // The stores see each other as alive, so nothing wakes the Region there.
-    cluster.lose(message ->
+    cluster.dropMessages(message ->
         message.to().store() == peer.store() && !(message instanceof GroupMessage.StoreAlive));
     until(() -> {
-      cluster.order(List.of(new PeerChange(Kind.REMOVE, peer.id(), peer.store())));
+      cluster.sendCommand(List.of(new PeerChange(Kind.REMOVE, peer.id(), peer.store())));
       return cluster.region().orElseThrow().peer(peer.id()) == null;
     });
     until(() -> cluster.store(leader()).hibernatedCount() == 1);
-    cluster.lose(_ -> false);
+    cluster.dropMessages(_ -> false);
     until(() -> cluster.store(victim).regionCount() == 0);
   }
 
   @Test
-  void aPeerWithoutDataDoesNotBelieveAPlacementDriverThatHasNotHeardOfIt() throws IOException {
+  void anUninitializedPeerIsNotDestroyedByStalePdMetadata() throws IOException {
     put("a", "1");
     long region = cluster.region().orElseThrow().id();
     long store = cluster.start(2);
     var peer = new Peer(cluster.newId(), store, Peer.Role.LEARNER);
-    cluster.deafenPlacement(true);
+    cluster.dropRegionHeartbeats(true);
     // The peer is created by a message, but the leader never learns that it needs a snapshot.
-    cluster.lose(message -> message.from().id() == peer.id());
-    cluster.order(List.of(new PeerChange(Kind.ADD_LEARNER, peer.id(), store)));
+    cluster.dropMessages(message -> message.from().id() == peer.id());
+    cluster.sendCommand(List.of(new PeerChange(Kind.ADD_LEARNER, peer.id(), store)));
     until(() -> cluster.store(2).regionCount() == 1);
     assertThat(hasPeer(1, region, peer)).isTrue();
-    cluster.lose(message -> message.from().id() == peer.id() || message.to().id() == peer.id());
-    long asked = cluster.questionsToPlacement();
-    until(() -> cluster.questionsToPlacement() > asked + 1);
-    cluster.lose(_ -> false);
-    cluster.deafenPlacement(false);
+    cluster.dropMessages(
+        message -> message.from().id() == peer.id() || message.to().id() == peer.id());
+    long asked = cluster.pdRegionLookups();
+    until(() -> cluster.pdRegionLookups() > asked + 1);
+    cluster.dropMessages(_ -> false);
+    cluster.dropRegionHeartbeats(false);
     until(() -> holds(2, "a", "1", true));
   }
 
@@ -465,19 +466,19 @@ final class StoreClusterTest {
   @Test
   void aTombstoneDoesNotTellALiveVoterThatItWasRemoved() throws IOException {
     growToThree(cluster);
-    join(cluster, 4);
+    addVoter(cluster, 4);
     put("a", "1");
     long region = cluster.region().orElseThrow().id();
     int behind = leader() == 4 ? 3 : 4;
     var behindPeer = cluster.peerOn(behind);
     var blank = new Peer(cluster.newId(), cluster.start(5), Peer.Role.VOTER);
-    cluster.lose(message -> message.from().id() == blank.id());
+    cluster.dropMessages(message -> message.from().id() == blank.id());
     until(() -> {
-      cluster.order(List.of(new PeerChange(Kind.ADD_VOTER, blank.id(), blank.store())));
+      cluster.sendCommand(List.of(new PeerChange(Kind.ADD_VOTER, blank.id(), blank.store())));
       return hasPeer(behind, region, blank);
     });
     var askedForVotes = new AtomicInteger();
-    cluster.lose(message -> {
+    cluster.dropMessages(message -> {
       boolean fromBehind = message.from().id() == behindPeer.id();
       if (fromBehind && message.to().id() == blank.id()) {
         askedForVotes.incrementAndGet();
@@ -490,41 +491,41 @@ final class StoreClusterTest {
               : message.to().id() == behindPeer.id());
     });
     until(() -> {
-      cluster.order(List.of(new PeerChange(Kind.REMOVE, blank.id(), blank.store())));
+      cluster.sendCommand(List.of(new PeerChange(Kind.REMOVE, blank.id(), blank.store())));
       return cluster.store(5).regionCount() == 0;
     });
     int before = askedForVotes.get();
     until(() -> askedForVotes.get() > before + 1);
     assertThat(cluster.store(behind).regionCount()).isEqualTo(1);
-    cluster.lose(_ -> false);
+    cluster.dropMessages(_ -> false);
     put("a", "2");
     until(() -> holds(behind, "a", "2", true));
   }
 
   /// The store also has the tombstone of an earlier peer, whose remains a restart clears.
   @Test
-  void aPeerWithoutDataKeepsItsTermThroughARestart() throws IOException {
+  void anUninitializedPeerKeepsItsTermAcrossARestart() throws IOException {
     growToThree(cluster);
     int victim = leader() == 3 ? 2 : 3;
     long region = cluster.region().orElseThrow().id();
     var old = cluster.peerOn(victim);
     until(() -> {
-      cluster.order(List.of(new PeerChange(Kind.REMOVE, old.id(), old.store())));
+      cluster.sendCommand(List.of(new PeerChange(Kind.REMOVE, old.id(), old.store())));
       return cluster.region().orElseThrow().peer(old.id()) == null;
     });
     until(() -> cluster.raftLog(victim).groups().isEmpty());
     long id = cluster.newId();
     // The peer receives messages but cannot respond, so it gets no snapshot.
-    cluster.lose(message -> message.from().id() == id);
+    cluster.dropMessages(message -> message.from().id() == id);
     until(() -> {
-      cluster.order(List.of(new PeerChange(Kind.ADD_LEARNER, id, old.store())));
+      cluster.sendCommand(List.of(new PeerChange(Kind.ADD_LEARNER, id, old.store())));
       return cluster.raftLog(victim).groups().contains(region);
     });
-    cluster.lose(message -> message.from().id() == id || message.to().id() == id);
+    cluster.dropMessages(message -> message.from().id() == id || message.to().id() == id);
     cluster.stop(victim);
     cluster.start(victim);
     assertThat(cluster.raftLog(victim).hardState(region).term()).isPositive();
-    cluster.lose(_ -> false);
+    cluster.dropMessages(_ -> false);
     put("a", "1");
     until(() -> holds(victim, "a", "1", true));
   }
@@ -533,25 +534,25 @@ final class StoreClusterTest {
   /// the removed peer's vote.
   @Test
   void aLeaderThatAppliedItsOwnRemovalHelpsTheOthersEvenAfterACrash() throws IOException {
-    join(cluster, 2);
+    addVoter(cluster, 2);
     put("a", "1");
     int staying = leader();
     int leaving = staying == 1 ? 2 : 1;
     var peer = cluster.peerOn(leaving);
     long region = cluster.region().orElseThrow().id();
     long end = cluster.raftLog(staying).lastIndex(region);
-    cluster.lose(message ->
+    cluster.dropMessages(message ->
         message instanceof GroupMessage.OfRaft raft
             && (message.from().id() == peer.id()
                 ? !elects(raft.message(), end)
                 : raft.message() instanceof Message.VoteRequest));
-    cluster.order(List.of(new PeerChange(Kind.REMOVE, peer.id(), peer.store())));
+    cluster.sendCommand(List.of(new PeerChange(Kind.REMOVE, peer.id(), peer.store())));
     until(() -> !hasPeer(leaving, region, peer));
     assertThat(hasPeer(staying, region, peer)).isTrue();
     cluster.kill(leaving);
     cluster.start(leaving);
     until(() -> !hasPeer(leaving, region, peer));
-    cluster.lose(_ -> false);
+    cluster.dropMessages(_ -> false);
     until(() -> !hasPeer(staying, region, peer));
     put("a", "2");
     until(() -> cluster.store(leaving).regionCount() == 0);
@@ -585,9 +586,9 @@ final class StoreClusterTest {
     var lost = cluster.peerOn(victim);
     cluster.stop(victim);
     cluster.wipe(victim);
-    join(cluster, victim);
+    addVoter(cluster, victim);
     until(() -> {
-      cluster.order(List.of(new PeerChange(Kind.REMOVE, lost.id(), lost.store())));
+      cluster.sendCommand(List.of(new PeerChange(Kind.REMOVE, lost.id(), lost.store())));
       return cluster.region().orElseThrow().peer(lost.id()) == null;
     });
     assertThat(cluster.get(victim, "k99", true)).contains("v99");
@@ -610,18 +611,18 @@ final class StoreClusterTest {
   }
 
   @Test
-  void aWriteThatRestsOnWhatWasReadInAnotherTermIsRefused() throws IOException {
+  void aWriteBasedOnAReadFromAnotherTermIsRejected() throws IOException {
     growToThree(cluster);
     put("k", "1");
     int first = leader();
     var before = view(first);
     int other = first == 1 ? 2 : 1;
     until(() -> {
-      cluster.orderTransfer(other);
+      cluster.requestLeaderTransfer(other);
       return cluster.leaderStore().equals(Optional.of(other));
     });
     until(() -> {
-      cluster.orderTransfer(first);
+      cluster.requestLeaderTransfer(first);
       return cluster.leaderStore().equals(Optional.of(first));
     });
     var now = view(first);
@@ -647,7 +648,7 @@ final class StoreClusterTest {
   }
 
   @Test
-  void whatHasEndedIsDeletedOnEveryReplicaAndAgainAfterARestart() throws IOException {
+  void expiredKeysAreDeletedOnEveryReplicaAndAgainAfterARestart() throws IOException {
     growToThree(cluster);
     var format = RawFormat.V1TTL;
     byte[] soon = {'s'};
@@ -664,24 +665,24 @@ final class StoreClusterTest {
     until(() -> cluster.write(leader(), expire) instanceof WriteOutcome.Applied);
     for (int store = 1; store <= 3; store++) {
       int replica = store;
-      until(() -> holdsOnlyTheLater(replica));
+      until(() -> holdsOnlyTheUnexpiredKey(replica));
     }
     int follower = leader() == 1 ? 2 : 1;
     cluster.stop(follower);
     cluster.start(follower);
-    until(() -> holdsOnlyTheLater(follower));
+    until(() -> holdsOnlyTheUnexpiredKey(follower));
   }
 
-  private boolean holdsOnlyTheLater(int number) {
+  private boolean holdsOnlyTheUnexpiredKey(int number) {
     try {
       return cluster.get(number, "s", true).isEmpty() && cluster.get(number, "l", true).isPresent();
-    } catch (RefusedException _) {
+    } catch (ReadRejectedException _) {
       return false;
     }
   }
 
   @Test
-  void theLogIsTrimmedOnceItsEffectsAreDurable() throws IOException {
+  void theLogIsCompactedOnceItsEffectsAreDurable() throws IOException {
     for (int i = 0; i < 300; i++) {
       put("k" + i, "v" + i);
     }

@@ -13,8 +13,8 @@ final class MemoryEngineContractTest extends EngineContract {
   private final Disk disk = SystemEnv.create().disk();
 
   @Override
-  protected Engine open(Path home, boolean walled) {
-    return new MemoryEngine(disk, walled ? MemoryOptions.WALLED : MemoryOptions.UNWALLED);
+  protected Engine open(Path home, boolean withWal) {
+    return new MemoryEngine(disk, withWal ? MemoryOptions.WALLED : MemoryOptions.UNWALLED);
   }
 
   @Override

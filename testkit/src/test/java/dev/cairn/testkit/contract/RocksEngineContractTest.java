@@ -21,10 +21,10 @@ final class RocksEngineContractTest extends EngineContract {
   private int crashes;
 
   @Override
-  protected Engine open(Path newHome, boolean walled) {
+  protected Engine open(Path newHome, boolean withWal) {
     home = newHome;
     options =
-        (walled ? RocksOptions.withWal() : RocksOptions.unwalled())
+        (withWal ? RocksOptions.withWal() : RocksOptions.unwalled())
             .withBlockCacheBytes(SMALL)
             .withMemtableBytes(4 * SMALL);
     return RocksEngine.open(home, options);

@@ -13,7 +13,7 @@ class SegmentRaftLogContractTest {
   }
 
   @Nested
-  class AsAStoreUsesIt extends RaftLogContract {
+  class WithDefaultConfig extends RaftLogContract {
     @Override
     protected RaftLog open(Path directory) {
       return SegmentRaftLogContractTest.open(directory, SegmentRaftLogConfig.defaults());

@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /// Copies small files. For tests only.
-final class Copies {
-  private Copies() {}
+final class FileCopier {
+  private FileCopier() {}
 
   static void copyFile(Disk disk, Path from, Path to) throws IOException {
     try (var source = disk.openForRead(from);

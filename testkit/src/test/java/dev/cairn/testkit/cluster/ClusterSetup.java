@@ -16,16 +16,16 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 
 /// Setup steps that the cluster tests share.
-final class Steps {
-  private Steps() {}
+final class ClusterSetup {
+  private ClusterSetup() {}
 
   static void until(Callable<Boolean> condition) {
     await().atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofMillis(10)).until(condition);
   }
 
   static void growToThree(StoreCluster cluster) throws IOException {
-    join(cluster, 2);
-    join(cluster, 3);
+    addVoter(cluster, 2);
+    addVoter(cluster, 3);
   }
 
   /// Permanently stops the other two of three stores and returns their ids.
@@ -41,7 +41,7 @@ final class Steps {
   }
 
   /// Drives unsafe recovery on the one surviving store, as PD would.
-  static void rescue(StoreCluster cluster, int survivor, Set<Long> lost) {
+  static void runUnsafeRecovery(StoreCluster cluster, int survivor, Set<Long> lost) {
     long store = cluster.idOf(survivor);
     var remains =
         cluster.store(survivor).inspection().peers().stream()
@@ -52,20 +52,20 @@ final class Steps {
         UnsafeRecoveryPlan.of(lost, remains).survivors().stream()
             .map(one -> one.region().id())
             .toList();
-    cluster.order(survivor, new LocalRecoveryPlan(lost, lead, List.of()));
+    cluster.sendCommand(survivor, new LocalRecoveryPlan(lost, lead, List.of()));
   }
 
   /// Adds a peer on that store as a learner, and promotes it once it has caught up.
-  static void join(StoreCluster cluster, int number) throws IOException {
+  static void addVoter(StoreCluster cluster, int number) throws IOException {
     long store = cluster.start(number);
     long peer = cluster.newId();
     until(() -> {
-      cluster.order(List.of(new PeerChange(Kind.ADD_LEARNER, peer, store)));
+      cluster.sendCommand(List.of(new PeerChange(Kind.ADD_LEARNER, peer, store)));
       return cluster.region().orElseThrow().peer(peer) != null;
     });
-    until(cluster::nobodyIsPending);
+    until(cluster::hasNoPendingPeers);
     until(() -> {
-      cluster.order(List.of(new PeerChange(Kind.ADD_VOTER, peer, store)));
+      cluster.sendCommand(List.of(new PeerChange(Kind.ADD_VOTER, peer, store)));
       var present = cluster.region().orElseThrow().peer(peer);
       return present != null && present.role() == Peer.Role.VOTER;
     });

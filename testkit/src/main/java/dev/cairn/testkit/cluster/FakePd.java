@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 
 /// A fake PD that keeps each Region's latest heartbeat and sends the commands that a test gives it.
 /// For tests only.
-final class ScriptedPlacement implements PdGateway {
+final class FakePd implements PdGateway {
   static final long CLUSTER = 7;
 
   private final AtomicLong ids = new AtomicLong(100);
@@ -29,26 +29,26 @@ final class ScriptedPlacement implements PdGateway {
   private final Map<Long, RegionBuckets> buckets = new ConcurrentHashMap<>();
   private final Map<Long, Region> regions = new ConcurrentHashMap<>();
   private final List<CommandListener> listeners = new CopyOnWriteArrayList<>();
-  private final AtomicLong questions = new AtomicLong();
-  private volatile boolean deaf;
+  private final AtomicLong regionLookups = new AtomicLong();
+  private volatile boolean dropsHeartbeats;
 
-  void order(RegionScheduleCommand order) {
-    listeners.forEach(listener -> listener.onCommand(order));
+  void sendCommand(RegionScheduleCommand command) {
+    listeners.forEach(listener -> listener.onCommand(command));
   }
 
   /// The listener of the most recently started store.
-  CommandListener newest() {
+  CommandListener lastListener() {
     return listeners.getLast();
   }
 
   /// Sets whether Region heartbeats are dropped.
-  void deaf(boolean nowDeaf) {
-    deaf = nowDeaf;
+  void dropHeartbeats(boolean drop) {
+    dropsHeartbeats = drop;
   }
 
   /// The number of asynchronous Region lookups so far.
-  long questions() {
-    return questions.get();
+  long regionLookups() {
+    return regionLookups.get();
   }
 
   Optional<RegionReport> report(long region) {
@@ -63,7 +63,7 @@ final class ScriptedPlacement implements PdGateway {
 
   @Override
   public void regionHeartbeat(RegionReport report) {
-    if (deaf) {
+    if (dropsHeartbeats) {
       return;
     }
     reports.merge(
@@ -92,19 +92,19 @@ final class ScriptedPlacement implements PdGateway {
   }
 
   @Override
-  public void getRegionAsync(long id, Consumer<Optional<Region>> answer) {
-    answer.accept(region(id));
-    questions.incrementAndGet();
+  public void getRegionAsync(long id, Consumer<Optional<Region>> callback) {
+    callback.accept(region(id));
+    regionLookups.incrementAndGet();
   }
 
   @Override
-  public void askSplit(Region region, int count, Consumer<List<SplitRegionIds>> answer) {
+  public void askSplit(Region region, int count, Consumer<List<SplitRegionIds>> callback) {
     var given = new ArrayList<SplitRegionIds>();
     for (int i = 0; i < count; i++) {
       long id = allocateId();
       given.add(new SplitRegionIds(id, region.peers().stream().map(_ -> allocateId()).toList()));
     }
-    answer.accept(given);
+    callback.accept(given);
   }
 
   @Override

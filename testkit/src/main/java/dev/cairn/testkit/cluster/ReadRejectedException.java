@@ -3,12 +3,12 @@ package dev.cairn.testkit.cluster;
 import dev.cairn.engine.replicated.RegionError;
 
 /// Thrown when a store rejects a read with a Region error.
-public final class RefusedException extends RuntimeException {
+public final class ReadRejectedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   private final transient RegionError error;
 
-  RefusedException(RegionError error) {
+  ReadRejectedException(RegionError error) {
     super(error.message());
     this.error = error;
   }

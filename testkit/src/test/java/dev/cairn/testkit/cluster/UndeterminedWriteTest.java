@@ -1,7 +1,7 @@
 package dev.cairn.testkit.cluster;
 
-import static dev.cairn.testkit.cluster.Steps.growToThree;
-import static dev.cairn.testkit.cluster.Steps.until;
+import static dev.cairn.testkit.cluster.ClusterSetup.growToThree;
+import static dev.cairn.testkit.cluster.ClusterSetup.until;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,13 +25,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests a leader that abandons a write that followers may still commit. The write's memory locks
 /// are released with it, so that peer must not serve reads that depend on them.
-final class OpenFateTest {
+final class UndeterminedWriteTest {
   @TempDir Path root;
   private StoreCluster cluster;
   private int leader;
 
   @BeforeEach
-  void found() throws IOException {
+  void startCluster() throws IOException {
     cluster = new StoreCluster(root);
     cluster.start(1);
     until(() -> cluster.leaderStore().isPresent());
@@ -52,20 +52,20 @@ final class OpenFateTest {
         List.of(new Mutation.Put(ColumnFamily.DEFAULT, "k".getBytes(UTF_8), "w".getBytes(UTF_8))));
   }
 
-  private static boolean mayBeAnswered(@Nullable ReadOutcome read) {
+  private static boolean isServable(@Nullable ReadOutcome read) {
     return read instanceof ReadOutcome.Granted(var view) && view.confirm() == null;
   }
 
   /// Found by `cairn sim --seed 74005568 --seconds 30 --workload txn`: a status check found no
   /// trace of a transaction that was being committed.
   @Test
-  void aStoreThatStopsServesNobodyWhoComesAfterwards() {
+  void aStoppingStoreRejectsReadsAfterAnUndeterminedWrite() {
     var isProposed = new AtomicBoolean();
     var store = cluster.store(leader);
     var context = cluster.context(leader, false);
     var outcome = new AtomicReference<@Nullable WriteOutcome>();
     var read = new AtomicReference<@Nullable ReadOutcome>();
-    cluster.cutOff(leader);
+    cluster.isolate(leader);
     store.write(
         context,
         put(),
@@ -76,8 +76,8 @@ final class OpenFateTest {
           }
 
           @Override
-          public void accept(WriteOutcome heard) {
-            outcome.set(heard);
+          public void accept(WriteOutcome result) {
+            outcome.set(result);
             store.read(context, read::set);
           }
         });
@@ -87,24 +87,24 @@ final class OpenFateTest {
         .isInstanceOfSatisfying(
             WriteOutcome.Refused.class,
             refused -> assertThat(refused.error()).isInstanceOf(RegionError.Undetermined.class));
-    assertThat(mayBeAnswered(read.get())).isFalse();
+    assertThat(isServable(read.get())).isFalse();
   }
 
   @Test
-  void aLeaderThatHearsOfNobodyAnswersNobodyWhoHadBegunToRead() {
+  void anIsolatedLeaderInvalidatesReadsInProgress() {
     var store = cluster.store(leader);
     var context = cluster.context(leader, false);
     var outcome = new AtomicReference<@Nullable WriteOutcome>();
     var read = new AtomicReference<@Nullable ReadOutcome>();
     store.read(context, read::set);
-    until(() -> mayBeAnswered(read.get()));
-    cluster.cutOff(leader);
+    until(() -> isServable(read.get()));
+    cluster.isolate(leader);
     store.write(context, put(), outcome::set);
     until(() -> outcome.get() != null);
     assertThat(outcome.get())
         .isInstanceOfSatisfying(
             WriteOutcome.Refused.class,
             refused -> assertThat(refused.error()).isInstanceOf(RegionError.Undetermined.class));
-    assertThat(mayBeAnswered(read.get())).isFalse();
+    assertThat(isServable(read.get())).isFalse();
   }
 }

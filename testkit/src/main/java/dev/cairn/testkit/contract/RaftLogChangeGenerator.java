@@ -10,21 +10,21 @@ import java.util.function.Consumer;
 
 /// Generates random changes that are valid in a [RaftLogModel]'s current state: mostly appends and
 /// truncations, as a store issues them, and occasionally the other kinds.
-final class RaftLogSteps {
+final class RaftLogChangeGenerator {
   private static final int GROUPS = 6;
 
   private final SplittableRandom random;
   private final RaftLogModel state;
   private final List<Consumer<RaftLog.Batch>> changes = new ArrayList<>();
 
-  private RaftLogSteps(SplittableRandom random, RaftLogModel state) {
+  private RaftLogChangeGenerator(SplittableRandom random, RaftLogModel state) {
     this.random = random;
     this.state = state;
   }
 
   /// Generates the changes of one batch without modifying `model`.
-  static List<Consumer<RaftLog.Batch>> any(SplittableRandom random, RaftLogModel model) {
-    var steps = new RaftLogSteps(random, model.copy());
+  static List<Consumer<RaftLog.Batch>> randomBatch(SplittableRandom random, RaftLogModel model) {
+    var steps = new RaftLogChangeGenerator(random, model.copy());
     int count = 1 + random.nextInt(4);
     for (int i = 0; i < count; i++) {
       steps.add(1 + random.nextLong(GROUPS));
