@@ -3,7 +3,7 @@ package dev.cairn.cli;
 import dev.cairn.cli.bench.BenchCommand;
 import dev.cairn.cli.ctl.CtlCommand;
 import dev.cairn.cli.drill.DrillCommand;
-import dev.cairn.cli.log.Logs;
+import dev.cairn.cli.log.LogSetup;
 import dev.cairn.cli.playground.PlaygroundCommand;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.raw.RawCommand;
@@ -13,7 +13,7 @@ import dev.cairn.cli.sim.SimCommand;
 import dev.cairn.cli.terminal.CommandGroup;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.cli.terminal.SaidBefore;
+import dev.cairn.cli.terminal.InheritedOptionProvider;
 import dev.cairn.cli.txn.TxnCommand;
 import java.util.List;
 import picocli.CommandLine;
@@ -53,20 +53,20 @@ import picocli.CommandLine.Spec;
       "Exit codes: 0 success, 1 failure, 2 usage error."
     })
 public final class Main implements Runnable {
-  private static final List<Named> COMMANDS =
+  private static final List<Subcommand> COMMANDS =
       List.of(
-          new Named("playground", PlaygroundCommand.class),
-          new Named("pd", PdCommand.class),
-          new Named("store", StoreCommand.class),
-          new Named("raw", RawCommand.class),
-          new Named("txn", TxnCommand.class),
-          new Named("ctl", CtlCommand.class),
-          new Named("bench", BenchCommand.class),
-          new Named("drill", DrillCommand.class),
-          new Named("sim", SimCommand.class));
+          new Subcommand("playground", PlaygroundCommand.class),
+          new Subcommand("pd", PdCommand.class),
+          new Subcommand("store", StoreCommand.class),
+          new Subcommand("raw", RawCommand.class),
+          new Subcommand("txn", TxnCommand.class),
+          new Subcommand("ctl", CtlCommand.class),
+          new Subcommand("bench", BenchCommand.class),
+          new Subcommand("drill", DrillCommand.class),
+          new Subcommand("sim", SimCommand.class));
 
   /// A subcommand with its name, repeated here because reading the annotation is slow.
-  private record Named(String name, Class<?> type) {}
+  private record Subcommand(String name, Class<?> type) {}
 
   @SuppressWarnings("FieldCanBeFinal") // picocli sets it
   @Spec
@@ -89,30 +89,30 @@ public final class Main implements Runnable {
   /// Runs the command line and exits the process with its exit code.
   public static void main(String[] args) {
     var code = run(Console.system(), args);
-    Logs.flush();
+    LogSetup.flush();
     Runtime.getRuntime().exit(code);
   }
 
   /// Runs the command line and returns its exit code.
   public static int run(Console console, String... args) {
     var first = args.length == 0 ? "" : args[0];
-    var named = COMMANDS.stream().filter(command -> command.name.equals(first)).toList();
+    var matching = COMMANDS.stream().filter(command -> command.name.equals(first)).toList();
     // Building the model of every command takes longer than most commands run.
-    return commandLine(console, named.isEmpty() ? COMMANDS : named).execute(args);
+    return commandLine(console, matching.isEmpty() ? COMMANDS : matching).execute(args);
   }
 
-  private static CommandLine commandLine(Console console, List<Named> commands) {
+  private static CommandLine commandLine(Console console, List<Subcommand> commands) {
     var exit = new Exit(console);
-    var factory = new Commands(console);
+    var factory = new CommandFactory(console);
     var line = new CommandLine(new Main(exit), factory);
     commands.forEach(command -> line.addSubcommand(new CommandLine(command.type, factory)));
-    takeBefore(line);
-    return line.setDefaultValueProvider(new SaidBefore())
+    addClusterFlagsToGroups(line);
+    return line.setDefaultValueProvider(new InheritedOptionProvider())
         .setOut(console.out())
         .setErr(console.err())
         .setExecutionExceptionHandler((failure, command, parsed) -> {
           // Flush first, so that the error is the last line.
-          Logs.flush();
+          LogSetup.flush();
           return exit.handleExecutionException(failure, command, parsed);
         })
         .setParameterExceptionHandler(exit)
@@ -121,12 +121,12 @@ public final class Main implements Runnable {
         .setUsageHelpWidth(100);
   }
 
-  /// Accepts the connection flags before the subcommand too; see [SaidBefore].
-  private static void takeBefore(CommandLine line) {
+  /// Accepts the connection flags before the subcommand too; see [InheritedOptionProvider].
+  private static void addClusterFlagsToGroups(CommandLine line) {
     for (var sub : line.getSubcommands().values()) {
       if (sub.getCommand() instanceof CommandGroup) {
         sub.addMixin("cluster", new ClusterFlags());
-        takeBefore(sub);
+        addClusterFlagsToGroups(sub);
       }
     }
   }
@@ -137,7 +137,7 @@ public final class Main implements Runnable {
   }
 
   /// Creates commands, passing the console to those whose constructor takes one.
-  private record Commands(Console console) implements CommandLine.IFactory {
+  private record CommandFactory(Console console) implements CommandLine.IFactory {
     @Override
     public <K> K create(Class<K> type) throws Exception {
       for (var constructor : type.getDeclaredConstructors()) {

@@ -67,14 +67,14 @@ final class MainTest {
         "drill --help",
         "sim --help"
       })
-  void everyCommandExplainsItself(String line) {
+  void everyCommandHasHelp(String line) {
     assertThat(cairn(line.split(" ", -1))).isEqualTo(Exit.OK);
     assertThat(out.toString()).contains("Usage: cairn").contains("--help");
     assertThat(err.toString()).isEmpty();
   }
 
   @Test
-  void theVersionIsTold() {
+  void theVersionIsPrinted() {
     assertThat(cairn("--version")).isEqualTo(Exit.OK);
     assertThat(out.toString()).contains("cairn").contains("TiKV 8.");
   }
@@ -95,7 +95,7 @@ final class MainTest {
         "drill store-down --pd 127.0.0.1:1",
         "bench raw --gets many"
       })
-  void whatIsNotUnderstoodIsSaidInOneLineWithCodeTwo(String line) {
+  void aUsageErrorIsOneLineAndExitsWithTwo(String line) {
     var args = line.isEmpty() ? new String[0] : line.split(" ", -1);
     assertThat(cairn(args)).isEqualTo(Exit.USAGE);
     assertThat(err.toString()).startsWith("cairn: ").contains("--help").hasLineCount(1);
@@ -109,7 +109,7 @@ final class MainTest {
   }
 
   @Test
-  void anUnknownSettingStopsTheStoreWithItsPlace(@TempDir Path dir) throws IOException {
+  void anUnknownSettingIsReportedWithItsLocation(@TempDir Path dir) throws IOException {
     var file = dir.resolve("store.toml");
     Files.writeString(file, "[server]\nadr = \"127.0.0.1:1\"\n");
     assertThat(cairn("store", "--config", file.toString())).isEqualTo(Exit.FAILED);
@@ -119,7 +119,7 @@ final class MainTest {
   }
 
   @Test
-  void flagsWinOverTheFileAndAreShown(@TempDir Path dir) throws IOException {
+  void flagsOverrideTheFileAndArePrinted(@TempDir Path dir) throws IOException {
     var file = dir.resolve("store.toml");
     Files.writeString(file, "[server]\naddr = \"h:1\"\nstatus-addr = \"h:2\"\n");
     var code =
@@ -170,7 +170,7 @@ final class MainTest {
   }
 
   @Test
-  void aPdThatIsNotThereIsNamed() throws IOException {
+  void anUnreachablePdIsNamed() throws IOException {
     int port;
     try (var free = new ServerSocket()) {
       free.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
@@ -184,7 +184,7 @@ final class MainTest {
   }
 
   @Test
-  void whereTheClusterIsCanBeSaidBeforeTheSubcommand() {
+  void connectionFlagsMayPrecedeTheSubcommand() {
     for (var line :
         List.of(
             "ctl --pd 127.0.0.1:1 store",

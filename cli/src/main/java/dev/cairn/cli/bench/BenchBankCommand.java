@@ -77,13 +77,13 @@ public final class BenchBankCommand implements Callable<Integer> {
     Duration time;
     try {
       time = DurationText.parse(duration);
-    } catch (IllegalArgumentException wrong) {
-      throw new CairnException(ErrorCode.CONFIG_INVALID, String.valueOf(wrong.getMessage()), wrong);
+    } catch (IllegalArgumentException e) {
+      throw new CairnException(ErrorCode.CONFIG_INVALID, String.valueOf(e.getMessage()), e);
     }
     var config = TxnConfig.DEFAULT.withPatience(flags.timeout());
     try (var cluster = flags.connectForLoad();
-        var port = new RemoteTxnCluster(cluster)) {
-      var client = RemoteTxnCluster.client(port, config);
+        var transport = new RemoteTxnCluster(cluster)) {
+      var client = RemoteTxnCluster.client(transport, config);
       var benchmark = new BankBenchmark(client, callers, accounts, lock, console::note, quiet);
       return benchmark.run(time, console::say) ? Exit.OK : Exit.FAILED;
     }

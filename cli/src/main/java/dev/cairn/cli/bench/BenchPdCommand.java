@@ -89,16 +89,16 @@ public final class BenchPdCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    FakeTopology all;
+    FakeTopology simulated;
     Duration measured;
     try {
-      all = new FakeTopology(regions, stores);
+      simulated = new FakeTopology(regions, stores);
       measured = DurationText.parse(duration);
-    } catch (IllegalArgumentException wrong) {
-      throw new CairnException(ErrorCode.CONFIG_INVALID, String.valueOf(wrong.getMessage()), wrong);
+    } catch (IllegalArgumentException e) {
+      throw new CairnException(ErrorCode.CONFIG_INVALID, String.valueOf(e.getMessage()), e);
     }
-    try (var load = new PdWorkload(pd, all)) {
-      long begun = System.nanoTime();
+    try (var load = new PdWorkload(pd, simulated)) {
+      long startNanos = System.nanoTime();
       load.bootstrap();
       console.note(
           String.format(
@@ -106,16 +106,16 @@ public final class BenchPdCommand implements Callable<Integer> {
               "registered %d Regions on %d stores in %.1f s",
               regions,
               stores,
-              (System.nanoTime() - begun) / 1e9));
+              (System.nanoTime() - startNanos) / 1e9));
       load.start(rate);
       load.startOverload(storm);
-      double seconds = ProgressTicker.runFor(measured, (since, _) -> note(load, since));
-      show(load.stats(seconds));
+      double seconds = ProgressTicker.runFor(measured, (since, _) -> printProgress(load, since));
+      printResults(load.stats(seconds));
     }
     return Exit.OK;
   }
 
-  private void note(PdWorkload load, double since) {
+  private void printProgress(PdWorkload load, double since) {
     var latest = load.recorders().stream().map(LatencyRecorder::takeInterval).toList();
     if (!quiet) {
       console.note(
@@ -134,14 +134,14 @@ public final class BenchPdCommand implements Callable<Integer> {
     }
   }
 
-  private void show(List<OperationStats> figures) {
+  private void printResults(List<OperationStats> stats) {
     if (json) {
       var out = JsonNodeFactory.instance.objectNode();
       out.put("regions", regions).put("stores", stores).put("heartbeats_per_second", rate);
-      figures.forEach(one -> out.set(one.name().replace(' ', '_'), one.json()));
+      stats.forEach(entry -> out.set(entry.name().replace(' ', '_'), entry.json()));
       console.say(out.toString());
     } else {
-      OperationStats.table(figures).forEach(console::say);
+      OperationStats.table(stats).forEach(console::say);
     }
   }
 }

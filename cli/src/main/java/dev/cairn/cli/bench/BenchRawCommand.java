@@ -43,10 +43,10 @@ import picocli.CommandLine.Option;
       "  cairn bench raw --target etcd --endpoints 127.0.0.1:12379,127.0.0.1:22379,127.0.0.1:32379"
     })
 public final class BenchRawCommand implements Callable<Integer> {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration DRAIN_MAX = Duration.ofSeconds(10);
 
-  enum Peer {
+  enum TargetSystem {
     CAIRN,
     ETCD
   }
@@ -57,7 +57,7 @@ public final class BenchRawCommand implements Callable<Integer> {
       names = "--target",
       paramLabel = "SYSTEM",
       description = "System to measure: cairn (also for TiKV) or etcd. Default: cairn.")
-  private Peer target = Peer.CAIRN;
+  private TargetSystem target = TargetSystem.CAIRN;
 
   @Option(
       names = "--pd",
@@ -145,41 +145,41 @@ public final class BenchRawCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     RawWorkloadSpec workload;
     Duration measured;
-    Duration before;
+    Duration warmUpTime;
     try {
       workload = new RawWorkloadSpec(keys, keySize, valueSize, gets);
       measured = DurationText.parse(duration);
-      before = DurationText.parse(warmUp);
-    } catch (IllegalArgumentException wrong) {
-      throw new CairnException(ErrorCode.CONFIG_INVALID, String.valueOf(wrong.getMessage()), wrong);
+      warmUpTime = DurationText.parse(warmUp);
+    } catch (IllegalArgumentException e) {
+      throw new CairnException(ErrorCode.CONFIG_INVALID, String.valueOf(e.getMessage()), e);
     }
     var puts = new LatencyRecorder();
-    var getTally = new LatencyRecorder();
+    var getRecorder = new LatencyRecorder();
     long seed = System.nanoTime();
     try (var system = connect()) {
       system.open();
-      var all = new ClosedLoopDriver(system, workload, puts, getTally, seed);
+      var clients = new ClosedLoopDriver(system, workload, puts, getRecorder, seed);
       if (gets > 0 && !noLoad) {
-        note("writing " + keys + " keys");
-        long begun = System.nanoTime();
-        all.load(Math.max(callers, 64));
-        double took = (System.nanoTime() - begun) / 1e9;
-        note(
+        printProgress("writing " + keys + " keys");
+        long startNanos = System.nanoTime();
+        clients.load(Math.max(callers, 64));
+        double took = (System.nanoTime() - startNanos) / 1e9;
+        printProgress(
             String.format(
                 Locale.ROOT, "wrote %,d keys in %.1f s: %.0f put/s", keys, took, keys / took));
       }
-      var left = all.start(callers, seed);
-      watch("warm-up", before, puts, getTally);
+      var running = clients.start(callers, seed);
+      runPhase("warm-up", warmUpTime, puts, getRecorder);
       puts.reset();
-      getTally.reset();
-      double seconds = watch("", measured, puts, getTally);
-      all.stop();
-      left.await(DRAIN_MAX.toMillis(), TimeUnit.MILLISECONDS);
+      getRecorder.reset();
+      double seconds = runPhase("", measured, puts, getRecorder);
+      clients.stop();
+      running.await(DRAIN_MAX.toMillis(), TimeUnit.MILLISECONDS);
       var report =
           new RawBenchmarkReport(
-              describe(), workload, callers, connections, seconds, puts, getTally);
+              describe(), workload, callers, connections, seconds, puts, getRecorder);
       show(report);
-      long done = puts.total().getTotalCount() + getTally.total().getTotalCount();
+      long done = puts.total().getTotalCount() + getRecorder.total().getTotalCount();
       return done == 0 ? Exit.FAILED : Exit.OK;
     }
   }
@@ -202,7 +202,7 @@ public final class BenchRawCommand implements Callable<Integer> {
   private BenchmarkTarget connect() {
     return switch (target) {
       case CAIRN -> {
-        var cluster = ClusterConnection.connect(pd, PATIENCE, clientThreads);
+        var cluster = ClusterConnection.connect(pd, TIMEOUT, clientThreads);
         yield batch ? new BatchTarget(cluster, connections) : new UnaryTarget(cluster, connections);
       }
       case ETCD -> new EtcdTarget(endpoints, connections, clientThreads);
@@ -210,14 +210,15 @@ public final class BenchRawCommand implements Callable<Integer> {
   }
 
   /// Prints progress every second for `time`, and returns the elapsed seconds.
-  private double watch(String phase, Duration time, LatencyRecorder puts, LatencyRecorder getTally)
+  private double runPhase(
+      String phase, Duration time, LatencyRecorder puts, LatencyRecorder getRecorder)
       throws InterruptedException {
     return ProgressTicker.runFor(
         time,
         (since, passed) -> {
           var put = puts.takeInterval();
-          var get = getTally.takeInterval();
-          note(
+          var get = getRecorder.takeInterval();
+          printProgress(
               String.format(
                   Locale.ROOT,
                   "%3.0f s %-8s %8.0f put/s p99 %6d µs  %8.0f get/s p99 %6d µs  errors %d",
@@ -227,11 +228,11 @@ public final class BenchRawCommand implements Callable<Integer> {
                   put.getValueAtPercentile(99),
                   get.getTotalCount() / passed,
                   get.getValueAtPercentile(99),
-                  puts.failureCount() + getTally.failureCount()));
+                  puts.failureCount() + getRecorder.failureCount()));
         });
   }
 
-  private void note(String line) {
+  private void printProgress(String line) {
     if (!quiet) {
       console.note(line);
     }

@@ -52,8 +52,8 @@ import picocli.CommandLine.Option;
       "Exit codes: 0 the tables are consistent, 1 they are not or no New-Order committed."
     })
 public final class BenchTpccCommand implements Callable<Integer> {
-  private static final int PREPARING_MIN = 16;
-  private static final int TELL_SECONDS = 5;
+  private static final int LOAD_THREADS_MIN = 16;
+  private static final int PROGRESS_SECONDS = 5;
 
   private final Console console;
 
@@ -107,12 +107,13 @@ public final class BenchTpccCommand implements Callable<Integer> {
     Duration time;
     try {
       time = DurationText.parse(duration);
-    } catch (IllegalArgumentException wrong) {
-      throw new CairnException(ErrorCode.CONFIG_INVALID, String.valueOf(wrong.getMessage()), wrong);
+    } catch (IllegalArgumentException e) {
+      throw new CairnException(ErrorCode.CONFIG_INVALID, String.valueOf(e.getMessage()), e);
     }
     try (var cluster = flags.connectForLoad();
-        var port = new RemoteTxnCluster(cluster)) {
-      var client = RemoteTxnCluster.client(port, TxnConfig.DEFAULT.withPatience(flags.timeout()));
+        var transport = new RemoteTxnCluster(cluster)) {
+      var client =
+          RemoteTxnCluster.client(transport, TxnConfig.DEFAULT.withPatience(flags.timeout()));
       if (!noPrepare) {
         prepare(client);
       }
@@ -122,63 +123,68 @@ public final class BenchTpccCommand implements Callable<Integer> {
 
   private void prepare(TxnClient client) {
     var population = new TpccLoader(client, warehouses);
-    long begun = System.nanoTime();
-    telling(population::rows, () -> population.load(Math.max(threads, PREPARING_MIN)));
-    double took = (System.nanoTime() - begun) / 1e9;
+    long startNanos = System.nanoTime();
+    runWithProgress(population::rows, () -> population.load(Math.max(threads, LOAD_THREADS_MIN)));
+    double took = (System.nanoTime() - startNanos) / 1e9;
     console.note(
         "wrote %,d rows in %.1f s: %,.0f rows/s"
             .formatted(population.rows(), took, population.rows() / took));
   }
 
-  private void telling(LongSupplier rows, Runnable work) {
-    try (var teller = Executors.newSingleThreadScheduledExecutor()) {
+  private void runWithProgress(LongSupplier rows, Runnable work) {
+    try (var reporter = Executors.newSingleThreadScheduledExecutor()) {
       var _ =
-          teller.scheduleAtFixedRate(
-              () -> note("%,12d rows written".formatted(rows.getAsLong())),
-              TELL_SECONDS,
-              TELL_SECONDS,
+          reporter.scheduleAtFixedRate(
+              () -> printProgress("%,12d rows written".formatted(rows.getAsLong())),
+              PROGRESS_SECONDS,
+              PROGRESS_SECONDS,
               TimeUnit.SECONDS);
       try {
         work.run();
       } finally {
-        teller.shutdownNow();
+        reporter.shutdownNow();
       }
     }
   }
 
-  private void note(String line) {
+  private void printProgress(String line) {
     if (!quiet) {
       console.note(line);
     }
   }
 
   private int measure(TxnClient client, Duration time) throws InterruptedException {
-    int there = TpccLoader.warehouses(client);
-    if (there == 0) {
+    int warehouseCount = TpccLoader.warehouses(client);
+    if (warehouseCount == 0) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED, "no warehouses found; run without --no-prepare to load them");
     }
     var run = new TpccRun();
-    run.runFor(terminals(client, there), time, this::note);
+    run.runFor(terminals(client, warehouseCount), time, this::printProgress);
     console.say(
         "TPC-C: %d warehouses, %d threads, %s, %s"
             .formatted(
-                there, threads, DurationText.of(time), optimistic ? "optimistic" : "locking"));
+                warehouseCount,
+                threads,
+                DurationText.of(time),
+                optimistic ? "optimistic" : "locking"));
     run.report().forEach(console::say);
-    note("checking the consistency of all tables");
-    var broken = TpccConsistencyCheck.run(client, there, threads);
-    TpccConsistencyCheck.lines(broken).forEach(console::say);
+    printProgress("checking the consistency of all tables");
+    var violations = TpccConsistencyCheck.run(client, warehouseCount, threads);
+    TpccConsistencyCheck.lines(violations).forEach(console::say);
     var loss = run.dataLoss();
     if (loss != null) {
       throw loss;
     }
-    return broken.isEmpty() && run.tpmC() > 0 ? Exit.OK : Exit.FAILED;
+    return violations.isEmpty() && run.tpmC() > 0 ? Exit.OK : Exit.FAILED;
   }
 
-  private List<Terminal> terminals(TxnClient client, int there) {
+  private List<Terminal> terminals(TxnClient client, int warehouseCount) {
     var random = new SplittableRandom();
     return IntStream.range(0, threads)
-        .mapToObj(i -> new Terminal(client, !optimistic, random.split(), 1 + i % there, there))
+        .mapToObj(i ->
+            new Terminal(
+                client, !optimistic, random.split(), 1 + i % warehouseCount, warehouseCount))
         .toList();
   }
 }

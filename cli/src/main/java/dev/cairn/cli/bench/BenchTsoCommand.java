@@ -88,30 +88,30 @@ public final class BenchTsoCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     RequestLayout shape;
-    Duration before;
+    Duration warmUpTime;
     Duration measured;
     try {
       shape = RequestLayout.of(callers, streams, requests);
-      before = DurationText.parse(warmUp);
+      warmUpTime = DurationText.parse(warmUp);
       measured = DurationText.parse(duration);
-    } catch (IllegalArgumentException wrong) {
-      throw new CairnException(ErrorCode.CONFIG_INVALID, String.valueOf(wrong.getMessage()), wrong);
+    } catch (IllegalArgumentException e) {
+      throw new CairnException(ErrorCode.CONFIG_INVALID, String.valueOf(e.getMessage()), e);
     }
-    var figures =
-        new TsoBenchmark(pd, shape, quiet ? _ -> {} : console::note).run(before, measured);
-    show(shape, figures);
-    var tally = figures.recorder();
-    boolean good = tally.total().getTotalCount() > 0 && tally.failureCount() == 0;
-    return good ? Exit.OK : Exit.FAILED;
+    var stats =
+        new TsoBenchmark(pd, shape, quiet ? _ -> {} : console::note).run(warmUpTime, measured);
+    show(shape, stats);
+    var recorder = stats.recorder();
+    boolean passed = recorder.total().getTotalCount() > 0 && recorder.failureCount() == 0;
+    return passed ? Exit.OK : Exit.FAILED;
   }
 
-  private void show(RequestLayout shape, OperationStats figures) {
-    double perSecond = figures.perSecond() * shape.count();
+  private void show(RequestLayout shape, OperationStats stats) {
+    double perSecond = stats.perSecond() * shape.count();
     if (json) {
       var out = JsonNodeFactory.instance.objectNode();
       out.put("streams", shape.streams()).put("requests_under_way", shape.requests());
       out.put("timestamps_per_request", shape.count()).put("timestamps_per_second", perSecond);
-      out.set("request", figures.json());
+      out.set("request", stats.json());
       console.say(out.toString());
       return;
     }
@@ -124,7 +124,7 @@ public final class BenchTsoCommand implements Callable<Integer> {
             shape.streams(),
             shape.requests(),
             shape.count(),
-            figures.seconds()));
-    OperationStats.table(List.of(figures)).forEach(console::say);
+            stats.seconds()));
+    OperationStats.table(List.of(stats)).forEach(console::say);
   }
 }

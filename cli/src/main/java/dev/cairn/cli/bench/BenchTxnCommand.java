@@ -106,12 +106,13 @@ public final class BenchTxnCommand implements Callable<Integer> {
     TxnBenchmark.Times times;
     try {
       times = new TxnBenchmark.Times(DurationText.parse(warmUp), DurationText.parse(duration));
-    } catch (IllegalArgumentException wrong) {
-      throw new CairnException(ErrorCode.CONFIG_INVALID, String.valueOf(wrong.getMessage()), wrong);
+    } catch (IllegalArgumentException e) {
+      throw new CairnException(ErrorCode.CONFIG_INVALID, String.valueOf(e.getMessage()), e);
     }
     try (var cluster = flags.connectForLoad();
-        var port = new RemoteTxnCluster(cluster)) {
-      var client = RemoteTxnCluster.client(port, TxnConfig.DEFAULT.withPatience(flags.timeout()));
+        var transport = new RemoteTxnCluster(cluster)) {
+      var client =
+          RemoteTxnCluster.client(transport, TxnConfig.DEFAULT.withPatience(flags.timeout()));
       var raw = RawKvClient.retryingWrites(cluster, flags.timeout());
       new TxnBenchmark(kinds, callers, keys, valueSize, console::note, console::say)
           .run(cluster, raw, client, times);

@@ -32,19 +32,19 @@ final class ClusterCtl implements Callable<Integer> {
     var cluster = pd.get("/cluster");
     var status = pd.get("/cluster/status");
     var version = pd.get("/config/cluster-version");
-    var answer = JsonNodeFactory.instance.objectNode();
-    answer.set("cluster", cluster);
-    answer.set("status", status);
-    answer.set("version", version);
-    var begun = status.path("raft_bootstrap_time").asText();
+    var response = JsonNodeFactory.instance.objectNode();
+    response.set("cluster", cluster);
+    response.set("status", status);
+    response.set("version", version);
+    var bootstrapTime = status.path("raft_bootstrap_time").asText();
     var table =
         new TextTable("CLUSTER", "VERSION", "REPLICAS", "BEGUN", "REPLICATED")
             .row(
                 cluster.path("id").asText(),
                 version.asText(),
                 cluster.path("max_peer_count").asText(),
-                begun.startsWith("0001") ? "not yet: start a store" : begun,
+                bootstrapTime.startsWith("0001") ? "not yet: start a store" : bootstrapTime,
                 status.path("is_initialized").asBoolean() ? "yes" : "not yet");
-    return flags.show(console, answer, table);
+    return flags.show(console, response, table);
   }
 }

@@ -70,39 +70,39 @@ final class ConfigCtl extends CommandGroup {
 
     @Override
     public Integer call() {
-      return store == null ? pd() : store(flags.stores(store).getFirst());
+      return store == null ? showPdConfig() : showStoreConfig(flags.stores(store).getFirst());
     }
 
-    private int pd() {
-      var answer = flags.http().get("/config");
+    private int showPdConfig() {
+      var response = flags.http().get("/config");
       var table = new TextTable("GROUP", "SETTING", "VALUE");
-      for (var group : answer.properties()) {
+      for (var group : response.properties()) {
         for (var setting : group.getValue().properties()) {
           var value = setting.getValue().asText();
           table.row(group.getKey(), setting.getKey(), value.isEmpty() ? "-" : value);
         }
       }
-      return flags.show(console, answer, table);
+      return flags.show(console, response, table);
     }
 
-    private int store(StoreHttp asked) {
-      var answer = PdHttpClient.parse(asked.ask("/config"));
-      var changed = PdHttpClient.parse(asked.ask("/config/changed"));
+    private int showStoreConfig(StoreStatusClient storeHttp) {
+      var response = PdHttpClient.parse(storeHttp.get("/config"));
+      var changed = PdHttpClient.parse(storeHttp.get("/config/changed"));
       var table = new TextTable("SETTING", "VALUE", "");
-      addAll("", answer, changed, table);
-      return flags.show(console, answer, table);
+      addAll("", response, changed, table);
+      return flags.show(console, response, table);
     }
 
     private static void addAll(String prefix, JsonNode group, JsonNode changed, TextTable table) {
-      for (var one : group.properties()) {
-        var key = prefix + one.getKey();
-        var value = one.getValue();
+      for (var entry : group.properties()) {
+        var key = prefix + entry.getKey();
+        var value = entry.getValue();
         if (value.isObject() && !value.isEmpty()) {
           addAll(key + ".", value, changed, table);
         } else {
           var text = value.isContainerNode() ? value.toString() : value.asText();
-          var wanted = changed.path(key).asText("");
-          var mark = changed.has(key) ? "* " + (wanted.equals(text) ? "" : wanted) : "";
+          var configured = changed.path(key).asText("");
+          var mark = changed.has(key) ? "* " + (configured.equals(text) ? "" : configured) : "";
           table.row(key, text.isEmpty() ? "-" : text, mark.strip());
         }
       }
@@ -114,7 +114,7 @@ final class ConfigCtl extends CommandGroup {
       name = "set",
       mixinStandardHelpOptions = true,
       description = "Changes one setting, permanently or for a limited time.")
-  static final class Set extends PdChange {
+  static final class Set extends PdChangeCommand {
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
     @Parameters(
         index = "0",
@@ -153,18 +153,22 @@ final class ConfigCtl extends CommandGroup {
       return store == null ? super.call() : changeStores(store);
     }
 
-    private int changeStores(String which) {
-      if (!which.equals("all") && !which.matches("[0-9]{1,18}")) {
+    private int changeStores(String selector) {
+      if (!selector.equals("all") && !selector.matches("[0-9]{1,18}")) {
         throw new CairnException(
-            ErrorCode.CONFIG_INVALID, "--store must be a store ID or 'all', not '" + which + "'");
+            ErrorCode.CONFIG_INVALID,
+            "--store must be a store ID or 'all', not '" + selector + "'");
       }
-      var form = NODES.objectNode();
-      form.put(setting, value.equals("default") ? null : value);
-      for (var one : flags().stores(which.equals("all") ? null : Long.valueOf(which))) {
-        var answer = PdHttpClient.parse(one.change("/config", form));
-        boolean isLater = !answer.path("after_restart").isEmpty();
+      var body = NODES.objectNode();
+      body.put(setting, value.equals("default") ? null : value);
+      for (var entry : flags().stores(selector.equals("all") ? null : Long.valueOf(selector))) {
+        var response = PdHttpClient.parse(entry.post("/config", body));
+        boolean needsRestart = !response.path("after_restart").isEmpty();
         console()
-            .say("store " + one.id() + (isLater ? ": takes effect after a restart" : ": done"));
+            .say(
+                "store "
+                    + entry.id()
+                    + (needsRestart ? ": takes effect after a restart" : ": done"));
       }
       return Exit.OK;
     }

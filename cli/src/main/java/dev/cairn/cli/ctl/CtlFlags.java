@@ -38,13 +38,13 @@ final class CtlFlags {
   }
 
   /// The store with this ID, or all stores if it is null.
-  List<StoreHttp> stores(@Nullable Long id) {
-    return StoreHttp.of(http(), new JsonHttpClient(cluster.timeout(), cluster.tls()), id);
+  List<StoreStatusClient> stores(@Nullable Long id) {
+    return StoreStatusClient.of(http(), new JsonHttpClient(cluster.timeout(), cluster.tls()), id);
   }
 
-  int show(Console console, JsonNode answer, TextTable table) {
+  int show(Console console, JsonNode response, TextTable table) {
     if (json) {
-      console.say(PdHttpClient.pretty(answer));
+      console.say(PdHttpClient.pretty(response));
     } else {
       table.lines().forEach(console::say);
     }

@@ -26,17 +26,17 @@ final class FormatLevelCtl implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    var answer = flags.http().get("/format-level");
+    var response = flags.http().get("/format-level");
     if (!flags.json()) {
       console.say(
           "Format level: active %s, required %s, hold %s"
               .formatted(
-                  answer.path("active").asText(),
-                  answer.path("required").asText(),
-                  answer.path("hold").asText("none")));
+                  response.path("active").asText(),
+                  response.path("required").asText(),
+                  response.path("hold").asText("none")));
     }
     var table = new TextTable("KIND", "ID", "NAME", "SUPPORTED", "MARKED");
-    for (var member : answer.path("members")) {
+    for (var member : response.path("members")) {
       table.row(
           member.path("kind").asText(),
           member.path("id").asText(),
@@ -44,14 +44,14 @@ final class FormatLevelCtl implements Callable<Integer> {
           member.path("supported").asText("unknown"),
           member.path("marked").asText("unknown"));
     }
-    return flags.show(console, answer, table);
+    return flags.show(console, response, table);
   }
 
   @Command(
       name = "hold",
       mixinStandardHelpOptions = true,
       description = {"Keeps the format level from rising, so that a downgrade stays possible.", ""})
-  static final class Hold extends PdChange {
+  static final class Hold extends PdChangeCommand {
     @Parameters(paramLabel = "LEVEL", description = "The highest level that the cluster may use.")
     private int level;
 
@@ -69,7 +69,7 @@ final class FormatLevelCtl implements Callable<Integer> {
       name = "release",
       mixinStandardHelpOptions = true,
       description = {"Removes the hold. Once the level has risen, older binaries are refused.", ""})
-  static final class Release extends PdChange {
+  static final class Release extends PdChangeCommand {
     Release(Console console) {
       super(console);
     }

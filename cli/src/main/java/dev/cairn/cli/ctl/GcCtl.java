@@ -50,13 +50,13 @@ final class GcCtl implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    var answer = flags.http().get(PATH);
+    var response = flags.http().get(PATH);
     var table =
         new TextTable("SCOPE", "KEYSPACE", "OWNER", "TXN SAFE POINT", "GC SAFE POINT", "BARRIERS");
-    for (var scope : answer.path("scopes")) {
+    for (var scope : response.path("scopes")) {
       var barriers = new StringJoiner(", ").setEmptyValue("-");
-      scope.path("barriers").forEach(one -> barriers.add(barrier(one)));
-      answer.path("global_barriers").forEach(one -> barriers.add(barrier(one) + " (global)"));
+      scope.path("barriers").forEach(entry -> barriers.add(barrier(entry)));
+      response.path("global_barriers").forEach(entry -> barriers.add(barrier(entry) + " (global)"));
       table.row(
           scope.path("scope").asText(),
           scope.path("keyspace").asText("-"),
@@ -65,7 +65,7 @@ final class GcCtl implements Callable<Integer> {
           time(scope.path("gc_safe_point")),
           barriers);
     }
-    return flags.show(console, answer, table);
+    return flags.show(console, response, table);
   }
 
   private static String barrier(JsonNode barrier) {
@@ -89,7 +89,7 @@ final class GcCtl implements Callable<Integer> {
         "With client, the safe points stay where they are until a client advances them.",
         ""
       })
-  static final class Owner extends PdChange {
+  static final class Owner extends PdChangeCommand {
     @Parameters(paramLabel = "OWNER", description = "The new owner: pd or client.")
     private String owner = "";
 
@@ -105,11 +105,11 @@ final class GcCtl implements Callable<Integer> {
 
     @Override
     JsonNode send(PdHttpClient pd) {
-      var form = NODES.objectNode().put("owner", owner);
+      var body = NODES.objectNode().put("owner", owner);
       if (keyspace != null) {
-        form.put("keyspace", keyspace);
+        body.put("keyspace", keyspace);
       }
-      return pd.send("POST", PATH + "/owner", form);
+      return pd.send("POST", PATH + "/owner", body);
     }
   }
 }

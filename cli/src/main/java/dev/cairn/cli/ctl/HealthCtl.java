@@ -29,12 +29,12 @@ final class HealthCtl implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    var answer = flags.http().get("/health");
+    var response = flags.http().get("/health");
     var table = new TextTable("NAME", "ID", "CLIENT URLS", "HEALTH");
-    boolean all = true;
-    for (var member : answer) {
+    boolean allHealthy = true;
+    for (var member : response) {
       boolean healthy = member.path("health").asBoolean();
-      all &= healthy;
+      allHealthy &= healthy;
       var urls = new ArrayList<String>();
       member.path("client_urls").forEach(url -> urls.add(url.asText()));
       table.row(
@@ -43,7 +43,7 @@ final class HealthCtl implements Callable<Integer> {
           urls.isEmpty() ? "-" : String.join(",", urls),
           healthy ? "answers" : "does not answer");
     }
-    flags.show(console, answer, table);
-    return all ? Exit.OK : Exit.FAILED;
+    flags.show(console, response, table);
+    return allHealthy ? Exit.OK : Exit.FAILED;
   }
 }

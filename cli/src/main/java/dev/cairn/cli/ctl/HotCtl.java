@@ -58,12 +58,12 @@ final class HotCtl implements Callable<Integer> {
     var pd = flags.http();
     return switch (view) {
       case "write", "read" -> {
-        var answer = pd.get("/hotspot/regions/" + view);
-        yield flags.show(console, answer, regions(answer));
+        var response = pd.get("/hotspot/regions/" + view);
+        yield flags.show(console, response, regions(response));
       }
       case "store" -> {
-        var answer = pd.get("/hotspot/stores");
-        yield flags.show(console, answer, stores(answer));
+        var response = pd.get("/hotspot/stores");
+        yield flags.show(console, response, stores(response));
       }
       default ->
           throw new ParameterException(
@@ -72,9 +72,9 @@ final class HotCtl implements Callable<Integer> {
   }
 
   /// One row per Region, from its leader's statistics.
-  private static TextTable regions(JsonNode answer) {
+  private static TextTable regions(JsonNode response) {
     var table = new TextTable("REGION", "LEADER", "PEERS", "BYTES/S", "KEYS/S", "PERIODS");
-    answer
+    response
         .path("as_leader")
         .valueStream()
         .flatMap(store -> store.path("statistics").valueStream())
@@ -97,18 +97,18 @@ final class HotCtl implements Callable<Integer> {
     return region.path("flow_bytes").asDouble();
   }
 
-  private static TextTable stores(JsonNode answer) {
+  private static TextTable stores(JsonNode response) {
     var table =
         new TextTable("STORE", "WRITTEN BYTES/S", "WRITTEN KEYS/S", "READ BYTES/S", "READ KEYS/S");
-    answer
+    response
         .path("bytes-write-rate")
         .properties()
-        .forEach(one -> {
+        .forEach(entry -> {
           var cells = new ArrayList<Object>();
-          cells.add(one.getKey());
+          cells.add(entry.getKey());
           Stream.of("bytes-write-rate", "keys-write-rate", "bytes-read-rate", "keys-read-rate")
-              .forEach(
-                  rate -> cells.add(Math.round(answer.path(rate).path(one.getKey()).asDouble())));
+              .forEach(rate ->
+                  cells.add(Math.round(response.path(rate).path(entry.getKey()).asDouble())));
           table.row(cells.toArray());
         });
     return table;

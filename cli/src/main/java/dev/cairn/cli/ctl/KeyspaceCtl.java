@@ -44,21 +44,21 @@ final class KeyspaceCtl implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    var answer = flags.http().get(PATH);
+    var response = flags.http().get(PATH);
     var table = new TextTable("ID", "NAME", "STATE", "SINCE");
-    for (var one : answer.path("keyspaces")) {
+    for (var entry : response.path("keyspaces")) {
       table.row(
-          one.path("id").asText(),
-          one.path("name").asText(),
-          one.path("state").asText().toLowerCase(Locale.ROOT),
-          Instant.ofEpochSecond(one.path("state_changed_at").asLong()));
+          entry.path("id").asText(),
+          entry.path("name").asText(),
+          entry.path("state").asText().toLowerCase(Locale.ROOT),
+          Instant.ofEpochSecond(entry.path("state_changed_at").asLong()));
     }
-    return flags.show(console, answer, table);
+    return flags.show(console, response, table);
   }
 
   /// `cairn ctl keyspace create`.
   @Command(name = "create", mixinStandardHelpOptions = true, description = "Creates a keyspace.")
-  static final class Create extends PdChange {
+  static final class Create extends PdChangeCommand {
     @Parameters(
         paramLabel = "NAME",
         description = "Keyspace name: 1 to 20 letters, digits, - and _.")
@@ -70,7 +70,7 @@ final class KeyspaceCtl implements Callable<Integer> {
 
     @Override
     JsonNode send(PdHttpClient pd) {
-      return told(pd.send("POST", PATH, NODES.objectNode().put("name", name)));
+      return describe(pd.send("POST", PATH, NODES.objectNode().put("name", name)));
     }
   }
 
@@ -84,7 +84,7 @@ final class KeyspaceCtl implements Callable<Integer> {
         "A keyspace switches between enabled and disabled. A disabled one can become archived,"
             + " and an archived one tombstone, which is final."
       })
-  static final class Set extends PdChange {
+  static final class Set extends PdChangeCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "Keyspace name.")
     private String name = "";
 
@@ -100,13 +100,13 @@ final class KeyspaceCtl implements Callable<Integer> {
 
     @Override
     JsonNode send(PdHttpClient pd) {
-      var form = NODES.objectNode().put("state", state);
-      return told(pd.send("PUT", PATH + "/" + MemberCtl.escaped(name) + "/state", form));
+      var body = NODES.objectNode().put("state", state);
+      return describe(pd.send("PUT", PATH + "/" + MemberCtl.urlEncode(name) + "/state", body));
     }
   }
 
-  private static JsonNode told(JsonNode keyspace) {
-    return PdChange.NODES.textNode(
+  private static JsonNode describe(JsonNode keyspace) {
+    return PdChangeCommand.NODES.textNode(
         "keyspace %s, id %s, is %s"
             .formatted(
                 keyspace.path("name").asText(),

@@ -47,7 +47,7 @@ final class LogCtl implements Callable<Integer> {
   @Override
   public Integer call() {
     int exit = Exit.OK;
-    var answer = JsonNodeFactory.instance.objectNode();
+    var response = JsonNodeFactory.instance.objectNode();
     var table = new TextTable("PD", "LEVEL");
     for (var member : flags.http().get("/members").path("members")) {
       var url = URI.create(member.path("client_urls").path(0).asText());
@@ -57,15 +57,15 @@ final class LogCtl implements Callable<Integer> {
         if (level != null) {
           pd.send("POST", PATH, TextNode.valueOf(level));
         }
-        var now = pd.get(PATH).asText();
-        answer.put(name, now);
-        table.row(name, now);
+        var currentLevel = pd.get(PATH).asText();
+        response.put(name, currentLevel);
+        table.row(name, currentLevel);
       } catch (CairnException refused) {
         console.note(name + ": " + refused.getMessage());
         exit = Exit.FAILED;
       }
     }
-    int shown = flags.show(console, answer, table);
+    int shown = flags.show(console, response, table);
     return exit == Exit.OK ? shown : exit;
   }
 }

@@ -49,26 +49,26 @@ final class MemberCtl implements Callable<Integer> {
   @Override
   public Integer call() {
     var http = flags.http();
-    var answer = http.get("/members");
+    var response = http.get("/members");
     var healthy = new HashMap<String, Boolean>();
-    for (var one : http.get("/health")) {
-      healthy.put(one.path("member_id").asText(), one.path("health").asBoolean());
+    for (var entry : http.get("/health")) {
+      healthy.put(entry.path("member_id").asText(), entry.path("health").asBoolean());
     }
-    var leader = answer.path("leader").path("member_id").asText();
+    var leader = response.path("leader").path("member_id").asText();
     var table =
         new TextTable("NAME", "ID", "CLIENT URLS", "PEER URLS", "ROLE", "HEALTH", "PRIORITY");
-    for (var member : answer.path("members")) {
+    for (var member : response.path("members")) {
       var id = member.path("member_id").asText();
-      boolean fine = healthy.getOrDefault(id, false);
-      add(table, member, id.equals(leader) ? "leader" : "follower", fine ? "ok" : "silent");
+      boolean isHealthy = healthy.getOrDefault(id, false);
+      addRow(table, member, id.equals(leader) ? "leader" : "follower", isHealthy ? "ok" : "silent");
     }
-    for (var learner : answer.path("learners")) {
-      add(table, learner, "learner", "joining");
+    for (var learner : response.path("learners")) {
+      addRow(table, learner, "learner", "joining");
     }
-    return flags.show(console, answer, table);
+    return flags.show(console, response, table);
   }
 
-  private static void add(TextTable table, JsonNode member, String role, String health) {
+  private static void addRow(TextTable table, JsonNode member, String role, String health) {
     table.row(
         member.path("name").asText(),
         member.path("member_id").asText(),
@@ -85,12 +85,12 @@ final class MemberCtl implements Callable<Integer> {
     return String.join(",", urls);
   }
 
-  static String escaped(String name) {
+  static String urlEncode(String name) {
     return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
-  private static int tell(Console console, CtlFlags flags, JsonNode answer) {
-    console.say(flags.json() ? PdHttpClient.pretty(answer) : answer.asText());
+  private static int printResponse(Console console, CtlFlags flags, JsonNode response) {
+    console.say(flags.json() ? PdHttpClient.pretty(response) : response.asText());
     return Exit.OK;
   }
 
@@ -139,8 +139,8 @@ final class MemberCtl implements Callable<Integer> {
             spec.commandLine(),
             "select the member by name or id: delete name " + kind + ", or delete id " + member);
       }
-      var path = "/members/" + kind + "/" + escaped(member);
-      return tell(console, flags, flags.http().send("DELETE", path, null));
+      var path = "/members/" + kind + "/" + urlEncode(member);
+      return printResponse(console, flags, flags.http().send("DELETE", path, null));
     }
   }
 
@@ -174,14 +174,14 @@ final class MemberCtl implements Callable<Integer> {
         arity = "0..1",
         paramLabel = "show|resign|transfer",
         description = "Action. Default: show.")
-    private String what = "show";
+    private String action = "show";
 
     @Parameters(
         index = "1",
         arity = "0..1",
         paramLabel = "NAME",
         description = "For transfer: name of the new leader.")
-    private @Nullable String heir;
+    private @Nullable String transferee;
 
     Leader(Console console) {
       this.console = console;
@@ -190,17 +190,17 @@ final class MemberCtl implements Callable<Integer> {
     @Override
     public Integer call() {
       var http = flags.http();
-      if (what.equals("show") && heir == null) {
+      if (action.equals("show") && transferee == null) {
         var leader = http.get("/leader");
         console.say(flags.json() ? PdHttpClient.pretty(leader) : leader.path("name").asText());
         return Exit.OK;
       }
-      if (what.equals("resign") && heir == null) {
-        return tell(console, flags, http.send("POST", "/leader/resign", null));
+      if (action.equals("resign") && transferee == null) {
+        return printResponse(console, flags, http.send("POST", "/leader/resign", null));
       }
-      if (what.equals("transfer") && heir != null) {
-        var path = "/leader/transfer/" + escaped(heir);
-        return tell(console, flags, http.send("POST", path, null));
+      if (action.equals("transfer") && transferee != null) {
+        var path = "/leader/transfer/" + urlEncode(transferee);
+        return printResponse(console, flags, http.send("POST", path, null));
       }
       throw new ParameterException(
           spec.commandLine(), "expected one of: leader show, leader resign, leader transfer NAME");
@@ -239,9 +239,9 @@ final class MemberCtl implements Callable<Integer> {
 
     @Override
     public Integer call() {
-      var form = JsonNodeFactory.instance.objectNode().put("leader-priority", priority);
-      var path = "/members/name/" + escaped(name);
-      return tell(console, flags, flags.http().send("POST", path, form));
+      var body = JsonNodeFactory.instance.objectNode().put("leader-priority", priority);
+      var path = "/members/name/" + urlEncode(name);
+      return printResponse(console, flags, flags.http().send("POST", path, body));
     }
   }
 }

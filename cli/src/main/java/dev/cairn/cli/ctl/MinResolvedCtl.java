@@ -22,11 +22,14 @@ final class MinResolvedCtl implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    var answer = flags.http().get("/min-resolved-ts");
-    boolean told = answer.path("min_resolved_ts").asLong() != 0;
+    var response = flags.http().get("/min-resolved-ts");
+    boolean reported = response.path("min_resolved_ts").asLong() != 0;
     var table =
         new TextTable("MIN RESOLVED TS")
-            .row(told ? answer.path("min_resolved_ts").asText() : "not yet reported by all stores");
-    return flags.show(console, answer, table);
+            .row(
+                reported
+                    ? response.path("min_resolved_ts").asText()
+                    : "not yet reported by all stores");
+    return flags.show(console, response, table);
   }
 }

@@ -47,7 +47,7 @@ final class OperatorCtl extends CommandGroup {
   private static final String PATH = "/operators";
 
   /// The request fields for each operator's arguments, in order.
-  private static final Map<String, List<String>> FORMS =
+  private static final Map<String, List<String>> ARGUMENT_FIELDS =
       Map.of(
           "transfer-leader", List.of("region_id", "to_store_id"),
           "transfer-peer", List.of("region_id", "from_store_id", "to_store_id"),
@@ -75,16 +75,16 @@ final class OperatorCtl extends CommandGroup {
 
     @Override
     public Integer call() {
-      var answer = flags.http().get(PATH + "?object");
+      var response = flags.http().get(PATH + "?object");
       var table = new TextTable("REGION", "OPERATOR", "KIND", "STEPS");
-      for (var one : answer) {
+      for (var entry : response) {
         table.row(
-            one.path("region_id").asText(),
-            one.path("desc").asText(),
-            one.path("kind_name").asText(),
-            one.path("brief").asText());
+            entry.path("region_id").asText(),
+            entry.path("desc").asText(),
+            entry.path("kind_name").asText(),
+            entry.path("brief").asText());
       }
-      return flags.show(console, answer, table);
+      return flags.show(console, response, table);
     }
   }
 
@@ -93,7 +93,7 @@ final class OperatorCtl extends CommandGroup {
       name = "add",
       mixinStandardHelpOptions = true,
       description = "Adds an operator; 'cairn ctl operator --help' lists them.")
-  static final class Add extends PdChange {
+  static final class Add extends PdChangeCommand {
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -118,22 +118,23 @@ final class OperatorCtl extends CommandGroup {
 
     @Override
     JsonNode send(PdHttpClient pd) {
-      var fields = FORMS.get(name);
+      var fields = ARGUMENT_FIELDS.get(name);
       if (fields == null) {
         throw new ParameterException(
             spec.commandLine(),
             "unknown operator '%s'; expected one of: %s"
-                .formatted(name, String.join(", ", FORMS.keySet().stream().sorted().toList())));
+                .formatted(
+                    name, String.join(", ", ARGUMENT_FIELDS.keySet().stream().sorted().toList())));
       }
       if (fields.size() != ids.size()) {
         throw new ParameterException(
             spec.commandLine(), name + " needs " + String.join(", ", fields));
       }
-      var form = NODES.objectNode().put("name", name);
+      var body = NODES.objectNode().put("name", name);
       for (int i = 0; i < ids.size(); i++) {
-        form.put(fields.get(i), ids.get(i));
+        body.put(fields.get(i), ids.get(i));
       }
-      return pd.send("POST", PATH, form);
+      return pd.send("POST", PATH, body);
     }
   }
 
@@ -142,7 +143,7 @@ final class OperatorCtl extends CommandGroup {
       name = "remove",
       mixinStandardHelpOptions = true,
       description = "Cancels the running operator of a Region.")
-  static final class Remove extends PdChange {
+  static final class Remove extends PdChangeCommand {
     @Parameters(index = "0", paramLabel = "REGION", description = "Region ID.")
     private long region;
 

@@ -68,7 +68,7 @@ final class RegionCtl implements Callable<Integer> {
   private boolean hex;
 
   @ArgGroup(exclusive = true, multiplicity = "0..1")
-  private @Nullable RegionChoice choice;
+  private @Nullable RegionFilterOptions filter;
 
   @Option(
       names = "--limit",
@@ -93,7 +93,7 @@ final class RegionCtl implements Callable<Integer> {
     if (key != null && id != null) {
       throw new ParameterException(spec.commandLine(), "specify an ID or --key, not both");
     }
-    if (choice != null && (key != null || id != null || check)) {
+    if (filter != null && (key != null || id != null || check)) {
       throw new ParameterException(
           spec.commandLine(), "a Region filter cannot be combined with an ID, --key or --check");
     }
@@ -105,9 +105,9 @@ final class RegionCtl implements Callable<Integer> {
 
   private int show() {
     var listed = flags.http().get(path());
-    var answer = choice == null ? listed : choice.filter(listed);
+    var response = filter == null ? listed : filter.filter(listed);
     var table = new TextTable("ID", "START", "END", "EPOCH", "LEADER", "PEERS", "KEYS", "MIB");
-    for (var region : answer.has("regions") ? answer.path("regions") : List.of(answer)) {
+    for (var region : response.has("regions") ? response.path("regions") : List.of(response)) {
       var epoch = region.path("epoch");
       table.row(
           region.path("id").asText(),
@@ -121,7 +121,7 @@ final class RegionCtl implements Callable<Integer> {
           region.path("approximate_keys").asText("0"),
           region.path("approximate_size").asText("0"));
     }
-    return flags.show(console, answer, table);
+    return flags.show(console, response, table);
   }
 
   private String path() {
@@ -129,8 +129,8 @@ final class RegionCtl implements Callable<Integer> {
       var bytes = new KeyText(hex).parse(key, "key").toByteArray();
       return "/region/key/" + HexFormat.of().formatHex(bytes) + "?format=hex";
     }
-    if (choice != null) {
-      return choice.path(spec.commandLine(), limit);
+    if (filter != null) {
+      return filter.path(spec.commandLine(), limit);
     }
     return id == null ? "/regions" : "/region/id/" + id;
   }
@@ -142,10 +142,10 @@ final class RegionCtl implements Callable<Integer> {
 
   private static String peers(JsonNode region) {
     var down = new HashMap<String, String>();
-    for (var one : region.path("down_peers")) {
+    for (var entry : region.path("down_peers")) {
       down.put(
-          one.path("peer").path("store_id").asText(),
-          " (down " + one.path("down_seconds").asText() + " s)");
+          entry.path("peer").path("store_id").asText(),
+          " (down " + entry.path("down_seconds").asText() + " s)");
     }
     var out = new ArrayList<String>();
     for (var peer : region.path("peers")) {
@@ -158,16 +158,16 @@ final class RegionCtl implements Callable<Integer> {
   }
 
   private int check() {
-    var only = key == null ? id : (Long) flags.http().get(path()).path("id").asLong();
+    var regionId = key == null ? id : (Long) flags.http().get(path()).path("id").asLong();
     try (var cluster = flags.cluster().connect(1)) {
-      var found =
-          new RegionCheck(cluster, console::note, flags.cluster().timeout(), only).run(!noData);
+      var result =
+          new RegionCheck(cluster, console::note, flags.cluster().timeout(), regionId).run(!noData);
       if (flags.json()) {
-        console.say(PdHttpClient.pretty(found.json()));
+        console.say(PdHttpClient.pretty(result.json()));
       } else {
-        found.lines().forEach(console::say);
+        result.lines().forEach(console::say);
       }
-      return found.isConsistent() ? Exit.OK : Exit.FAILED;
+      return result.isConsistent() ? Exit.OK : Exit.FAILED;
     }
   }
 }

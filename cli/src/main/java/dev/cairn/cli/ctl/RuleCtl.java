@@ -86,10 +86,10 @@ final class RuleCtl implements Runnable {
 
     @Override
     public Integer call() {
-      var answer =
+      var response =
           flags.http().get(region == null ? "/config/rules" : "/config/rules/region/" + region);
       var table = new TextTable("GROUP", "RULE", "FROM", "TO", "ROLE", "COUNT", "WHERE");
-      for (var rule : answer) {
+      for (var rule : response) {
         table.row(
             rule.path("group_id").asText(),
             rule.path("id").asText(),
@@ -97,9 +97,9 @@ final class RuleCtl implements Runnable {
             key(rule.path("end_key")),
             rule.path("role").asText(),
             rule.path("count").asText(),
-            where(rule));
+            formatConstraints(rule));
       }
-      return flags.show(console, answer, table);
+      return flags.show(console, response, table);
     }
 
     private static String key(JsonNode hex) {
@@ -107,15 +107,15 @@ final class RuleCtl implements Runnable {
       return text.isEmpty() ? "(none)" : text;
     }
 
-    private static String where(JsonNode rule) {
+    private static String formatConstraints(JsonNode rule) {
       var out = new ArrayList<String>();
-      for (var one : rule.path("label_constraints")) {
+      for (var entry : rule.path("label_constraints")) {
         var values = new ArrayList<String>();
-        one.path("values").forEach(value -> values.add(value.asText()));
+        entry.path("values").forEach(value -> values.add(value.asText()));
         out.add(
             "%s %s %s"
                 .formatted(
-                    one.path("key").asText(), one.path("op").asText(), String.join(",", values))
+                    entry.path("key").asText(), entry.path("op").asText(), String.join(",", values))
                 .strip());
       }
       return out.isEmpty() ? "anywhere" : String.join("; ", out);

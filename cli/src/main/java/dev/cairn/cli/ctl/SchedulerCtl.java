@@ -75,7 +75,7 @@ final class SchedulerCtl extends CommandGroup {
   private static final String PATH = "/schedulers";
 
   /// The request fields for each scheduler's arguments, in order.
-  private static final Map<String, List<String>> FORMS =
+  private static final Map<String, List<String>> ARGUMENT_FIELDS =
       Map.of(
           "evict-leader-scheduler", List.of("store_id"),
           "grant-leader-scheduler", List.of("store_id"),
@@ -102,26 +102,26 @@ final class SchedulerCtl extends CommandGroup {
     @Override
     public Integer call() {
       var http = flags.http();
-      var answer = http.get(PATH);
+      var response = http.get(PATH);
       var paused = new HashSet<String>();
       http.get(PATH + "?status=paused").forEach(name -> paused.add(name.asText()));
       var table = new TextTable("SCHEDULER", "STATE", "SETTINGS");
-      for (var one : answer) {
-        var name = one.asText();
+      for (var entry : response) {
+        var name = entry.asText();
         var settings = flags.json() ? "" : http.get("/scheduler-config/" + name).toString();
         table.row(name, paused.contains(name) ? "paused" : "on", settings);
       }
-      return flags.show(console, answer, table);
+      return flags.show(console, response, table);
     }
   }
 
   /// A command that changes one scheduler.
-  abstract static class OneScheduler extends PdChange {
+  abstract static class SchedulerChangeCommand extends PdChangeCommand {
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
     @Parameters(index = "0", paramLabel = "SCHEDULER", description = "Scheduler name.")
     private String name = "";
 
-    OneScheduler(Console console) {
+    SchedulerChangeCommand(Console console) {
       super(console);
     }
 
@@ -132,7 +132,7 @@ final class SchedulerCtl extends CommandGroup {
 
   /// `cairn ctl scheduler add`.
   @Command(name = "add", mixinStandardHelpOptions = true, description = "Enables a scheduler.")
-  static final class Add extends OneScheduler {
+  static final class Add extends SchedulerChangeCommand {
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -150,17 +150,17 @@ final class SchedulerCtl extends CommandGroup {
 
     @Override
     JsonNode send(PdHttpClient pd) {
-      var fields = FORMS.getOrDefault(name(), List.of());
+      var fields = ARGUMENT_FIELDS.getOrDefault(name(), List.of());
       if (values.size() > fields.size()) {
         throw new ParameterException(
             spec.commandLine(),
             name() + " takes " + (fields.isEmpty() ? "no arguments" : String.join(", ", fields)));
       }
-      var form = NODES.objectNode().put("name", name());
+      var body = NODES.objectNode().put("name", name());
       for (int i = 0; i < values.size(); i++) {
-        form.set(fields.get(i), field(fields.get(i), values.get(i)));
+        body.set(fields.get(i), field(fields.get(i), values.get(i)));
       }
-      return pd.send("POST", PATH, form);
+      return pd.send("POST", PATH, body);
     }
 
     private static JsonNode field(String name, String value) {
@@ -183,7 +183,7 @@ final class SchedulerCtl extends CommandGroup {
       name = "set",
       mixinStandardHelpOptions = true,
       description = "Changes a scheduler's configuration.")
-  static final class Set extends OneScheduler {
+  static final class Set extends SchedulerChangeCommand {
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
     @Parameters(
         index = "1",
@@ -201,14 +201,14 @@ final class SchedulerCtl extends CommandGroup {
 
     @Override
     JsonNode send(PdHttpClient pd) {
-      var form = NODES.objectNode().put(setting, value);
-      return pd.send("POST", "/scheduler-config/" + name() + "/config", form);
+      var body = NODES.objectNode().put(setting, value);
+      return pd.send("POST", "/scheduler-config/" + name() + "/config", body);
     }
   }
 
   /// `cairn ctl scheduler remove`.
   @Command(name = "remove", mixinStandardHelpOptions = true, description = "Disables a scheduler.")
-  static final class Remove extends OneScheduler {
+  static final class Remove extends SchedulerChangeCommand {
     @Parameters(
         index = "1",
         arity = "0..1",
@@ -231,7 +231,7 @@ final class SchedulerCtl extends CommandGroup {
       name = "pause",
       mixinStandardHelpOptions = true,
       description = "Pauses a scheduler, or all of them with the name 'all'.")
-  static final class Pause extends OneScheduler {
+  static final class Pause extends SchedulerChangeCommand {
     @Parameters(
         index = "1",
         paramLabel = "SECONDS",

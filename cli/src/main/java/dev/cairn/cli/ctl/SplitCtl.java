@@ -46,7 +46,7 @@ import picocli.CommandLine.Spec;
       "  cairn ctl split --parts 100 --from user/ --to user0 --scatter"
     })
 final class SplitCtl implements Callable<Integer> {
-  private static final int KEYS_AT_ONCE = 128;
+  private static final int BATCH_KEYS = 128;
   private static final int RETRIES = 8;
   private static final int KEYSPACE_MAX = (1 << 24) - 1;
   private static final int RAW_MODE = 'r';
@@ -115,26 +115,27 @@ final class SplitCtl implements Callable<Integer> {
   @Override
   public Integer call() {
     // Guards come first, so that a command that is interrupted leaves no bound without them.
-    var wanted = wanted().stream().sorted(Comparator.comparing(SplitCtl::isUndecodable)).toList();
-    if (wanted.isEmpty()) {
+    var splitKeys =
+        splitKeys().stream().sorted(Comparator.comparing(SplitCtl::isUndecodable)).toList();
+    if (splitKeys.isEmpty()) {
       console.say("All Region bounds are decodable; nothing to repair");
       return Exit.OK;
     }
-    warnIfUndecodable(wanted);
+    warnIfUndecodable(splitKeys);
     int done = 0;
     try (var cluster = flags.cluster().connect(1)) {
-      for (int at = 0; at < wanted.size(); at += KEYS_AT_ONCE) {
-        var some = wanted.subList(at, Math.min(wanted.size(), at + KEYS_AT_ONCE));
-        long percent = PdClient.await(cluster.pd().splitRegions(some, RETRIES, scatter));
+      for (int offset = 0; offset < splitKeys.size(); offset += BATCH_KEYS) {
+        var batch = splitKeys.subList(offset, Math.min(splitKeys.size(), offset + BATCH_KEYS));
+        long percent = PdClient.await(cluster.pd().splitRegions(batch, RETRIES, scatter));
         if (percent < 100) {
           console.note(
               "split at %,d of %,d keys, then PD completed only %d %% of the next %d; run 'cairn ctl region --check', then repeat this command"
-                  .formatted(done, wanted.size(), percent, some.size()));
+                  .formatted(done, splitKeys.size(), percent, batch.size()));
           return Exit.FAILED;
         }
-        done += some.size();
-        if (done < wanted.size()) {
-          console.note("  %,d of %,d keys".formatted(done, wanted.size()));
+        done += batch.size();
+        if (done < splitKeys.size()) {
+          console.note("  %,d of %,d keys".formatted(done, splitKeys.size()));
         }
       }
     }
@@ -157,7 +158,8 @@ final class SplitCtl implements Callable<Integer> {
             : "These split raw keys only, and transactional scans across them fail.";
     console.note(
         "warning: transactional clients cannot decode %,d of these bounds, such as \"%s\". %s Use --txn for transactional keys; raw clients are not affected."
-            .formatted(undecodable.size(), new KeyText(hex).show(undecodable.getFirst()), effect));
+            .formatted(
+                undecodable.size(), new KeyText(hex).format(undecodable.getFirst()), effect));
   }
 
   private List<ByteString> repairKeys() {
@@ -173,7 +175,7 @@ final class SplitCtl implements Callable<Integer> {
     return txn || keyspace != null;
   }
 
-  private List<ByteString> wanted() {
+  private List<ByteString> splitKeys() {
     if (repair) {
       return repairKeys();
     }
@@ -185,7 +187,10 @@ final class SplitCtl implements Callable<Integer> {
     }
     var text = new KeyText(hex);
     if (parts == 0) {
-      return keys.stream().map(key -> asKept(text.parse(key, "key"))).sorted(Cuts.ORDER).toList();
+      return keys.stream()
+          .map(key -> toStoredKey(text.parse(key, "key")))
+          .sorted(SplitKeyGenerator.ORDER)
+          .toList();
     }
     if (parts < 2 || parts > PARTS_MAX) {
       throw new ParameterException(
@@ -193,14 +198,17 @@ final class SplitCtl implements Callable<Integer> {
     }
     var start = text.parse(from, "--from");
     var end = text.parse(to, "--to");
-    var cuts = isEncoding() ? Cuts.of(start, end, parts) : Cuts.forRawKeys(start, end, parts);
-    if (cuts.isEmpty()) {
+    var bounds =
+        isEncoding()
+            ? SplitKeyGenerator.of(start, end, parts)
+            : SplitKeyGenerator.forRawKeys(start, end, parts);
+    if (bounds.isEmpty()) {
       throw new ParameterException(spec.commandLine(), "--from must be less than --to");
     }
-    return cuts.stream().map(this::asKept).toList();
+    return bounds.stream().map(this::toStoredKey).toList();
   }
 
-  private ByteString asKept(ByteString key) {
+  private ByteString toStoredKey(ByteString key) {
     if (keyspace == null) {
       return txn ? ByteString.copyFrom(MemComparable.encode(key.toByteArray())) : key;
     }

@@ -38,12 +38,12 @@ import picocli.CommandLine.Parameters;
       "  cairn ctl store remove-tombstone"
     },
     subcommands = {
-      StoreChanges.Delete.class,
-      StoreChanges.CancelDelete.class,
-      StoreChanges.RemoveTombstone.class,
-      StoreChanges.Label.class,
-      StoreChanges.Weight.class,
-      StoreChanges.Limit.class
+      StoreSubcommands.Delete.class,
+      StoreSubcommands.CancelDelete.class,
+      StoreSubcommands.RemoveTombstone.class,
+      StoreSubcommands.Label.class,
+      StoreSubcommands.Weight.class,
+      StoreSubcommands.Limit.class
     })
 final class StoreCtl implements Callable<Integer> {
   private final Console console;
@@ -67,12 +67,12 @@ final class StoreCtl implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    var answer = flags.http().get(path());
-    int code = flags.show(console, answer, table(answer));
+    var response = flags.http().get(path());
+    int code = flags.show(console, response, table(response));
     if (!flags.json()) {
-      for (var one : answer.has("stores") ? answer.path("stores") : List.of(answer)) {
-        for (var reason : one.path("status").path("health_reasons")) {
-          console.say("store " + one.path("store").path("id").asText() + ": " + reason.asText());
+      for (var entry : response.has("stores") ? response.path("stores") : List.of(response)) {
+        for (var reason : entry.path("status").path("health_reasons")) {
+          console.say("store " + entry.path("store").path("id").asText() + ": " + reason.asText());
         }
       }
     }
@@ -86,13 +86,13 @@ final class StoreCtl implements Callable<Integer> {
     return states.isEmpty() ? "/stores" : "/stores/check?state=" + String.join("&state=", states);
   }
 
-  static TextTable table(JsonNode answer) {
+  static TextTable table(JsonNode response) {
     var table =
         new TextTable(
             "ID", "ADDRESS", "STATE", "LEADERS", "REGIONS", "USED", "FREE", "LABELS", "SLOW-SCORE");
-    for (var one : answer.has("stores") ? answer.path("stores") : List.of(answer)) {
-      var store = one.path("store");
-      var status = one.path("status");
+    for (var entry : response.has("stores") ? response.path("stores") : List.of(response)) {
+      var store = entry.path("store");
+      var status = entry.path("status");
       table.row(
           store.path("id").asText(),
           store.path("address").asText(),

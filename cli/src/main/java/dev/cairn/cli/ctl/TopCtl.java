@@ -60,7 +60,7 @@ final class TopCtl implements Callable<Integer> {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID, "--interval and --rounds must be at least 1");
     }
-    boolean isScreen = rounds > 1 && isTerminal();
+    boolean clearsScreen = rounds > 1 && isTerminal();
     var before = scrapes();
     for (int round = 0; round < rounds; round++) {
       pause();
@@ -68,7 +68,7 @@ final class TopCtl implements Callable<Integer> {
       var lines = new ArrayList<>(stores(before, now).lines());
       lines.add("");
       lines.addAll(requests(before, now).lines());
-      console.say((isScreen ? CLEAR : "") + String.join("\n", lines) + "\n");
+      console.say((clearsScreen ? CLEAR : "") + String.join("\n", lines) + "\n");
       before = now;
     }
     return Exit.OK;
@@ -90,12 +90,12 @@ final class TopCtl implements Callable<Integer> {
   }
 
   /// Metrics by store ID; null for an unreachable store.
-  private Map<Long, @Nullable Scrape> scrapes() {
-    var found = new TreeMap<Long, @Nullable Scrape>();
+  private Map<Long, @Nullable MetricsScrape> scrapes() {
+    var found = new TreeMap<Long, @Nullable MetricsScrape>();
     for (var store : flags.stores(null)) {
       try {
-        found.put(store.id(), Scrape.parse(System.nanoTime(), store.ask("/metrics")));
-      } catch (CairnException away) {
+        found.put(store.id(), MetricsScrape.parse(System.nanoTime(), store.get("/metrics")));
+      } catch (CairnException unreachable) {
         found.put(store.id(), null);
       }
     }
@@ -103,43 +103,43 @@ final class TopCtl implements Callable<Integer> {
   }
 
   private static TextTable stores(
-      Map<Long, @Nullable Scrape> before, Map<Long, @Nullable Scrape> after) {
+      Map<Long, @Nullable MetricsScrape> before, Map<Long, @Nullable MetricsScrape> after) {
     var table =
         new TextTable(
             "STORE", "CPU", "MEMORY", "REGIONS", "LEADERS", "REQUESTS/S", "COMMIT", "APPLY", "LOG");
     after.forEach((store, now) -> {
-      var then = before.get(store);
-      if (now == null || then == null) {
+      var previous = before.get(store);
+      if (now == null || previous == null) {
         table.row(store, "does not answer", "", "", "", "", "", "", "");
         return;
       }
       double requests =
-          now.requestTypes().stream().mapToDouble(type -> rate(then, now, type)).sum();
+          now.requestTypes().stream().mapToDouble(type -> rate(previous, now, type)).sum();
       table.row(
           store,
-          Math.round(now.perSecond(then, "process_cpu_seconds_total") * PERCENT) + " %",
+          Math.round(now.perSecond(previous, "process_cpu_seconds_total") * PERCENT) + " %",
           mebibytes(now.value("process_resident_memory_bytes")),
           Math.round(now.value("tikv_raftstore_region_count{type=\"region\"}")),
           Math.round(now.value("tikv_raftstore_region_count{type=\"leader\"}")),
           Math.round(requests),
-          mean(then, now, "tikv_raftstore_commit_log_duration_seconds"),
-          mean(then, now, "tikv_raftstore_apply_log_duration_seconds"),
+          mean(previous, now, "tikv_raftstore_commit_log_duration_seconds"),
+          mean(previous, now, "tikv_raftstore_apply_log_duration_seconds"),
           mebibytes(now.value("cairn_raft_log_bytes")));
     });
     return table;
   }
 
-  private static double rate(Scrape then, Scrape now, String type) {
-    return now.perSecond(then, "tikv_grpc_msg_duration_seconds_count{type=\"" + type + "\"}");
+  private static double rate(MetricsScrape previous, MetricsScrape now, String type) {
+    return now.perSecond(previous, "tikv_grpc_msg_duration_seconds_count{type=\"" + type + "\"}");
   }
 
   private static String mebibytes(double bytes) {
     return Math.round(bytes / (1 << 20)) + " MiB";
   }
 
-  private static String mean(Scrape then, Scrape now, String histogram) {
-    double count = now.perSecond(then, histogram + "_count");
-    return count == 0 ? "-" : millis(now.perSecond(then, histogram + "_sum") / count);
+  private static String mean(MetricsScrape previous, MetricsScrape now, String histogram) {
+    double count = now.perSecond(previous, histogram + "_count");
+    return count == 0 ? "-" : millis(now.perSecond(previous, histogram + "_sum") / count);
   }
 
   private static String millis(double seconds) {
@@ -147,28 +147,30 @@ final class TopCtl implements Callable<Integer> {
   }
 
   private static TextTable requests(
-      Map<Long, @Nullable Scrape> before, Map<Long, @Nullable Scrape> after) {
-    var types = new HashMap<String, Latencies>();
+      Map<Long, @Nullable MetricsScrape> before, Map<Long, @Nullable MetricsScrape> after) {
+    var types = new HashMap<String, LatencyHistogram>();
     var rates = new HashMap<String, Double>();
     after.forEach((store, now) -> {
-      var then = before.get(store);
-      if (now != null && then != null) {
+      var previous = before.get(store);
+      if (now != null && previous != null) {
         for (var type : now.requestTypes()) {
-          types.computeIfAbsent(type, _ -> new Latencies()).add(now.answered(then, type));
-          rates.merge(type, rate(then, now, type), Double::sum);
+          types
+              .computeIfAbsent(type, _ -> new LatencyHistogram())
+              .add(now.latencyBuckets(previous, type));
+          rates.merge(type, rate(previous, now, type), Double::sum);
         }
       }
     });
     var table = new TextTable("REQUEST", "PER SECOND", "P50", "P99");
-    List<Map.Entry<String, Latencies>> busiest = new ArrayList<>(types.entrySet());
+    List<Map.Entry<String, LatencyHistogram>> busiest = new ArrayList<>(types.entrySet());
     busiest.sort((a, b) -> Double.compare(b.getValue().count(), a.getValue().count()));
-    for (var one : busiest) {
-      if (one.getValue().count() > 0) {
+    for (var entry : busiest) {
+      if (entry.getValue().count() > 0) {
         table.row(
-            one.getKey(),
-            Math.round(rates.getOrDefault(one.getKey(), 0.0)),
-            millis(one.getValue().quantile(0.5)),
-            millis(one.getValue().quantile(0.99)));
+            entry.getKey(),
+            Math.round(rates.getOrDefault(entry.getKey(), 0.0)),
+            millis(entry.getValue().quantile(0.5)),
+            millis(entry.getValue().quantile(0.99)));
       }
     }
     return table;

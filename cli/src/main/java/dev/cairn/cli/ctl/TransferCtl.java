@@ -48,29 +48,29 @@ final class TransferCtl implements Callable<Integer> {
   public Integer call() {
     var http = flags.http();
     if (!ctl.host().isEmpty()) {
-      mustLead(http);
+      checkHostIsLeader(http);
     }
-    var wish = JsonNodeFactory.instance.objectNode().put("name", "transfer-leader");
-    wish.put("region_id", region).put("to_store_id", target);
-    console.say(http.send("POST", "/operators", wish).asText());
+    var operator = JsonNodeFactory.instance.objectNode().put("name", "transfer-leader");
+    operator.put("region_id", region).put("to_store_id", target);
+    console.say(http.send("POST", "/operators", operator).asText());
     return Exit.OK;
   }
 
-  private void mustLead(PdHttpClient http) {
+  private void checkHostIsLeader(PdHttpClient http) {
     var leader = http.get("/region/id/" + region).path("leader").path("store_id").asLong();
     if (leader == 0) {
-      throw refused("PD has no known leader for Region " + region);
+      throw failure("PD has no known leader for Region " + region);
     }
     JsonNode store = http.get("/store/" + leader).path("store");
     var address = store.path("address").asText();
     if (!address.equals(ctl.host())) {
-      throw refused(
+      throw failure(
           "the leader of Region %d is store %d at %s, not the store at %s"
               .formatted(region, leader, address, ctl.host()));
     }
   }
 
-  private static CairnException refused(String why) {
-    return new CairnException(ErrorCode.REQUEST_FAILED, why);
+  private static CairnException failure(String reason) {
+    return new CairnException(ErrorCode.REQUEST_FAILED, reason);
   }
 }

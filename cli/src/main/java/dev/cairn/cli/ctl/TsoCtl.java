@@ -41,11 +41,11 @@ final class TsoCtl implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    long timestamp = given == null ? taken() : given;
+    long timestamp = given == null ? fetchTimestamp() : given;
     long millis = timestamp >>> LOGICAL_BITS;
     long logical = timestamp & ((1L << LOGICAL_BITS) - 1);
     var time = Instant.ofEpochMilli(millis).toString();
-    var answer =
+    var response =
         JsonNodeFactory.instance
             .objectNode()
             .put("timestamp", timestamp)
@@ -54,11 +54,11 @@ final class TsoCtl implements Callable<Integer> {
             .put("time", time);
     return flags.show(
         console,
-        answer,
+        response,
         new TextTable("TIMESTAMP", "TIME", "LOGICAL").row(timestamp, time, logical));
   }
 
-  private long taken() {
+  private long fetchTimestamp() {
     try (var cluster = flags.cluster().connect(1)) {
       return PdClient.await(cluster.pd().timestamp());
     }

@@ -49,8 +49,8 @@ import picocli.CommandLine.Spec;
     })
 class UnsafeRecoveryCtl implements Callable<Integer> {
   private static final String UNSAFE = "/admin/unsafe/remove-failed-stores";
-  private static final long PAUSE_MILLIS = 500;
-  private static final int PLAN_PAUSES_MAX = 120;
+  private static final long POLL_MILLIS = 500;
+  private static final int PLAN_POLLS_MAX = 120;
 
   private final Console console;
 
@@ -121,7 +121,7 @@ class UnsafeRecoveryCtl implements Callable<Integer> {
             "unsafe recovery is already running; see 'cairn ctl unsafe-recovery show'. To add more"
                 + " failed stores, pass --yes; no new plan is shown");
       }
-      return giveUp(pd);
+      return runRecovery(pd);
     }
     var plan = plan(pd);
     int regions = plan.path("regions").size() + plan.path("empty").size();
@@ -132,56 +132,56 @@ class UnsafeRecoveryCtl implements Callable<Integer> {
               "To replace the store's replicas: cairn ctl store delete " + store + " --force"));
       return Exit.OK;
     }
-    show(plan);
+    printPlan(plan);
     if (!yes && !confirmed(regions)) {
       console.say("Cancelled; nothing was changed.");
       return Exit.FAILED;
     }
-    return giveUp(pd);
+    return runRecovery(pd);
   }
 
-  private int giveUp(PdHttpClient pd) {
-    var form = JsonNodeFactory.instance.objectNode();
-    var list = form.putArray("stores");
+  private int runRecovery(PdHttpClient pd) {
+    var body = JsonNodeFactory.instance.objectNode();
+    var list = body.putArray("stores");
     stores.forEach(store -> list.add(Long.parseLong(store)));
-    pd.send("POST", UNSAFE, form);
-    return report(finished(pd));
+    pd.send("POST", UNSAFE, body);
+    return report(awaitFinished(pd));
   }
 
   /// Waits until all surviving stores have reported, and returns PD's plan.
   private JsonNode plan(PdHttpClient pd) {
-    var said = "";
-    for (int i = 0; i < PLAN_PAUSES_MAX; i++) {
-      var answer = pd.get(UNSAFE + "/plan?stores=" + String.join(",", stores));
-      if (answer.has("regions")) {
-        return answer;
+    var lastStatus = "";
+    for (int i = 0; i < PLAN_POLLS_MAX; i++) {
+      var response = pd.get(UNSAFE + "/plan?stores=" + String.join(",", stores));
+      if (response.has("regions")) {
+        return response;
       }
-      said = tell(said, awaited(answer));
+      lastStatus = printIfChanged(lastStatus, describeAwaited(response));
       pause();
     }
     throw new CairnException(
         ErrorCode.REQUEST_FAILED,
         "some surviving stores have not reported; start them, or list them too if they are lost. "
-            + said);
+            + lastStatus);
   }
 
-  private static String awaited(JsonNode answer) {
+  private static String describeAwaited(JsonNode response) {
     var names = new ArrayList<String>();
-    answer.path("awaited").forEach(store -> names.add("store " + store.asText()));
+    response.path("awaited").forEach(store -> names.add("store " + store.asText()));
     return names.isEmpty()
         ? "All surviving stores have reported"
         : "Waiting for reports from " + String.join(", ", names);
   }
 
   /// Prints a status unless it equals the previous one.
-  private String tell(String before, String now) {
+  private String printIfChanged(String before, String now) {
     if (!now.equals(before)) {
       console.note(now);
     }
     return now;
   }
 
-  private void show(JsonNode plan) {
+  private void printPlan(JsonNode plan) {
     console.note("Current recovery plan without stores " + String.join(", ", stores) + ":");
     plan.path("regions").forEach(region -> console.note("  " + region.path("what").asText()));
     for (var range : plan.path("empty")) {
@@ -203,38 +203,43 @@ class UnsafeRecoveryCtl implements Callable<Integer> {
     }
   }
 
-  private JsonNode finished(PdHttpClient pd) {
-    var said = "";
+  private JsonNode awaitFinished(PdHttpClient pd) {
+    var lastStatus = "";
     while (true) {
-      var answer = pd.get(UNSAFE + "/plan");
-      if (answer.path("state").asText().equals("finished")) {
-        return answer;
+      var response = pd.get(UNSAFE + "/plan");
+      if (response.path("state").asText().equals("finished")) {
+        return response;
       }
-      said = tell(said, answer.has("regions") ? left(answer) : awaited(answer));
+      lastStatus =
+          printIfChanged(
+              lastStatus,
+              response.has("regions") ? describeRemaining(response) : describeAwaited(response));
       pause();
     }
   }
 
-  private static String left(JsonNode answer) {
-    int regions = answer.path("regions").size() + answer.path("empty").size();
+  private static String describeRemaining(JsonNode response) {
+    int regions = response.path("regions").size() + response.path("empty").size();
     return regions == 0
         ? "All Regions recovered; verifying"
         : regions + (regions == 1 ? " Region" : " Regions") + " left to recover";
   }
 
-  private int report(JsonNode answer) {
+  private int report(JsonNode response) {
     if (flags.json()) {
-      console.say(PdHttpClient.pretty(answer));
+      console.say(PdHttpClient.pretty(response));
       return Exit.OK;
     }
-    answer.path("done").forEach(line -> console.say(line.asText()));
+    response.path("done").forEach(line -> console.say(line.asText()));
     console.say(
-        switch (answer.path("state").asText()) {
+        switch (response.path("state").asText()) {
           case "finished" ->
               "Unsafe recovery finished: every Region has a quorum. PD now adds the missing replicas.";
           case "running" ->
               "Unsafe recovery is running. "
-                  + (answer.has("regions") ? left(answer) : awaited(answer));
+                  + (response.has("regions")
+                      ? describeRemaining(response)
+                      : describeAwaited(response));
           default -> "No unsafe recovery has been started.";
         });
     return Exit.OK;
@@ -242,7 +247,7 @@ class UnsafeRecoveryCtl implements Callable<Integer> {
 
   private static void pause() {
     try {
-      Thread.sleep(PAUSE_MILLIS);
+      Thread.sleep(POLL_MILLIS);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new CairnException(

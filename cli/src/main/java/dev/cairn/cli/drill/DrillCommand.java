@@ -80,7 +80,7 @@ public final class DrillCommand implements Callable<Integer> {
 
   @SuppressWarnings("FieldCanBeFinal") // picocli sets it
   @Parameters(paramLabel = "DRILL", description = "The drill to run, from the list above.")
-  private String what = "";
+  private String drillName = "";
 
   @Option(
       names = "--pd",
@@ -138,7 +138,8 @@ public final class DrillCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), kind.label() + " does not take the options of io-hang and slow-disk");
     }
-    var verdict = pd.isEmpty() ? runner().runOnOwnCluster(kind, repeat) : onForeign(kind);
+    var verdict =
+        pd.isEmpty() ? runner().runOnOwnCluster(kind, repeat) : runOnExistingCluster(kind);
     if (json) {
       console.say(PdHttpClient.pretty(verdict.json()));
     } else {
@@ -157,25 +158,25 @@ public final class DrillCommand implements Callable<Integer> {
           spec.commandLine(),
           "--stores must be at least 3, --regions 1 to 999, and --repeat and --within at least 1");
     }
-    return DrillKind.of(what)
+    return DrillKind.of(drillName)
         .orElseThrow(() ->
             new ParameterException(
                 spec.commandLine(),
                 "unknown drill '%s'; expected one of: %s"
                     .formatted(
-                        what,
+                        drillName,
                         Arrays.stream(DrillKind.values())
                             .map(DrillKind::label)
                             .collect(Collectors.joining(", ")))));
   }
 
-  private void show(String line) {
+  private void printProgress(String line) {
     if (!json) {
       console.say(line);
     }
   }
 
-  private DrillReport onForeign(DrillKind kind) {
+  private DrillReport runOnExistingCluster(DrillKind kind) {
     if (kind != DrillKind.REGION_DOWN) {
       throw new ParameterException(
           spec.commandLine(),
@@ -203,7 +204,7 @@ public final class DrillCommand implements Callable<Integer> {
                 kind,
                 options.toConfig(),
                 result -> {
-                  show("");
+                  printProgress("");
                   (json ? List.of(PdHttpClient.pretty(result.json())) : result.lines())
                       .forEach(console::say);
                   writeChart(options.chartFile(kind), result);
@@ -214,7 +215,8 @@ public final class DrillCommand implements Callable<Integer> {
 
   private DrillRunner runner() {
     var layout = new DrillRunner.Layout(stores, regions, dataDir);
-    return new DrillRunner(new ChildLauncher(), layout, withinSeconds, this::show, console::note);
+    return new DrillRunner(
+        new ChildLauncher(), layout, withinSeconds, this::printProgress, console::note);
   }
 
   private static final class ChildLauncher implements ServerLauncher {
@@ -227,7 +229,7 @@ public final class DrillCommand implements Callable<Integer> {
 
     @Override
     public void stop(Process process) {
-      ChildServer.end(process);
+      ChildServer.stop(process);
     }
   }
 
@@ -238,6 +240,6 @@ public final class DrillCommand implements Callable<Integer> {
       throw new CairnException(
           ErrorCode.DISK_FAILED, "cannot write the chart " + file + ": " + e.getMessage(), e);
     }
-    show("Chart: " + file);
+    printProgress("Chart: " + file);
   }
 }

@@ -45,7 +45,7 @@ final class LineLayout extends LayoutBase<ILoggingEvent> {
     if (pairs != null) {
       for (var pair : pairs) {
         line.append(' ').append(pair.key).append('=');
-        line.append(redacts && isUsers(pair.value) ? "?" : value(String.valueOf(pair.value)));
+        line.append(redacts && isUserData(pair.value) ? "?" : value(String.valueOf(pair.value)));
       }
     }
     line.append('\n');
@@ -55,7 +55,7 @@ final class LineLayout extends LayoutBase<ILoggingEvent> {
     return redacts ? MARKED.matcher(line).replaceAll("?") : line.toString();
   }
 
-  private static boolean isUsers(@Nullable Object value) {
+  private static boolean isUserData(@Nullable Object value) {
     return value instanceof Key || value instanceof KeyRange;
   }
 

@@ -18,7 +18,7 @@ public final class QuietLogs extends ContextAwareBase implements Configurator {
   public ExecutionStatus configure(LoggerContext context) {
     var appender = new ConsoleAppender<ILoggingEvent>();
     appender.setTarget(ConsoleTarget.SystemErr.getName());
-    Logs.use(context, appender, Level.ERROR);
+    LogSetup.use(context, appender, Level.ERROR);
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }
 }

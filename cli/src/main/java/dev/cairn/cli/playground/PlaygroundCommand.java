@@ -2,7 +2,7 @@ package dev.cairn.cli.playground;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.cli.log.Logs;
+import dev.cairn.cli.log.LogSetup;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.tools.io.ErrorLine;
@@ -96,74 +96,80 @@ public final class PlaygroundCommand implements Callable<Integer> {
     if (stores < 1) {
       throw new CairnException(ErrorCode.CONFIG_INVALID, "--stores must be at least 1");
     }
-    var ports = new Plan.Ports(pdPort, storePort, statusPort);
-    PortCheck.allFree(ports, stores);
-    var kept = dataDir;
-    var dir = kept == null ? TempDirectory.create("cairn-playground-") : kept.toAbsolutePath();
-    var parts = new CompletableFuture<Parts>();
-    var ended = new AtomicBoolean();
-    Runnable end =
+    var ports = new PlaygroundConfig.Ports(pdPort, storePort, statusPort);
+    PortCheck.checkAllFree(ports, stores);
+    var keptDir = dataDir;
+    var dir =
+        keptDir == null ? TempDirectory.create("cairn-playground-") : keptDir.toAbsolutePath();
+    var cluster = new CompletableFuture<PlaygroundCluster>();
+    var stopped = new AtomicBoolean();
+    Runnable shutdown =
         () -> {
-          if (ended.compareAndSet(false, true)) {
-            if (parts.isDone()) {
-              parts.join().stop();
+          if (stopped.compareAndSet(false, true)) {
+            if (cluster.isDone()) {
+              cluster.join().stop();
             }
-            if (kept == null) {
+            if (keptDir == null) {
               TempDirectory.remove(dir, console::note);
             }
           }
         };
-    Runtime.getRuntime().addShutdownHook(new Thread(end, "shutdown"));
+    Runtime.getRuntime().addShutdownHook(new Thread(shutdown, "shutdown"));
     try {
-      var plan = Plan.of(dir, stores, ports, new Plan.Files(kvConfig, pdConfig));
-      Logs.toFile(plan.log("playground"), "info");
-      var running = separateProcesses ? new ProcessParts(plan, console) : new InsideParts(plan);
-      parts.complete(running);
-      return run(plan, running);
+      var config =
+          PlaygroundConfig.of(
+              dir, stores, ports, new PlaygroundConfig.ConfigFiles(kvConfig, pdConfig));
+      LogSetup.toFile(config.log("playground"), "info");
+      var running =
+          separateProcesses
+              ? new MultiProcessCluster(config, console)
+              : new InProcessCluster(config);
+      cluster.complete(running);
+      return run(config, running);
     } finally {
-      end.run();
+      shutdown.run();
     }
   }
 
-  private int run(Plan plan, Parts parts) {
-    console.note("starting PD on " + plan.pdAddress());
-    parts.startPd();
+  private int run(PlaygroundConfig config, PlaygroundCluster cluster) {
+    console.note("starting PD on " + config.pdAddress());
+    cluster.startPd();
     for (int n = 0; n < stores; n++) {
-      var server = plan.stores().get(n).server();
+      var server = config.stores().get(n).server();
       console.note("starting store " + (n + 1) + " on " + server.addr());
-      parts.startStore(n);
+      cluster.startStore(n);
     }
-    new Progress(plan, console, parts.broken()).await();
+    new ReadinessWaiter(config, console, cluster.failure()).await();
     if (rehearse != null) {
-      Rehearsal.run(plan.pdAddress(), rehearse);
+      AotTrainingRun.run(config.pdAddress(), rehearse);
       return Exit.OK;
     }
-    sayReady(plan);
+    printReady(config);
     var cause =
-        (parts.endsWhenBroken() ? parts.broken() : new CompletableFuture<Throwable>()).join();
+        (cluster.exitsOnFailure() ? cluster.failure() : new CompletableFuture<Throwable>()).join();
     throw new CairnException(
         ErrorCode.REQUEST_FAILED, "the playground stopped: " + ErrorLine.of(cause), cause);
   }
 
-  private void sayReady(Plan plan) {
+  private void printReady(PlaygroundConfig config) {
     var took = Duration.ofNanos(System.nanoTime() - started);
     console.say("");
     console.say(
         "Cairn is ready after %d.%d s: %d stores, %d replicas per Region."
-            .formatted(took.toSeconds(), took.toMillisPart() / 100, stores, plan.replicas()));
+            .formatted(took.toSeconds(), took.toMillisPart() / 100, stores, config.replicas()));
     console.say("");
-    console.say("  PD      " + plan.pdAddress() + "   (give this address to clients)");
+    console.say("  PD      " + config.pdAddress() + "   (give this address to clients)");
     for (int n = 0; n < stores; n++) {
-      var server = plan.stores().get(n).server();
+      var server = config.stores().get(n).server();
       console.say(
           "  store %d %s   http://%s/ready?verbose"
               .formatted(n + 1, server.addr(), server.statusAddr()));
     }
     console.say(
-        "  data    " + plan.dir() + (dataDir == null ? "   (removed on exit)" : "   (kept)"));
+        "  data    " + config.dir() + (dataDir == null ? "   (removed on exit)" : "   (kept)"));
     console.say("");
     console.say("Try, in another terminal:");
-    var pd = pdPort == 2379 ? "" : " --pd " + plan.pdAddress();
+    var pd = pdPort == 2379 ? "" : " --pd " + config.pdAddress();
     console.say("  ./cairn raw put" + pd + " greeting hello");
     console.say("  ./cairn raw get" + pd + " greeting");
     console.say("");

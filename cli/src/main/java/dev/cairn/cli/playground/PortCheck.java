@@ -12,11 +12,11 @@ import java.net.ServerSocket;
 final class PortCheck {
   private PortCheck() {}
 
-  static void allFree(Plan.Ports ports, int stores) {
-    free(ports.pd(), "PD", "--pd-port", ports.pd());
+  static void checkAllFree(PlaygroundConfig.Ports ports, int stores) {
+    checkFree(ports.pd(), "PD", "--pd-port", ports.pd());
     for (int n = 0; n < stores; n++) {
-      free(ports.store() + n, "store " + (n + 1), "--store-port", ports.store());
-      free(
+      checkFree(ports.store() + n, "store " + (n + 1), "--store-port", ports.store());
+      checkFree(
           ports.status() + n,
           "the status server of store " + (n + 1),
           "--status-port",
@@ -24,19 +24,19 @@ final class PortCheck {
     }
   }
 
-  private static void free(int port, String user, String flag, int given) {
+  private static void checkFree(int port, String owner, String flag, int given) {
     if (port < 1 || port > 65_535) {
       throw new CairnException(
-          ErrorCode.CONFIG_INVALID, flag + " " + given + " leaves no valid port for " + user);
+          ErrorCode.CONFIG_INVALID, flag + " " + given + " leaves no valid port for " + owner);
     }
     try (var socket = new ServerSocket()) {
       socket.setReuseAddress(true);
       socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-    } catch (IOException taken) {
+    } catch (IOException e) {
       throw new CairnException(
           ErrorCode.ADDRESS_IN_USE,
-          "port " + port + " for " + user + " (" + flag + " " + given + ") is in use",
-          taken);
+          "port " + port + " for " + owner + " (" + flag + " " + given + ") is in use",
+          e);
     }
   }
 }

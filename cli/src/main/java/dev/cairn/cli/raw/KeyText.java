@@ -13,37 +13,37 @@ import java.util.HexFormat;
 public record KeyText(boolean hex) {
   private static final HexFormat HEX = HexFormat.of();
 
-  /// Parses `text`; `what` names the argument in an error.
-  public ByteString parse(String text, String what) {
+  /// Parses `text`; `argumentName` names the argument in an error.
+  public ByteString parse(String text, String argumentName) {
     try {
       return ByteString.copyFrom(hex ? HEX.parseHex(text) : unescape(text));
-    } catch (IllegalArgumentException wrong) {
+    } catch (IllegalArgumentException e) {
       throw new CairnException(
-          ErrorCode.CONFIG_INVALID, what + " \"" + text + "\": " + wrong.getMessage(), wrong);
+          ErrorCode.CONFIG_INVALID, argumentName + " \"" + text + "\": " + e.getMessage(), e);
     }
   }
 
   /// Formats `bytes` so that [#parse] accepts them.
-  public String show(ByteString bytes) {
+  public String format(ByteString bytes) {
     var array = bytes.toByteArray();
     return hex ? HEX.formatHex(array) : Printable.of(array);
   }
 
   private static byte[] unescape(String text) {
     var out = new ByteArrayOutputStream();
-    int at = 0;
-    while (at < text.length()) {
-      int backslash = text.indexOf('\\', at);
+    int offset = 0;
+    while (offset < text.length()) {
+      int backslash = text.indexOf('\\', offset);
       int end = backslash < 0 ? text.length() : backslash;
-      out.writeBytes(text.substring(at, end).getBytes(StandardCharsets.UTF_8));
-      at = end;
+      out.writeBytes(text.substring(offset, end).getBytes(StandardCharsets.UTF_8));
+      offset = end;
       if (backslash >= 0) {
-        if (text.startsWith("\\\\", at)) {
+        if (text.startsWith("\\\\", offset)) {
           out.write('\\');
-          at += 2;
-        } else if (text.startsWith("\\x", at) && text.length() >= at + 4) {
-          out.write(HexFormat.fromHexDigits(text, at + 2, at + 4));
-          at += 4;
+          offset += 2;
+        } else if (text.startsWith("\\x", offset) && text.length() >= offset + 4) {
+          out.write(HexFormat.fromHexDigits(text, offset + 2, offset + 4));
+          offset += 4;
         } else {
           throw new IllegalArgumentException("a backslash must start \\xHH or \\\\");
         }

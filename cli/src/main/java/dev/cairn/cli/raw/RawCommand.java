@@ -87,7 +87,7 @@ public final class RawCommand extends CommandGroup {
           console.note("cairn: key not found: \"" + key + "\"");
           return Exit.FAILED;
         }
-        console.say(flags.text().show(value.get()));
+        console.say(flags.text().format(value.get()));
         return Exit.OK;
       }
     }
@@ -189,8 +189,8 @@ public final class RawCommand extends CommandGroup {
       var end = prefix == null ? text.parse(to, "--to") : PrefixRange.end(begin);
       try (var cluster = flags.connect()) {
         for (var pair : flags.client(cluster).scan(begin, end, limit, keysOnly)) {
-          var line = text.show(pair.getKey());
-          console.say(keysOnly ? line : line + "\t" + text.show(pair.getValue()));
+          var line = text.format(pair.getKey());
+          console.say(keysOnly ? line : line + "\t" + text.format(pair.getValue()));
         }
         return Exit.OK;
       }

@@ -16,9 +16,9 @@ import java.util.concurrent.TimeUnit;
 /// reads or writes.
 public final class ChildServer {
   private static final String MAIN_CLASS = "dev.cairn.cli.Main";
-  private static final String WRITES_PREPARED = "-XX:AOTCacheOutput=";
+  private static final String AOT_OUTPUT_OPTION = "-XX:AOTCacheOutput=";
   private static final long STOP_SECONDS_MAX = 15;
-  private static final long WRITE_SECONDS_MAX = 120;
+  private static final long AOT_WRITE_SECONDS_MAX = 120;
 
   private ChildServer() {}
 
@@ -39,18 +39,18 @@ public final class ChildServer {
     // there. Next to the logs, it is removed with them.
     var unpacked = log.resolveSibling("unpacked").toAbsolutePath();
     Files.createDirectories(unpacked);
-    var line = new ArrayList<String>();
-    line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    var prepared = arguments.getFirst() + ".aot";
+    var command = new ArrayList<String>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    var aotCache = arguments.getFirst() + ".aot";
     for (var option : ownOptions()) {
-      line.add(option.replaceFirst("^(-XX:AOTCache.*/)[^/]+$", "$1" + prepared));
+      command.add(option.replaceFirst("^(-XX:AOTCache.*/)[^/]+$", "$1" + aotCache));
     }
-    line.add("-Djava.io.tmpdir=" + unpacked);
-    line.addAll(options);
-    line.addAll(List.of("-cp", System.getProperty("java.class.path"), MAIN_CLASS));
-    line.addAll(arguments);
-    line.add("--end-with-parent");
-    var child = new ProcessBuilder(line);
+    command.add("-Djava.io.tmpdir=" + unpacked);
+    command.addAll(options);
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), MAIN_CLASS));
+    command.addAll(arguments);
+    command.add("--end-with-parent");
+    var child = new ProcessBuilder(command);
     child.environment().putAll(environment);
     return child
         .redirectErrorStream(true)
@@ -63,11 +63,13 @@ public final class ChildServer {
   }
 
   /// Stops a child gracefully, or by force after a timeout, and waits until it has exited.
-  public static void end(Process child) {
+  public static void stop(Process child) {
     child.destroy();
-    boolean writes = ownOptions().stream().anyMatch(option -> option.startsWith(WRITES_PREPARED));
+    boolean writesAotCache =
+        ownOptions().stream().anyMatch(option -> option.startsWith(AOT_OUTPUT_OPTION));
     try {
-      if (!child.waitFor(writes ? WRITE_SECONDS_MAX : STOP_SECONDS_MAX, TimeUnit.SECONDS)) {
+      if (!child.waitFor(
+          writesAotCache ? AOT_WRITE_SECONDS_MAX : STOP_SECONDS_MAX, TimeUnit.SECONDS)) {
         child.destroyForcibly().waitFor();
       }
     } catch (InterruptedException _) {

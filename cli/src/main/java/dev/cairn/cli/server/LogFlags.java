@@ -1,6 +1,6 @@
 package dev.cairn.cli.server;
 
-import dev.cairn.cli.log.Logs;
+import dev.cairn.cli.log.LogSetup;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -25,12 +25,12 @@ final class LogFlags {
     return level;
   }
 
-  void use(String effectiveLevel, boolean redacts) {
+  void apply(String effectiveLevel, boolean redacts) {
     if (file == null) {
-      Logs.toStandardError(effectiveLevel);
+      LogSetup.toStandardError(effectiveLevel);
     } else {
-      Logs.toFile(file, effectiveLevel);
+      LogSetup.toFile(file, effectiveLevel);
     }
-    Logs.adjust(effectiveLevel, redacts);
+    LogSetup.adjust(effectiveLevel, redacts);
   }
 }

@@ -3,7 +3,7 @@ package dev.cairn.cli.server;
 import dev.cairn.base.config.ConfigBinder;
 import dev.cairn.base.config.ConfigText;
 import dev.cairn.base.env.SystemEnv;
-import dev.cairn.cli.log.LogPage;
+import dev.cairn.cli.log.LogLevelRoute;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.pd.PdServer;
@@ -126,24 +126,24 @@ public final class PdCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    var effective = ConfigBinder.bind(PdSettings.defaults(), flags().over(config));
+    var effective = ConfigBinder.bind(PdSettings.defaults(), flags().build(config));
     if (printConfig) {
       console.say(ConfigText.toToml(effective).stripTrailing());
       return Exit.OK;
     }
-    log.use(effective.log().level(), effective.security().redactInfoLog());
+    log.apply(effective.log().level(), effective.security().redactInfoLog());
     if (endWithParent) {
-      Lifetime.endWithParent();
+      ServerLifecycle.exitWithParent();
     }
-    var logPage = LogPage.of(effective.security().redactInfoLog());
-    var server = PdServer.start(SystemEnv.create(), effective.toConfig(), List.of(logPage));
+    var logLevelRoute = LogLevelRoute.of(effective.security().redactInfoLog());
+    var server = PdServer.start(SystemEnv.create(), effective.toConfig(), List.of(logLevelRoute));
     var fatal = new CompletableFuture<Throwable>();
     var _ = server.failure().whenComplete((_, thrown) -> fatal.complete(thrown));
-    return Lifetime.await(server::close, fatal, PdServer::wasRemoved);
+    return ServerLifecycle.await(server::close, fatal, PdServer::wasRemoved);
   }
 
-  private SettingsFile flags() {
-    return new SettingsFile()
+  private ConfigSourceBuilder flags() {
+    return new ConfigSourceBuilder()
         .with("--set", settings)
         .with("--name", "name", name)
         .with("--data-dir", "data-dir", dataDir)

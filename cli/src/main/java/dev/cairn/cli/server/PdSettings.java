@@ -67,20 +67,20 @@ public record PdSettings(
 
   /// A PD on 127.0.0.1:2379 with its data in `pd`.
   public static PdSettings defaults() {
-    var of = PdConfig.of(Path.of("pd"), "http://127.0.0.1:2379");
+    var config = PdConfig.of(Path.of("pd"), "http://127.0.0.1:2379");
     return new PdSettings(
-        of.name(),
-        of.dataDir(),
-        of.clientUrl(),
-        of.advertiseClientUrl(),
+        config.name(),
+        config.dataDir(),
+        config.clientUrl(),
+        config.advertiseClientUrl(),
         "",
         "",
         "",
         "",
-        of.tsoWindow(),
-        of.replication(),
-        of.schedule(),
-        of.health(),
+        config.tsoWindow(),
+        config.replication(),
+        config.schedule(),
+        config.health(),
         new Log("info"),
         new Security("", "", "", List.of(), false));
   }

@@ -4,7 +4,7 @@ import dev.cairn.base.config.ConfigBinder;
 import dev.cairn.base.config.ConfigText;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
-import dev.cairn.cli.log.Logs;
+import dev.cairn.cli.log.LogSetup;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.server.StoreServer;
@@ -113,18 +113,20 @@ public final class StoreCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    var effective = ConfigBinder.bind(StoreServerConfig.DEFAULT, flags().over(config));
+    var effective = ConfigBinder.bind(StoreServerConfig.DEFAULT, flags().build(config));
     if (printConfig) {
       console.say(ConfigText.toToml(effective).stripTrailing());
       return Exit.OK;
     }
-    log.use(effective.log().level(), effective.security().redactInfoLog());
+    log.apply(effective.log().level(), effective.security().redactInfoLog());
     if (endWithParent) {
-      Lifetime.endWithParent();
+      ServerLifecycle.exitWithParent();
     }
     var server = StoreServer.start(env(), effective);
-    server.settings().follow(now -> Logs.adjust(now.log().level(), now.security().redactInfoLog()));
-    return Lifetime.await(server::close, server.fatal());
+    server
+        .settings()
+        .follow(now -> LogSetup.adjust(now.log().level(), now.security().redactInfoLog()));
+    return ServerLifecycle.await(server::close, server.fatal());
   }
 
   private Env env() {
@@ -135,8 +137,8 @@ public final class StoreCommand implements Callable<Integer> {
         : new Env(env.clock(), env.dice(), new StallingDisk(env.disk(), flag), env.loops());
   }
 
-  private SettingsFile flags() {
-    return new SettingsFile()
+  private ConfigSourceBuilder flags() {
+    return new ConfigSourceBuilder()
         .with("--set", settings)
         .with("--addr", "server.addr", addr)
         .with("--advertise-addr", "server.advertise-addr", advertiseAddr)

@@ -3,7 +3,7 @@ package dev.cairn.cli.sim;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.cli.log.Logs;
+import dev.cairn.cli.log.LogSetup;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.sim.fault.CrashDrill;
@@ -70,7 +70,7 @@ import picocli.CommandLine.Spec;
     })
 public final class SimCommand implements Callable<Integer> {
   private static final double NANOS = 1e9;
-  private static final long SAY_EVERY = 100;
+  private static final long PROGRESS_EVERY_SEEDS = 100;
 
   private final Console console;
 
@@ -122,7 +122,7 @@ public final class SimCommand implements Callable<Integer> {
       names = "--mistake",
       paramLabel = "NAME",
       description = "Enable a mutant, a deliberate bug that the checkers must catch. See --list.")
-  private @Nullable String mistake;
+  private @Nullable String mutant;
 
   @Option(
       names = "--crash-in",
@@ -175,18 +175,18 @@ public final class SimCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Logs.silence();
+    LogSetup.silence();
     if (list) {
       return list();
     }
     if (threads < 1) {
-      throw refused("--threads must be at least 1, not " + threads);
+      throw usageError("--threads must be at least 1, not " + threads);
     }
     var settings = settings();
     if (swarm) {
-      return swarm(settings);
+      return runSwarm(settings);
     }
-    return single(settings);
+    return runSingle(settings);
   }
 
   private int list() {
@@ -208,10 +208,10 @@ public final class SimCommand implements Callable<Integer> {
 
   private SimulationSettings settings() {
     long chosen = seed != null ? seed : ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE);
-    var settings = SimulationSettings.of(chosen).with(named(() -> WorkloadKind.of(workload)));
+    var settings = SimulationSettings.of(chosen).with(parseOption(() -> WorkloadKind.of(workload)));
     var change = crashIn;
     if (change != null) {
-      settings = settings.crashingIn(named(() -> CrashDrill.CrashPoint.of(change)));
+      settings = settings.crashingIn(parseOption(() -> CrashDrill.CrashPoint.of(change)));
     }
     if (hours != null) {
       settings = settings.withLength(Duration.ofMillis(Math.round(hours * 3_600_000)));
@@ -219,7 +219,7 @@ public final class SimCommand implements Callable<Integer> {
       settings = settings.withLength(Duration.ofSeconds(seconds));
     }
     if (settings.length().isNegative() || settings.length().isZero()) {
-      throw refused("the length of a run must be positive");
+      throw usageError("the length of a run must be positive");
     }
     var kinds = kinds();
     if (kinds.isPresent()) {
@@ -228,29 +228,32 @@ public final class SimCommand implements Callable<Integer> {
     if (stores != null || regions != null) {
       settings = settings.with(shape());
     }
-    var chosenMistake = mistake;
-    return chosenMistake == null ? settings : settings.with(named(() -> Mutant.of(chosenMistake)));
+    var chosenMutant = mutant;
+    return chosenMutant == null
+        ? settings
+        : settings.with(parseOption(() -> Mutant.of(chosenMutant)));
   }
 
   private ClusterTopology shape() {
     int storeCount = stores != null ? stores : ClusterTopology.STORES_MIN;
     int regionCount = regions != null ? regions : 1;
     if (storeCount < ClusterTopology.STORES_MIN || storeCount > ClusterTopology.STORES_MAX) {
-      throw outside("--stores", ClusterTopology.STORES_MIN, ClusterTopology.STORES_MAX, storeCount);
+      throw outOfRange(
+          "--stores", ClusterTopology.STORES_MIN, ClusterTopology.STORES_MAX, storeCount);
     }
     if (regionCount < 1 || regionCount > ClusterTopology.REGIONS_MAX) {
-      throw outside("--regions", 1, ClusterTopology.REGIONS_MAX, regionCount);
+      throw outOfRange("--regions", 1, ClusterTopology.REGIONS_MAX, regionCount);
     }
     return ClusterTopology.withDefaults(storeCount, regionCount);
   }
 
-  private ParameterException outside(String option, int least, int most, int given) {
-    return refused("%s must be between %d and %d, not %d".formatted(option, least, most, given));
+  private ParameterException outOfRange(String option, int min, int max, int given) {
+    return usageError("%s must be between %d and %d, not %d".formatted(option, min, max, given));
   }
 
-  private ParameterException refused(String why) {
+  private ParameterException usageError(String reason) {
     return new ParameterException(
-        Objects.requireNonNull(spec, "set by picocli").commandLine(), why);
+        Objects.requireNonNull(spec, "set by picocli").commandLine(), reason);
   }
 
   private Optional<Set<FaultKind>> kinds() {
@@ -262,24 +265,24 @@ public final class SimCommand implements Callable<Integer> {
       kinds.addAll(FaultPlan.all());
     } else if (!faults.equals("none")) {
       for (String label : faults.split(",", -1)) {
-        kinds.add(named(() -> FaultPlan.parseKind(label.strip())));
+        kinds.add(parseOption(() -> FaultPlan.parseKind(label.strip())));
       }
     }
-    return Optional.of(named(() -> FaultPlan.requireCompatible(kinds)));
+    return Optional.of(parseOption(() -> FaultPlan.requireCompatible(kinds)));
   }
 
-  private <T> T named(Supplier<T> lookUp) {
+  private <T> T parseOption(Supplier<T> lookUp) {
     try {
       return lookUp.get();
     } catch (IllegalArgumentException unknown) {
-      throw refused(String.valueOf(unknown.getMessage()));
+      throw usageError(String.valueOf(unknown.getMessage()));
     }
   }
 
-  private int single(SimulationSettings settings) {
-    long begun = System.nanoTime();
-    var result = trace == null ? Simulation.run(settings, null) : traced(settings, trace);
-    double took = (System.nanoTime() - begun) / NANOS;
+  private int runSingle(SimulationSettings settings) {
+    long startNanos = System.nanoTime();
+    var result = trace == null ? Simulation.run(settings, null) : runWithTrace(settings, trace);
+    double took = (System.nanoTime() - startNanos) / NANOS;
     SimulationReport.summary(result).forEach(console::note);
     console.note(
         String.format(
@@ -287,16 +290,16 @@ public final class SimCommand implements Callable<Integer> {
             "took %.2f s, %.0f times faster than real time",
             took,
             result.stats().virtualNanos() / NANOS / took));
-    return judge(result);
+    return reportResult(result);
   }
 
-  private SimulationResult traced(SimulationSettings settings, String where) {
-    if (where.equals("-")) {
+  private SimulationResult runWithTrace(SimulationSettings settings, String target) {
+    if (target.equals("-")) {
       var result = Simulation.run(settings, event -> console.out().println(event.line()));
       console.out().flush();
       return result;
     }
-    try (var file = Files.newBufferedWriter(Path.of(where), StandardCharsets.UTF_8)) {
+    try (var file = Files.newBufferedWriter(Path.of(target), StandardCharsets.UTF_8)) {
       return Simulation.run(
           settings,
           event -> {
@@ -309,12 +312,12 @@ public final class SimCommand implements Callable<Integer> {
           });
     } catch (IOException | UncheckedIOException e) {
       throw new CairnException(
-          ErrorCode.CONFIG_INVALID, "cannot write the trace to " + where + ": " + e, e);
+          ErrorCode.CONFIG_INVALID, "cannot write the trace to " + target + ": " + e, e);
     }
   }
 
-  private int judge(SimulationResult result) {
-    draw(result);
+  private int reportResult(SimulationResult result) {
+    writePicture(result);
     if (result.violation().isEmpty()) {
       console.note("no violations found");
       return Exit.OK;
@@ -324,7 +327,7 @@ public final class SimCommand implements Callable<Integer> {
     return Exit.FAILED;
   }
 
-  private void draw(SimulationResult result) {
+  private void writePicture(SimulationResult result) {
     if (picture != null) {
       try {
         Files.writeString(picture, SimulationReport.html(result));
@@ -335,17 +338,18 @@ public final class SimCommand implements Callable<Integer> {
     }
   }
 
-  private int swarm(SimulationSettings settings) {
-    double last = minutes != null ? minutes : seeds != null ? Double.MAX_VALUE : 1;
+  private int runSwarm(SimulationSettings settings) {
+    double limitMinutes = minutes != null ? minutes : seeds != null ? Double.MAX_VALUE : 1;
     var limit =
         new Swarm.Limit(
             seeds != null ? seeds : Long.MAX_VALUE,
-            (long) Math.min(last * 60e9, Long.MAX_VALUE / 2.0));
+            (long) Math.min(limitMinutes * 60e9, Long.MAX_VALUE / 2.0));
     console.note(
         "swarm from seed %d on %d threads; to reproduce a run: cairn sim --seed N"
             .formatted(settings.seed(), threads));
-    var progress = new SwarmProgress(console, SAY_EVERY);
-    var outcome = new Swarm(SystemEnv.create(), settings, limit, progress::ran).run(threads);
+    var progress = new SwarmProgress(console, PROGRESS_EVERY_SEEDS);
+    var outcome =
+        new Swarm(SystemEnv.create(), settings, limit, progress::onRunFinished).run(threads);
     console.note(
         String.format(
             Locale.ROOT,
@@ -361,6 +365,6 @@ public final class SimCommand implements Callable<Integer> {
     }
     var failed = outcome.failed().get();
     SimulationReport.summary(failed).forEach(console::say);
-    return judge(failed);
+    return reportResult(failed);
   }
 }

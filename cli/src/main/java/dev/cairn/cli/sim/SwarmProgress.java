@@ -15,22 +15,22 @@ final class SwarmProgress {
   private long transactions;
   private long faults;
   private long elections;
-  private long worldNanos;
+  private long virtualNanos;
 
   SwarmProgress(Console console, long every) {
     this.console = console;
     this.every = every;
   }
 
-  synchronized void ran(SimulationResult result) {
-    var tally = result.stats();
+  synchronized void onRunFinished(SimulationResult result) {
+    var stats = result.stats();
     runs++;
-    operations += tally.operations();
-    unknown += tally.unknown();
-    transactions += tally.transactions();
-    faults += tally.faults();
-    elections += tally.elections();
-    worldNanos += tally.virtualNanos();
+    operations += stats.operations();
+    unknown += stats.unknown();
+    transactions += stats.transactions();
+    faults += stats.faults();
+    elections += stats.elections();
+    virtualNanos += stats.virtualNanos();
     if (runs % every == 0) {
       console.note(
           String.format(
@@ -38,7 +38,7 @@ final class SwarmProgress {
               "  %,d seeds in %.0f s, %.1f h of virtual time: %s, %,d faults, %,d leaders",
               runs,
               (System.nanoTime() - begunNanos) / 1e9,
-              worldNanos / 3600e9,
+              virtualNanos / 3600e9,
               work(),
               faults,
               elections));

@@ -51,9 +51,9 @@ public final class Exit implements IExecutionExceptionHandler, IParameterExcepti
         wrong instanceof UnmatchedArgumentException unmatched
             ? unmatched.getSuggestions()
             : List.<String>of();
-    var meant = suggestions.isEmpty() ? "" : "; did you mean " + suggestions.getFirst() + "?";
+    var suggestion = suggestions.isEmpty() ? "" : "; did you mean " + suggestions.getFirst() + "?";
     console.note(
-        "cairn: " + ErrorLine.joinLines(String.valueOf(wrong.getMessage())) + meant + help);
+        "cairn: " + ErrorLine.joinLines(String.valueOf(wrong.getMessage())) + suggestion + help);
     return USAGE;
   }
 }

@@ -23,7 +23,7 @@ final class DemoCommand implements Callable<Integer> {
   private static final ByteString ALICE = ByteString.copyFromUtf8("demo/alice");
   private static final ByteString BOB = ByteString.copyFromUtf8("demo/bob");
   private static final long AMOUNT = 10;
-  private static final long OPENED = 100;
+  private static final long INITIAL_BALANCE = 100;
 
   private final Console console;
 
@@ -38,14 +38,14 @@ final class DemoCommand implements Callable<Integer> {
     // Force two-phase commit, which the demo shows, although 1PC would do.
     var config = TxnConfig.DEFAULT.withPatience(flags.timeout()).inTwoPhases();
     try (var cluster = flags.connect(1);
-        var port = new RemoteTxnCluster(cluster)) {
-      var client = RemoteTxnCluster.client(new NarratedCluster(port, console), config);
+        var transport = new RemoteTxnCluster(cluster)) {
+      var client = RemoteTxnCluster.client(new NarratedCluster(transport, console), config);
 
-      console.say("1. Alice and Bob start with " + OPENED + " each.");
-      var opening = client.begin();
-      put(opening, ALICE, OPENED);
-      put(opening, BOB, OPENED);
-      expect(opening.commit());
+      console.say("1. Alice and Bob start with " + INITIAL_BALANCE + " each.");
+      var setup = client.begin();
+      put(setup, ALICE, INITIAL_BALANCE);
+      put(setup, BOB, INITIAL_BALANCE);
+      expectCommitted(setup.commit());
 
       console.say(
           "2. A transaction reads Alice's balance. It sees a snapshot as of its start timestamp.");
@@ -63,15 +63,15 @@ final class DemoCommand implements Callable<Integer> {
           "   The writes are buffered in the client, so no other transaction sees them yet.");
       console.say(
           "5. It commits: prewrite locks all keys, then committing the primary key decides.");
-      expect(transfer.commit());
+      expectCommitted(transfer.commit());
 
       console.say(
           "6. The second transaction read " + seen + " as Alice's balance and tries to spend it.");
-      put(other, ALICE, seen - OPENED);
-      if (!(other.commit() instanceof CommitOutcome.RolledBack(var why))) {
+      put(other, ALICE, seen - INITIAL_BALANCE);
+      if (!(other.commit() instanceof CommitOutcome.RolledBack(var reason))) {
         throw new CairnException(ErrorCode.BUG, "two conflicting transactions both committed");
       }
-      console.say("   It is rolled back: " + why + ". An application would retry it.");
+      console.say("   It is rolled back: " + reason + ". An application would retry it.");
 
       console.say("7. Final balances:");
       var end = client.begin();
@@ -80,13 +80,14 @@ final class DemoCommand implements Callable<Integer> {
     }
   }
 
-  private static void expect(CommitOutcome outcome) {
+  private static void expectCommitted(CommitOutcome outcome) {
     switch (outcome) {
       case CommitOutcome.Committed _ -> {}
-      case CommitOutcome.RolledBack(var why) ->
-          throw new CairnException(ErrorCode.REQUEST_FAILED, "transaction rolled back: " + why);
-      case CommitOutcome.Unknown(var why) ->
-          throw new CairnException(ErrorCode.REQUEST_FAILED, "transaction outcome unknown: " + why);
+      case CommitOutcome.RolledBack(var reason) ->
+          throw new CairnException(ErrorCode.REQUEST_FAILED, "transaction rolled back: " + reason);
+      case CommitOutcome.Unknown(var reason) ->
+          throw new CairnException(
+              ErrorCode.REQUEST_FAILED, "transaction outcome unknown: " + reason);
     }
   }
 

@@ -22,35 +22,36 @@ import kvproto.metapb.Peer;
 import org.jspecify.annotations.Nullable;
 
 /// Prints the requests and responses between a client and the cluster, for the demo.
-record NarratedCluster(TxnCluster whole, Console console) implements TxnCluster {
+record NarratedCluster(TxnCluster delegate, Console console) implements TxnCluster {
   @Override
   public OptionalLong timestamp() {
-    var timestamp = whole.timestamp();
+    var timestamp = delegate.timestamp();
     timestamp.ifPresent(at -> console.say("    PD allocates timestamp " + at));
     return timestamp;
   }
 
   @Override
   public OptionalLong safePoint() {
-    return whole.safePoint();
+    return delegate.safePoint();
   }
 
   @Override
   public Optional<Led> region(Key stored) {
-    return whole.region(stored);
+    return delegate.region(stored);
   }
 
   @Override
-  public <Q, R> Reply<R> send(Peer to, Rpc<Q, R> rpc, Q request, Duration patience) {
-    var reply = whole.send(to, rpc, request, patience);
-    String what = request(request);
-    if (what != null) {
-      console.say("    store %d: %s%s".formatted(to.getStoreId(), what, answer(reply)));
+  public <Q, R> Reply<R> send(Peer to, Rpc<Q, R> rpc, Q request, Duration timeout) {
+    var reply = delegate.send(to, rpc, request, timeout);
+    String description = describeRequest(request);
+    if (description != null) {
+      console.say(
+          "    store %d: %s%s".formatted(to.getStoreId(), description, describeReply(reply)));
     }
     return reply;
   }
 
-  private static @Nullable String request(Object request) {
+  private static @Nullable String describeRequest(Object request) {
     return switch (request) {
       case GetRequest get -> "get " + show(get.getKey()) + " at " + get.getVersion() + ":";
       case PrewriteRequest prewrite ->
@@ -65,7 +66,7 @@ record NarratedCluster(TxnCluster whole, Console console) implements TxnCluster 
     };
   }
 
-  private static String answer(Reply<?> reply) {
+  private static String describeReply(Reply<?> reply) {
     return switch (reply) {
       case Reply.Answered<?>(GetResponse found) ->
           " " + (found.getNotFound() ? "not found" : show(found.getValue()));
@@ -87,7 +88,7 @@ record NarratedCluster(TxnCluster whole, Console console) implements TxnCluster 
 
   @Override
   public void pause(Duration time) {
-    whole.pause(time);
+    delegate.pause(time);
   }
 
   /// Runs the tasks in order, so that the output is readable.

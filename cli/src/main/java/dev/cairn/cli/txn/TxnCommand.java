@@ -76,20 +76,21 @@ public final class TxnCommand extends CommandGroup {
     <T> T with(Function<TxnClient, T> work) {
       var config = TxnConfig.DEFAULT.withPatience(cluster.timeout());
       try (var connected = cluster.connect(1);
-          var port = new RemoteTxnCluster(connected)) {
+          var transport = new RemoteTxnCluster(connected)) {
         return otlpEndpoint.isEmpty()
-            ? work.apply(RemoteTxnCluster.client(port, config))
-            : traced(port, config, work);
+            ? work.apply(RemoteTxnCluster.client(transport, config))
+            : traced(transport, config, work);
       }
     }
 
-    private <T> T traced(RemoteTxnCluster port, TxnConfig config, Function<TxnClient, T> work) {
+    private <T> T traced(
+        RemoteTxnCluster transport, TxnConfig config, Function<TxnClient, T> work) {
       try (var collector = new OtlpTraceExporter(otlpEndpoint, "cairn-txn", "")) {
-        var whole = collector.tracer().spanBuilder("cairn txn").startSpan();
-        try (var _ = whole.makeCurrent()) {
-          return work.apply(RemoteTxnCluster.client(port, config, collector.tracer()));
+        var rootSpan = collector.tracer().spanBuilder("cairn txn").startSpan();
+        try (var _ = rootSpan.makeCurrent()) {
+          return work.apply(RemoteTxnCluster.client(transport, config, collector.tracer()));
         } finally {
-          whole.end();
+          rootSpan.end();
         }
       }
     }
@@ -100,13 +101,14 @@ public final class TxnCommand extends CommandGroup {
         change.accept(transaction);
         return switch (transaction.commit()) {
           case CommitOutcome.Committed _ -> Exit.OK;
-          case CommitOutcome.RolledBack(var why) ->
-              throw new CairnException(
-                  ErrorCode.REQUEST_FAILED, "transaction rolled back, nothing was written: " + why);
-          case CommitOutcome.Unknown(var why) ->
+          case CommitOutcome.RolledBack(var reason) ->
               throw new CairnException(
                   ErrorCode.REQUEST_FAILED,
-                  "transaction outcome unknown, it may or may not have committed: " + why);
+                  "transaction rolled back, nothing was written: " + reason);
+          case CommitOutcome.Unknown(var reason) ->
+              throw new CairnException(
+                  ErrorCode.REQUEST_FAILED,
+                  "transaction outcome unknown, it may or may not have committed: " + reason);
         };
       });
     }
@@ -148,13 +150,13 @@ public final class TxnCommand extends CommandGroup {
     @Override
     public Integer call() {
       var text = reads.flags.text();
-      var wanted = text.parse(key, "KEY");
-      var value = reads.with(snapshot -> snapshot.get(wanted));
+      var keyBytes = text.parse(key, "KEY");
+      var value = reads.with(snapshot -> snapshot.get(keyBytes));
       if (value.isEmpty()) {
         console.note("cairn: key not found: \"" + key + "\"");
         return Exit.FAILED;
       }
-      console.say(text.show(value.get()));
+      console.say(text.format(value.get()));
       return Exit.OK;
     }
   }
@@ -246,7 +248,7 @@ public final class TxnCommand extends CommandGroup {
       var begin = text.parse(prefix == null ? from : prefix, "start key");
       var end = prefix == null ? text.parse(to, "--to") : PrefixRange.end(begin);
       for (var pair : reads.with(snapshot -> snapshot.scan(begin, end, limit))) {
-        console.say(text.show(pair.getKey()) + "\t" + text.show(pair.getValue()));
+        console.say(text.format(pair.getKey()) + "\t" + text.format(pair.getValue()));
       }
       return Exit.OK;
     }

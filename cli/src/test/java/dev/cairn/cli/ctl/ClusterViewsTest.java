@@ -83,14 +83,14 @@ final class ClusterViewsTest {
   }
 
   @Test
-  void aTimestampIsTakenOrTakenApart() {
+  void aTimestampIsFetchedOrDecoded() {
     assertThat(ctl(Exit.OK, "tso", "395181938313123110").lines().toList().getLast())
         .isEqualTo("395181938313123110  2017-10-08T21:50:59.507Z  120102");
     assertThat(ctl(Exit.OK, "tso", "--json")).contains("\"physical\" : ");
   }
 
   @Test
-  void regionsAreChosen() {
+  void regionsAreFiltered() {
     bootstrap();
     assertThat(ctl(Exit.OK, "region", "--state", "miss-peer")).containsPattern("\n2 .*stores 1");
     assertThat(ctl(Exit.OK, "region", "--top", "size", "--limit", "1")).contains("stores 1");
@@ -101,7 +101,7 @@ final class ClusterViewsTest {
   }
 
   @Test
-  void whatIsHotIsShown() {
+  void hotRegionsAreShown() {
     bootstrap();
     assertThat(ctl(Exit.OK, "hot", "write")).startsWith("REGION  LEADER").hasLineCount(1);
     assertThat(ctl(Exit.OK, "hot", "read", "--json")).contains("\"as_leader\"");

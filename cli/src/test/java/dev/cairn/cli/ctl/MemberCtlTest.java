@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.cli.Main;
-import dev.cairn.cli.log.LogPage;
+import dev.cairn.cli.log.LogLevelRoute;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.pd.PdConfig;
@@ -30,7 +30,7 @@ final class MemberCtlTest {
   @BeforeEach
   void start() {
     var config = PdConfig.of(dir.resolve("pd"), "http://127.0.0.1:0").withName("one");
-    pd = PdServer.start(SystemEnv.create(), config, List.of(LogPage.of(false)));
+    pd = PdServer.start(SystemEnv.create(), config, List.of(LogLevelRoute.of(false)));
   }
 
   @AfterEach
@@ -66,7 +66,7 @@ final class MemberCtlTest {
   }
 
   @Test
-  void howMuchIsLoggedIsChangedWhileItRuns() {
+  void theLogLevelChangesAtRunTime() {
     assertThat(ctl(Exit.OK, "log", "error").lines().toList())
         .last()
         .asString()
@@ -88,7 +88,7 @@ final class MemberCtlTest {
   }
 
   @Test
-  void keyspacesAreMadeAndChanged() {
+  void keyspacesAreCreatedAndChanged() {
     assertThat(ctl(Exit.OK, "keyspace", "create", "shop"))
         .isEqualToIgnoringNewLines("keyspace shop, id 1, is enabled");
     assertThat(ctl(Exit.OK, "keyspace", "set", "shop", "disabled")).contains("is disabled");
@@ -98,7 +98,7 @@ final class MemberCtlTest {
   }
 
   @Test
-  void whatCannotBeSaysWhy() {
+  void rejectedChangesGiveAReason() {
     assertThat(member(Exit.FAILED, "delete", "name", "one"))
         .contains("cannot remove PD 'one': it is the only voter");
     assertThat(member(Exit.FAILED, "delete", "id", "9")).contains("not found, pd: 9");

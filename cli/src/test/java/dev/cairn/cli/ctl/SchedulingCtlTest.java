@@ -61,7 +61,7 @@ final class SchedulingCtlTest {
   }
 
   @Test
-  void schedulersAreSwitched() {
+  void schedulersAreAddedAndRemoved() {
     assertThat(ctl(Exit.OK, "scheduler", "list"))
         .containsPattern("balance-leader-scheduler +on +\\{\"batch\":4}\n");
     ctl(Exit.OK, "scheduler", "pause", "balance-leader-scheduler", "60");
@@ -79,7 +79,7 @@ final class SchedulingCtlTest {
   }
 
   @Test
-  void aRangeIsSpreadUnderItsName() {
+  void aScatterRangeSchedulerIsListedUnderItsName() {
     ctl(Exit.OK, "scheduler", "add", "scatter-range-scheduler", "t \\x80", "t0", "t");
     assertThat(ctl(Exit.OK, "scheduler", "list"))
         .contains("\"start-key\":\"t%20%80\",\"end-key\":\"t0\",\"range-name\":\"t\"");
@@ -91,7 +91,7 @@ final class SchedulingCtlTest {
   }
 
   @Test
-  void whatIsAskedOfARegionIsPassedOnAndRefused() {
+  void operatorsReachPdAndRejectionsAreReported() {
     assertThat(ctl(Exit.OK, "operator", "list")).isEqualTo("REGION  OPERATOR  KIND  STEPS\n");
     assertThat(ctl(Exit.FAILED, "operator", "add", "transfer-leader", "2", "1"))
         .contains("region 2 not found");
@@ -102,7 +102,7 @@ final class SchedulingCtlTest {
   }
 
   @Test
-  void leadershipIsHandedOverInUpstreamsWords() {
+  void leaderTransferAcceptsUpstreamSyntax() {
     assertThat(ctl(Exit.FAILED, "transfer-region-leader", "2", "1")).contains("region 2 not found");
     assertThat(ctl(Exit.FAILED, "--host", "h1:20160", "transfer-region-leader", "2", "1"))
         .contains("cluster not bootstrapped");

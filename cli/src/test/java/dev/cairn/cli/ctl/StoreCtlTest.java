@@ -77,7 +77,7 @@ final class StoreCtlTest {
   }
 
   @Test
-  void aStoreIsDeletedAndTakenBack() {
+  void aStoreDeletionCanBeCancelled() {
     assertThat(store(Exit.OK, "delete", "1"))
         .startsWith("store 1 is going offline with 1 Regions left to move; stop it when");
     assertThat(store(Exit.OK, "1")).contains("Offline");

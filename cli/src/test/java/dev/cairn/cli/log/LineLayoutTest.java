@@ -18,7 +18,7 @@ final class LineLayoutTest {
   @Test
   void anEventIsOneLineOfKeysAndValues(@TempDir Path dir) throws IOException {
     var file = dir.resolve("deep").resolve("cairn.log");
-    Logs.toFile(file, "info");
+    LogSetup.toFile(file, "info");
     var log = LoggerFactory.getLogger("test");
     log.atInfo()
         .addKeyValue("region", 7)
@@ -27,7 +27,7 @@ final class LineLayoutTest {
         .log("Leader elected");
     log.atDebug().log("not shown");
     log.atError().setCause(new IllegalStateException("boom")).log("It broke");
-    Logs.toStandardError("error");
+    LogSetup.toStandardError("error");
     var text = Files.readString(file);
     assertThat(text)
         .containsPattern(
@@ -39,10 +39,10 @@ final class LineLayoutTest {
   }
 
   @Test
-  void usersKeysAreLeftOutIfOneWantsThat(@TempDir Path dir) throws IOException {
+  void userKeysAreRedactedWhenConfigured(@TempDir Path dir) throws IOException {
     var file = dir.resolve("cairn.log");
-    Logs.toFile(file, "info");
-    Logs.adjust("warn", true);
+    LogSetup.toFile(file, "info");
+    LogSetup.adjust("warn", true);
     var log = LoggerFactory.getLogger("test");
     var key = Key.of("alice");
     log.atInfo().log("not important enough now");
@@ -52,8 +52,8 @@ final class LineLayoutTest {
         .addKeyValue("region", 7)
         .setCause(new IllegalStateException("no record at " + Printable.marked(key.bytes())))
         .log("It broke");
-    Logs.adjust("error", false);
-    Logs.toStandardError("error");
+    LogSetup.adjust("error", false);
+    LogSetup.toStandardError("error");
     assertThat(Files.readString(file))
         .contains("It broke key=? range=? region=7")
         .contains("IllegalStateException: no record at ?")
@@ -63,7 +63,7 @@ final class LineLayoutTest {
 
   @Test
   void anUnknownLevelIsRefused() {
-    assertThatThrownBy(() -> Logs.toStandardError("loud"))
+    assertThatThrownBy(() -> LogSetup.toStandardError("loud"))
         .isInstanceOf(CairnException.class)
         .hasMessageContaining("debug, info, warn, error");
   }

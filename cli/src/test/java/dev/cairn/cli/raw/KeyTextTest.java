@@ -24,23 +24,23 @@ final class KeyTextTest {
     var bytes = ByteString.copyFrom(HexFormat.of().parseHex(hex));
     assertThat(new KeyText(false).parse(text, "KEY")).isEqualTo(bytes);
     assertThat(new KeyText(true).parse(hex, "KEY")).isEqualTo(bytes);
-    assertThat(new KeyText(true).show(bytes)).isEqualTo(hex);
+    assertThat(new KeyText(true).format(bytes)).isEqualTo(hex);
   }
 
   @Test
-  void whatIsShownCanBeTypedAgain() {
+  void formattedBytesParseBack() {
     var all = new byte[256];
     for (int i = 0; i < all.length; i++) {
       all[i] = (byte) i;
     }
     var text = new KeyText(false);
     var bytes = ByteString.copyFrom(all);
-    assertThat(text.parse(text.show(bytes), "KEY")).isEqualTo(bytes);
+    assertThat(text.parse(text.format(bytes), "KEY")).isEqualTo(bytes);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"\\", "\\x1", "\\n", "a\\xZZ"})
-  void aBrokenEscapeIsRefusedWithItsName(String text) {
+  void anInvalidEscapeIsRejectedWithTheArgumentName(String text) {
     assertThatThrownBy(() -> new KeyText(false).parse(text, "KEY"))
         .isInstanceOf(CairnException.class)
         .hasMessageContaining("KEY");

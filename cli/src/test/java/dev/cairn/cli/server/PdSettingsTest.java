@@ -12,14 +12,14 @@ import org.junit.jupiter.api.Test;
 
 final class PdSettingsTest {
   private static PdConfig bound(String toml, String... flags) {
-    var settings = new SettingsFile().with("--set", List.of(flags)).over(null);
+    var settings = new ConfigSourceBuilder().with("--set", List.of(flags)).build(null);
     return ConfigBinder.bind(
             ConfigBinder.bind(PdSettings.defaults(), ConfigSource.toml("pd.toml", toml)), settings)
         .toConfig();
   }
 
   @Test
-  void theFileHasAllThatCanBeSetWhilePdRuns() {
+  void theFileAcceptsEveryDynamicSetting() {
     var config =
         bound(
             """
@@ -47,7 +47,7 @@ final class PdSettingsTest {
   }
 
   @Test
-  void whatIsWrongIsNamedWithItsPlace() {
+  void anInvalidSettingIsReportedWithItsLocation() {
     assertThatThrownBy(() -> bound("[schedule]\nleader-schedule-limit = -1"))
         .hasMessageContaining("pd.toml:1: [schedule]: leader-schedule-limit must not be negative");
     assertThatThrownBy(() -> bound("[replication]\nmax-replicas = 16"))

@@ -28,7 +28,7 @@ final class SimCommandTest {
   }
 
   @Test
-  void aRunTellsWhatItDidAndThatNothingWasFound() {
+  void aCleanRunPrintsASummaryAndNoViolation() {
     assertThat(sim("--seed 42 --seconds 5")).isEqualTo(Exit.OK);
     assertThat(err.toString()).contains("seed 42: ", "trace hash ", "no violations found");
   }
@@ -44,7 +44,7 @@ final class SimCommandTest {
   }
 
   @Test
-  void aMistakeIsShownWithSeedInvariantHistoryAndEvents() throws IOException {
+  void aMutantIsReportedWithSeedInvariantHistoryAndEvents() throws IOException {
     var picture = home.resolve("run.html");
     assertThat(
             sim(
@@ -62,7 +62,7 @@ final class SimCommandTest {
   }
 
   @Test
-  void faultsAndMistakesAreListed() {
+  void faultsAndMutantsAreListed() {
     assertThat(sim("--list")).isEqualTo(Exit.OK);
     assertThat(out.toString()).contains("one-way", "lying-disk", "tso-reset");
   }
@@ -77,7 +77,7 @@ final class SimCommandTest {
     "--seconds 0, must be positive",
     "--threads 0, --threads",
   })
-  void whatCannotBeIsRefusedInOneLine(String line, String named) {
+  void invalidOptionsAreRejectedInOneLine(String line, String named) {
     assertThat(sim(line)).isEqualTo(Exit.USAGE);
     assertThat(err.toString()).startsWith("cairn: ").contains(named).hasLineCount(1);
   }

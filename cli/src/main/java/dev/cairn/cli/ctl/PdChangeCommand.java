@@ -9,14 +9,14 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 
 /// Base of commands that send one change to PD and print the response.
-abstract class PdChange implements Callable<Integer> {
+abstract class PdChangeCommand implements Callable<Integer> {
   static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
   private final Console console;
 
   @Mixin private final CtlFlags flags = new CtlFlags();
 
-  PdChange(Console console) {
+  PdChangeCommand(Console console) {
     this.console = console;
   }
 
@@ -33,8 +33,8 @@ abstract class PdChange implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    var answer = send(flags.http());
-    console.say(flags.json() ? PdHttpClient.pretty(answer) : answer.asText());
+    var response = send(flags.http());
+    console.say(flags.json() ? PdHttpClient.pretty(response) : response.asText());
     return Exit.OK;
   }
 }

@@ -14,42 +14,42 @@ import kvproto.pdpb.Region;
 
 /// Waits until a cluster is ready: all stores are registered with PD, and the first Region has a
 /// leader and all its replicas.
-final class Progress {
-  private static final Duration LOOK_INTERVAL = Duration.ofMillis(100);
-  private static final Duration SAY_INTERVAL = Duration.ofSeconds(2);
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+final class ReadinessWaiter {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  private static final Duration REPORT_DELAY = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  private final Plan plan;
+  private final PlaygroundConfig plan;
   private final Console console;
-  private final CompletableFuture<Throwable> broken;
-  private String said = "";
+  private final CompletableFuture<Throwable> failure;
+  private String lastStatus = "";
 
-  /// `broken` completes if a server fails during the wait.
-  Progress(Plan plan, Console console, CompletableFuture<Throwable> broken) {
+  /// `failure` completes if a server fails during the wait.
+  ReadinessWaiter(PlaygroundConfig plan, Console console, CompletableFuture<Throwable> failure) {
     this.plan = plan;
     this.console = console;
-    this.broken = broken;
+    this.failure = failure;
   }
 
   void await() {
-    long begun = System.nanoTime();
-    long sayAt = begun + SAY_INTERVAL.toNanos();
+    long startNanos = System.nanoTime();
+    long reportAt = startNanos + REPORT_DELAY.toNanos();
     try (var cluster =
         ClusterConnection.connect(List.of(plan.pdAddress()), Duration.ofSeconds(2), 1)) {
-      while (System.nanoTime() - begun < PATIENCE.toNanos()) {
+      while (System.nanoTime() - startNanos < TIMEOUT.toNanos()) {
         var missing = missing(cluster.pd());
         if (missing.isEmpty()) {
           return;
         }
-        if (System.nanoTime() - sayAt > 0 && !missing.equals(said)) {
+        if (System.nanoTime() - reportAt > 0 && !missing.equals(lastStatus)) {
           console.note("  waiting: " + missing);
-          said = missing;
+          lastStatus = missing;
         }
-        if (broken.isDone()) {
+        if (failure.isDone()) {
           throw new CairnException(
-              ErrorCode.REQUEST_FAILED, "a playground server failed", broken.join());
+              ErrorCode.REQUEST_FAILED, "a playground server failed", failure.join());
         }
-        Thread.sleep(LOOK_INTERVAL);
+        Thread.sleep(POLL_INTERVAL);
       }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
@@ -57,13 +57,13 @@ final class Progress {
     }
     throw new CairnException(
         ErrorCode.REQUEST_FAILED,
-        "the playground was not ready after " + PATIENCE.toMinutes() + " minutes: " + said);
+        "the playground was not ready after " + TIMEOUT.toMinutes() + " minutes: " + lastStatus);
   }
 
   /// What the cluster still lacks; empty when it is ready.
   private String missing(PdClient pd) {
     try {
-      return ask(pd);
+      return queryStatus(pd);
     } catch (CairnException failed) {
       if (failed.code() == ErrorCode.PD_UNREACHABLE) {
         return "PD is starting";
@@ -72,7 +72,7 @@ final class Progress {
     }
   }
 
-  private String ask(PdClient pd) {
+  private String queryStatus(PdClient pd) {
     if (!PdClient.await(pd.isBootstrapped())) {
       return "the first store is bootstrapping the cluster";
     }
@@ -84,13 +84,13 @@ final class Progress {
     if (region.isEmpty() || !region.get().hasLeader() || region.get().getLeader().getId() == 0) {
       return "the first Region has no leader yet";
     }
-    long replicas = complete(region.get());
+    long replicas = countCaughtUpVoters(region.get());
     return replicas >= plan.replicas()
         ? ""
         : replicas + " of " + plan.replicas() + " replicas of the first Region";
   }
 
-  private static long complete(Region region) {
+  private static long countCaughtUpVoters(Region region) {
     return region.getRegion().getPeersList().stream()
         .filter(peer -> peer.getRole() == PeerRole.Voter)
         .filter(peer -> !region.getPendingPeersList().contains(peer))

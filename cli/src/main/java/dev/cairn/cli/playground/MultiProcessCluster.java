@@ -16,14 +16,14 @@ import java.util.concurrent.CompletableFuture;
 
 /// Runs each playground server as a child process, with its own configuration and log file. A
 /// server that dies is reported and not restarted, so that users can test failures.
-final class ProcessParts implements Parts {
-  private final Plan plan;
+final class MultiProcessCluster implements PlaygroundCluster {
+  private final PlaygroundConfig plan;
   private final Console console;
   private final Map<String, Process> children = new LinkedHashMap<>();
-  private final CompletableFuture<Throwable> broken = new CompletableFuture<>();
+  private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
   private volatile boolean stopping;
 
-  ProcessParts(Plan plan, Console console) {
+  MultiProcessCluster(PlaygroundConfig plan, Console console) {
     this.plan = plan;
     this.console = console;
   }
@@ -49,41 +49,41 @@ final class ProcessParts implements Parts {
       var child = ChildServer.start(log, List.of(), List.of(command, "--config", file.toString()));
       children.put(name, child);
       console.note("  " + name + " is process " + child.pid() + ", log " + log);
-      var _ = child.onExit().thenAccept(ended -> died(name, ended, log));
+      var _ = child.onExit().thenAccept(exited -> onExit(name, exited, log));
     } catch (IOException failed) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED, name + " failed to start: " + failed.getMessage(), failed);
     }
   }
 
-  private void died(String name, Process ended, Path log) {
+  private void onExit(String name, Process exited, Path log) {
     if (stopping) {
       return;
     }
-    var what = name + " (process " + ended.pid() + ") exited with code " + ended.exitValue();
-    console.note("cairn: " + what + " (see " + log + ")");
-    broken.complete(new CairnException(ErrorCode.REQUEST_FAILED, what + "; see " + log));
+    var message = name + " (process " + exited.pid() + ") exited with code " + exited.exitValue();
+    console.note("cairn: " + message + " (see " + log + ")");
+    failure.complete(new CairnException(ErrorCode.REQUEST_FAILED, message + "; see " + log));
   }
 
   @Override
-  public CompletableFuture<Throwable> broken() {
-    return broken;
+  public CompletableFuture<Throwable> failure() {
+    return failure;
   }
 
   @Override
-  public boolean endsWhenBroken() {
+  public boolean exitsOnFailure() {
     return false;
   }
 
   @Override
   public synchronized void stop() {
     stopping = true;
-    var last = new ArrayList<>(children.entrySet()).reversed();
-    for (var child : last) {
+    var newestFirst = new ArrayList<>(children.entrySet()).reversed();
+    for (var child : newestFirst) {
       if (!child.getKey().equals("pd")) {
         child.getValue().destroy();
       }
     }
-    last.forEach(child -> ChildServer.end(child.getValue()));
+    newestFirst.forEach(child -> ChildServer.stop(child.getValue()));
   }
 }

@@ -8,7 +8,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
 /// The mutually exclusive options that filter the list of Regions.
-final class RegionChoice {
+final class RegionFilterOptions {
   private static final List<String> STATES =
       List.of(
           "miss-peer",
@@ -19,7 +19,7 @@ final class RegionChoice {
           "learner-peer",
           "empty-region");
 
-  private static final List<String> AMOUNTS =
+  private static final List<String> TOP_METRICS =
       List.of("size", "keys", "writeflow", "readflow", "version", "confver");
 
   @Option(
@@ -57,8 +57,8 @@ final class RegionChoice {
   private boolean undecodable;
 
   /// Filters the Regions that PD returned for [#path].
-  JsonNode filter(JsonNode answer) {
-    return undecodable ? UndecodableRegions.filter(answer) : answer;
+  JsonNode filter(JsonNode response) {
+    return undecodable ? UndecodableRegions.filter(response) : response;
   }
 
   /// The PD API path for this filter. An invalid value is a usage error of `command`.
@@ -70,7 +70,7 @@ final class RegionChoice {
       return "/regions/check/" + oneOf(command, STATES, state);
     }
     if (top != null) {
-      return "/regions/" + oneOf(command, AMOUNTS, top) + "?limit=" + limit;
+      return "/regions/" + oneOf(command, TOP_METRICS, top) + "?limit=" + limit;
     }
     return store == null ? "/regions/sibling/" + beside : "/regions/store/" + store;
   }

@@ -12,14 +12,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A client of one store's HTTP status port, at the address registered with PD.
-record StoreHttp(long id, HostPort address, JsonHttpClient http) {
+record StoreStatusClient(long id, HostPort address, JsonHttpClient http) {
   /// The store with this ID, or all stores that PD lists if it is null.
-  static List<StoreHttp> of(PdHttpClient pd, JsonHttpClient http, @Nullable Long id) {
-    var found = new ArrayList<StoreHttp>();
-    for (var one : pd.get("/stores").path("stores")) {
-      var store = one.path("store");
+  static List<StoreStatusClient> of(PdHttpClient pd, JsonHttpClient http, @Nullable Long id) {
+    var found = new ArrayList<StoreStatusClient>();
+    for (var entry : pd.get("/stores").path("stores")) {
+      var store = entry.path("store");
       if (id == null || store.path("id").asLong() == id) {
-        found.add(new StoreHttp(store.path("id").asLong(), statusAddress(store), http));
+        found.add(new StoreStatusClient(store.path("id").asLong(), statusAddress(store), http));
       }
     }
     if (found.isEmpty()) {
@@ -34,12 +34,12 @@ record StoreHttp(long id, HostPort address, JsonHttpClient http) {
   /// process.
   private static HostPort statusAddress(JsonNode store) {
     var status = HostPort.parse(store.path("status_address").asText(), "a status address");
-    var clients = HostPort.parse(store.path("address").asText(), "a store's address");
-    if (isLoopback(status) && !isLoopback(clients)) {
+    var clientAddress = HostPort.parse(store.path("address").asText(), "a store's address");
+    if (isLoopback(status) && !isLoopback(clientAddress)) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED,
           "store %s advertises the status address %s, which only its own machine can reach; start it with --status-addr %s:%d"
-              .formatted(store.path("id").asText(), status, clients.host(), status.port()));
+              .formatted(store.path("id").asText(), status, clientAddress.host(), status.port()));
     }
     return status;
   }
@@ -52,23 +52,23 @@ record StoreHttp(long id, HostPort address, JsonHttpClient http) {
 
   /// Sends a GET and returns the body. Throws [CairnException] on an error status or connection
   /// failure.
-  String ask(String path) {
+  String get(String path) {
     return send("GET", path, null);
   }
 
-  /// Like [#ask], for a POST.
-  String change(String path, JsonNode form) {
-    return send("POST", path, form.toString());
+  /// Like [#get], for a POST.
+  String post(String path, JsonNode body) {
+    return send("POST", path, body.toString());
   }
 
   private String send(String method, String path, @Nullable String json) {
     try {
-      var answer = http.send(method, http.uri(address, path), json);
-      if (answer.statusCode() == 200) {
-        return answer.body();
+      var response = http.send(method, http.uri(address, path), json);
+      if (response.statusCode() == 200) {
+        return response.body();
       }
       throw new CairnException(
-          ErrorCode.REQUEST_FAILED, "store " + id + " returned: " + answer.body().strip());
+          ErrorCode.REQUEST_FAILED, "store " + id + " returned: " + response.body().strip());
     } catch (IOException failed) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED,

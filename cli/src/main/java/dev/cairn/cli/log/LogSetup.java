@@ -28,13 +28,13 @@ import org.slf4j.LoggerFactory;
 
 /// Configures logging for the process. By default only errors are logged, to standard error, which
 /// suits the client commands.
-public final class Logs {
+public final class LogSetup {
   private static final String FILE_SIZE_MAX = "128MB";
   private static final int FILES_KEPT = 5;
 
   private static volatile @Nullable NonBlockingAppender serverLog;
 
-  private Logs() {}
+  private LogSetup() {}
 
   /// Sends a server's log to standard error. `level` is debug, info, warn or error.
   public static void toStandardError(String level) {
@@ -83,7 +83,7 @@ public final class Logs {
     var context = context();
     context.putProperty(LineLayout.REDACTS, Boolean.toString(redacts));
     context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(parsed);
-    quieten(context, parsed);
+    limitLibraryLogs(context, parsed);
   }
 
   /// The current log level, in lower case.
@@ -159,11 +159,11 @@ public final class Logs {
     root.detachAndStopAllAppenders();
     root.addAppender(appender);
     root.setLevel(level);
-    quieten(context, level);
+    limitLibraryLogs(context, level);
   }
 
   /// Limits libraries to warnings and errors.
-  private static void quieten(LoggerContext context, Level level) {
+  private static void limitLibraryLogs(LoggerContext context, Level level) {
     var library = level.isGreaterOrEqual(Level.WARN) ? level : Level.WARN;
     for (var name : new String[] {"io.grpc", "io.netty", "com.linecorp.armeria"}) {
       context.getLogger(name).setLevel(library);

@@ -21,13 +21,13 @@ import picocli.CommandLine.Spec;
 
 /// The subcommands of `cairn ctl store` that change stores. Each prints the effect or, with
 /// `--json`, the store's new state.
-final class StoreChanges {
+final class StoreSubcommands {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
-  private StoreChanges() {}
+  private StoreSubcommands() {}
 
   /// A command that changes one store.
-  abstract static class OneStore implements Callable<Integer> {
+  abstract static class StoreChangeCommand implements Callable<Integer> {
     private final Console console;
 
     @Mixin private final CtlFlags flags = new CtlFlags();
@@ -35,7 +35,7 @@ final class StoreChanges {
     @Parameters(index = "0", paramLabel = "ID", description = "Store ID.")
     private long id;
 
-    OneStore(Console console) {
+    StoreChangeCommand(Console console) {
       this.console = console;
     }
 
@@ -46,8 +46,8 @@ final class StoreChanges {
     public Integer call() {
       var pd = flags.http();
       var store = "/store/" + Long.toUnsignedString(id);
-      var news = change(pd, store);
-      console.say(flags.json() ? PdHttpClient.pretty(pd.get(store)) : news);
+      var message = change(pd, store);
+      console.say(flags.json() ? PdHttpClient.pretty(pd.get(store)) : message);
       return Exit.OK;
     }
 
@@ -73,7 +73,7 @@ final class StoreChanges {
         "  cairn ctl store delete 4",
         "  cairn ctl store delete 4 --force"
       })
-  static final class Delete extends OneStore {
+  static final class Delete extends StoreChangeCommand {
     @Option(
         names = "--force",
         description = {
@@ -112,7 +112,7 @@ final class StoreChanges {
         "Cancels the removal of a store. Not possible after --force or once it is Tombstone.",
         ""
       })
-  static final class CancelDelete extends OneStore {
+  static final class CancelDelete extends StoreChangeCommand {
     CancelDelete(Console console) {
       super(console);
     }
@@ -134,7 +134,7 @@ final class StoreChanges {
         "PD keeps their IDs, so that nothing waits for these stores and no ID is reused.",
         ""
       })
-  static final class RemoveTombstone extends PdChange {
+  static final class RemoveTombstone extends PdChangeCommand {
     RemoveTombstone(Console console) {
       super(console);
     }
@@ -161,7 +161,7 @@ final class StoreChanges {
         "  cairn ctl store label 4 zone=a rack=7",
         "  cairn ctl store label 4 --remove rack"
       })
-  static final class Label extends OneStore {
+  static final class Label extends StoreChangeCommand {
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -196,9 +196,9 @@ final class StoreChanges {
         pd.send("DELETE", store + "/label", NODES.textNode(key));
       }
       if (!labels.isEmpty() || replace) {
-        var form = NODES.objectNode();
-        labels.forEach(form::put);
-        pd.send("POST", store + "/label" + (replace ? "?force" : ""), form);
+        var body = NODES.objectNode();
+        labels.forEach(body::put);
+        pd.send("POST", store + "/label" + (replace ? "?force" : ""), body);
       }
       return String.join("\n", StoreCtl.table(pd.get(store)).lines());
     }
@@ -217,7 +217,7 @@ final class StoreChanges {
         "For a machine twice as large as the others:",
         "  cairn ctl store weight 4 2 2"
       })
-  static final class Weight extends OneStore {
+  static final class Weight extends StoreChangeCommand {
     @Parameters(index = "1", paramLabel = "LEADERS", description = "Leader weight.")
     private double leaders;
 
@@ -272,7 +272,7 @@ final class StoreChanges {
         paramLabel = "ID|all|KEY=VALUE",
         description =
             "One store, all current and future stores, or the stores that have this label now.")
-    private @Nullable String which;
+    private @Nullable String selector;
 
     @Parameters(
         index = "1",
@@ -302,43 +302,43 @@ final class StoreChanges {
     @Override
     public Integer call() {
       var pd = flags.http();
-      if (which != null) {
+      if (selector != null) {
         if (rate == null) {
           throw new ParameterException(
-              spec.commandLine(), "missing rate in peers per minute: limit " + which + " RATE");
+              spec.commandLine(), "missing rate in peers per minute: limit " + selector + " RATE");
         }
-        set(pd, which, rate);
+        set(pd, selector, rate);
       }
       var limits = pd.get("/stores/limit");
       return flags.show(console, limits, table(limits));
     }
 
     private void set(PdHttpClient pd, String store, double perMinute) {
-      var form = NODES.objectNode().put("rate", perMinute);
+      var body = NODES.objectNode().put("rate", perMinute);
       if (kind != null) {
-        form.put("type", kind);
+        body.put("type", kind);
       }
       int equals = store.indexOf('=');
       if (equals > 0) {
-        form.putObject("labels").put(store.substring(0, equals), store.substring(equals + 1));
+        body.putObject("labels").put(store.substring(0, equals), store.substring(equals + 1));
       } else if (!store.equals("all") && !store.matches("\\d+")) {
         throw new ParameterException(
             spec.commandLine(),
             "'" + store + "' is not a store ID, 'all', or a label such as disk=hdd");
       }
       var path = store.matches("\\d+") ? "/store/" + store + "/limit" : "/stores/limit";
-      pd.send("POST", path + (seconds == null ? "" : "?ttlSecond=" + seconds), form);
+      pd.send("POST", path + (seconds == null ? "" : "?ttlSecond=" + seconds), body);
     }
 
     private static TextTable table(JsonNode limits) {
       var table = new TextTable("STORE", "ADD-PEER/MIN", "REMOVE-PEER/MIN");
       limits
           .properties()
-          .forEach(one ->
+          .forEach(entry ->
               table.row(
-                  one.getKey(),
-                  one.getValue().path("add-peer").asText(),
-                  one.getValue().path("remove-peer").asText()));
+                  entry.getKey(),
+                  entry.getValue().path("add-peer").asText(),
+                  entry.getValue().path("remove-peer").asText()));
       return table;
     }
   }

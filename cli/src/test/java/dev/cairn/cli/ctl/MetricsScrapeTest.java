@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-final class ScrapeTest {
+final class MetricsScrapeTest {
   private static final String BEFORE =
       """
       # TYPE tikv_grpc_msg_duration_seconds histogram
@@ -23,8 +23,8 @@ final class ScrapeTest {
       process_cpu_seconds_total 5.5
       """;
 
-  private final Scrape before = Scrape.parse(0, BEFORE);
-  private final Scrape after = Scrape.parse(2_000_000_000, AFTER);
+  private final MetricsScrape before = MetricsScrape.parse(0, BEFORE);
+  private final MetricsScrape after = MetricsScrape.parse(2_000_000_000, AFTER);
 
   @Test
   void countersBecomeRates() {
@@ -34,13 +34,13 @@ final class ScrapeTest {
   }
 
   @Test
-  void bucketsBecomeQuantilesOfWhatCameSince() {
-    var latencies = new Latencies();
-    latencies.add(after.answered(before, "raw_put"));
+  void bucketDeltasBecomeQuantiles() {
+    var latencies = new LatencyHistogram();
+    latencies.add(after.latencyBuckets(before, "raw_put"));
     assertThat(latencies.count()).isEqualTo(100);
     assertThat(latencies.quantile(0.5)).isEqualTo(0.001);
     assertThat(latencies.quantile(0.99)).isEqualTo(0.002);
     assertThat(latencies.quantile(1)).isInfinite();
-    assertThat(new Latencies().quantile(0.5)).isZero();
+    assertThat(new LatencyHistogram().quantile(0.5)).isZero();
   }
 }

@@ -3,8 +3,8 @@ package dev.cairn.cli.playground;
 import dev.cairn.base.config.ConfigBinder;
 import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.env.SystemMemory;
+import dev.cairn.cli.server.ConfigSourceBuilder;
 import dev.cairn.cli.server.PdSettings;
-import dev.cairn.cli.server.SettingsFile;
 import dev.cairn.server.config.StoreServerConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// The configuration of a playground's servers.
 ///
 /// @param stores store n is at index n - 1
-record Plan(Path dir, String pdAddress, PdSettings pd, List<StoreServerConfig> stores) {
+record PlaygroundConfig(Path dir, String pdAddress, PdSettings pd, List<StoreServerConfig> stores) {
   private static final String HOST = "127.0.0.1:";
 
   /// The block caches of all stores together get one part in this many of the machine's memory.
@@ -24,19 +24,19 @@ record Plan(Path dir, String pdAddress, PdSettings pd, List<StoreServerConfig> s
   record Ports(int pd, int store, int status) {}
 
   /// The configuration files for every store and for PD.
-  record Files(@Nullable Path kv, @Nullable Path pd) {}
+  record ConfigFiles(@Nullable Path kv, @Nullable Path pd) {}
 
-  static Plan of(Path dir, int stores, Ports ports, Files files) {
+  static PlaygroundConfig of(Path dir, int stores, Ports ports, ConfigFiles files) {
     var pdAddress = HOST + ports.pd;
     var pdFlags =
-        new SettingsFile()
+        new ConfigSourceBuilder()
             .with("--pd-port", "client-urls", "http://" + pdAddress)
             .with("--data-dir", "data-dir", dir.resolve("pd"));
     var pd = ConfigBinder.bind(PdSettings.defaults(), sources(files.pd, "--pd.config", pdFlags));
     var configs = new ArrayList<StoreServerConfig>();
     for (int n = 0; n < stores; n++) {
       var flags =
-          new SettingsFile()
+          new ConfigSourceBuilder()
               .with("--store-port", "server.addr", HOST + (ports.store + n))
               .with("--status-port", "server.status-addr", HOST + (ports.status + n))
               .with("--data-dir", "storage.data-dir", dir.resolve("store-" + (n + 1)))
@@ -46,22 +46,23 @@ record Plan(Path dir, String pdAddress, PdSettings pd, List<StoreServerConfig> s
               ConfigBinder.bind(StoreServerConfig.DEFAULT, defaults(stores)),
               sources(files.kv, "--kv.config", flags)));
     }
-    return new Plan(dir, pdAddress, pd, List.copyOf(configs));
+    return new PlaygroundConfig(dir, pdAddress, pd, List.copyOf(configs));
   }
 
   /// The stores share one machine and stop together, so none waits to transfer its leaders.
   private static ConfigSource[] defaults(int stores) {
     long cacheMebibytes = (SystemMemory.read().totalBytes() >> 20) / CACHE_SHARE / stores;
-    return new SettingsFile()
+    return new ConfigSourceBuilder()
         .with("playground", "storage.block-cache.capacity", cacheMebibytes + "MiB")
         .with("playground", "raft-engine.memory-limit", "32MiB")
         .with("playground", "server.shutdown-wait", "0s")
-        .over(null);
+        .build(null);
   }
 
-  private static ConfigSource[] sources(@Nullable Path file, String flag, SettingsFile flags) {
-    var sources = new ArrayList<>(SettingsFile.read(file, flag));
-    sources.addAll(List.of(flags.over(null)));
+  private static ConfigSource[] sources(
+      @Nullable Path file, String flag, ConfigSourceBuilder flags) {
+    var sources = new ArrayList<>(ConfigSourceBuilder.read(file, flag));
+    sources.addAll(List.of(flags.build(null)));
     return sources.toArray(ConfigSource[]::new);
   }
 

@@ -1,6 +1,6 @@
 package dev.cairn.cli.server;
 
-import dev.cairn.cli.log.Logs;
+import dev.cairn.cli.log.LogSetup;
 import dev.cairn.cli.terminal.Exit;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,10 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Keeps a server process running until a signal (SIGTERM or SIGINT, graceful) or a fatal error.
-public final class Lifetime {
-  private static final Logger LOG = LoggerFactory.getLogger(Lifetime.class);
+public final class ServerLifecycle {
+  private static final Logger LOG = LoggerFactory.getLogger(ServerLifecycle.class);
 
-  private Lifetime() {}
+  private ServerLifecycle() {}
 
   /// Waits until `fatal` completes, closes the server and returns the exit code. On a signal it
   /// does not return; a shutdown hook closes the server.
@@ -23,37 +23,37 @@ public final class Lifetime {
     return await(close, fatal, _ -> false);
   }
 
-  /// As above, but a cause that `dismissed` accepts is a normal exit.
+  /// As above, but a cause that `isNormalExit` accepts is a normal exit.
   static int await(
-      Runnable close, CompletableFuture<Throwable> fatal, Predicate<Throwable> dismissed) {
+      Runnable close, CompletableFuture<Throwable> fatal, Predicate<Throwable> isNormalExit) {
     var closed = new AtomicBoolean();
-    Runnable once =
+    Runnable closeOnce =
         () -> {
           if (closed.compareAndSet(false, true)) {
             close.run();
-            Logs.flush();
+            LogSetup.flush();
           }
         };
-    Runtime.getRuntime().addShutdownHook(new Thread(once, "shutdown"));
-    var told = fatal.join();
-    var inner = told instanceof CompletionException ? told.getCause() : null;
-    var cause = inner == null ? told : inner;
-    if (dismissed.test(cause)) {
+    Runtime.getRuntime().addShutdownHook(new Thread(closeOnce, "shutdown"));
+    var failure = fatal.join();
+    var inner = failure instanceof CompletionException ? failure.getCause() : null;
+    var cause = inner == null ? failure : inner;
+    if (isNormalExit.test(cause)) {
       LOG.atInfo().log("shutting down: {}", cause.getMessage());
-      once.run();
+      closeOnce.run();
       return Exit.OK;
     }
     LOG.atError()
         .setCause(cause)
         .log("fatal server error; the process exits. Fix the cause below, then restart it");
-    once.run();
+    closeOnce.run();
     return Exit.FAILED;
   }
 
   /// Shuts down gracefully when standard input closes, which means that the parent process has
   /// exited.
-  public static void endWithParent() {
-    Thread.ofPlatform().daemon().name("parent").start(Lifetime::watchParent);
+  public static void exitWithParent() {
+    Thread.ofPlatform().daemon().name("parent").start(ServerLifecycle::watchParent);
   }
 
   @SuppressWarnings("SystemIn") // its only reader
@@ -62,9 +62,9 @@ public final class Lifetime {
       while (in.read() >= 0) {
         // Only the end of the input matters.
       }
-    } catch (IOException ended) {
+    } catch (IOException e) {
       LOG.atDebug()
-          .setCause(ended)
+          .setCause(e)
           .log("standard input failed; assuming that the parent process exited");
     }
     Runtime.getRuntime().exit(Exit.OK);

@@ -12,11 +12,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Collects a server's configuration sources: an optional TOML file, overridden by flags.
-public final class SettingsFile {
+public final class ConfigSourceBuilder {
   private final List<ConfigSource.Flag> flags = new ArrayList<>();
 
   /// Starts without flags.
-  public SettingsFile() {}
+  public ConfigSourceBuilder() {}
 
   /// Reads `file`, which was given with `flag`; empty if `file` is null.
   public static List<ConfigSource> read(@Nullable Path file, String flag) {
@@ -35,7 +35,7 @@ public final class SettingsFile {
   }
 
   /// Sets `key` unless `value` is null, which means that the flag was not given.
-  public SettingsFile with(String flag, String key, @Nullable Object value) {
+  public ConfigSourceBuilder with(String flag, String key, @Nullable Object value) {
     if (value != null) {
       flags.add(new ConfigSource.Flag(flag, key, value.toString()));
     }
@@ -43,7 +43,7 @@ public final class SettingsFile {
   }
 
   /// Adds the `key=value` settings given with `flag`.
-  public SettingsFile with(String flag, List<String> settings) {
+  public ConfigSourceBuilder with(String flag, List<String> settings) {
     for (var setting : settings) {
       var equals = setting.indexOf('=');
       if (equals <= 0) {
@@ -58,7 +58,7 @@ public final class SettingsFile {
   }
 
   /// The sources in increasing precedence: the file, then the flags.
-  public ConfigSource[] over(@Nullable Path file) {
+  public ConfigSource[] build(@Nullable Path file) {
     var sources = new ArrayList<>(read(file, "--config"));
     sources.add(ConfigSource.flags(flags));
     return sources.toArray(ConfigSource[]::new);

@@ -7,22 +7,22 @@ import dev.cairn.net.status.StatusRoute;
 
 /// The HTTP route that reads and sets PD's log level, at the path that `pd-ctl log` uses. Bodies
 /// are JSON strings.
-public final class LogPage {
+public final class LogLevelRoute {
   private static final String PATH = "/pd/api/v1/admin/log";
 
-  private LogPage() {}
+  private LogLevelRoute() {}
 
   /// Creates the route. A change lasts until the process exits.
   ///
   /// @param redacts whether user keys are redacted from the log
   public static StatusRoute of(boolean redacts) {
-    return new StatusRoute(PATH, _ -> json(200, Logs.level()))
-        .with(asked -> change(asked.strip().replace("\"", ""), redacts));
+    return new StatusRoute(PATH, _ -> json(200, LogSetup.level()))
+        .with(body -> change(body.strip().replace("\"", ""), redacts));
   }
 
   private static StatusReply change(String level, boolean redacts) {
     try {
-      Logs.adjust(level, redacts);
+      LogSetup.adjust(level, redacts);
       return json(200, "The log level is updated.");
     } catch (CairnException unknown) {
       return json(400, String.valueOf(unknown.getMessage()));

@@ -10,11 +10,11 @@ import java.util.TreeSet;
 /// One scrape of a process's metrics, keyed by name and labels in Prometheus text format.
 ///
 /// @param nanos the time of the scrape on the local monotonic clock
-record Scrape(long nanos, Map<String, Double> samples) {
+record MetricsScrape(long nanos, Map<String, Double> samples) {
   private static final String REQUESTS = "tikv_grpc_msg_duration_seconds";
   private static final double NANOS_PER_SECOND = 1e9;
 
-  static Scrape parse(long nanos, String text) {
+  static MetricsScrape parse(long nanos, String text) {
     var samples = new HashMap<String, Double>();
     for (var line : text.lines().toList()) {
       int blank = line.lastIndexOf(' ');
@@ -22,7 +22,7 @@ record Scrape(long nanos, Map<String, Double> samples) {
         samples.put(line.substring(0, blank), number(line.substring(blank + 1)));
       }
     }
-    return new Scrape(nanos, samples);
+    return new MetricsScrape(nanos, samples);
   }
 
   private static double number(String text) {
@@ -38,7 +38,7 @@ record Scrape(long nanos, Map<String, Double> samples) {
   }
 
   /// The counter's rate per second since `before`.
-  double perSecond(Scrape before, String sample) {
+  double perSecond(MetricsScrape before, String sample) {
     double seconds = (nanos - before.nanos) / NANOS_PER_SECOND;
     return Math.max(0, value(sample) - before.value(sample)) / seconds;
   }
@@ -57,15 +57,15 @@ record Scrape(long nanos, Map<String, Double> samples) {
 
   /// The cumulative latency buckets, by upper bound in seconds, of requests of this type since
   /// `before`.
-  NavigableMap<Double, Double> answered(Scrape before, String type) {
-    var upTo = new TreeMap<Double, Double>();
+  NavigableMap<Double, Double> latencyBuckets(MetricsScrape before, String type) {
+    var buckets = new TreeMap<Double, Double>();
     var bucket = REQUESTS + "_bucket{type=\"" + type + "\",le=\"";
-    for (var one : samples.entrySet()) {
-      if (one.getKey().startsWith(bucket)) {
-        var bound = one.getKey().substring(bucket.length(), one.getKey().length() - 2);
-        upTo.put(number(bound), one.getValue() - before.value(one.getKey()));
+    for (var entry : samples.entrySet()) {
+      if (entry.getKey().startsWith(bucket)) {
+        var bound = entry.getKey().substring(bucket.length(), entry.getKey().length() - 2);
+        buckets.put(number(bound), entry.getValue() - before.value(entry.getKey()));
       }
     }
-    return upTo;
+    return buckets;
   }
 }

@@ -10,40 +10,42 @@ import java.util.Comparator;
 import java.util.List;
 
 /// Computes split keys that divide a range evenly, treating keys as base-256 fractions.
-final class Cuts {
+final class SplitKeyGenerator {
   static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
-  private static final int MORE_BYTES = 4;
+  private static final int EXTRA_BYTES = 4;
 
-  private Cuts() {}
+  private SplitKeyGenerator() {}
 
   /// The split keys in ascending order, without trailing zeros; empty unless `from` is before `to`.
   /// An empty `to` is unbounded.
   static List<ByteString> of(ByteString from, ByteString to, int parts) {
-    int width = Math.max(from.size(), to.size()) + MORE_BYTES;
+    int width = Math.max(from.size(), to.size()) + EXTRA_BYTES;
     var start = number(from, width);
     var end = to.isEmpty() ? BigInteger.ONE.shiftLeft(Byte.SIZE * width) : number(to, width);
-    var cuts = new ArrayList<ByteString>();
+    var splitKeys = new ArrayList<ByteString>();
     for (int i = 1; i < parts && start.compareTo(end) < 0; i++) {
       var share = end.subtract(start).multiply(BigInteger.valueOf(i));
-      cuts.add(key(start.add(share.divide(BigInteger.valueOf(parts))), width));
+      splitKeys.add(key(start.add(share.divide(BigInteger.valueOf(parts))), width));
     }
-    return cuts;
+    return splitKeys;
   }
 
   /// Like [#of], for unencoded keys: each split key is moved to a nearby decodable bound or comes
   /// with its guards ([RegionBounds]).
   static List<ByteString> forRawKeys(ByteString from, ByteString to, int parts) {
-    var cuts = of(from, to, parts);
+    var splitKeys = of(from, to, parts);
     var bounds = new ArrayList<Key>();
-    for (int i = 0; i < cuts.size(); i++) {
-      var cut = cuts.get(i);
-      var previous = i == 0 ? from : cuts.get(i - 1);
-      var next = i + 1 == cuts.size() ? to : cuts.get(i + 1);
-      var low = of(previous, cut, RegionBounds.STEPS_PER_PART).getLast();
-      var high = of(cut, next, RegionBounds.STEPS_PER_PART).getFirst();
+    for (int i = 0; i < splitKeys.size(); i++) {
+      var splitKey = splitKeys.get(i);
+      var previous = i == 0 ? from : splitKeys.get(i - 1);
+      var next = i + 1 == splitKeys.size() ? to : splitKeys.get(i + 1);
+      var low = of(previous, splitKey, RegionBounds.STEPS_PER_PART).getLast();
+      var high = of(splitKey, next, RegionBounds.STEPS_PER_PART).getFirst();
       bounds.add(
           RegionBounds.near(
-              Key.of(cut.toByteArray()), Key.of(low.toByteArray()), Key.of(high.toByteArray())));
+              Key.of(splitKey.toByteArray()),
+              Key.of(low.toByteArray()),
+              Key.of(high.toByteArray())));
     }
     return RegionBounds.withGuards(bounds, KeyRange.ALL).stream()
         .map(key -> ByteString.copyFrom(key.bytes()))

@@ -15,11 +15,11 @@ import java.util.List;
 
 /// The training workload from which `cairn optimize` records the JVM's AOT cache (JEP 483, 514 and
 /// 515).
-final class Rehearsal {
+final class AotTrainingRun {
   private static final int PAIRS = 3_000;
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  private Rehearsal() {}
+  private AotTrainingRun() {}
 
   /// Runs the workload and unpacks the native libraries into `libraries`.
   static void run(String pdAddress, Path libraries) {
@@ -29,12 +29,12 @@ final class Rehearsal {
         var file = libraries.resolve(RocksLibrary.fileName());
         Files.copy(packed, file, StandardCopyOption.REPLACE_EXISTING);
       }
-    } catch (IOException full) {
+    } catch (IOException e) {
       throw new CairnException(
-          ErrorCode.REQUEST_FAILED, "cannot write into " + libraries + ": " + full, full);
+          ErrorCode.REQUEST_FAILED, "cannot write into " + libraries + ": " + e, e);
     }
-    try (var cluster = ClusterConnection.connect(List.of(pdAddress), PATIENCE, 1)) {
-      var client = new RawKvClient(cluster, PATIENCE);
+    try (var cluster = ClusterConnection.connect(List.of(pdAddress), TIMEOUT, 1)) {
+      var client = new RawKvClient(cluster, TIMEOUT);
       for (int i = 0; i < PAIRS; i++) {
         var key = ByteString.copyFromUtf8("key" + i);
         client.put(key, key);

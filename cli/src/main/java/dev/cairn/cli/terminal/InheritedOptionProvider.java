@@ -7,17 +7,17 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /// Passes an option on to a subcommand that has one of the same name: `cairn ctl --pd HOST:PORT
 /// store` means `cairn ctl store --pd HOST:PORT`.
-public final class SaidBefore implements IDefaultValueProvider {
+public final class InheritedOptionProvider implements IDefaultValueProvider {
   /// Stateless.
-  public SaidBefore() {}
+  public InheritedOptionProvider() {}
 
   @Override
   public @Nullable String defaultValue(ArgSpec argument) {
     if (argument instanceof OptionSpec option) {
-      for (var above = option.command().parent(); above != null; above = above.parent()) {
-        var same = above.findOption(option.longestName());
-        if (same != null && !same.stringValues().isEmpty()) {
-          return String.join(",", same.stringValues());
+      for (var parent = option.command().parent(); parent != null; parent = parent.parent()) {
+        var inherited = parent.findOption(option.longestName());
+        if (inherited != null && !inherited.stringValues().isEmpty()) {
+          return String.join(",", inherited.stringValues());
         }
       }
     }

@@ -4,7 +4,7 @@ import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.cli.log.LogPage;
+import dev.cairn.cli.log.LogLevelRoute;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.pd.PdServer;
 import dev.cairn.server.StoreServer;
@@ -14,59 +14,59 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// Runs all playground servers in this process, on shared event loops.
-final class InsideParts implements Parts {
-  private final Plan plan;
+final class InProcessCluster implements PlaygroundCluster {
+  private final PlaygroundConfig plan;
   private final Env env = SystemEnv.create();
   private final EventLoops eventLoops;
-  private final Deque<Runnable> ends = new ArrayDeque<>();
-  private final CompletableFuture<Throwable> broken = new CompletableFuture<>();
+  private final Deque<Runnable> closeActions = new ArrayDeque<>();
+  private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
   private boolean stopping;
 
-  InsideParts(Plan plan) {
+  InProcessCluster(PlaygroundConfig plan) {
     this.plan = plan;
     this.eventLoops = EventLoops.open("grpc", plan.stores().getFirst().server().grpcConcurrency());
-    ends.push(eventLoops::close);
+    closeActions.push(eventLoops::close);
   }
 
   @Override
   public synchronized void startPd() {
-    mustRun();
-    var server = PdServer.start(env, plan.pd().toConfig(), List.of(LogPage.of(false)));
-    ends.push(server::close);
-    var _ = server.failure().whenComplete((_, thrown) -> broken.complete(thrown));
+    checkNotStopping();
+    var server = PdServer.start(env, plan.pd().toConfig(), List.of(LogLevelRoute.of(false)));
+    closeActions.push(server::close);
+    var _ = server.failure().whenComplete((_, thrown) -> failure.complete(thrown));
   }
 
   @Override
   public synchronized void startStore(int index) {
-    mustRun();
+    checkNotStopping();
     var config = plan.stores().get(index);
     var memory = StoreServer.plan(config).share(plan.stores().size());
     var server = StoreServer.start(env, eventLoops, memory, config);
-    ends.push(server::close);
-    var _ = server.fatal().thenAccept(broken::complete);
+    closeActions.push(server::close);
+    var _ = server.fatal().thenAccept(failure::complete);
   }
 
-  private void mustRun() {
+  private void checkNotStopping() {
     if (stopping) {
       throw new CairnException(ErrorCode.REQUEST_FAILED, "the playground is being stopped");
     }
   }
 
   @Override
-  public CompletableFuture<Throwable> broken() {
-    return broken;
+  public CompletableFuture<Throwable> failure() {
+    return failure;
   }
 
   @Override
-  public boolean endsWhenBroken() {
+  public boolean exitsOnFailure() {
     return true;
   }
 
   @Override
   public synchronized void stop() {
     stopping = true;
-    while (!ends.isEmpty()) {
-      ends.pop().run();
+    while (!closeActions.isEmpty()) {
+      closeActions.pop().run();
     }
   }
 }
