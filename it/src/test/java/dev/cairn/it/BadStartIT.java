@@ -24,17 +24,17 @@ final class BadStartIT {
   @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(1);
 
   /// A rejected store retries registering with PD for a minute.
-  private static final Duration REFUSAL_TAKES_AT_MOST = Duration.ofSeconds(90);
+  private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(90);
 
   private static final int FAILED = 1;
-  private static final int NOT_UNDERSTOOD = 2;
+  private static final int USAGE_ERROR = 2;
 
   @TempDir Path home;
 
   @Test
   void aDirectoryOfARunningStoreIsRefused() {
     var running = CLUSTER.cluster().stores().getFirst();
-    assertThat(refusal(FAILED, store(running.dataDir(), freeAddress(), List.of())))
+    assertThat(runExpectingFailure(FAILED, store(running.dataDir(), freeAddress(), List.of())))
         .contains(running.dataDir().toString())
         .contains("--data-dir");
     assertServing();
@@ -44,7 +44,7 @@ final class BadStartIT {
   void aDirectoryOfARunningPdIsRefused() {
     var running = CLUSTER.cluster().pd();
     assertThat(
-            refusal(
+            runExpectingFailure(
                 FAILED,
                 List.of(
                     "pd",
@@ -58,10 +58,10 @@ final class BadStartIT {
   }
 
   @Test
-  void aDirectoryOfSomebodyElsesIsRefusedUntouched() throws IOException {
+  void anUnrelatedDirectoryIsRefusedUntouched() throws IOException {
     var directory = Files.createDirectory(home.resolve("photos"));
     Files.writeString(directory.resolve("photo.jpg"), "a photo");
-    assertThat(refusal(FAILED, store(directory, freeAddress(), List.of())))
+    assertThat(runExpectingFailure(FAILED, store(directory, freeAddress(), List.of())))
         .contains(directory.toString())
         .contains("photo.jpg")
         .contains("--data-dir");
@@ -79,7 +79,7 @@ final class BadStartIT {
       store.start();
       awaitServing(store);
       store.stop(Duration.ofSeconds(30));
-      assertThat(refusal(FAILED, store(other.dataDir(), freeAddress(), List.of())))
+      assertThat(runExpectingFailure(FAILED, store(other.dataDir(), freeAddress(), List.of())))
           .contains(other.dataDir().toString())
           .contains("cluster")
           .contains("--pd");
@@ -91,14 +91,14 @@ final class BadStartIT {
   }
 
   @Test
-  void pairsKeptInAnotherLayoutAreNotMisread() {
+  void dataOfAnotherApiVersionIsRefused() {
     var store = CLUSTER.cluster().stores().getFirst();
     var key = ByteString.copyFromUtf8("layout");
     try (var client = CLUSTER.cluster().client()) {
       client.raw().put(key, key);
       store.process().kill();
       var options = List.of("--set", "storage.enable-ttl=true");
-      assertThat(refusal(FAILED, store(store.dataDir(), freeAddress(), options)))
+      assertThat(runExpectingFailure(FAILED, store(store.dataDir(), freeAddress(), options)))
           .contains(store.dataDir().toString())
           .contains("V1 (api-version = 1, enable-ttl = false)")
           .contains("V1TTL (api-version = 1, enable-ttl = true)");
@@ -111,11 +111,11 @@ final class BadStartIT {
   @Test
   void anAddressInUseIsRefused() {
     var taken = CLUSTER.cluster().stores().getFirst();
-    assertThat(refusal(FAILED, store(home.resolve("a"), taken.address(), List.of())))
+    assertThat(runExpectingFailure(FAILED, store(home.resolve("a"), taken.address(), List.of())))
         .contains(taken.address())
         .contains("--addr");
     assertThat(
-            refusal(
+            runExpectingFailure(
                 FAILED,
                 List.of(
                     "store",
@@ -130,7 +130,7 @@ final class BadStartIT {
         .contains(taken.statusAddress())
         .contains("--status-addr");
     assertThat(
-            refusal(
+            runExpectingFailure(
                 FAILED,
                 List.of(
                     "pd",
@@ -148,13 +148,13 @@ final class BadStartIT {
     var file = home.resolve("store.toml");
     Files.writeString(file, "[storage]\nreserve-spcae = \"1GiB\"\n");
     var options = List.of("--config", file.toString());
-    assertThat(refusal(FAILED, store(home.resolve("d"), freeAddress(), options)))
+    assertThat(runExpectingFailure(FAILED, store(home.resolve("d"), freeAddress(), options)))
         .contains("reserve-spcae")
         .contains("reserve-space")
         .contains(file.toString());
     var pdFile = home.resolve("pd.toml");
     Files.writeString(pdFile, "[replication]\nmax-replica = 3\n");
-    assertThat(refusal(FAILED, List.of("pd", "--config", pdFile.toString())))
+    assertThat(runExpectingFailure(FAILED, List.of("pd", "--config", pdFile.toString())))
         .contains("max-replica")
         .contains("max-replicas")
         .contains(pdFile.toString());
@@ -162,14 +162,14 @@ final class BadStartIT {
 
   @Test
   void anUnknownFlagIsRefusedWithTheNearestKnownOne() {
-    assertThat(refusal(NOT_UNDERSTOOD, List.of("store", "--data-dri", "somewhere")))
+    assertThat(runExpectingFailure(USAGE_ERROR, List.of("store", "--data-dri", "somewhere")))
         .contains("--data-dri")
         .contains("--data-dir");
   }
 
   @Test
-  void aPdThatIsNotThereIsNamed() {
-    var nobody = freeAddress();
+  void anUnreachablePdIsNamed() {
+    var unusedAddress = freeAddress();
     var line =
         List.of(
             "store",
@@ -180,10 +180,13 @@ final class BadStartIT {
             "--data-dir",
             home.resolve("e").toString(),
             "--pd",
-            nobody,
+            unusedAddress,
             "--set",
             "pd.call-timeout=3s");
-    assertThat(refusal(FAILED, line)).contains(nobody).contains("PD").contains("--pd");
+    assertThat(runExpectingFailure(FAILED, line))
+        .contains(unusedAddress)
+        .contains("PD")
+        .contains("--pd");
   }
 
   @Test
@@ -198,18 +201,18 @@ final class BadStartIT {
     }
     original.process().start();
     assertServing();
-    assertThat(refusal(FAILED, store(copy, freeAddress(), List.of())))
+    assertThat(runExpectingFailure(FAILED, store(copy, freeAddress(), List.of())))
         .contains("runs at " + original.address() + " already")
         .contains("a copy of its data directory");
     assertServing();
   }
 
   /// Runs the process until it exits and returns its last line.
-  private String refusal(int exitCode, List<String> arguments) {
+  private String runExpectingFailure(int exitCode, List<String> arguments) {
     try (var process = new CairnProcess("refused", home.resolve("refused.log"), arguments)) {
       int before = process.output().length();
       process.start();
-      int code = process.awaitDeath(REFUSAL_TAKES_AT_MOST);
+      int code = process.awaitExit(EXIT_TIMEOUT);
       var output = process.output().substring(before).strip();
       assertThat(code).as(output).isEqualTo(exitCode);
       assertThat(output.lines().filter(line -> line.startsWith("\tat "))).isEmpty();

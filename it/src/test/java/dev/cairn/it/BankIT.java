@@ -18,9 +18,9 @@ final class BankIT {
   private static final List<String> REGIONS = List.of("a", "g", "n", "t");
 
   @Test
-  void noMoneyIsLostOrMadeThoughStoresAreKilled(TestReporter reporter) {
+  void theTotalIsConstantWhileStoresAreKilled(TestReporter reporter) {
     var cluster = CLUSTER.cluster();
-    try (var client = OfficialClient.transactionalTo(cluster.pd().address())) {
+    try (var client = OfficialClient.connectTransactional(cluster.pd().address())) {
       client
           .session()
           .splitRegionAndScatter(
@@ -28,13 +28,13 @@ final class BankIT {
       cluster.awaitReplicated();
       try (var bank = new OfficialBank(client, REGIONS)) {
         bank.start();
-        bank.awaitWork();
+        bank.awaitProgress();
         for (var store : cluster.stores()) {
           store.process().kill();
-          bank.awaitWork();
+          bank.awaitProgress();
           store.process().start();
           cluster.awaitServing(store, RealCluster.DEADLINE);
-          bank.awaitWork();
+          bank.awaitProgress();
         }
         bank.check();
         reporter.publishEntry("bank", bank.toString());

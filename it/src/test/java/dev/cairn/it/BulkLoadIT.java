@@ -20,7 +20,7 @@ final class BulkLoadIT {
   }
 
   @Test
-  void whatIsIngestedIsThere() {
+  void ingestedPairsAreReadable() {
     var pairs = new ArrayList<Pair<ByteString, ByteString>>();
     for (int i = 0; i < PAIRS; i++) {
       pairs.add(Pair.create(shaded("k%06d".formatted(i)), shaded("v".repeat(100) + i)));

@@ -53,12 +53,12 @@ final class CutOffClientIT {
   }
 
   /// Queues a stream's responses.
-  private static final class Answers<T> implements StreamObserver<T> {
-    private final BlockingQueue<T> come = new LinkedBlockingQueue<>();
+  private static final class ResponseQueue<T> implements StreamObserver<T> {
+    private final BlockingQueue<T> received = new LinkedBlockingQueue<>();
 
     @Override
-    public void onNext(T answer) {
-      come.add(answer);
+    public void onNext(T response) {
+      received.add(response);
     }
 
     @Override
@@ -70,23 +70,23 @@ final class CutOffClientIT {
     public void onCompleted() {}
 
     T next() throws InterruptedException {
-      var answer = come.poll(20, TimeUnit.SECONDS);
-      assertThat(answer).as("the next answer").isNotNull();
-      return answer;
+      var response = received.poll(20, TimeUnit.SECONDS);
+      assertThat(response).as("the next answer").isNotNull();
+      return response;
     }
   }
 
   @Test
-  void aPdThatDoesNotLeadAsksTheOneThatDoes() {
+  void aPdFollowerForwardsToTheLeader() {
     var cluster = CLUSTER.cluster();
     RealCluster.awaiting("a PD that leads for as long as it takes")
         .until(() -> {
-          var leader = cluster.leadingPd();
+          var leader = cluster.pdLeader();
           try {
-            askThroughAnother(leader);
+            callThroughFollower(leader);
             return true;
           } catch (AssertionError | StatusRuntimeException failed) {
-            if (cluster.leadingPd().equals(leader)) {
+            if (cluster.pdLeader().equals(leader)) {
               throw new AssertionError("though " + leader.name() + " led all the while", failed);
             }
             return false;
@@ -94,7 +94,7 @@ final class CutOffClientIT {
         });
   }
 
-  private static void askThroughAnother(Member leader) throws InterruptedException {
+  private static void callThroughFollower(Member leader) throws InterruptedException {
     var cluster = CLUSTER.cluster();
     var other = cluster.pds().stream().filter(pd -> !pd.equals(leader)).findFirst().orElseThrow();
     var channel = through(other, "pd-forwarded-host", "http://" + leader.address());
@@ -104,12 +104,12 @@ final class CutOffClientIT {
             .getRegion(GetRegionRequest.newBuilder().setHeader(header).setRegionKey(KEY).build());
     assertThat(region.getRegion()).isEqualTo(cluster.pdView().region(KEY).getRegion());
 
-    var answers = new Answers<TsoResponse>();
-    var requests = PDGrpc.newStub(channel).tso(answers);
+    var responses = new ResponseQueue<TsoResponse>();
+    var requests = PDGrpc.newStub(channel).tso(responses);
     long last = 0;
     for (int i = 0; i < 3; i++) {
       requests.onNext(TsoRequest.newBuilder().setHeader(header).setCount(1).build());
-      var given = answers.next().getTimestamp();
+      var given = responses.next().getTimestamp();
       long timestamp = (given.getPhysical() << 18) + given.getLogical();
       assertThat(timestamp).isGreaterThan(last);
       last = timestamp;
@@ -117,8 +117,8 @@ final class CutOffClientIT {
     requests.onCompleted();
 
     var direct = PDGrpc.newBlockingStub(cluster.channels().to(other.address()));
-    var question = GetExternalTimestampRequest.newBuilder().setHeader(header).build();
-    assertThatThrownBy(() -> direct.getExternalTimestamp(question))
+    var request = GetExternalTimestampRequest.newBuilder().setHeader(header).build();
+    assertThatThrownBy(() -> direct.getExternalTimestamp(request))
         .isInstanceOf(StatusRuntimeException.class)
         .hasMessageContaining("not leader");
   }
@@ -131,32 +131,39 @@ final class CutOffClientIT {
   }
 
   @Test
-  void aStoreHandsOnWhatIsForAnother() throws InterruptedException {
+  void aStoreForwardsToAnotherStore() throws InterruptedException {
     var leading =
-        CLUSTER.cluster().replicas(KEY).stream().filter(Replica::leads).findFirst().orElseThrow();
+        CLUSTER.cluster().replicas(KEY).stream()
+            .filter(Replica::isLeader)
+            .findFirst()
+            .orElseThrow();
     var channel = through(otherThan(leading), "tikv-forwarded-host", leading.address());
     var put =
-        RawPutRequest.newBuilder().setContext(leading.toLeader()).setKey(KEY).setValue(KEY).build();
+        RawPutRequest.newBuilder()
+            .setContext(leading.leaderContext())
+            .setKey(KEY)
+            .setValue(KEY)
+            .build();
     assertThat(TikvGrpc.newBlockingStub(channel).rawPut(put).hasRegionError()).isFalse();
 
-    var answers = new Answers<BatchCommandsResponse>();
-    var requests = TikvGrpc.newStub(channel).batchCommands(answers);
-    var get = RawGetRequest.newBuilder().setContext(leading.toLeader()).setKey(KEY);
+    var responses = new ResponseQueue<BatchCommandsResponse>();
+    var requests = TikvGrpc.newStub(channel).batchCommands(responses);
+    var get = RawGetRequest.newBuilder().setContext(leading.leaderContext()).setKey(KEY);
     for (int i = 0; i < 3; i++) {
       requests.onNext(
           BatchCommandsRequest.newBuilder()
               .addRequestIds(i)
               .addRequests(BatchCommandsRequest.Request.newBuilder().setRawGet(get))
               .build());
-      var answer = answers.next();
-      assertThat(answer.getRequestIds(0)).isEqualTo(i);
-      assertThat(answer.getResponses(0).getRawGet().getValue()).isEqualTo(KEY);
+      var response = responses.next();
+      assertThat(response.getRequestIds(0)).isEqualTo(i);
+      assertThat(response.getResponses(0).getRawGet().getValue()).isEqualTo(KEY);
     }
     requests.onCompleted();
   }
 
   @Test
-  void nothingIsHandedOnToStrangers() {
+  void forwardingToAnUnknownAddressIsRejected() {
     var store = CLUSTER.cluster().stores().getFirst();
     var pd = CLUSTER.cluster().pd().address();
     var channel = through(store, "tikv-forwarded-host", pd);

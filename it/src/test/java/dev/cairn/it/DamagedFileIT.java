@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class DamagedFileIT {
   @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(3);
 
-  private static final Duration STOP_TAKES_AT_MOST = Duration.ofSeconds(30);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
   private static final int FAILED = 1;
 
   private static OfficialClient client;
@@ -60,41 +60,41 @@ final class DamagedFileIT {
   void aFlippedByteInTheRaftLogIsFound() {
     victim.process().kill();
     var file = largest(victim.dataDir().resolve("raft"), "");
-    long middle = end(file) / 2;
+    long middle = contentLength(file) / 2;
     flip(file, middle);
     assertRefusedNaming(file.toString());
     flip(file, middle);
-    assertComesBack();
+    assertRecovers();
   }
 
   @Test
   void aTruncatedRaftLogIsFound() {
-    victim.process().stop(STOP_TAKES_AT_MOST);
+    victim.process().stop(STOP_TIMEOUT);
     var file = largest(victim.dataDir().resolve("raft"), "");
     var whole = read(file);
-    write(file, Arrays.copyOf(whole, (int) (end(file) / 2)));
+    write(file, Arrays.copyOf(whole, (int) (contentLength(file) / 2)));
     // A crash may tear the tail of the last segment, but these missing entries were already
     // applied, so they must have been durable.
     assertRefusedNaming("Raft log of region");
     write(file, whole);
-    assertComesBack();
+    assertRecovers();
   }
 
   @Test
-  void aTruncatedSortedFileIsFound() {
+  void aTruncatedSstIsFound() {
     // A graceful stop flushes.
-    victim.process().stop(STOP_TAKES_AT_MOST);
+    victim.process().stop(STOP_TIMEOUT);
     var file = largest(victim.dataDir().resolve("db"), ".sst");
     var whole = read(file);
     write(file, Arrays.copyOf(whole, whole.length / 2));
     assertRefusedNaming(file.toString());
     write(file, whole);
-    assertComesBack();
+    assertRecovers();
   }
 
   @Test
-  void aFlippedByteInASortedFileIsFoundWhenItIsReadAndNeverServed() {
-    victim.process().stop(STOP_TAKES_AT_MOST);
+  void aFlippedByteInAnSstIsFoundOnReadAndNeverServed() {
+    victim.process().stop(STOP_TIMEOUT);
     var file = largest(victim.dataDir().resolve("db"), ".sst");
     long middle = size(file) / 3;
     flip(file, middle);
@@ -102,18 +102,18 @@ final class DamagedFileIT {
     RealCluster.awaiting(victim.name() + " stops, or answers nothing, when it reads the block")
         .until(() -> {
           if (victim.process().isAlive()) {
-            readEverythingThere();
+            readAllFromVictim();
           }
           return !victim.process().isAlive();
         });
-    assertThat(victim.process().awaitDeath(STOP_TAKES_AT_MOST)).isEqualTo(FAILED);
+    assertThat(victim.process().awaitExit(STOP_TIMEOUT)).isEqualTo(FAILED);
     assertThat(victim.process().logTail(20)).contains(file.getFileName().toString());
     assertOthersServe();
     flip(file, middle);
-    assertComesBack();
+    assertRecovers();
   }
 
-  private void readEverythingThere() {
+  private void readAllFromVictim() {
     try {
       CLUSTER.cluster().channels().retryNow();
       var sum = CLUSTER.cluster().replica(victim, ByteString.EMPTY).checksum();
@@ -124,13 +124,15 @@ final class DamagedFileIT {
   }
 
   /// Asserts that the store exits after starting, with a last line that contains the text.
-  private void assertRefusedNaming(String thing) {
+  private void assertRefusedNaming(String expected) {
     int before = victim.process().output().length();
     victim.process().start();
-    int code = victim.process().awaitDeath(Duration.ofSeconds(60));
+    int code = victim.process().awaitExit(Duration.ofSeconds(60));
     var output = victim.process().output().substring(before).strip();
     assertThat(code).as(output).isEqualTo(FAILED);
-    assertThat(output.lines().reduce("", (_, line) -> line)).startsWith("cairn: ").contains(thing);
+    assertThat(output.lines().reduce("", (_, line) -> line))
+        .startsWith("cairn: ")
+        .contains(expected);
     assertOthersServe();
   }
 
@@ -142,7 +144,7 @@ final class DamagedFileIT {
     assertThat(client.raw().get(key)).contains(value);
   }
 
-  private void assertComesBack() {
+  private void assertRecovers() {
     victim.process().start();
     CLUSTER.cluster().awaitReplicated();
     RealCluster.awaiting("the same data on all replicas")
@@ -162,7 +164,7 @@ final class DamagedFileIT {
     try (Stream<Path> files = Files.list(directory)) {
       return files
           .filter(file -> Files.isRegularFile(file) && file.toString().endsWith(suffix))
-          .max(Comparator.comparingLong(DamagedFileIT::end))
+          .max(Comparator.comparingLong(DamagedFileIT::contentLength))
           .orElseThrow();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -178,7 +180,7 @@ final class DamagedFileIT {
   }
 
   /// The file's length without trailing zeros.
-  private static long end(Path file) {
+  private static long contentLength(Path file) {
     var bytes = read(file);
     int end = bytes.length;
     while (end > 0 && bytes[end - 1] == 0) {

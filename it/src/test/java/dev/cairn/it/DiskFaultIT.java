@@ -86,7 +86,7 @@ final class DiskFaultIT {
   void leadersLeaveAFaultyDiskButNotEquallySlowOnes() throws IOException, InterruptedException {
     var cluster = CLUSTER.cluster();
     load(cluster);
-    try (var client = OfficialClient.withDefaultsTo(cluster.pdAddresses());
+    try (var client = OfficialClient.connectWithDefaults(cluster.pdAddresses());
         var threads = Executors.newFixedThreadPool(CLIENTS)) {
       try {
         IntStream.range(0, CLIENTS).forEach(_ -> threads.execute(() -> work(client)));
@@ -107,7 +107,7 @@ final class DiskFaultIT {
   }
 
   private static void load(RealCluster cluster) {
-    cluster.spreadRegions(
+    cluster.splitAndScatter(
         IntStream.range(1, REGIONS)
             .mapToObj(region -> key(region * KEYS_PER_REGION).toStringUtf8())
             .toList());

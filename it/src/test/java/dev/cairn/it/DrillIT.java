@@ -15,13 +15,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Runs `cairn drill` on its own cluster and checks the JSON output.
 final class DrillIT {
-  private static final Duration TAKES_AT_MOST = Duration.ofMinutes(5);
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   @TempDir Path home;
 
   @Test
-  void aKilledStoreIsNoticedByNobodyAndNothingIsLeftBehind(TestReporter reporter)
-      throws IOException {
+  void aKilledStoreCausesNoErrorsAndTheDrillCleansUp(TestReporter reporter) throws IOException {
     var temporary = Files.createDirectory(home.resolve("tmp"));
     try (var drill =
         new CairnProcess(
@@ -30,7 +29,7 @@ final class DrillIT {
             List.of("-Xmx256m", "-Djava.io.tmpdir=" + temporary),
             List.of("drill", "store-down", "--regions", "4", "--within", "60", "--json"))) {
       drill.start();
-      int code = drill.awaitDeath(TAKES_AT_MOST);
+      int code = drill.awaitExit(TIMEOUT);
       assertThat(code).as(drill.output()).isZero();
       var verdict = new ObjectMapper().readTree(drill.output());
       reporter.publishEntry("median", verdict.path("median").toString());
@@ -65,7 +64,7 @@ final class DrillIT {
             "--json");
     try (var drill = new CairnProcess("drill", home.resolve("drill.log"), arguments)) {
       drill.start();
-      int code = drill.awaitDeath(TAKES_AT_MOST);
+      int code = drill.awaitExit(TIMEOUT);
       assertThat(chart).as(drill.output()).content().startsWith("<svg");
       var result = new ObjectMapper().readTree(drill.output());
       assertThat(result.path("problems")).isEmpty();

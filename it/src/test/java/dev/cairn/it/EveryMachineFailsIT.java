@@ -25,19 +25,20 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("seeded")
 final class EveryMachineFailsIT {
   @RegisterExtension
-  static final ClusterExtension CLUSTER = new ClusterExtension(() -> RealCluster.wired(3, 4));
+  static final ClusterExtension CLUSTER =
+      new ClusterExtension(() -> RealCluster.partitionable(3, 4));
 
   private static final int THREADS = 8;
-  private static final int ANSWERS = 300;
+  private static final int CALLS_PER_FAULT = 300;
 
-  private final List<String> story = new ArrayList<>();
+  private final List<String> recoveryTimes = new ArrayList<>();
 
   @Test
-  void clientsGoOnAndNothingIsLost(TestReporter reporter) {
+  void clientsMakeProgressAndNothingIsLost(TestReporter reporter) {
     long seed = Long.getLong("it.seed", System.nanoTime());
     var cluster = CLUSTER.cluster();
     var addresses = cluster.pds().stream().map(Member::address).toList();
-    try (var client = OfficialClient.atomicImpatientTo(cluster.pdAddresses());
+    try (var client = OfficialClient.connectAtomicWithShortTimeout(cluster.pdAddresses());
         var timestamps = new TimestampLoad(cluster.channels(), addresses);
         var load = new RecordedLoad(client.raw(), seed, THREADS)) {
       load.start();
@@ -46,7 +47,7 @@ final class EveryMachineFailsIT {
         awaitProgress(member.name() + " is killed", load, timestamps);
         cluster.start();
       }
-      var leader = cluster.leadingPd();
+      var leader = cluster.pdLeader();
       cluster.isolate(leader);
       awaitProgress(leader.name() + ", PD's leader, is cut off", load, timestamps);
       cluster.rejoin(leader);
@@ -59,7 +60,7 @@ final class EveryMachineFailsIT {
 
       load.stop();
       timestamps.check();
-      reporter.publishEntry("milliseconds until clients got on", story.toString());
+      reporter.publishEntry("milliseconds until clients got on", recoveryTimes.toString());
       reporter.publishEntry("history", load + ", " + timestamps);
       assertThat(LinearizabilityChecker.findAnomaly(load.history()))
           .as("-Dit.seed=%d", seed)
@@ -69,11 +70,11 @@ final class EveryMachineFailsIT {
 
   /// Waits until clients make progress and PD allocates timestamps despite the fault.
   private void awaitProgress(String event, RecordedLoad load, TimestampLoad timestamps) {
-    long struck = System.nanoTime();
-    long enough = load.answered() + ANSWERS;
+    long faultNanos = System.nanoTime();
+    long enough = load.completedCalls() + CALLS_PER_FAULT;
     RealCluster.awaiting("answers after " + event)
-        .until(() -> load.answered() >= enough && timestamps.flowsSince(struck));
-    story.add(event + ": " + Duration.ofNanos(System.nanoTime() - struck).toMillis());
+        .until(() -> load.completedCalls() >= enough && timestamps.hasProgressedSince(faultNanos));
+    recoveryTimes.add(event + ": " + Duration.ofNanos(System.nanoTime() - faultNanos).toMillis());
   }
 
   private static void remove(RealCluster cluster, Member store) {
@@ -82,14 +83,14 @@ final class EveryMachineFailsIT {
     RealCluster.awaiting("store " + id + " is empty")
         .until(() -> cluster.pdView().stores().stream().noneMatch(one -> one.getId() == id));
     store.process().kill();
-    cluster.retire(store);
+    cluster.forgetStore(store);
     assertThat(Ctl.run(cluster, "store", "remove-tombstone").code()).isZero();
   }
 
   private static void replaceByNewMachine(RealCluster cluster, Member store) {
     long id = idOf(cluster, store);
     store.process().kill();
-    cluster.retire(store);
+    cluster.forgetStore(store);
     assertThat(Ctl.run(cluster, "store", "delete", "" + id, "--force").code()).isZero();
     cluster.addStore("store-new").process().start();
     cluster.awaitReplicated();

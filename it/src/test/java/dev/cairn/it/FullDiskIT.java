@@ -66,7 +66,7 @@ final class FullDiskIT {
   }
 
   @Test
-  void writesAreRefusedReadsAndDeletesGoOnAndRoomBringsWritesBack()
+  void writesAreRefusedUntilSpaceIsFreedButReadsAndDeletesSucceed()
       throws IOException, InterruptedException {
     onSmallDisk(RESERVE_MIB, FullDiskIT::fillAndFree);
   }
@@ -97,7 +97,7 @@ final class FullDiskIT {
   }
 
   @Test
-  void whatIsDeletedMakesRoom() throws IOException, InterruptedException {
+  void deletingDataFreesSpace() throws IOException, InterruptedException {
     onSmallDisk(RESERVE_MIB, FullDiskIT::fillAndDelete);
   }
 
@@ -108,17 +108,17 @@ final class FullDiskIT {
       keys++;
     }
     assertThat(keys).isGreaterThan(DISK_MIB / 4);
-    var answer =
+    var response =
         replica
-            .calls()
+            .stub()
             .rawDeleteRange(
                 RawDeleteRangeRequest.newBuilder()
-                    .setContext(replica.toLeader())
+                    .setContext(replica.leaderContext())
                     .setStartKey(key(0))
                     .setEndKey(key(keys))
                     .build());
-    assertThat(answer.getError()).isEmpty();
-    assertThat(answer.hasRegionError()).isFalse();
+    assertThat(response.getError()).isEmpty();
+    assertThat(response.hasRegionError()).isFalse();
     RealCluster.awaiting("room was given back")
         .until(() -> !put(replica, KEY, VALUE).hasRegionError());
     assertThat(disk.toFile().getUsableSpace()).isGreaterThan((long) RESERVE_MIB * MIB);
@@ -127,10 +127,10 @@ final class FullDiskIT {
   @Test
   void aDiskThatIsReallyFullStopsTheStoreAndNothingAcknowledgedIsLost()
       throws IOException, InterruptedException {
-    onSmallDisk(0, FullDiskIT::fillToTheBrim);
+    onSmallDisk(0, FullDiskIT::fillCompletely);
   }
 
-  private static void fillToTheBrim(RealCluster cluster, Path disk) throws IOException {
+  private static void fillCompletely(RealCluster cluster, Path disk) throws IOException {
     var store = cluster.stores().getFirst();
     var replica = cluster.replica(store, ByteString.EMPTY);
     long free = Files.getFileStore(disk).getUsableSpace();
@@ -179,22 +179,25 @@ final class FullDiskIT {
 
   private static RawPutResponse put(Replica replica, ByteString key, ByteString value) {
     return replica
-        .calls()
+        .stub()
         .rawPut(
             RawPutRequest.newBuilder()
-                .setContext(replica.toLeader())
+                .setContext(replica.leaderContext())
                 .setKey(key)
                 .setValue(value)
                 .build());
   }
 
   private static boolean delete(Replica replica, ByteString key) {
-    var answer =
+    var response =
         replica
-            .calls()
+            .stub()
             .rawDelete(
-                RawDeleteRequest.newBuilder().setContext(replica.toLeader()).setKey(key).build());
-    return answer.getError().isEmpty() && !answer.hasRegionError();
+                RawDeleteRequest.newBuilder()
+                    .setContext(replica.leaderContext())
+                    .setKey(key)
+                    .build());
+    return response.getError().isEmpty() && !response.hasRegionError();
   }
 
   private static boolean run(String... command) throws IOException, InterruptedException {

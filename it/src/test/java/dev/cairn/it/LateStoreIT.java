@@ -22,10 +22,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class LateStoreIT {
   @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(1);
 
-  private static final Duration COMES_BACK_WITHIN = Duration.ofMinutes(1);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(1);
 
   @Test
-  void aStoreThatPdDoesNotKnowYetGetsMessagesOnceItRegisters() throws IOException {
+  void anUnregisteredStoreGetsMessagesOnceItRegisters() throws IOException {
     var cluster = CLUSTER.cluster();
     var pd = cluster.pd();
     var first = cluster.stores().getFirst();
@@ -36,8 +36,8 @@ final class LateStoreIT {
       secondProcess.start();
       awaitReplicas(cluster, 2);
       pd.process().stop(Duration.ofSeconds(30));
-      var memory = cluster.home().resolve("old-memory");
-      copy(pd.dataDir(), memory);
+      var oldMetadata = cluster.home().resolve("old-memory");
+      copy(pd.dataDir(), oldMetadata);
       startPd(cluster);
       lateProcess.start();
       awaitReplicas(cluster, 3);
@@ -48,7 +48,7 @@ final class LateStoreIT {
       lateProcess.kill();
       pd.process().kill();
       pd.wipe();
-      copy(memory, pd.dataDir());
+      copy(oldMetadata, pd.dataDir());
       startPd(cluster);
       first.process().start();
       secondProcess.start();
@@ -57,7 +57,7 @@ final class LateStoreIT {
 
       lateProcess.start();
       RealCluster.awaiting("the late store has what it missed")
-          .atMost(COMES_BACK_WITHIN)
+          .atMost(CATCH_UP_TIMEOUT)
           .untilAsserted(() -> {
             cluster.channels().retryNow();
             var sums = cluster.replicas(ByteString.EMPTY).stream().map(Replica::checksum).toList();

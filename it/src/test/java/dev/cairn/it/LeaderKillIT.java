@@ -20,13 +20,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class LeaderKillIT {
   @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.shared();
 
-  private static final Duration WRITES_FLOW_WITHIN = Duration.ofSeconds(10);
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(10);
 
   @RepeatedTest(3)
-  void nothingIsLostOrStaleAndWritesFlowAgain(RepetitionInfo repetition, TestReporter reporter) {
+  void nothingIsLostOrStaleAndWritesResume(RepetitionInfo repetition, TestReporter reporter) {
     var cluster = CLUSTER.cluster();
     cluster.awaitReplicated();
-    try (var client = OfficialClient.impatientTo(cluster.pd().address());
+    try (var client = OfficialClient.connectWithShortTimeout(cluster.pd().address());
         var load =
             new RegisterLoad(client.raw(), "round-" + repetition.getCurrentRepetition(), 6, 3)) {
       load.start();
@@ -36,8 +36,8 @@ final class LeaderKillIT {
       leader.process().kill();
       long killed = System.nanoTime();
       RealCluster.awaiting("every writer writes again")
-          .atMost(WRITES_FLOW_WITHIN)
-          .until(() -> load.flowsSince(killed));
+          .atMost(RECOVERY_TIMEOUT)
+          .until(() -> load.hasProgressedSince(killed));
       var outage = Duration.ofNanos(System.nanoTime() - killed);
       load.check();
 
@@ -45,7 +45,7 @@ final class LeaderKillIT {
       cluster.awaitReplicated();
       long restarted = System.nanoTime();
       RealCluster.awaiting("every writer writes with the killed store back")
-          .until(() -> load.flowsSince(restarted));
+          .until(() -> load.hasProgressedSince(restarted));
       load.stop();
       load.checkAll(client.raw());
       reporter.publishEntry(

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.it.cluster.ClusterExtension;
+import dev.cairn.it.cluster.LinkState;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.OfficialClient;
-import dev.cairn.it.cluster.Passage;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.load.RecordedLoad;
 import dev.cairn.sim.check.LinearizabilityChecker;
@@ -38,7 +38,7 @@ final class LinearizabilityIT {
     KILL,
     PAUSE,
     CUT,
-    SILENCE
+    STALL
   }
 
   private enum Victim {
@@ -47,23 +47,23 @@ final class LinearizabilityIT {
     PD
   }
 
-  private record Blow(Fault fault, Victim victim) {}
+  private record FaultCase(Fault fault, Victim victim) {}
 
   @Test
-  void whatClientsHearIsLinearizable(TestReporter reporter) {
+  void theClientHistoryIsLinearizable(TestReporter reporter) {
     long seed = Long.getLong("it.seed", System.nanoTime());
     reporter.publishEntry("seed", "-Dit.seed=" + seed);
-    var dice = new Random(seed);
+    var random = new Random(seed);
     var cluster = CLUSTER.cluster();
     List<RegisterOperation> history;
-    try (var client = OfficialClient.atomicImpatientTo(cluster.pd().address());
+    try (var client = OfficialClient.connectAtomicWithShortTimeout(cluster.pd().address());
         var load = new RecordedLoad(client.raw(), seed, THREADS)) {
       load.start();
-      awaitAnswers(load, 500);
-      for (var blow : blows(dice)) {
-        strike(cluster, load, blow, dice);
+      awaitMoreCalls(load, 500);
+      for (var faultCase : shuffledFaultCases(random)) {
+        runFault(cluster, load, faultCase, random);
       }
-      awaitAnswers(load, 500);
+      awaitMoreCalls(load, 500);
       load.stop();
       history = load.history();
       reporter.publishEntry("history", load.toString());
@@ -79,54 +79,55 @@ final class LinearizabilityIT {
   }
 
   /// Every fault on every kind of victim, except network faults on PD, which has no proxy.
-  private static List<Blow> blows(Random dice) {
-    var blows = new ArrayList<Blow>();
+  private static List<FaultCase> shuffledFaultCases(Random random) {
+    var faultCases = new ArrayList<FaultCase>();
     for (var fault : Fault.values()) {
       for (var victim : Victim.values()) {
-        boolean needsProxy = fault == Fault.CUT || fault == Fault.SILENCE;
+        boolean needsProxy = fault == Fault.CUT || fault == Fault.STALL;
         if (!needsProxy || victim != Victim.PD) {
-          blows.add(new Blow(fault, victim));
+          faultCases.add(new FaultCase(fault, victim));
         }
       }
     }
-    Collections.shuffle(blows, dice);
-    return blows;
+    Collections.shuffle(faultCases, random);
+    return faultCases;
   }
 
   /// Injects one fault, waits until clients make progress despite it, then heals it.
-  private static void strike(RealCluster cluster, RecordedLoad load, Blow blow, Random dice) {
+  private static void runFault(
+      RealCluster cluster, RecordedLoad load, FaultCase faultCase, Random random) {
     var victim =
-        switch (blow.victim()) {
+        switch (faultCase.victim()) {
           case LEADER -> cluster.awaitLeader(ByteString.EMPTY);
-          case ANY_STORE -> cluster.stores().get(dice.nextInt(cluster.stores().size()));
+          case ANY_STORE -> cluster.stores().get(random.nextInt(cluster.stores().size()));
           case PD -> cluster.pd();
         };
-    begin(cluster, blow.fault(), victim);
-    awaitAnswers(load, 100 + dice.nextInt(3_000));
-    end(cluster, blow.fault(), victim);
+    inject(cluster, faultCase.fault(), victim);
+    awaitMoreCalls(load, 100 + random.nextInt(3_000));
+    heal(cluster, faultCase.fault(), victim);
     cluster.awaitReplicated();
   }
 
-  private static void begin(RealCluster cluster, Fault fault, Member victim) {
+  private static void inject(RealCluster cluster, Fault fault, Member victim) {
     switch (fault) {
       case KILL -> victim.process().kill();
       case PAUSE -> victim.process().pause();
-      case CUT -> cluster.proxy(victim).set(Passage.CUT);
-      case SILENCE -> cluster.proxy(victim).set(Passage.SILENT);
+      case CUT -> cluster.proxy(victim).setState(LinkState.CUT);
+      case STALL -> cluster.proxy(victim).setState(LinkState.STALLED);
     }
   }
 
-  private static void end(RealCluster cluster, Fault fault, Member victim) {
+  private static void heal(RealCluster cluster, Fault fault, Member victim) {
     switch (fault) {
       case KILL -> victim.process().start();
       case PAUSE -> victim.process().resume();
-      case CUT, SILENCE -> cluster.proxy(victim).set(Passage.OPEN);
+      case CUT, STALL -> cluster.proxy(victim).setState(LinkState.OPEN);
     }
   }
 
-  private static void awaitAnswers(RecordedLoad load, long more) {
-    long enough = load.answered() + more;
-    RealCluster.awaiting(more + " more answers").until(() -> load.answered() >= enough);
+  private static void awaitMoreCalls(RecordedLoad load, long more) {
+    long enough = load.completedCalls() + more;
+    RealCluster.awaiting(more + " more answers").until(() -> load.completedCalls() >= enough);
   }
 
   private static long count(

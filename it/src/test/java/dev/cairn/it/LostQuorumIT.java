@@ -9,7 +9,7 @@ import dev.cairn.it.cluster.Ctl;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.it.cluster.RegionTool;
+import dev.cairn.it.cluster.RegionCheckRun;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -31,63 +31,66 @@ final class LostQuorumIT {
   private static final int PAIRS = 120;
 
   @Test
-  void allRegionsComeBackOnceTheLostStoresAreGivenUp(TestReporter reporter) {
+  void unsafeRecoveryRestoresAllRegions(TestReporter reporter) {
     var cluster = CLUSTER.cluster();
-    cluster.spreadRegions(
+    cluster.splitAndScatter(
         IntStream.iterate(10, i -> i < PAIRS, i -> i + 10).mapToObj(LostQuorumIT::key).toList());
     try (var client = cluster.client()) {
       for (int i = 0; i < PAIRS; i++) {
         client.raw().put(shaded(key(i)), shaded("v" + i));
       }
     }
-    assertThat(RegionTool.check(cluster).output())
+    assertThat(RegionCheckRun.check(cluster).output())
         .as("all replicas are equal")
         .contains("All is well");
 
-    var burning = cluster.stores().subList(3, 5);
-    var lost = burning.stream().map(store -> idOf(cluster, store)).collect(Collectors.toSet());
-    var stuck = stuckWithout(cluster, lost);
+    var failing = cluster.stores().subList(3, 5);
+    var lost = failing.stream().map(store -> idOf(cluster, store)).collect(Collectors.toSet());
+    var stuck = regionsLosingQuorum(cluster, lost);
     assertThat(stuck).as("Regions with two replicas on stores %s", lost).isNotEmpty();
-    burning.forEach(store -> store.process().kill());
+    failing.forEach(store -> store.process().kill());
     var left = cluster.stores().subList(0, 3);
     RealCluster.awaiting("a store that says it knows no leader of some Regions")
         .until(() -> left.stream().anyMatch(store -> store.status("/ready/raft-leaders") == 503));
 
     // An unacknowledged write may still be applied, so use a key that is not checked later.
     var stuckKey = key(0, stuck.getFirst()) + "/other";
-    try (var client = OfficialClient.impatientTo(cluster.pd().address())) {
+    try (var client = OfficialClient.connectWithShortTimeout(cluster.pd().address())) {
       assertThatThrownBy(() -> client.raw().put(shaded(stuckKey), shaded("x")))
           .as("the official client gives up at its own time")
           .isInstanceOf(RuntimeException.class);
-      assertNamesWhoIsMissing(cluster, stuckKey, lost);
+      assertErrorNamesLostStores(cluster, stuckKey, lost);
       RealCluster.awaiting("leaders that are left tell PD who is down")
           .untilAsserted(() -> assertThat(Ctl.run(cluster, "region").output()).contains("(down "));
-      giveUp(cluster, lost, reporter);
+      runUnsafeRecovery(cluster, lost, reporter);
       for (int i = 0; i < PAIRS; i++) {
         assertThat(client.raw().get(shaded(key(i)))).as(key(i)).contains(shaded("v" + i));
         client.raw().put(shaded(key(i)), shaded("w" + i));
       }
     }
     RealCluster.awaiting("three replicas of everything on the stores that are left")
-        .until(() -> cluster.pdView().regions().stream().allMatch(region -> isWhole(region, lost)));
-    assertThat(RegionTool.check(cluster).output()).contains("All is well");
+        .until(() ->
+            cluster.pdView().regions().stream()
+                .allMatch(region -> isFullyReplicated(region, lost)));
+    assertThat(RegionCheckRun.check(cluster).output()).contains("All is well");
     RealCluster.awaiting("all that are left to be ready")
         .until(() -> left.stream().allMatch(store -> store.status("/ready?level=full") == 200));
   }
 
-  private static void giveUp(RealCluster cluster, Set<Long> lost, TestReporter reporter) {
+  private static void runUnsafeRecovery(
+      RealCluster cluster, Set<Long> lost, TestReporter reporter) {
     var names = lost.stream().sorted().map(String::valueOf).collect(Collectors.joining(","));
     assertThat(Ctl.run(cluster, "unsafe-recovery", names))
         .as("nobody is there to confirm it")
-        .satisfies(asked -> assertThat(asked.code()).isEqualTo(1))
-        .satisfies(asked -> assertThat(asked.output()).contains("Nothing was done."));
+        .satisfies(unconfirmed -> assertThat(unconfirmed.code()).isEqualTo(1))
+        .satisfies(unconfirmed -> assertThat(unconfirmed.output()).contains("Nothing was done."));
     var done = Ctl.run(cluster, "unsafe-recovery", names, "--yes");
     reporter.publishEntry("unsafe-recovery", done.output());
     assertThat(done.output()).contains("Done: every Region has a quorum");
     assertThat(done.code()).isZero();
   }
 
-  private static List<Region> stuckWithout(RealCluster cluster, Set<Long> lost) {
+  private static List<Region> regionsLosingQuorum(RealCluster cluster, Set<Long> lost) {
     return cluster.pdView().regions().stream()
         .filter(region ->
             region.getRegion().getPeersList().stream()
@@ -103,7 +106,7 @@ final class LostQuorumIT {
     return start.isEmpty() ? key(i) : start;
   }
 
-  private static void assertNamesWhoIsMissing(RealCluster cluster, String key, Set<Long> lost) {
+  private static void assertErrorNamesLostStores(RealCluster cluster, String key, Set<Long> lost) {
     var runs = new TreeSet<Integer>();
     RealCluster.awaiting("a refusal of " + key + " that names who is missing")
         .until(() -> {
@@ -113,18 +116,18 @@ final class LostQuorumIT {
               List.of("raw", "put", key, "x", "--timeout", "3", "--pd", cluster.pd().address());
           try (var put = new CairnProcess(name, cluster.home().resolve(name + ".log"), line)) {
             put.start();
-            int code = put.awaitDeath(Duration.ofSeconds(30));
-            var said = put.output();
+            int code = put.awaitExit(Duration.ofSeconds(30));
+            var output = put.output();
             return code == 1
-                && said.contains("has lost its quorum")
+                && output.contains("has lost its quorum")
                 && lost.stream()
                     .allMatch(store ->
-                        said.matches("(?s).*store " + store + " at [0-9.:]+ \\(silent since .*"));
+                        output.matches("(?s).*store " + store + " at [0-9.:]+ \\(silent since .*"));
           }
         });
   }
 
-  private static boolean isWhole(Region region, Set<Long> lost) {
+  private static boolean isFullyReplicated(Region region, Set<Long> lost) {
     var peers = region.getRegion().getPeersList();
     return region.getLeader().getId() != 0
         && region.getPendingPeersCount() == 0

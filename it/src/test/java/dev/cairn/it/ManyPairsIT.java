@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.it.cluster.RegionTool;
-import dev.cairn.it.load.ManyPairs;
+import dev.cairn.it.cluster.RegionCheckRun;
+import dev.cairn.it.load.BatchPutLoad;
 import java.time.Duration;
 import java.util.List;
 import kvproto.pdpb.Region;
@@ -24,11 +24,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class ManyPairsIT {
   private static final int PAIRS = Integer.getInteger("it.pairs", 100_000);
   private static final int KILLS = PAIRS >= 1_000_000 ? 10 : 4;
-  private static final Duration LOAD_TAKES_AT_MOST = Duration.ofMinutes(60);
-  private static final Duration MERGES_TAKE_AT_MOST = Duration.ofMinutes(10);
+  private static final Duration LOAD_TIMEOUT = Duration.ofMinutes(60);
+  private static final Duration MERGE_TIMEOUT = Duration.ofMinutes(10);
 
   /// Generous: exceeding it means that writes are stuck.
-  private static final Duration WRITES_STAND_STILL_AT_MOST = Duration.ofMinutes(5);
+  private static final Duration WRITE_STALL_TIMEOUT = Duration.ofMinutes(5);
 
   private static final int THREADS = 8;
 
@@ -58,12 +58,12 @@ final class ManyPairsIT {
       new ClusterExtension(() -> new RealCluster(3, SMALL_REGIONS, MERGES));
 
   @Test
-  void eachAcknowledgedPairIsThereThoughStoresAreKilledAsRegionsAreDivided(TestReporter reporter) {
+  void acknowledgedPairsSurviveStoreKillsDuringSplits(TestReporter reporter) {
     var cluster = CLUSTER.cluster();
     try (var client = cluster.client();
-        var load = new ManyPairs(client.raw(), PAIRS, THREADS)) {
+        var load = new BatchPutLoad(client.raw(), PAIRS, THREADS)) {
       killInTurn(load);
-      load.await(LOAD_TAKES_AT_MOST);
+      load.await(LOAD_TIMEOUT);
       reporter.publishEntry("load", load.failures());
 
       cluster.start();
@@ -71,32 +71,32 @@ final class ManyPairsIT {
           .until(() -> cluster.pdView().regions().size() > 10);
       var regions = cluster.pdView().regions();
       reporter.publishEntry("Regions", Integer.toString(regions.size()));
-      assertAllIsThereOnce(load);
+      assertEachPairExistsOnce(load);
 
       load.deleteMost();
       int few = (regions.size() - 1) / 10;
       await("at most " + few + " Regions of " + regions.size())
-          .atMost(MERGES_TAKE_AT_MOST)
+          .atMost(MERGE_TIMEOUT)
           .pollInterval(Duration.ofSeconds(1))
           .until(() -> cluster.pdView().regions().size() <= few);
       cluster.awaitReplicated();
-      assertAllIsThereOnce(load);
+      assertEachPairExistsOnce(load);
     }
   }
 
-  private static void assertAllIsThereOnce(ManyPairs load) {
+  private static void assertEachPairExistsOnce(BatchPutLoad load) {
     // PD may get the heartbeat of one half of a split before the other.
     RealCluster.awaiting("each key in one Region")
         .untilAsserted(() -> assertCoverAllKeysOnce(CLUSTER.cluster().pdView().regions()));
     load.checkAll(THREADS);
-    var check = RegionTool.checkWithoutMerges(CLUSTER.cluster());
+    var check = RegionCheckRun.checkWithoutMerges(CLUSTER.cluster());
     assertThat(check.code()).as(check.output()).isZero();
-    assertThat(check.output()).contains("%,d pairs in all".formatted(load.left()));
+    assertThat(check.output()).contains("%,d pairs in all".formatted(load.expectedPairs()));
   }
 
   /// Kills the stores in turn, each during its own share of the load and after the previous one has
   /// recovered. The load is held back so that it cannot finish first.
-  private static void killInTurn(ManyPairs load) {
+  private static void killInTurn(BatchPutLoad load) {
     var cluster = CLUSTER.cluster();
     load.allow(0);
     load.start();
@@ -104,12 +104,12 @@ final class ManyPairsIT {
       long before = load.acknowledged();
       load.allow(PAIRS / KILLS * kill);
       await("writes before kill " + kill)
-          .atMost(WRITES_STAND_STILL_AT_MOST)
+          .atMost(WRITE_STALL_TIMEOUT)
           .until(() -> load.acknowledged() > before);
       var victim = cluster.stores().get(kill % cluster.stores().size());
       victim.process().kill();
       victim.process().start();
-      cluster.awaitServing(victim, WRITES_STAND_STILL_AT_MOST);
+      cluster.awaitServing(victim, WRITE_STALL_TIMEOUT);
     }
     load.allow(PAIRS);
   }

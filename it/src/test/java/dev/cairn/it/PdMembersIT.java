@@ -22,10 +22,10 @@ final class PdMembersIT {
   /// Generous; the actual pause is reported.
   private static final Duration PAUSE_MAX = Duration.ofSeconds(20);
 
-  private static final Duration ENDS_WITHIN = Duration.ofSeconds(30);
+  private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(30);
 
   @Test
-  void allThreeAreReplacedAndNobodyButTheLogNotices(TestReporter reporter) {
+  void allThreeMembersAreReplacedWithoutDisruption(TestReporter reporter) {
     var cluster = CLUSTER.cluster();
     var first = cluster.pds();
     try (var timestamps =
@@ -33,21 +33,22 @@ final class PdMembersIT {
             cluster.channels(), () -> cluster.pds().stream().map(Member::address).toList())) {
       for (int i = 4; i <= 6; i++) {
         var joining = cluster.joinPd("pd-" + i);
-        awaitVotes(joining);
-        var leader = cluster.leadingPd();
+        awaitVoter(joining);
+        var leader = cluster.pdLeader();
         var leaving = first.contains(leader) ? leader : anyOf(first);
         remove(leaving);
         timestamps.check();
       }
       long all = System.nanoTime();
-      RealCluster.awaiting("timestamps of the new ones").until(() -> timestamps.flowsSince(all));
+      RealCluster.awaiting("timestamps of the new ones")
+          .until(() -> timestamps.hasProgressedSince(all));
       assertThat(timestamps.longestPause()).isLessThan(PAUSE_MAX);
       reporter.publishEntry("longest pause", timestamps.longestPause().toString());
     }
     // The stores were started with only the removed members' addresses.
     cluster.awaitReplicated();
     assertThat(cluster.pds()).doesNotContainAnyElementsOf(first);
-    handOverByEtcdctl();
+    transferLeaderWithEtcdctl();
   }
 
   private static Member anyOf(List<Member> some) {
@@ -57,7 +58,7 @@ final class PdMembersIT {
         .orElseThrow();
   }
 
-  private static void awaitVotes(Member pd) {
+  private static void awaitVoter(Member pd) {
     RealCluster.awaiting(pd.name() + " to vote")
         .failFast(pd.name() + " is dead", () -> !pd.process().isAlive())
         .until(() ->
@@ -71,33 +72,33 @@ final class PdMembersIT {
     var cluster = CLUSTER.cluster();
     assertThat(Ctl.run(cluster, "member", "delete", "name", pd.name()).output())
         .contains("removed, pd: " + pd.name());
-    assertThat(pd.process().awaitDeath(ENDS_WITHIN)).isZero();
+    assertThat(pd.process().awaitExit(EXIT_TIMEOUT)).isZero();
     assertThat(pd.process().logTail(20)).contains("was removed from its cluster");
     cluster.forgetPd(pd);
     pd.process().start();
-    assertThat(pd.process().awaitDeath(ENDS_WITHIN)).isEqualTo(1);
+    assertThat(pd.process().awaitExit(EXIT_TIMEOUT)).isEqualTo(1);
     assertThat(pd.process().logTail(1))
         .contains("PD '" + pd.name() + "' was removed from its cluster")
         .contains("give --join");
   }
 
-  private static void handOverByEtcdctl() {
+  private static void transferLeaderWithEtcdctl() {
     var cluster = CLUSTER.cluster();
     // Any PD accepts the request, but rejects it while there is no leader or the target lags.
     RealCluster.awaiting("PDs that could all lead")
         .until(() -> cluster.pds().stream().allMatch(pd -> pd.status("/ready?level=full") == 200));
-    var before = cluster.leadingPd();
-    var heir = cluster.pds().stream().filter(pd -> !pd.equals(before)).findFirst().orElseThrow();
+    var before = cluster.pdLeader();
+    var target = cluster.pds().stream().filter(pd -> !pd.equals(before)).findFirst().orElseThrow();
     var etcdctl = new Etcdctl(before.address());
     var line =
         etcdctl
             .run("member", "list")
             .lines()
-            .filter(one -> one.contains(heir.name()))
+            .filter(one -> one.contains(target.name()))
             .findFirst()
             .orElseThrow();
     var id = line.substring(0, line.indexOf(','));
     assertThat(etcdctl.run("move-leader", id)).contains("Leadership transferred");
-    RealCluster.awaiting(heir.name() + " to lead").until(() -> cluster.leadingPd().equals(heir));
+    RealCluster.awaiting(target.name() + " to lead").until(() -> cluster.pdLeader().equals(target));
   }
 }

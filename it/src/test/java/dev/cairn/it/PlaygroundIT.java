@@ -19,12 +19,12 @@ import org.tikv.shade.com.google.protobuf.ByteString;
 
 /// Tests `cairn playground`, which runs a whole cluster with one command.
 final class PlaygroundIT {
-  private static final Duration STOP_TAKES_AT_MOST = Duration.ofSeconds(15);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
 
   @TempDir Path home;
 
   @Test
-  void itComesUpSaysSoServesAndLeavesNothingBehind() throws IOException {
+  void itReportsReadyServesAndCleansUp() throws IOException {
     var temporary = Files.createDirectory(home.resolve("tmp"));
     int pdPort = Ports.free();
     try (var playground = playground(temporary, pdPort, List.of())) {
@@ -32,7 +32,7 @@ final class PlaygroundIT {
       awaitReady(playground);
       assertThat(playground.output()).contains("127.0.0.1:" + pdPort);
       writeAndRead(pdPort);
-      assertThat(playground.stop(STOP_TAKES_AT_MOST)).isIn(0, 143);
+      assertThat(playground.stop(STOP_TIMEOUT)).isIn(0, 143);
     }
     try (var left = Files.list(temporary)) {
       assertThat(left).isEmpty();
@@ -41,20 +41,20 @@ final class PlaygroundIT {
   }
 
   @Test
-  void withADirectoryOfItsOwnItKeepsItsData() {
+  void dataSurvivesARestartWithADataDirectory() {
     var data = home.resolve("data");
     int pdPort = Ports.free();
     try (var playground = playground(home, pdPort, List.of("--data-dir", data.toString()))) {
       playground.start();
       awaitReady(playground);
       writeAndRead(pdPort);
-      playground.stop(STOP_TAKES_AT_MOST);
+      playground.stop(STOP_TIMEOUT);
     }
     try (var playground =
         playground(home.resolve("second"), pdPort, List.of("--data-dir", data.toString()))) {
       playground.start();
       awaitReady(playground);
-      try (var client = OfficialClient.to("127.0.0.1:" + pdPort)) {
+      try (var client = OfficialClient.connect("127.0.0.1:" + pdPort)) {
         assertThat(client.raw().get(ByteString.copyFromUtf8("hello")))
             .contains(ByteString.copyFromUtf8("world"));
       }
@@ -66,8 +66,8 @@ final class PlaygroundIT {
     var line = new ArrayList<String>();
     line.add("playground");
     line.addAll(List.of("--pd-port", Integer.toString(pdPort)));
-    line.addAll(List.of("--store-port", Integer.toString(Ports.freeRun(4))));
-    line.addAll(List.of("--status-port", Integer.toString(Ports.freeRun(4))));
+    line.addAll(List.of("--store-port", Integer.toString(Ports.freeRange(4))));
+    line.addAll(List.of("--status-port", Integer.toString(Ports.freeRange(4))));
     line.addAll(more);
     return new CairnProcess(
         "playground",
@@ -83,7 +83,7 @@ final class PlaygroundIT {
   }
 
   private static void writeAndRead(int pdPort) {
-    try (var client = OfficialClient.to("127.0.0.1:" + pdPort)) {
+    try (var client = OfficialClient.connect("127.0.0.1:" + pdPort)) {
       client.raw().put(ByteString.copyFromUtf8("hello"), ByteString.copyFromUtf8("world"));
       assertThat(client.raw().get(ByteString.copyFromUtf8("hello")))
           .contains(ByteString.copyFromUtf8("world"));

@@ -48,7 +48,7 @@ final class RawClientIT {
   static void connect() {
     plainClient = CLUSTER.cluster().client();
     client = plainClient.raw();
-    atomicClient = OfficialClient.atomicTo(CLUSTER.cluster().pd().address());
+    atomicClient = OfficialClient.connectAtomic(CLUSTER.cluster().pd().address());
     atomic = atomicClient.raw();
   }
 
@@ -65,7 +65,7 @@ final class RawClientIT {
   }
 
   @Test
-  void whatIsPutIsGot() {
+  void getReturnsTheLastPut() {
     assertThat(client.get(bytes("k"))).isEmpty();
     client.put(bytes("k"), bytes("one"));
     assertThat(client.get(bytes("k"))).contains(bytes("one"));
@@ -74,7 +74,7 @@ final class RawClientIT {
   }
 
   @Test
-  void whatIsDeletedIsGone() {
+  void deleteRemovesTheKey() {
     client.put(bytes("k"), bytes("v"));
     client.delete(bytes("k"));
     assertThat(client.get(bytes("k"))).isEmpty();
@@ -82,7 +82,7 @@ final class RawClientIT {
   }
 
   @Test
-  void theEmptyKeyIsAKeyAndTheEmptyValueAValue() {
+  void emptyKeysAndValuesAreValid() {
     client.put(EMPTY, bytes("of the empty key"));
     client.put(bytes("k"), EMPTY);
     assertThat(client.get(EMPTY)).contains(bytes("of the empty key"));
@@ -109,7 +109,7 @@ final class RawClientIT {
   }
 
   @Test
-  void batchesArePutGotAndDeleted() {
+  void batchPutGetAndDeleteWork() {
     var pairs = Corpus.random("batch/", 7, 3_000);
     client.batchPut(pairs);
     var keys = new ArrayList<>(pairs.keySet());
@@ -321,7 +321,7 @@ final class RawClientIT {
   }
 
   @Test
-  void timestampsRise() {
+  void timestampsIncrease() {
     long last = 0;
     for (int i = 0; i < 1_000; i++) {
       long now = plainClient.timestamp();
@@ -334,20 +334,21 @@ final class RawClientIT {
   void anyMixAgreesWithASortedMap(TestReporter reporter) {
     long seed = Long.getLong("it.seed", System.nanoTime());
     reporter.publishEntry("seed (repeat with -Dit.seed=…)", Long.toString(seed));
-    var dice = new SplittableRandom(seed);
+    var random = new SplittableRandom(seed);
     var model = Corpus.empty();
     for (int step = 0; step < 2_000; step++) {
-      new Mix(dice, model).step();
+      new RandomOperation(random, model).step();
     }
     assertThat(map(client.scan(EMPTY, EMPTY))).containsExactlyEntriesOf(model);
   }
 
   /// Applies one random operation to the cluster and to a model map.
-  private record Mix(SplittableRandom dice, NavigableMap<ByteString, ByteString> model) {
+  private record RandomOperation(
+      SplittableRandom random, NavigableMap<ByteString, ByteString> model) {
     private static final int KEYS = 300;
 
     void step() {
-      switch (dice.nextInt(10)) {
+      switch (random.nextInt(10)) {
         case 0, 1 -> put(key(), value());
         case 2 -> putMany();
         case 3 -> delete();
@@ -370,7 +371,7 @@ final class RawClientIT {
 
     private void putMany() {
       var pairs = Corpus.empty();
-      for (int i = dice.nextInt(40); i >= 0; i--) {
+      for (int i = random.nextInt(40); i >= 0; i--) {
         pairs.put(key(), value());
       }
       client.batchPut(pairs);
@@ -390,9 +391,9 @@ final class RawClientIT {
     }
 
     private void deleteRange() {
-      int from = dice.nextInt(KEYS);
+      int from = random.nextInt(KEYS);
       var start = key(from);
-      var end = key(from + dice.nextInt(20));
+      var end = key(from + random.nextInt(20));
       client.deleteRange(start, end);
       model.subMap(start, end).clear();
     }
@@ -407,8 +408,8 @@ final class RawClientIT {
     }
 
     private void scan() {
-      int from = dice.nextInt(KEYS);
-      int limit = 1 + dice.nextInt(50);
+      int from = random.nextInt(KEYS);
+      int limit = 1 + random.nextInt(50);
       var expected = Corpus.empty();
       model.subMap(key(from), key(from + 100)).entrySet().stream()
           .limit(limit)
@@ -429,7 +430,7 @@ final class RawClientIT {
     }
 
     private ByteString key() {
-      return key(dice.nextInt(KEYS));
+      return key(random.nextInt(KEYS));
     }
 
     private static ByteString key(int number) {
@@ -437,8 +438,8 @@ final class RawClientIT {
     }
 
     private ByteString value() {
-      var value = new byte[dice.nextInt(200)];
-      dice.nextBytes(value);
+      var value = new byte[random.nextInt(200)];
+      random.nextBytes(value);
       return ByteString.copyFrom(value);
     }
   }

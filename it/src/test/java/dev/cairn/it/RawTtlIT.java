@@ -47,7 +47,7 @@ final class RawTtlIT {
   static void connect() {
     plainClient = CLUSTER.cluster().client();
     client = plainClient.raw();
-    atomicClient = OfficialClient.atomicTo(CLUSTER.cluster().pd().address());
+    atomicClient = OfficialClient.connectAtomic(CLUSTER.cluster().pd().address());
     atomic = atomicClient.raw();
   }
 
@@ -63,7 +63,7 @@ final class RawTtlIT {
   }
 
   @Test
-  void aPairEndsByItselfAndOthersStay() {
+  void aPairExpiresAndOthersStay() {
     client.put(bytes("long"), bytes("1"), LONG_SECONDS);
     client.put(bytes("for ever"), bytes("2"));
     client.put(bytes("soon"), bytes("3"), SOON_SECONDS);
@@ -80,7 +80,7 @@ final class RawTtlIT {
   }
 
   @Test
-  void aBatchEndsTogether() {
+  void aBatchExpiresTogether() {
     var pairs = Corpus.random("batch/", 3, 500);
     client.batchPut(pairs, LONG_SECONDS);
     assertThat(client.scan(EMPTY, EMPTY)).hasSize(500);
@@ -90,7 +90,7 @@ final class RawTtlIT {
   }
 
   @Test
-  void aSwapFindsNothingWhereAPairHasEnded() {
+  void compareAndSwapTreatsAnExpiredPairAsAbsent() {
     var key = bytes("swapped");
     assertThat(atomic.putIfAbsent(key, bytes("one"), LONG_SECONDS)).isEmpty();
     assertThat(atomic.putIfAbsent(key, bytes("two"), LONG_SECONDS)).contains(bytes("one"));
@@ -104,7 +104,7 @@ final class RawTtlIT {
   }
 
   @Test
-  void theSpaceOfEndedPairsIsTakenBack() {
+  void expiredPairsAreReclaimed() {
     var before = deleted();
     client.batchPut(Corpus.random("space/", 5, 2_000), SOON_SECONDS);
     RealCluster.awaiting("the sweep").until(() -> deleted() - before >= 2_000);
@@ -112,8 +112,8 @@ final class RawTtlIT {
   }
 
   @Test
-  void aClientOfTheSecondVersionIsRefused() {
-    try (var other = OfficialClient.secondVersionImpatientTo(CLUSTER.cluster().pd().address())) {
+  void aV2ClientIsRefused() {
+    try (var other = OfficialClient.connectV2WithShortTimeout(CLUSTER.cluster().pd().address())) {
       assertThatThrownBy(() -> other.raw().put(bytes("k"), bytes("v")))
           .hasStackTraceContaining("Api version in request does not match");
     }

@@ -43,7 +43,7 @@ final class RawV2IT {
 
   @BeforeAll
   static void connect() {
-    connection = OfficialClient.secondVersionTo(CLUSTER.cluster().pd().address());
+    connection = OfficialClient.connectV2(CLUSTER.cluster().pd().address());
     client = connection.raw();
   }
 
@@ -78,12 +78,13 @@ final class RawV2IT {
     client.batchPut(pairs);
     byte[] middle = pairs.firstKey().toByteArray();
     var pd = CLUSTER.cluster().pdView();
-    var wish =
+    var request =
         SplitRegionsRequest.newBuilder()
             .setHeader(pd.header())
             .addSplitKeys(encoded(middle))
             .setRetryLimit(10);
-    assertThat(pd.patientCalls().splitRegions(wish.build()).getFinishedPercentage()).isEqualTo(100);
+    assertThat(pd.longDeadlineStub().splitRegions(request.build()).getFinishedPercentage())
+        .isEqualTo(100);
     client.put(bytes("a"), bytes("before"));
     assertThat(client.get(bytes("a"))).contains(bytes("before"));
     assertThat(map(client.scanPrefix(bytes("divided/")))).isEqualTo(pairs);
@@ -91,13 +92,14 @@ final class RawV2IT {
 
   /// Some clients assume that a Region does not extend past the end of their keyspace.
   @Test
-  void aKeyspaceThatSomebodyLooksForHasRegionsOfItsOwn() {
+  void loadingAKeyspaceSplitsRegionsAtItsBounds() {
     var pd = CLUSTER.cluster().pdView();
-    var wish = LoadKeyspaceRequest.newBuilder().setHeader(pd.header()).setName("DEFAULT").build();
-    var found = KeyspaceGrpc.newBlockingStub(pd.calls().getChannel()).loadKeyspace(wish);
+    var request =
+        LoadKeyspaceRequest.newBuilder().setHeader(pd.header()).setName("DEFAULT").build();
+    var found = KeyspaceGrpc.newBlockingStub(pd.stub().getChannel()).loadKeyspace(request);
     assertThat(found.getKeyspace().getId()).isZero();
     var all = ScanRegionsRequest.newBuilder().setHeader(pd.header()).build();
-    assertThat(pd.calls().scanRegions(all).getRegionsList())
+    assertThat(pd.stub().scanRegions(all).getRegionsList())
         .extracting(one -> one.getRegion().getStartKey())
         .contains(bound(0), bound(1));
   }
@@ -134,7 +136,7 @@ final class RawV2IT {
   }
 
   @Test
-  void pairsEndByThemselves() {
+  void pairsExpire() {
     client.put(bytes("soon"), bytes("v"), 2);
     client.put(bytes("later"), bytes("v"), 10_000);
     assertThat(client.getKeyTTL(bytes("later")).orElseThrow()).isBetween(9_800L, 10_000L);
@@ -156,8 +158,8 @@ final class RawV2IT {
   }
 
   @Test
-  void aClientOfTheFirstVersionIsRefused() {
-    try (var other = OfficialClient.impatientTo(CLUSTER.cluster().pd().address())) {
+  void aV1ClientIsRefused() {
+    try (var other = OfficialClient.connectWithShortTimeout(CLUSTER.cluster().pd().address())) {
       assertThatThrownBy(() -> other.raw().put(bytes("k"), bytes("v")))
           .hasStackTraceContaining("Api version in request does not match");
     }

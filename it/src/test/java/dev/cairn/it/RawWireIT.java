@@ -55,7 +55,7 @@ final class RawWireIT {
   }
 
   @Test
-  void columnFamiliesAreApart() {
+  void columnFamiliesAreIndependent() {
     for (String family : List.of("default", "write", "lock")) {
       put("family-key", "in " + family, family);
     }
@@ -67,21 +67,21 @@ final class RawWireIT {
   }
 
   @Test
-  void scansGoDownToo() {
+  void reverseScansReturnDescendingKeys() {
     for (int i = 0; i < 10; i++) {
       put("down-" + i, "value " + i, "");
     }
     var down =
         RawScanRequest.newBuilder()
-            .setContext(leader.toLeader())
+            .setContext(leader.leaderContext())
             .setStartKey(bytes("down-8"))
             .setEndKey(bytes("down-3"))
             .setLimit(3)
             .setReverse(true);
-    assertThat(leader.calls().rawScan(down.build()).getKvsList())
+    assertThat(leader.stub().rawScan(down.build()).getKvsList())
         .extracting(KvPair::getKey)
         .containsExactly(bytes("down-7"), bytes("down-6"), bytes("down-5"));
-    assertThat(leader.calls().rawScan(down.setLimit(100).build()).getKvsList())
+    assertThat(leader.stub().rawScan(down.setLimit(100).build()).getKvsList())
         .extracting(KvPair::getKey)
         .containsExactly(
             bytes("down-7"), bytes("down-6"), bytes("down-5"), bytes("down-4"), bytes("down-3"));
@@ -94,13 +94,13 @@ final class RawWireIT {
     }
     var request =
         RawBatchScanRequest.newBuilder()
-            .setContext(leader.toLeader())
+            .setContext(leader.leaderContext())
             .addRanges(range("ranges-0", "ranges-2"))
             .addRanges(range("ranges-5", "ranges-9"))
             .setEachLimit(3)
             .setKeyOnly(true)
             .build();
-    var found = leader.calls().rawBatchScan(request).getKvsList();
+    var found = leader.stub().rawBatchScan(request).getKvsList();
     assertThat(found)
         .extracting(KvPair::getKey)
         .containsExactlyElementsOf(
@@ -112,9 +112,10 @@ final class RawWireIT {
 
   @Test
   void commandsComeInBatchesOnOneStream() {
-    var answers = new Answers();
+    var responses = new ResponseCollector();
     var stream =
-        TikvGrpc.newStub(CLUSTER.cluster().channels().to(leader.address())).batchCommands(answers);
+        TikvGrpc.newStub(CLUSTER.cluster().channels().to(leader.address()))
+            .batchCommands(responses);
     int count = 200;
     var puts = BatchCommandsRequest.newBuilder();
     for (int i = 0; i < count; i++) {
@@ -123,12 +124,12 @@ final class RawWireIT {
               BatchCommandsRequest.Request.newBuilder()
                   .setRawPut(
                       RawPutRequest.newBuilder()
-                          .setContext(leader.toLeader())
+                          .setContext(leader.leaderContext())
                           .setKey(bytes("batched-" + i))
                           .setValue(bytes("value " + i))));
     }
     stream.onNext(puts.build());
-    answers.await(count);
+    responses.await(count);
     var gets = BatchCommandsRequest.newBuilder();
     for (int i = 0; i < count; i++) {
       gets.addRequestIds(1_000 + i)
@@ -136,22 +137,22 @@ final class RawWireIT {
               BatchCommandsRequest.Request.newBuilder()
                   .setRawGet(
                       RawGetRequest.newBuilder()
-                          .setContext(leader.toLeader())
+                          .setContext(leader.leaderContext())
                           .setKey(bytes("batched-" + i))));
     }
     stream.onNext(gets.build());
-    answers.await(2 * count);
+    responses.await(2 * count);
     stream.onCompleted();
     int read = 0;
-    for (BatchCommandsResponse answer : answers.received) {
-      for (int i = 0; i < answer.getRequestIdsCount(); i++) {
-        long id = answer.getRequestIds(i);
+    for (BatchCommandsResponse response : responses.received) {
+      for (int i = 0; i < response.getRequestIdsCount(); i++) {
+        long id = response.getRequestIds(i);
         if (id >= 1_000) {
-          var got = answer.getResponses(i).getRawGet();
+          var got = response.getResponses(i).getRawGet();
           assertThat(got.getValue()).as("%s", got).isEqualTo(bytes("value " + (id - 1_000)));
           read++;
         } else {
-          assertThat(answer.getResponses(i).getRawPut().hasRegionError()).isFalse();
+          assertThat(response.getResponses(i).getRawPut().hasRegionError()).isFalse();
         }
       }
     }
@@ -159,17 +160,17 @@ final class RawWireIT {
   }
 
   @Test
-  void followersReadAfterAskingTheLeaderButRefuseOtherwise() {
+  void followersServeOnlyReplicaReads() {
     put("followed", "value", "");
     for (Replica replica : CLUSTER.cluster().replicas(ByteString.EMPTY)) {
       assertThat(replica.get(bytes("followed")).getValue()).isEqualTo(bytes("value"));
       if (!replica.peer().equals(leader.peer())) {
         var refused =
             replica
-                .calls()
+                .stub()
                 .rawGet(
                     RawGetRequest.newBuilder()
-                        .setContext(replica.toLeader())
+                        .setContext(replica.leaderContext())
                         .setKey(bytes("followed"))
                         .build());
         assertThat(refused.getRegionError().getNotLeader().getLeader()).isEqualTo(leader.peer());
@@ -183,79 +184,80 @@ final class RawWireIT {
     var longest = "k".repeat(KEY_BYTES_MAX);
     put(longest, "value", "");
     assertThat(get(longest, "")).isEqualTo("value");
-    var answer = leader.calls().rawPut(putRequest(leader.toLeader(), longest + "k", "v", ""));
-    assertThat(answer.getError()).contains("8193").contains("8192");
-    assertThat(answer.hasRegionError()).isFalse();
+    var response = leader.stub().rawPut(putRequest(leader.leaderContext(), longest + "k", "v", ""));
+    assertThat(response.getError()).contains("8193").contains("8192");
+    assertThat(response.hasRegionError()).isFalse();
   }
 
   @Test
-  void valuesAndBatchesThatNoEntryHoldsAreRefused() {
+  void writesLargerThanARaftEntryAreRefused() {
     var value = ByteString.copyFrom(new byte[ENTRY_BYTES_MAX + 1]);
     var put =
         RawPutRequest.newBuilder()
-            .setContext(leader.toLeader())
+            .setContext(leader.leaderContext())
             .setKey(bytes("too large"))
             .setValue(value)
             .build();
-    var error = leader.calls().rawPut(put).getRegionError();
+    var error = leader.stub().rawPut(put).getRegionError();
     assertThat(error.getRaftEntryTooLarge().getRegionId()).isEqualTo(leader.region().getId());
     assertThat(error.getRaftEntryTooLarge().getEntrySize()).isGreaterThan(ENTRY_BYTES_MAX);
     assertThat(error.getMessage()).isNotEmpty();
 
-    var batch = RawBatchPutRequest.newBuilder().setContext(leader.toLeader());
+    var batch = RawBatchPutRequest.newBuilder().setContext(leader.leaderContext());
     var megabyte = ByteString.copyFrom(new byte[1 << 20]);
     for (int i = 0; i < 9; i++) {
       batch.addPairs(KvPair.newBuilder().setKey(bytes("too many " + i)).setValue(megabyte));
     }
-    assertThat(leader.calls().rawBatchPut(batch.build()).getRegionError().hasRaftEntryTooLarge())
+    assertThat(leader.stub().rawBatchPut(batch.build()).getRegionError().hasRaftEntryTooLarge())
         .isTrue();
     assertThat(get("too large", "")).isNull();
     assertThat(get("too many 0", "")).isNull();
   }
 
   @Test
-  void unknownFamiliesAndVersionsAndTimesToLiveAreRefusedInWords() {
-    assertThat(leader.calls().rawPut(putRequest(leader.toLeader(), "k", "v", "sofa")).getError())
+  void invalidColumnFamilyApiVersionTtlAndRangeGetErrorMessages() {
+    assertThat(
+            leader.stub().rawPut(putRequest(leader.leaderContext(), "k", "v", "sofa")).getError())
         .contains("sofa");
-    var v2 = leader.toLeader().toBuilder().setApiVersion(APIVersion.V2).build();
-    assertThat(leader.calls().rawPut(putRequest(v2, "rk", "v", "")).getError()).contains("V2");
-    var mortal = putRequest(leader.toLeader(), "k", "v", "").toBuilder().setTtl(60).build();
-    assertThat(leader.calls().rawPut(mortal).getError()).contains("ttl");
+    var v2 = leader.leaderContext().toBuilder().setApiVersion(APIVersion.V2).build();
+    assertThat(leader.stub().rawPut(putRequest(v2, "rk", "v", "")).getError()).contains("V2");
+    var withTtl = putRequest(leader.leaderContext(), "k", "v", "").toBuilder().setTtl(60).build();
+    assertThat(leader.stub().rawPut(withTtl).getError()).contains("ttl");
     var backwards =
         RawDeleteRangeRequest.newBuilder()
-            .setContext(leader.toLeader())
+            .setContext(leader.leaderContext())
             .setStartKey(bytes("z"))
             .setEndKey(bytes("a"))
             .build();
-    assertThat(leader.calls().rawDeleteRange(backwards).getError()).isNotEmpty();
+    assertThat(leader.stub().rawDeleteRange(backwards).getError()).isNotEmpty();
   }
 
   @Test
   void requestsForAnotherClusterAreRefused() {
     long id = CLUSTER.cluster().pdView().header().getClusterId();
-    var own = leader.toLeader().toBuilder().setClusterId(id).build();
-    assertThat(leader.calls().rawPut(putRequest(own, "k", "v", "")).hasRegionError()).isFalse();
-    var other = leader.toLeader().toBuilder().setClusterId(id + 1).build();
-    assertThatThrownBy(() -> leader.calls().rawPut(putRequest(other, "k", "v", "")))
+    var own = leader.leaderContext().toBuilder().setClusterId(id).build();
+    assertThat(leader.stub().rawPut(putRequest(own, "k", "v", "")).hasRegionError()).isFalse();
+    var other = leader.leaderContext().toBuilder().setClusterId(id + 1).build();
+    assertThatThrownBy(() -> leader.stub().rawPut(putRequest(other, "k", "v", "")))
         .isInstanceOf(StatusRuntimeException.class)
         .hasMessageContaining(Long.toUnsignedString(id + 1))
         .hasMessageContaining("cluster");
   }
 
   @Test
-  void requestsForOthersAreRefusedInTheOrderOfPrecedence() {
+  void regionErrorsFollowTheirPrecedence() {
     var region = leader.region().getId();
     var peer = leader.peer();
     var elsewhere = peer.toBuilder().setStoreId(999).build();
-    var stranger = peer.toBuilder().setId(999_999).build();
+    var unknownPeer = peer.toBuilder().setId(999_999).build();
     var epoch = leader.region().getRegionEpoch();
     var older = epoch.toBuilder().setVersion(epoch.getVersion() - 1).build();
     var newer = epoch.toBuilder().setVersion(epoch.getVersion() + 1).build();
 
     assertThat(errorOf(999, elsewhere, older).getStoreNotMatch().getRequestStoreId())
         .isEqualTo(999);
-    assertThat(errorOf(999, stranger, older).getRegionNotFound().getRegionId()).isEqualTo(999);
-    assertThat(errorOf(region, stranger, older).getMismatchPeerId().getRequestPeerId())
+    assertThat(errorOf(999, unknownPeer, older).getRegionNotFound().getRegionId()).isEqualTo(999);
+    assertThat(errorOf(region, unknownPeer, older).getMismatchPeerId().getRequestPeerId())
         .isEqualTo(999_999);
     for (RegionEpoch wrong : List.of(older, newer)) {
       var mismatch = errorOf(region, peer, wrong);
@@ -266,17 +268,17 @@ final class RawWireIT {
   }
 
   @Test
-  void aRequestThatSaysNothingIsRefusedAndTheStoreServesOn() {
-    var answer = leader.calls().rawGet(RawGetRequest.getDefaultInstance());
-    assertThat(answer.hasRegionError()).isTrue();
-    assertThat(answer.getRegionError().getMessage()).isNotEmpty();
+  void anEmptyRequestIsRefusedAndTheStoreKeepsServing() {
+    var response = leader.stub().rawGet(RawGetRequest.getDefaultInstance());
+    assertThat(response.hasRegionError()).isTrue();
+    assertThat(response.getRegionError().getMessage()).isNotEmpty();
     put("after nonsense", "value", "");
     assertThat(get("after nonsense", "")).isEqualTo("value");
   }
 
   @Test
-  void methodsThatAreNotServedSaySo() {
-    assertThatThrownBy(() -> leader.calls().kvImport(ImportRequest.getDefaultInstance()))
+  void unsupportedMethodsReturnUnimplemented() {
+    assertThatThrownBy(() -> leader.stub().kvImport(ImportRequest.getDefaultInstance()))
         .isInstanceOfSatisfying(
             StatusRuntimeException.class,
             e -> assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.UNIMPLEMENTED));
@@ -285,25 +287,25 @@ final class RawWireIT {
   private Error errorOf(long region, Peer peer, RegionEpoch epoch) {
     var context =
         Context.newBuilder().setRegionId(region).setPeer(peer).setRegionEpoch(epoch).build();
-    return leader.calls().rawPut(putRequest(context, "k", "v", "")).getRegionError();
+    return leader.stub().rawPut(putRequest(context, "k", "v", "")).getRegionError();
   }
 
   private void put(String key, String value, String family) {
-    var answer = leader.calls().rawPut(putRequest(leader.toLeader(), key, value, family));
-    assertThat(answer.hasRegionError()).as("%s", answer).isFalse();
-    assertThat(answer.getError()).isEmpty();
+    var response = leader.stub().rawPut(putRequest(leader.leaderContext(), key, value, family));
+    assertThat(response.hasRegionError()).as("%s", response).isFalse();
+    assertThat(response.getError()).isEmpty();
   }
 
   private @Nullable String get(String key, String family) {
     var request =
         RawGetRequest.newBuilder()
-            .setContext(leader.toLeader())
+            .setContext(leader.leaderContext())
             .setKey(bytes(key))
             .setCf(family)
             .build();
-    var answer = leader.calls().rawGet(request);
-    assertThat(answer.hasRegionError()).as("%s", answer).isFalse();
-    return answer.getNotFound() ? null : answer.getValue().toStringUtf8();
+    var response = leader.stub().rawGet(request);
+    assertThat(response.hasRegionError()).as("%s", response).isFalse();
+    return response.getNotFound() ? null : response.getValue().toStringUtf8();
   }
 
   private static RawPutRequest putRequest(
@@ -325,13 +327,13 @@ final class RawWireIT {
   }
 
   /// Collects the responses of a BatchCommands stream.
-  private static final class Answers implements StreamObserver<BatchCommandsResponse> {
+  private static final class ResponseCollector implements StreamObserver<BatchCommandsResponse> {
     final Queue<BatchCommandsResponse> received = new ConcurrentLinkedQueue<>();
     private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
 
     @Override
-    public void onNext(BatchCommandsResponse answer) {
-      received.add(answer);
+    public void onNext(BatchCommandsResponse response) {
+      received.add(response);
     }
 
     @Override
@@ -342,12 +344,12 @@ final class RawWireIT {
     @Override
     public void onCompleted() {}
 
-    void await(int answers) {
-      RealCluster.awaiting(answers + " answers")
+    void await(int responses) {
+      RealCluster.awaiting(responses + " answers")
           .failFast(() -> assertThat(failures).isEmpty())
           .until(() ->
               received.stream().mapToInt(BatchCommandsResponse::getRequestIdsCount).sum()
-                  == answers);
+                  == responses);
     }
   }
 }

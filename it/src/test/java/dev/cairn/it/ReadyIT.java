@@ -37,7 +37,7 @@ final class ReadyIT {
   }
 
   @Test
-  void aPdThatBeginsToLeadHasYetToHearOfTheRegions() {
+  void aNewPdLeaderIsNotReadyUntilRegionsReport() {
     var cluster = CLUSTER.cluster();
     cluster.members().forEach(member -> member.process().kill());
     cluster.pds().forEach(pd -> pd.process().start());

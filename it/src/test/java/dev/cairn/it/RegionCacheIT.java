@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.it.cluster.RegionTool;
-import dev.cairn.it.load.OwnKeys;
+import dev.cairn.it.cluster.RegionCheckRun;
+import dev.cairn.it.load.PrivateKeysLoad;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class RegionCacheIT {
   private static final int USERS = 6;
   private static final int ROUNDS = 10;
-  private static final int KEYS_A_ROUND = 4;
+  private static final int KEYS_PER_ROUND = 4;
 
   private static final List<String> STORES =
       List.of("--set", "raftstore.split-region-check-tick-interval=1s");
@@ -36,42 +36,43 @@ final class RegionCacheIT {
       new ClusterExtension(() -> new RealCluster(4, STORES, PD));
 
   @Test
-  void noUserNoticesThatRegionsAreDividedMovedAndMerged(TestReporter reporter) {
+  void clientsSeeNoErrorsWhileRegionsSplitMoveAndMerge(TestReporter reporter) {
     var cluster = CLUSTER.cluster();
-    var dice = new SplittableRandom(11);
+    var random = new SplittableRandom(11);
     int merges = 0;
     try (var client = cluster.client()) {
-      var users = new ArrayList<OwnKeys>();
+      var users = new ArrayList<PrivateKeysLoad>();
       for (int i = 0; i < USERS; i++) {
-        users.add(OwnKeys.start(client.raw(), i));
+        users.add(PrivateKeysLoad.start(client.raw(), i));
       }
       for (int round = 0; round < ROUNDS; round++) {
-        divideAndScatter(dice);
+        splitAndScatter(random);
         int parts = cluster.pdView().regions().size();
-        long before = users.stream().mapToLong(OwnKeys::done).sum();
+        long before = users.stream().mapToLong(PrivateKeysLoad::completedCalls).sum();
         RealCluster.awaiting("parts being merged, with users at work meanwhile")
             .until(() ->
                 cluster.pdView().regions().size() < parts
-                    && users.stream().mapToLong(OwnKeys::done).sum() > before);
+                    && users.stream().mapToLong(PrivateKeysLoad::completedCalls).sum() > before);
         merges += parts - cluster.pdView().regions().size();
       }
-      users.forEach(OwnKeys::close);
-      long calls = users.stream().mapToLong(OwnKeys::done).sum();
+      users.forEach(PrivateKeysLoad::close);
+      long calls = users.stream().mapToLong(PrivateKeysLoad::completedCalls).sum();
       reporter.publishEntry("calls", calls + ", merges seen: " + merges);
-      assertThat(users).allSatisfy(user -> assertThat(user.complaints()).isEmpty());
+      assertThat(users).allSatisfy(user -> assertThat(user.errors()).isEmpty());
     }
-    var check = RegionTool.checkWithoutMerges(cluster);
+    var check = RegionCheckRun.checkWithoutMerges(cluster);
     assertThat(check.code()).as(check.output()).isZero();
   }
 
-  private static void divideAndScatter(SplittableRandom dice) {
+  private static void splitAndScatter(SplittableRandom random) {
     var view = CLUSTER.cluster().pdView();
-    var wish = SplitAndScatterRegionsRequest.newBuilder().setHeader(view.header()).setRetryLimit(4);
-    for (int i = 0; i < KEYS_A_ROUND; i++) {
-      var key = OwnKeys.key(dice.nextInt(USERS), dice.nextInt(OwnKeys.COUNT));
-      wish.addSplitKeys(com.google.protobuf.ByteString.copyFrom(key.toByteArray()));
+    var request =
+        SplitAndScatterRegionsRequest.newBuilder().setHeader(view.header()).setRetryLimit(4);
+    for (int i = 0; i < KEYS_PER_ROUND; i++) {
+      var key = PrivateKeysLoad.key(random.nextInt(USERS), random.nextInt(PrivateKeysLoad.COUNT));
+      request.addSplitKeys(com.google.protobuf.ByteString.copyFrom(key.toByteArray()));
     }
-    var answer = view.patientCalls().splitAndScatterRegions(wish.build());
-    assertThat(answer.getHeader().hasError()).as(answer.toString()).isFalse();
+    var response = view.longDeadlineStub().splitAndScatterRegions(request.build());
+    assertThat(response.getHeader().hasError()).as(response.toString()).isFalse();
   }
 }

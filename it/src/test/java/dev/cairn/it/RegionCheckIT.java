@@ -9,8 +9,8 @@ import dev.cairn.engine.rocks.RocksOptions;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.it.cluster.RegionTool;
-import dev.cairn.it.load.ManyPairs;
+import dev.cairn.it.cluster.RegionCheckRun;
+import dev.cairn.it.load.BatchPutLoad;
 import dev.cairn.store.region.DataKeys;
 import java.time.Duration;
 import java.util.List;
@@ -35,16 +35,16 @@ final class RegionCheckIT {
   static final ClusterExtension CLUSTER =
       new ClusterExtension(() -> new RealCluster(3, SMALL_REGIONS));
 
-  private static final Duration STOP_TAKES_AT_MOST = Duration.ofSeconds(30);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
   private static final int PAIRS = 40_000;
   private static final int REGIONS_MIN = 4;
   private static final int OK = 0;
   private static final int FAILED = 1;
 
   @BeforeAll
-  static void divide() {
+  static void loadUntilSplit() {
     try (var client = CLUSTER.cluster().client();
-        var load = new ManyPairs(client.raw(), PAIRS, 4)) {
+        var load = new BatchPutLoad(client.raw(), PAIRS, 4)) {
       load.start().await(Duration.ofMinutes(5));
     }
     RealCluster.awaiting("Regions").until(() -> regions().size() >= REGIONS_MIN);
@@ -57,12 +57,12 @@ final class RegionCheckIT {
 
   @BeforeEach
   @AfterEach
-  void everythingIsUp() {
+  void startAllProcesses() {
     CLUSTER.cluster().start();
   }
 
-  private static void assertAllIsWell() {
-    var check = RegionTool.check(CLUSTER.cluster());
+  private static void assertCheckPasses() {
+    var check = RegionCheckRun.check(CLUSTER.cluster());
     assertThat(check.code()).as(check.output()).isEqualTo(OK);
     assertThat(check.output())
         .contains("All is well: PD and the stores agree on ")
@@ -70,22 +70,22 @@ final class RegionCheckIT {
   }
 
   @Test
-  void nothingIsFoundWhereNothingIsWrong() {
-    assertAllIsWell();
+  void aHealthyClusterPasses() {
+    assertCheckPasses();
   }
 
   @Test
   void aReplicaThatHoldsAnotherValueIsNamed() {
     var cluster = CLUSTER.cluster();
     var region = regions().get(REGIONS_MIN / 2);
-    byte[] key = ManyPairs.keyIn(region, PAIRS);
+    byte[] key = BatchPutLoad.keyIn(region, PAIRS);
     var victim = cluster.stores().get(2);
     long id = storeId(victim);
-    victim.process().stop(STOP_TAKES_AT_MOST);
-    byte[] before = exchange(victim, key, "damaged".getBytes(UTF_8));
+    victim.process().stop(STOP_TIMEOUT);
+    byte[] before = overwrite(victim, key, "damaged".getBytes(UTF_8));
     cluster.start();
 
-    var check = RegionTool.check(cluster);
+    var check = RegionCheckRun.check(cluster);
     assertThat(check.code()).as(check.output()).isEqualTo(FAILED);
     assertThat(check.output())
         .contains("Region " + region.getId() + " (")
@@ -93,18 +93,18 @@ final class RegionCheckIT {
         .contains("   <- differs")
         .contains("What to do: ")
         .contains("1 problem in ");
-    var asJson = RegionTool.check(cluster, "--json");
+    var asJson = RegionCheckRun.check(cluster, "--json");
     assertThat(asJson.code()).isEqualTo(FAILED);
     assertThat(asJson.output())
         .contains("\"kind\" : \"data-differs\"", "\"region\" : " + region.getId())
         .contains("\"store\" : " + id);
-    var another = RegionTool.check(cluster, Long.toString(regions().getFirst().getId()));
+    var another = RegionCheckRun.check(cluster, Long.toString(regions().getFirst().getId()));
     assertThat(another.code()).as(another.output()).isEqualTo(OK);
 
-    victim.process().stop(STOP_TAKES_AT_MOST);
-    assertThat(exchange(victim, key, before)).isEqualTo("damaged".getBytes(UTF_8));
+    victim.process().stop(STOP_TIMEOUT);
+    assertThat(overwrite(victim, key, before)).isEqualTo("damaged".getBytes(UTF_8));
     cluster.start();
-    assertAllIsWell();
+    assertCheckPasses();
   }
 
   @Test
@@ -113,7 +113,7 @@ final class RegionCheckIT {
     long id = storeId(victim);
     victim.process().kill();
     CLUSTER.cluster().awaitLeader(com.google.protobuf.ByteString.EMPTY);
-    var check = RegionTool.check(CLUSTER.cluster());
+    var check = RegionCheckRun.check(CLUSTER.cluster());
     assertThat(check.code()).as(check.output()).isEqualTo(FAILED);
     assertThat(check.output())
         .contains("store %d at %s: does not tell what it holds".formatted(id, victim.address()))
@@ -129,7 +129,7 @@ final class RegionCheckIT {
   }
 
   /// Overwrites a value directly in a stopped store's engine and returns the old one.
-  private static byte[] exchange(Member stopped, byte[] key, byte[] value) {
+  private static byte[] overwrite(Member stopped, byte[] key, byte[] value) {
     try (var engine = RocksEngine.open(stopped.dataDir().resolve("db"), RocksOptions.unwalled());
         var batch = engine.batch()) {
       byte[] at = DataKeys.encode(key);

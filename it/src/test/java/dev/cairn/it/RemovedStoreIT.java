@@ -7,7 +7,7 @@ import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.Ctl;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.it.load.OwnKeys;
+import dev.cairn.it.load.PrivateKeysLoad;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,27 +29,27 @@ final class RemovedStoreIT {
   /// How long connections and log lines must stay absent; `-Dit.quiet=300` for five minutes.
   private static final Duration QUIET = Duration.ofSeconds(Long.getLong("it.quiet", 30));
 
-  private static final int HANDFUL = 8;
+  private static final int RESIDUAL_EVENTS_MAX = 8;
 
   @BeforeAll
   static void everyStoreHasRegions() {
     var keys =
         List.of(
             "own/0/", "own/0/01", "own/0/02", "own/1/", "own/1/01", "own/1/02", "own/2/", "own/3/");
-    CLUSTER.cluster().spreadRegions(keys);
+    CLUSTER.cluster().splitAndScatter(keys);
   }
 
   @Test
   void aStoreThatWasEmptiedIsForgotten(TestReporter reporter) {
-    removed(false, reporter);
+    removeAndVerify(false, reporter);
   }
 
   @Test
   void aStoreThatDiedAndWasDeletedByForceIsForgotten(TestReporter reporter) {
-    removed(true, reporter);
+    removeAndVerify(true, reporter);
   }
 
-  private static void removed(boolean dies, TestReporter reporter) {
+  private static void removeAndVerify(boolean dies, TestReporter reporter) {
     var cluster = CLUSTER.cluster();
     var leaving = last(cluster);
     long id = idOf(cluster, leaving);
@@ -72,22 +72,22 @@ final class RemovedStoreIT {
     }
     // This process must stop connecting to it too.
     cluster.channels().forget(leaving.address());
-    var watch = new Watch(cluster, leaving, id);
+    var monitor = new ActivityMonitor(cluster, leaving, id);
     assertThat(Ctl.run(cluster, "store", "remove-tombstone").output()).contains("successfully");
     try (var client = cluster.client();
-        var user = OwnKeys.start(client.raw(), dies ? 0 : 1)) {
+        var user = PrivateKeysLoad.start(client.raw(), dies ? 0 : 1)) {
       RealCluster.awaiting("nobody speaks of store " + id + " for " + QUIET)
           .pollInterval(Duration.ofSeconds(1))
           .during(QUIET)
           .atMost(QUIET.plusMinutes(1))
-          .until(watch::isQuiet);
-      assertThat(user.complaints()).isEmpty();
-      assertThat(user.done()).isPositive();
+          .until(monitor::isQuiet);
+      assertThat(user.errors()).isEmpty();
+      assertThat(user.completedCalls()).isPositive();
     }
-    reporter.publishEntry("since the purge", watch.toString());
-    assertThat(watch.connections()).as("connections").isLessThanOrEqualTo(HANDFUL);
-    assertThat(watch.lines()).as("log lines").hasSizeLessThanOrEqualTo(HANDFUL);
-    anotherTakesItsPlace(cluster, leaving);
+    reporter.publishEntry("since the purge", monitor.toString());
+    assertThat(monitor.connections()).as("connections").isLessThanOrEqualTo(RESIDUAL_EVENTS_MAX);
+    assertThat(monitor.lines()).as("log lines").hasSizeLessThanOrEqualTo(RESIDUAL_EVENTS_MAX);
+    replaceStore(cluster, leaving);
   }
 
   private static CairnProcess load(RealCluster cluster, Member leaving) {
@@ -100,7 +100,7 @@ final class RemovedStoreIT {
   }
 
   /// Starts a new store at the same address, with an empty disk.
-  private static void anotherTakesItsPlace(RealCluster cluster, Member gone) {
+  private static void replaceStore(RealCluster cluster, Member gone) {
     gone.wipe();
     gone.process().start();
     cluster.awaitReplicated();
@@ -121,11 +121,11 @@ final class RemovedStoreIT {
   private static StoreState stateOf(RealCluster cluster, long store) {
     var view = cluster.pdView();
     var request = GetStoreRequest.newBuilder().setHeader(view.header()).setStoreId(store).build();
-    return view.calls().getStore(request).getStore().getState();
+    return view.stub().getStore(request).getStore().getState();
   }
 
   /// Counts new connections to a removed store and new log lines that mention it.
-  private static final class Watch {
+  private static final class ActivityMonitor {
     private final RealCluster cluster;
     private final Member gone;
     private final Pattern mention;
@@ -133,16 +133,16 @@ final class RemovedStoreIT {
     private final int linesBefore;
     private String last = "";
 
-    Watch(RealCluster cluster, Member gone, long id) {
+    ActivityMonitor(RealCluster cluster, Member gone, long id) {
       this.cluster = cluster;
       this.gone = gone;
       this.mention = Pattern.compile("store=" + id + "\\b|" + Pattern.quote(gone.address()));
-      this.connectionsBefore = cluster.proxy(gone).callers();
+      this.connectionsBefore = cluster.proxy(gone).acceptedConnections();
       this.linesBefore = mentions().size();
     }
 
     int connections() {
-      return cluster.proxy(gone).callers() - connectionsBefore;
+      return cluster.proxy(gone).acceptedConnections() - connectionsBefore;
     }
 
     List<String> lines() {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.it.load.OwnKeys;
+import dev.cairn.it.load.PrivateKeysLoad;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -20,18 +20,20 @@ final class RollingRestartIT {
 
   private static final int USERS = 6;
   private static final int CALLS_BETWEEN = 300;
-  private static final Duration STOPS_WITHIN = Duration.ofSeconds(60);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
 
   @Test
-  void noUserHearsOfAnError(TestReporter reporter) {
+  void clientsSeeNoErrors(TestReporter reporter) {
     var cluster = CLUSTER.cluster();
-    try (var client = OfficialClient.to(cluster.pdAddresses())) {
+    try (var client = OfficialClient.connect(cluster.pdAddresses())) {
       var users =
-          IntStream.range(0, USERS).mapToObj(user -> OwnKeys.start(client.raw(), user)).toList();
+          IntStream.range(0, USERS)
+              .mapToObj(user -> PrivateKeysLoad.start(client.raw(), user))
+              .toList();
       try {
         awaitCalls(users);
         for (var member : cluster.members()) {
-          member.process().stop(STOPS_WITHIN);
+          member.process().stop(STOP_TIMEOUT);
           cluster.start();
           // The documented rolling restart procedure.
           RealCluster.awaiting(member.name() + " has caught up")
@@ -39,22 +41,22 @@ final class RollingRestartIT {
           awaitCalls(users);
         }
       } finally {
-        users.forEach(OwnKeys::close);
+        users.forEach(PrivateKeysLoad::close);
       }
-      assertThat(users).flatMap(OwnKeys::complaints).isEmpty();
+      assertThat(users).flatMap(PrivateKeysLoad::errors).isEmpty();
       reporter.publishEntry("calls without an error", "" + done(users));
     }
   }
 
-  private static long done(List<OwnKeys> users) {
-    return users.stream().mapToLong(OwnKeys::done).sum();
+  private static long done(List<PrivateKeysLoad> users) {
+    return users.stream().mapToLong(PrivateKeysLoad::completedCalls).sum();
   }
 
   /// Also returns after an error, because a failed workload may have stopped.
-  private static void awaitCalls(List<OwnKeys> users) {
+  private static void awaitCalls(List<PrivateKeysLoad> users) {
     long enough = done(users) + CALLS_BETWEEN;
     RealCluster.awaiting(CALLS_BETWEEN + " more calls")
         .until(() ->
-            done(users) >= enough || users.stream().anyMatch(user -> !user.complaints().isEmpty()));
+            done(users) >= enough || users.stream().anyMatch(user -> !user.errors().isEmpty()));
   }
 }

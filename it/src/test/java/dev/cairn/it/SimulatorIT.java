@@ -13,14 +13,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A simulator seed produces the same run in different JVMs.
 final class SimulatorIT {
-  private static final Duration A_RUN_TAKES_AT_MOST = Duration.ofMinutes(2);
+  private static final Duration RUN_TIMEOUT = Duration.ofMinutes(2);
   private static final List<String> JVM_OPTIONS =
       List.of("-Xmx1g", "--add-opens=java.base/java.lang=ALL-UNNAMED");
 
   @TempDir Path home;
 
   @Test
-  void twoRunsOfTheJvmWriteTheSameTraceToTheByte() {
+  void twoJvmsWriteIdenticalTraces() {
     var first = run("first", List.of());
     var second = run("second", List.of("-XX:TieredStopAtLevel=4", "-Xmx512m"));
     assertThat(hash(second)).isNotEmpty().isEqualTo(hash(first));
@@ -39,7 +39,7 @@ final class SimulatorIT {
             options,
             List.of("sim", "--seed", "42", "--trace", trace));
     process.start();
-    assertThat(process.awaitDeath(A_RUN_TAKES_AT_MOST)).as(process::output).isZero();
+    assertThat(process.awaitExit(RUN_TIMEOUT)).as(process::output).isZero();
     assertThat(Files.exists(Path.of(trace))).isTrue();
     return process.output();
   }

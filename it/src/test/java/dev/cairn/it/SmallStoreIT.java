@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.cairn.it.cluster.CairnProcess;
-import dev.cairn.it.cluster.LonePd;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.cluster.StandalonePd;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,14 +24,14 @@ import org.junit.jupiter.api.io.TempDir;
 final class SmallStoreIT {
   private static final long LIMIT_KIB = 1L << 20;
   private static final Path PROC = Path.of("/proc");
-  private static final Duration LOAD_TAKES_AT_MOST = Duration.ofMinutes(5);
+  private static final Duration LOAD_TIMEOUT = Duration.ofMinutes(5);
 
   @TempDir Path home;
 
   @Test
   void aStoreWithOneGibibyteStaysBelowItUnderAnyLoad(TestReporter reporter) throws IOException {
     assumeTrue(Files.isDirectory(PROC), "this system does not tell how much memory a process took");
-    try (var pd = new LonePd()) {
+    try (var pd = new StandalonePd()) {
       // The JVM options that the launcher derives from this limit.
       var store =
           Member.store(home, "store", pd.address(), List.of("--set", "memory-usage-limit=1GiB"))
@@ -68,14 +68,14 @@ final class SmallStoreIT {
     }
   }
 
-  private int load(LonePd pd, String name, String... more) {
+  private int load(StandalonePd pd, String name, String... more) {
     var arguments = new ArrayList<>(List.of("bench", "raw", "--pd", pd.address(), "--quiet"));
     arguments.addAll(List.of("--warm-up=1s", "--duration=8s"));
     arguments.addAll(List.of(more));
     var log = home.resolve(name + ".log");
     try (var bench = new CairnProcess(name, log, List.of("-Xmx1g"), arguments)) {
       bench.start();
-      return bench.awaitDeath(LOAD_TAKES_AT_MOST);
+      return bench.awaitExit(LOAD_TIMEOUT);
     }
   }
 

@@ -24,7 +24,7 @@ final class SplitAndScatterIT {
   private static final int PAIRS = 400;
 
   @Test
-  void theOfficialClientDividesAndScatters() {
+  void theOfficialClientSplitsAndScatters() {
     var cluster = CLUSTER.cluster();
     try (var client = cluster.client()) {
       for (int i = 0; i < PAIRS; i++) {
@@ -50,21 +50,21 @@ final class SplitAndScatterIT {
   }
 
   @Test
-  void pdDividesAndScattersByItself() {
+  void pdSplitsAndScattersInOneCall() {
     var cluster = CLUSTER.cluster();
-    var wish =
+    var request =
         SplitAndScatterRegionsRequest.newBuilder()
             .setHeader(cluster.pdView().header())
             .setGroup("table")
             .setRetryLimit(10);
     Stream.of("x1", "x2", "x3", "x4", "x5", "x6", "x7", "x8", "x9")
         .map(ByteString::copyFromUtf8)
-        .forEach(wish::addSplitKeys);
-    var first = cluster.pdView().patientCalls().splitAndScatterRegions(wish.build());
+        .forEach(request::addSplitKeys);
+    var first = cluster.pdView().longDeadlineStub().splitAndScatterRegions(request.build());
     assertThat(first.getSplitFinishedPercentage()).isEqualTo(100);
     assertThat(first.getScatterFinishedPercentage()).isEqualTo(100);
     assertThat(first.getRegionsIdList()).hasSize(9).doesNotHaveDuplicates();
-    var again = cluster.pdView().patientCalls().splitAndScatterRegions(wish.build());
+    var again = cluster.pdView().longDeadlineStub().splitAndScatterRegions(request.build());
     assertThat(again.getRegionsIdList()).isEqualTo(first.getRegionsIdList());
     assertThat(again.getSplitFinishedPercentage()).isEqualTo(100);
     cluster.awaitSettled();

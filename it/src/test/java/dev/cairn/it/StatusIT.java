@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import dev.cairn.it.cluster.ClusterExtension;
-import dev.cairn.it.cluster.ForeignProgram;
+import dev.cairn.it.cluster.ExternalProgram;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.Prometheus;
 import dev.cairn.it.cluster.RealCluster;
@@ -78,7 +78,7 @@ final class StatusIT {
   }
 
   @AfterAll
-  static void closeThem() {
+  static void closeConnections() {
     PINGING.forEach(ManagedChannel::shutdownNow);
   }
 
@@ -132,7 +132,7 @@ final class StatusIT {
 
   @Test
   @Order(4)
-  void pdKnowsWhereEachStoreShowsItsStatus() {
+  void pdKnowsEachStoresStatusAddress() {
     var addresses = CLUSTER.cluster().stores().stream().map(Member::statusAddress).toList();
     assertThat(CLUSTER.cluster().pdView().stores())
         .extracting(kvproto.metapb.Store::getStatusAddress)
@@ -151,31 +151,31 @@ final class StatusIT {
   /// every metric that they use.
   @Test
   @Order(6)
-  void theDashboardAndTheAlertsFindWhatTheyAskFor() throws IOException {
+  void everyDashboardAndAlertMetricExists() throws IOException {
     assumeTrue(
-        ForeignProgram.isInstalled("prometheus"),
+        ExternalProgram.isInstalled("prometheus"),
         "Prometheus is not installed, so nobody reads the metrics: apt-get install prometheus");
     var dashboard = JSON.readTree(DEPLOY.resolve("grafana/cairn.json").toFile());
     try (var prometheus =
             new Prometheus(CLUSTER.cluster(), DEPLOY.resolve("prometheus/alerts.yml"));
         var client = CLUSTER.cluster().client()) {
-      var questions = new ArrayList<String>();
+      var queries = new ArrayList<String>();
       dashboard
           .findValuesAsText("expr")
-          .forEach(expression -> questions.add(expression.replace("$__rate_interval", "1m")));
-      assertThat(questions).hasSizeGreaterThan(10);
+          .forEach(expression -> queries.add(expression.replace("$__rate_interval", "1m")));
+      assertThat(queries).hasSizeGreaterThan(10);
       for (JsonNode rule : prometheus.rules()) {
         METRIC
             .matcher(rule.get("query").asText())
             .results()
-            .forEach(metric -> questions.add(metric.group()));
+            .forEach(metric -> queries.add(metric.group()));
       }
       var key = org.tikv.shade.com.google.protobuf.ByteString.copyFromUtf8("metrics");
-      for (String question : questions) {
-        RealCluster.awaiting("an answer to " + question)
+      for (String query : queries) {
+        RealCluster.awaiting("an answer to " + query)
             .until(() -> {
               client.raw().put(key, key);
-              return !prometheus.query(question).isEmpty();
+              return !prometheus.query(query).isEmpty();
             });
       }
       RealCluster.awaiting("no rule to find anything in a healthy cluster")
@@ -222,11 +222,11 @@ final class StatusIT {
 
   private static JsonNode json(Member member, String path)
       throws IOException, InterruptedException {
-    var answer = get(member, path);
-    assertThat(answer.statusCode())
-        .as("%s of %s: %s", path, member.name(), answer.body())
+    var response = get(member, path);
+    assertThat(response.statusCode())
+        .as("%s of %s: %s", path, member.name(), response.body())
         .isEqualTo(200);
-    return JSON.readTree(answer.body());
+    return JSON.readTree(response.body());
   }
 
   private static HttpResponse<String> get(Member member, String path)

@@ -22,30 +22,30 @@ final class ThreePdsIT {
   private static final int ROUNDS = 3;
 
   /// Generous; the actual outage is reported.
-  private static final Duration TIMESTAMPS_FLOW_WITHIN = Duration.ofSeconds(20);
+  private static final Duration TSO_RECOVERY_TIMEOUT = Duration.ofSeconds(20);
 
   @Test
-  void timestampsRiseAndClientsNoticeNothingWhenTheLeaderDies(TestReporter reporter) {
-    var outages = strike(leader -> leader.process().kill(), ROUNDS, Duration.ZERO);
+  void timestampsIncreaseAndWritesContinueWhenTheLeaderDies(TestReporter reporter) {
+    var outages = failLeader(leader -> leader.process().kill(), ROUNDS, Duration.ZERO);
     reporter.publishEntry("outages", outages.toString());
   }
 
   @Test
-  void aLeaderThatWasStoppedGivesOutNothingOldWhenItGoesOn(TestReporter reporter) {
-    var outages = strike(leader -> leader.process().pause(), ROUNDS, Duration.ZERO);
+  void aPausedLeaderReturnsNoStaleTimestampAfterResuming(TestReporter reporter) {
+    var outages = failLeader(leader -> leader.process().pause(), ROUNDS, Duration.ZERO);
     reporter.publishEntry("outages", outages.toString());
   }
 
   /// Pauses for longer than any timeout of PD or its clients.
   @Test
   @Tag("soak")
-  void aLeaderThatWasStoppedForAMinuteGivesOutNothingOldEither(TestReporter reporter) {
-    var outages = strike(leader -> leader.process().pause(), 1, Duration.ofMinutes(1));
+  void aLeaderPausedForAMinuteReturnsNoStaleTimestamp(TestReporter reporter) {
+    var outages = failLeader(leader -> leader.process().pause(), 1, Duration.ofMinutes(1));
     reporter.publishEntry("outages", outages.toString());
   }
 
   /// Injects the fault into the leader in each round. Returns the TSO outages in milliseconds.
-  private static List<Long> strike(Consumer<Member> fault, int rounds, Duration lasting) {
+  private static List<Long> failLeader(Consumer<Member> fault, int rounds, Duration faultDuration) {
     var cluster = CLUSTER.cluster();
     cluster.start();
     var addresses = cluster.pds().stream().map(Member::address).toList();
@@ -55,20 +55,20 @@ final class ThreePdsIT {
         var timestamps = new TimestampLoad(cluster.channels(), addresses)) {
       for (int round = 0; round < rounds; round++) {
         var regions = cluster.pdView().regions().size();
-        var leader = cluster.leadingPd();
+        var leader = cluster.pdLeader();
         fault.accept(leader);
-        long struck = System.nanoTime();
+        long faultNanos = System.nanoTime();
         RealCluster.awaiting("timestamps without " + leader.name())
-            .atMost(TIMESTAMPS_FLOW_WITHIN)
-            .until(() -> timestamps.flowsSince(struck));
-        outages.add(Duration.ofNanos(System.nanoTime() - struck).toMillis());
-        RealCluster.awaiting("writes meanwhile").until(() -> load.flowsSince(struck));
+            .atMost(TSO_RECOVERY_TIMEOUT)
+            .until(() -> timestamps.hasProgressedSince(faultNanos));
+        outages.add(Duration.ofNanos(System.nanoTime() - faultNanos).toMillis());
+        RealCluster.awaiting("writes meanwhile").until(() -> load.hasProgressedSince(faultNanos));
         // A new leader serves timestamps before anything else.
         RealCluster.awaiting("all Regions, known to the new leader")
             .until(() -> cluster.pdView().regions().size() >= regions);
         RealCluster.awaiting("the end of the fault")
-            .atMost(lasting.plusSeconds(30))
-            .until(() -> System.nanoTime() - struck >= lasting.toNanos());
+            .atMost(faultDuration.plusSeconds(30))
+            .until(() -> System.nanoTime() - faultNanos >= faultDuration.toNanos());
         if (leader.process().isAlive()) {
           leader.process().resume();
         }

@@ -23,7 +23,7 @@ import org.tikv.shade.com.google.protobuf.ByteString;
 final class TlsIT {
   private static final String HOST = "127.0.0.1:";
   private static final ByteString KEY = ByteString.copyFromUtf8("key");
-  private static final Duration TOOL_TAKES_AT_MOST = Duration.ofMinutes(1);
+  private static final Duration TOOL_TIMEOUT = Duration.ofMinutes(1);
 
   @TempDir private static Path home;
 
@@ -82,7 +82,7 @@ final class TlsIT {
   }
 
   private static OfficialClient client(String name) {
-    return OfficialClient.securedTo(
+    return OfficialClient.connectTls(
         PD, openssl.file("ca.pem"), openssl.file(name + ".pem"), openssl.file(name + ".key"));
   }
 
@@ -106,7 +106,7 @@ final class TlsIT {
   }
 
   @Test
-  void nobodyElseIsLetIn() {
+  void plaintextAndDisallowedClientsAreRejected() {
     assertThatThrownBy(
             () -> {
               try (var stranger = client("stranger")) {
@@ -116,7 +116,7 @@ final class TlsIT {
         .isInstanceOf(RuntimeException.class);
     assertThatThrownBy(
             () -> {
-              try (var plain = OfficialClient.impatientTo(PD)) {
+              try (var plain = OfficialClient.connectWithShortTimeout(PD)) {
                 plain.raw().get(KEY);
               }
             })
@@ -135,7 +135,7 @@ final class TlsIT {
   private static int run(CairnProcess tool) {
     try (tool) {
       tool.start();
-      return tool.awaitDeath(TOOL_TAKES_AT_MOST);
+      return tool.awaitExit(TOOL_TIMEOUT);
     }
   }
 
@@ -146,7 +146,7 @@ final class TlsIT {
   }
 
   @Test
-  void toolsShowTheirCertificates() {
+  void cliCommandsPresentTheirCertificates() {
     var put = cairn("put", "raw", "put", "tool", "hammer");
     assertThat(run(put)).as(put.output()).isZero();
     assertThat(listing()).contains(STORES);
@@ -155,11 +155,11 @@ final class TlsIT {
   }
 
   @Test
-  void newCertificatesAreTakenUpWithoutARestart() {
+  void certificatesAreReloadedWithoutARestart() {
     openssl.issue("server", "tidb");
-    var everybody = new ArrayList<>(STORES);
-    everybody.add(PD);
-    for (var address : everybody) {
+    var servers = new ArrayList<>(STORES);
+    servers.add(PD);
+    for (var address : servers) {
       RealCluster.awaiting(address + " shows its new certificate")
           .until(() ->
               openssl

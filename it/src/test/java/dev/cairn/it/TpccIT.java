@@ -24,13 +24,13 @@ import org.junit.jupiter.api.io.TempDir;
 final class TpccIT {
   private static final int MINUTES = Integer.getInteger("it.tpcc.minutes", 0);
   private static final int WAREHOUSES = MINUTES == 0 ? 1 : 2;
-  private static final Duration WORK =
+  private static final Duration RUN_DURATION =
       MINUTES == 0 ? Duration.ofSeconds(40) : Duration.ofMinutes(MINUTES);
   private static final Duration BETWEEN_KILLS =
       MINUTES == 0 ? Duration.ofSeconds(10) : Duration.ofMinutes(1);
 
   /// The timeout for loading and checking; generous, for a busy machine.
-  private static final Duration BESIDE_WORK = Duration.ofMinutes(15);
+  private static final Duration PHASE_TIMEOUT = Duration.ofMinutes(15);
 
   private static final String CHECKS = "reading all tables";
 
@@ -39,16 +39,16 @@ final class TpccIT {
   @TempDir Path home;
 
   @Test
-  void allTablesAgreeThoughStoresAreKilled(TestReporter reporter) {
+  void tablesStayConsistentWhileStoresAreKilled(TestReporter reporter) {
     try (var preparing = bench("--warehouses", "" + WAREHOUSES, "--prepare-only")) {
       preparing.start();
-      assertThat(preparing.awaitDeath(BESIDE_WORK)).as(preparing.output()).isZero();
+      assertThat(preparing.awaitExit(PHASE_TIMEOUT)).as(preparing.output()).isZero();
       reporter.publishEntry("prepared", preparing.logTail(1));
     }
-    try (var working = bench("--no-prepare", "--duration", WORK.toSeconds() + "s")) {
+    try (var working = bench("--no-prepare", "--duration", RUN_DURATION.toSeconds() + "s")) {
       working.start();
       int kills = killInTurnWhile(working);
-      assertThat(working.awaitDeath(BESIDE_WORK)).as(working.output()).isZero();
+      assertThat(working.awaitExit(PHASE_TIMEOUT)).as(working.output()).isZero();
       assertThat(kills).isPositive();
       reporter.publishEntry("after " + kills + " kills", working.logTail(30));
     }

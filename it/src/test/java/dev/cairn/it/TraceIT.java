@@ -44,7 +44,7 @@ final class TraceIT {
             RECEIVER.endpoint());
     try (var put = new CairnProcess("put", cluster.home().resolve("put.log"), line)) {
       put.start();
-      assertThat(put.awaitDeath(Duration.ofMinutes(1))).as(put.output()).isZero();
+      assertThat(put.awaitExit(Duration.ofMinutes(1))).as(put.output()).isZero();
     }
     RealCluster.awaiting("spans of the client and of the store")
         .untilAsserted(() -> {

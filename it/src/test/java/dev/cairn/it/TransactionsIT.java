@@ -34,8 +34,8 @@ final class TransactionsIT {
   private static KVClient reader;
 
   @BeforeAll
-  static void connectAndDivide() {
-    connection = OfficialClient.transactionalTo(CLUSTER.cluster().pd().address());
+  static void connectAndSplit() {
+    connection = OfficialClient.connectTransactional(CLUSTER.cluster().pd().address());
     reader = connection.session().createKVClient();
     connection.session().splitRegionAndScatter(List.of(utf8("g"), utf8("n"), utf8("t")));
     CLUSTER.cluster().awaitReplicated();
@@ -71,7 +71,7 @@ final class TransactionsIT {
   }
 
   @Test
-  void whatIsCommittedInSeveralRegionsIsReadBackInEveryWay() {
+  void aMultiRegionCommitIsVisibleToGetBatchGetAndScan() {
     var pairs = new TreeMap<String, String>();
     for (String region : List.of("a", "h", "o", "u")) {
       for (int i = 0; i < 50; i++) {
@@ -84,10 +84,10 @@ final class TransactionsIT {
     assertThat(reader.get(bytes("h/every/07"), now)).isEqualTo(bytes("value 7".repeat(8)));
     // The client sorts the list.
     var keys = new ArrayList<>(pairs.keySet().stream().map(TransactionsIT::bytes).toList());
-    assertThat(texts(reader.batchGet(OfficialTransaction.patience(), keys, now))).isEqualTo(pairs);
+    assertThat(texts(reader.batchGet(OfficialTransaction.backOffer(), keys, now))).isEqualTo(pairs);
     assertThat(texts(reader.scan(bytes("a/every/"), bytes("u/every0"), now)))
         .containsAllEntriesOf(pairs);
-    assertThat(reader.batchGet(OfficialTransaction.patience(), keys, before)).isEmpty();
+    assertThat(reader.batchGet(OfficialTransaction.backOffer(), keys, before)).isEmpty();
   }
 
   @Test
@@ -103,7 +103,7 @@ final class TransactionsIT {
   }
 
   @Test
-  void aReaderFinishesWhatAClientHadCommittedWhenItStopped() {
+  void aReaderCommitsSecondariesOfACommittedPrimary() {
     transaction(Map.of("c/half", "done", "i/half", "done", "q/half", "done"))
         .prewrite()
         .commitPrimary();
@@ -114,7 +114,7 @@ final class TransactionsIT {
   }
 
   @Test
-  void aReaderUndoesWhatNobodyKeepsAlive() {
+  void aReaderRollsBackExpiredLocks() {
     transaction(Map.of("d/left", "before", "j/left", "before")).prewrite().commit();
     var left = transaction(Map.of("d/left", "after", "j/left", "after"), SHORT_MILLIS);
     left.prewrite();
@@ -131,7 +131,7 @@ final class TransactionsIT {
   }
 
   @Test
-  void aReaderPassesATransactionThatLivesAndMakesItCommitLater() {
+  void aReaderPushesTheMinCommitTsOfALiveTransaction() {
     var slow = transaction(Map.of("f/slow", "after", "k/slow", "after")).prewrite();
     long early = connection.timestamp();
     assertThat(reader.get(bytes("k/slow"), connection.timestamp())).isEqualTo(ByteString.EMPTY);
@@ -141,7 +141,7 @@ final class TransactionsIT {
   }
 
   @Test
-  void ofTwoThatWriteTheSameKeyTheLaterToComeFails() {
+  void theLaterPrewriteOfAKeyGetsAWriteConflict() {
     var first = transaction(Map.of("e/same", "first"));
     transaction(Map.of("e/same", "second")).prewrite().commit();
     assertThatThrownBy(first::prewrite).hasStackTraceContaining("onflict");

@@ -22,46 +22,46 @@ final class UnsafeDestroyRangeIT {
   }
 
   /// The key in the memcomparable encoding that transactions use.
-  private static ByteString kept(String key) {
+  private static ByteString encoded(String key) {
     return ByteString.copyFrom(MemComparable.encode(key.getBytes(StandardCharsets.UTF_8)));
   }
 
   @Test
-  void theRangeIsGoneOnEveryStoreThatWasAsked() {
+  void theRangeIsDeletedOnEveryStoreThatGetsTheRequest() {
     var cluster = CLUSTER.cluster();
     var leader = cluster.replica(cluster.awaitLeader(ByteString.EMPTY), ByteString.EMPTY);
     for (String key : new String[] {"t1", "t2-row1", "t2-row2", "t3"}) {
-      put(leader, kept(key));
+      put(leader, encoded(key));
     }
     for (Replica replica : cluster.replicas(ByteString.EMPTY)) {
-      assertThat(replica.get(kept("t2-row1")).getNotFound()).isFalse();
-      var answer =
+      assertThat(replica.get(encoded("t2-row1")).getNotFound()).isFalse();
+      var response =
           replica
-              .calls()
+              .stub()
               .unsafeDestroyRange(
                   UnsafeDestroyRangeRequest.newBuilder()
                       .setStartKey(bytes("t2"))
                       .setEndKey(bytes("t3"))
                       .build());
-      assertThat(answer).isEqualTo(UnsafeDestroyRangeResponse.getDefaultInstance());
-      assertThat(replica.get(kept("t2-row1")).getNotFound()).isTrue();
-      assertThat(replica.get(kept("t2-row2")).getNotFound()).isTrue();
-      assertThat(replica.get(kept("t1")).getNotFound()).isFalse();
-      assertThat(replica.get(kept("t3")).getNotFound()).isFalse();
+      assertThat(response).isEqualTo(UnsafeDestroyRangeResponse.getDefaultInstance());
+      assertThat(replica.get(encoded("t2-row1")).getNotFound()).isTrue();
+      assertThat(replica.get(encoded("t2-row2")).getNotFound()).isTrue();
+      assertThat(replica.get(encoded("t1")).getNotFound()).isFalse();
+      assertThat(replica.get(encoded("t3")).getNotFound()).isFalse();
     }
   }
 
   private static void put(Replica leader, ByteString key) {
-    var answer =
+    var response =
         leader
-            .calls()
+            .stub()
             .rawPut(
                 RawPutRequest.newBuilder()
-                    .setContext(leader.toLeader())
+                    .setContext(leader.leaderContext())
                     .setKey(key)
                     .setValue(key)
                     .build());
-    assertThat(answer.hasRegionError()).isFalse();
-    assertThat(answer.getError()).isEmpty();
+    assertThat(response.hasRegionError()).isFalse();
+    assertThat(response.getError()).isEmpty();
   }
 }

@@ -16,18 +16,18 @@ final class WholeClusterKillIT {
   @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(3);
 
   @RepeatedTest(2)
-  void everythingAcknowledgedIsThereAfterwards(RepetitionInfo repetition, TestReporter reporter) {
+  void allAcknowledgedWritesSurvive(RepetitionInfo repetition, TestReporter reporter) {
     var cluster = CLUSTER.cluster();
     var name = "round-" + repetition.getCurrentRepetition();
     RegisterLoad load;
     long timestampBefore;
-    try (var client = OfficialClient.impatientTo(cluster.pd().address());
+    try (var client = OfficialClient.connectWithShortTimeout(cluster.pd().address());
         var running = new RegisterLoad(client.raw(), name, 8, 2)) {
       load = running.start();
       RealCluster.awaiting("writes before the kill").until(() -> running.acknowledged() > 1_000);
       timestampBefore = client.timestamp();
 
-      cluster.members().forEach(member -> member.process().strike());
+      cluster.members().forEach(member -> member.process().sendKill());
       cluster.members().forEach(member -> member.process().kill());
       running.stop();
     }

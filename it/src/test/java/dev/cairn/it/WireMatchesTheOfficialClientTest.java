@@ -69,14 +69,14 @@ final class WireMatchesTheOfficialClientTest {
       Set.of("google.protobuf", "gogoproto", "rustproto");
 
   @Test
-  void everythingTheOfficialClientKnowsIsHereUnderTheSameNumberAndType() {
+  void everyOfficialDefinitionExistsWithTheSameNumberAndType() {
     assertThat(differences(official(), ours()))
         .containsExactlyInAnyOrderElementsOf(KNOWN_DIFFERENCES.keySet());
   }
 
   /// The jar also bundles an etcd client. Its `authpb.User` and `authpb.Role` are not compared.
   @Test
-  void whatTheClientForEtcdKnowsIsHereToo() {
+  void everyBundledEtcdDefinitionExists() {
     var official = new TreeMap<String, String>();
     collectOfficial(io.etcd.jetcd.api.JetcdProto.getDescriptor(), official);
     official

@@ -45,7 +45,7 @@ final class WordsIT {
   private static RawKVClient client;
 
   @BeforeAll
-  static void storeThem(TestReporter reporter) {
+  static void loadPairs(TestReporter reporter) {
     long seed = Long.getLong("it.seed", System.nanoTime());
     reporter.publishEntry("seed (repeat with -Dit.seed=…)", Long.toString(seed));
     var words = Corpus.words("word/");
@@ -68,13 +68,13 @@ final class WordsIT {
 
   @Test
   @Tag("soak")
-  void eachIsGot() {
+  void getReturnsEveryPair() {
     onManyThreads(
         batch -> batch.forEach(key -> assertThat(client.get(key)).contains(STORED.get(key))));
   }
 
   @Test
-  void allAreGotInBatches() {
+  void batchGetReturnsEveryPair() {
     onManyThreads(batch -> {
       var found = Corpus.empty();
       client
@@ -105,7 +105,7 @@ final class WordsIT {
   }
 
   @Test
-  void theChecksumOfEachReplicaIsTheirs() {
+  void everyReplicaHasTheExpectedChecksum() {
     var start = com.google.protobuf.ByteString.EMPTY;
     do {
       var checksums = checksumsOfRegionWith(start);

@@ -33,7 +33,7 @@ public final class CairnProcess implements AutoCloseable {
           "/org/assertj/",
           "/org/awaitility/",
           "/io/opentelemetry/proto/");
-  private static final Duration DEATH_TAKES_AT_MOST = Duration.ofSeconds(30);
+  private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(30);
   private static final long LOG_TAIL_BYTES = 64L << 10;
 
   private final String name;
@@ -107,24 +107,24 @@ public final class CairnProcess implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    Undertaker.watch(process);
+    ProcessReaper.watch(process);
   }
 
   /// Sends SIGKILL without waiting.
-  public void strike() {
+  public void sendKill() {
     running().destroyForcibly();
   }
 
   /// Sends SIGKILL and waits for the exit.
   public void kill() {
-    strike();
-    awaitDeath(DEATH_TAKES_AT_MOST);
+    sendKill();
+    awaitExit(EXIT_TIMEOUT);
   }
 
   /// Sends SIGTERM, waits for the exit and returns the exit code.
-  public int stop(Duration atMost) {
+  public int stop(Duration timeout) {
     running().destroy();
-    return awaitDeath(atMost);
+    return awaitExit(timeout);
   }
 
   /// Sends SIGSTOP. Its connections stay open.
@@ -152,19 +152,19 @@ public final class CairnProcess implements AutoCloseable {
   }
 
   /// Waits for the exit and returns the exit code.
-  public int awaitDeath(Duration atMost) {
-    var dying = running();
+  public int awaitExit(Duration timeout) {
+    var exiting = running();
     try {
-      if (!dying.waitFor(atMost.toMillis(), TimeUnit.MILLISECONDS)) {
+      if (!exiting.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
         throw new AssertionError(
-            name + " is alive after " + atMost.toSeconds() + " s\n" + logTail(60));
+            name + " is alive after " + timeout.toSeconds() + " s\n" + logTail(60));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted while " + name + " ends", e);
     }
-    Undertaker.forget(dying);
-    return dying.exitValue();
+    ProcessReaper.forget(exiting);
+    return exiting.exitValue();
   }
 
   /// Whether the process is running.

@@ -17,7 +17,7 @@ public final class ClusterExtension
         AfterAllCallback,
         TestExecutionExceptionHandler,
         LifecycleMethodExecutionExceptionHandler {
-  private final Function<ExtensionContext, RealCluster> maker;
+  private final Function<ExtensionContext, RealCluster> factory;
   private boolean reusable;
   private @Nullable RealCluster cluster;
 
@@ -27,12 +27,12 @@ public final class ClusterExtension
   }
 
   /// A cluster created by the supplier.
-  public ClusterExtension(Supplier<RealCluster> maker) {
-    this(_ -> maker.get(), false);
+  public ClusterExtension(Supplier<RealCluster> factory) {
+    this(_ -> factory.get(), false);
   }
 
-  private ClusterExtension(Function<ExtensionContext, RealCluster> maker, boolean reusable) {
-    this.maker = maker;
+  private ClusterExtension(Function<ExtensionContext, RealCluster> factory, boolean reusable) {
+    this.factory = factory;
     this.reusable = reusable;
   }
 
@@ -49,7 +49,7 @@ public final class ClusterExtension
 
   @Override
   public void beforeAll(ExtensionContext context) throws Exception {
-    cluster = maker.apply(context);
+    cluster = factory.apply(context);
     try {
       cluster.start();
     } catch (Throwable failure) {

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// @param code the exit code
 /// @param output standard output and standard error
 public record Ctl(int code, String output) {
-  private static final Duration TAKES_AT_MOST = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final AtomicInteger RUNS = new AtomicInteger();
 
   /// Runs `cairn ctl` with these arguments on the cluster.
@@ -23,7 +23,7 @@ public record Ctl(int code, String output) {
     Path log = cluster.home().resolve(name + ".log");
     try (var tool = new CairnProcess(name, log, line)) {
       tool.start();
-      int code = tool.awaitDeath(TAKES_AT_MOST);
+      int code = tool.awaitExit(TIMEOUT);
       return new Ctl(code, tool.output());
     }
   }

@@ -7,17 +7,17 @@ import io.grpc.health.v1.HealthGrpc;
 
 /// Runs the installed etcd as an empty single-node cluster, the reference for PD's etcd API.
 public final class Etcd implements AutoCloseable {
-  private final Channels channels = new Channels();
+  private final ChannelCache channels = new ChannelCache();
   private final String address = "127.0.0.1:" + Ports.free();
-  private final ForeignProgram program;
+  private final ExternalProgram program;
 
   /// Starts etcd and waits until it serves.
   public Etcd() {
     var peers = "http://127.0.0.1:" + Ports.free();
     var clients = "http://" + address;
-    var home = ForeignProgram.home("etcd");
+    var home = ExternalProgram.home("etcd");
     program =
-        ForeignProgram.start(
+        ExternalProgram.start(
             home,
             "etcd",
             "--data-dir=" + home.resolve("data"),
@@ -27,7 +27,7 @@ public final class Etcd implements AutoCloseable {
             "--initial-advertise-peer-urls=" + peers,
             "--initial-cluster=default=" + peers);
     RealCluster.awaiting("etcd serves")
-        .failFast("etcd has ended", program::hasEnded)
+        .failFast("etcd has ended", program::hasExited)
         .until(() -> {
           channels.retryNow();
           var health = HealthGrpc.newBlockingStub(channel());

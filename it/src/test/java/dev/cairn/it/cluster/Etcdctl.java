@@ -16,14 +16,14 @@ public record Etcdctl(String address) {
 
   /// Runs a command that must succeed and returns its output.
   public String run(String... arguments) {
-    return runWith("", arguments);
+    return runWithInput("", arguments);
   }
 
   /// Like [#run], with standard input.
-  public String runWith(String input, String... arguments) {
+  public String runWithInput(String input, String... arguments) {
     try (var command = start(arguments)) {
-      command.write(input);
-      int code = command.awaitEnd();
+      command.writeAndCloseInput(input);
+      int code = command.awaitExit();
       if (code != 0) {
         throw new AssertionError("etcdctl " + List.of(arguments) + ": " + command.output());
       }
@@ -34,7 +34,7 @@ public record Etcdctl(String address) {
   /// Runs a command that must fail and returns its output.
   public String fail(String... arguments) {
     try (var command = start(arguments)) {
-      if (command.awaitEnd() == 0) {
+      if (command.awaitExit() == 0) {
         throw new AssertionError("etcdctl " + List.of(arguments) + " did not fail");
       }
       return command.output();
@@ -49,7 +49,7 @@ public record Etcdctl(String address) {
     builder.environment().put("ETCDCTL_API", "3");
     try {
       var process = builder.start();
-      Undertaker.watch(process);
+      ProcessReaper.watch(process);
       return new Running(process);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -92,7 +92,7 @@ public record Etcdctl(String address) {
     }
 
     /// Writes to standard input and closes it.
-    public void write(String text) {
+    public void writeAndCloseInput(String text) {
       try (var out = process.outputWriter(UTF_8)) {
         out.write(text);
       } catch (IOException e) {
@@ -101,7 +101,7 @@ public record Etcdctl(String address) {
     }
 
     /// Writes to standard input and leaves it open.
-    public void say(String text) {
+    public void send(String text) {
       try {
         var out = process.outputWriter(UTF_8);
         out.write(text);
@@ -114,10 +114,10 @@ public record Etcdctl(String address) {
     /// Sends SIGTERM and waits for the exit.
     public void interrupt() {
       process.destroy();
-      awaitEnd();
+      awaitExit();
     }
 
-    int awaitEnd() {
+    int awaitExit() {
       try {
         if (!process.waitFor(SECONDS_PER_COMMAND, TimeUnit.SECONDS)) {
           throw new AssertionError("etcdctl does not end; it printed: " + output());
@@ -133,8 +133,8 @@ public record Etcdctl(String address) {
     @Override
     public void close() {
       process.destroyForcibly();
-      awaitEnd();
-      Undertaker.forget(process);
+      awaitExit();
+      ProcessReaper.forget(process);
     }
   }
 }

@@ -23,19 +23,19 @@ public record Member(
   private static final String HOST = "127.0.0.1:";
 
   /// A PD on a free port, not started yet.
-  public static Member pd(Path home, String name, List<String> more) {
+  public static Member pd(Path home, String name, List<String> extraArguments) {
     var address = HOST + Ports.free();
-    return pd(home, name, address, address, more);
+    return pd(home, name, address, address, extraArguments);
   }
 
   private static Member pd(
-      Path home, String name, String address, String peerAddress, List<String> more) {
+      Path home, String name, String address, String peerAddress, List<String> extraArguments) {
     var dataDir = home.resolve(name);
     var arguments = new ArrayList<String>();
     arguments.addAll(List.of("pd", "--name", name, "--data-dir", dataDir.toString()));
     arguments.addAll(List.of("--client-urls", "http://" + address));
     arguments.addAll(List.of("--advertise-client-urls", "http://" + address));
-    arguments.addAll(more);
+    arguments.addAll(extraArguments);
     return new Member(process(home, name, arguments), address, address, peerAddress, dataDir);
   }
 
@@ -45,16 +45,16 @@ public record Member(
     for (int i = 1; i <= count; i++) {
       addresses.add(HOST + Ports.free());
     }
-    var founders = new ArrayList<String>();
+    var initialCluster = new ArrayList<String>();
     for (int i = 1; i <= count; i++) {
-      founders.add("pd-" + i + "=http://" + addresses.get(i - 1));
+      initialCluster.add("pd-" + i + "=http://" + addresses.get(i - 1));
     }
     var pds = new ArrayList<Member>();
     for (int i = 1; i <= count; i++) {
       var peerAddress = addresses.get(i - 1);
-      var more = new ArrayList<>(List.of("--peer-urls", "http://" + peerAddress));
-      more.addAll(List.of("--initial-cluster", String.join(",", founders)));
-      pds.add(pd(home, "pd-" + i, HOST + Ports.free(), peerAddress, more));
+      var extraArguments = new ArrayList<>(List.of("--peer-urls", "http://" + peerAddress));
+      extraArguments.addAll(List.of("--initial-cluster", String.join(",", initialCluster)));
+      pds.add(pd(home, "pd-" + i, HOST + Ports.free(), peerAddress, extraArguments));
     }
     return pds;
   }
@@ -67,9 +67,10 @@ public record Member(
   }
 
   /// A store on free ports, not started yet.
-  public static Member store(Path home, String name, String pdAddress, List<String> more) {
+  public static Member store(
+      Path home, String name, String pdAddress, List<String> extraArguments) {
     var address = HOST + Ports.free();
-    return store(home, name, pdAddress, address, home.resolve(name), more);
+    return store(home, name, pdAddress, address, home.resolve(name), extraArguments);
   }
 
   /// A store that is reachable only through the proxy, not started yet.
@@ -80,19 +81,29 @@ public record Member(
 
   /// A store with a given address and data directory, not started yet.
   public static Member store(
-      Path home, String name, String pdAddress, String address, Path dataDir, List<String> more) {
+      Path home,
+      String name,
+      String pdAddress,
+      String address,
+      Path dataDir,
+      List<String> extraArguments) {
     var arguments = new ArrayList<>(List.of("--addr", address));
-    arguments.addAll(more);
+    arguments.addAll(extraArguments);
     return store(home, name, pdAddress, address, arguments, dataDir);
   }
 
   private static Member store(
-      Path home, String name, String pdAddress, String address, List<String> more, Path dataDir) {
+      Path home,
+      String name,
+      String pdAddress,
+      String address,
+      List<String> extraArguments,
+      Path dataDir) {
     var statusAddress = HOST + Ports.free();
     var arguments = new ArrayList<String>();
     arguments.addAll(List.of("store", "--pd", pdAddress, "--status-addr", statusAddress));
     arguments.addAll(List.of("--data-dir", dataDir.toString()));
-    arguments.addAll(more);
+    arguments.addAll(extraArguments);
     return new Member(process(home, name, arguments), address, statusAddress, address, dataDir);
   }
 

@@ -9,72 +9,72 @@ import org.tikv.raw.RawKVClient;
 /// A session and raw client of the unmodified official Java client. Thread-safe.
 public record OfficialClient(TiSession session, RawKVClient raw) implements AutoCloseable {
   /// Silenced: the client leaks its channels to a departed store, and logs warnings about that.
-  private static final Logger NOISE =
+  private static final Logger ORPHAN_CHANNEL_LOG =
       Logger.getLogger("org.tikv.shade.io.grpc.internal.ManagedChannelOrphanWrapper");
 
   static {
-    NOISE.setLevel(Level.OFF);
+    ORPHAN_CHANNEL_LOG.setLevel(Level.OFF);
   }
 
   /// The client's default RPC timeout is 200 ms, which a small, loaded machine exceeds without any
   /// fault.
-  private static final int CALL_MILLIS_MAX = 3_000;
+  private static final int RPC_TIMEOUT_MILLIS = 3_000;
 
-  private static final int OPERATION_MILLIS_MAX = 20_000;
-  private static final int IMPATIENT_MILLIS_MAX = 4_000;
+  private static final int OPERATION_TIMEOUT_MILLIS = 20_000;
+  private static final int SHORT_TIMEOUT_MILLIS = 4_000;
 
   /// Connects to the PD at `address`.
-  public static OfficialClient to(String address) {
-    return of(configuration(address, OPERATION_MILLIS_MAX));
+  public static OfficialClient connect(String address) {
+    return of(configuration(address, OPERATION_TIMEOUT_MILLIS));
   }
 
   /// Connects with a short operation timeout.
-  public static OfficialClient impatientTo(String address) {
-    return of(configuration(address, IMPATIENT_MILLIS_MAX));
+  public static OfficialClient connectWithShortTimeout(String address) {
+    return of(configuration(address, SHORT_TIMEOUT_MILLIS));
   }
 
   /// Connects in atomic mode, which compare-and-swap requires.
-  public static OfficialClient atomicTo(String address) {
+  public static OfficialClient connectAtomic(String address) {
     return of(atomic(address));
   }
 
   /// Connects in atomic mode with a short operation timeout.
-  public static OfficialClient atomicImpatientTo(String address) {
-    var configuration = configuration(address, IMPATIENT_MILLIS_MAX);
+  public static OfficialClient connectAtomicWithShortTimeout(String address) {
+    var configuration = configuration(address, SHORT_TIMEOUT_MILLIS);
     configuration.setEnableAtomicForCAS(true);
     return of(configuration);
   }
 
   /// Connects with API V2 in atomic mode.
-  public static OfficialClient secondVersionTo(String address) {
+  public static OfficialClient connectV2(String address) {
     var configuration = atomic(address);
     configuration.setApiVersion(TiConfiguration.ApiVersion.V2);
     return of(configuration);
   }
 
   /// Connects with API V2 and a short operation timeout.
-  public static OfficialClient secondVersionImpatientTo(String address) {
-    var configuration = configuration(address, IMPATIENT_MILLIS_MAX);
+  public static OfficialClient connectV2WithShortTimeout(String address) {
+    var configuration = configuration(address, SHORT_TIMEOUT_MILLIS);
     configuration.setApiVersion(TiConfiguration.ApiVersion.V2);
     return of(configuration);
   }
 
   /// Connects with the client's own defaults: 200 ms per call, 2 s per operation.
-  public static OfficialClient withDefaultsTo(String address) {
+  public static OfficialClient connectWithDefaults(String address) {
     return of(TiConfiguration.createRawDefault(address));
   }
 
   /// Connects to the PD at `address` for transactions.
-  public static OfficialClient transactionalTo(String address) {
+  public static OfficialClient connectTransactional(String address) {
     var configuration = TiConfiguration.createDefault(address);
-    configuration.setTimeout(CALL_MILLIS_MAX);
+    configuration.setTimeout(RPC_TIMEOUT_MILLIS);
     return of(configuration);
   }
 
   /// Connects over TLS with these files and a short operation timeout.
-  public static OfficialClient securedTo(
+  public static OfficialClient connectTls(
       String address, String authority, String certificate, String key) {
-    var configuration = configuration(address, IMPATIENT_MILLIS_MAX);
+    var configuration = configuration(address, SHORT_TIMEOUT_MILLIS);
     configuration.setTlsEnable(true);
     configuration.setTrustCertCollectionFile(authority);
     configuration.setKeyCertChainFile(certificate);
@@ -85,15 +85,15 @@ public record OfficialClient(TiSession session, RawKVClient raw) implements Auto
   /// The client retries a compare-and-swap that times out, and the retry then conflicts with the
   /// first attempt's write. So the RPC timeout is raised to the operation timeout.
   private static TiConfiguration atomic(String address) {
-    var configuration = configuration(address, OPERATION_MILLIS_MAX);
-    configuration.setTimeout(OPERATION_MILLIS_MAX);
+    var configuration = configuration(address, OPERATION_TIMEOUT_MILLIS);
+    configuration.setTimeout(OPERATION_TIMEOUT_MILLIS);
     configuration.setEnableAtomicForCAS(true);
     return configuration;
   }
 
   private static TiConfiguration configuration(String address, int operationMillisMax) {
     var configuration = TiConfiguration.createRawDefault(address);
-    configuration.setTimeout(CALL_MILLIS_MAX);
+    configuration.setTimeout(RPC_TIMEOUT_MILLIS);
     configuration.setRawKVReadTimeoutInMS(operationMillisMax);
     configuration.setRawKVWriteTimeoutInMS(operationMillisMax);
     configuration.setRawKVBatchReadTimeoutInMS(operationMillisMax);

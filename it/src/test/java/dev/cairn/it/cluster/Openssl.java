@@ -62,10 +62,13 @@ public record Openssl(Path dir) {
   }
 
   /// Runs `openssl s_client` against a server with ALPN h2 and returns the output.
-  public String connect(String address, String more) {
+  public String connect(String address, String extraArguments) {
     return run(
         dir,
-        "s_client -connect " + address + " -alpn h2 -CAfile ca.pem -verify_return_error " + more);
+        "s_client -connect "
+            + address
+            + " -alpn h2 -CAfile ca.pem -verify_return_error "
+            + extraArguments);
   }
 
   /// Runs openssl and returns its output, whatever the exit code.
@@ -76,9 +79,9 @@ public record Openssl(Path dir) {
       var process =
           new ProcessBuilder(line).directory(dir.toFile()).redirectErrorStream(true).start();
       process.getOutputStream().close();
-      var said = new String(process.getInputStream().readAllBytes(), UTF_8);
+      var output = new String(process.getInputStream().readAllBytes(), UTF_8);
       process.waitFor();
-      return said;
+      return output;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {

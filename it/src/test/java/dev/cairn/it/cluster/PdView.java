@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
 public final class PdView {
   private static final long SECONDS_PER_CALL = 5;
 
-  private final Channels channels;
+  private final ChannelCache channels;
   private final Supplier<List<String>> members;
 
-  PdView(Channels channels, Supplier<List<String>> members) {
+  PdView(ChannelCache channels, Supplier<List<String>> members) {
     this.channels = channels;
     this.members = members;
   }
@@ -37,12 +37,12 @@ public final class PdView {
     @Nullable StatusRuntimeException last = null;
     for (var address : members.get()) {
       try {
-        var answer =
+        var response =
             PDGrpc.newBlockingStub(channels.to(address))
                 .withDeadlineAfter(SECONDS_PER_CALL, TimeUnit.SECONDS)
                 .getMembers(GetMembersRequest.getDefaultInstance());
-        if (answer.getLeader().getClientUrlsCount() > 0) {
-          return answer.getLeader().getClientUrls(0).substring("http://".length());
+        if (response.getLeader().getClientUrlsCount() > 0) {
+          return response.getLeader().getClientUrls(0).substring("http://".length());
         }
       } catch (StatusRuntimeException e) {
         last = e;
@@ -54,16 +54,16 @@ public final class PdView {
   }
 
   /// A stub for the leader, with a fresh deadline.
-  public PDGrpc.PDBlockingStub calls() {
-    return calls(SECONDS_PER_CALL);
+  public PDGrpc.PDBlockingStub stub() {
+    return stub(SECONDS_PER_CALL);
   }
 
   /// A stub with a long deadline, for calls that wait for Region splits.
-  public PDGrpc.PDBlockingStub patientCalls() {
-    return calls(RealCluster.DEADLINE.toSeconds());
+  public PDGrpc.PDBlockingStub longDeadlineStub() {
+    return stub(RealCluster.DEADLINE.toSeconds());
   }
 
-  private PDGrpc.PDBlockingStub calls(long seconds) {
+  private PDGrpc.PDBlockingStub stub(long seconds) {
     var addresses = members.get();
     var leader = addresses.size() == 1 ? addresses.getFirst() : leader();
     return PDGrpc.newBlockingStub(channels.to(leader)).withDeadlineAfter(seconds, TimeUnit.SECONDS);
@@ -71,7 +71,7 @@ public final class PdView {
 
   /// The request header with the cluster id.
   public RequestHeader header() {
-    var members = calls().getMembers(GetMembersRequest.getDefaultInstance());
+    var members = stub().getMembers(GetMembersRequest.getDefaultInstance());
     return RequestHeader.newBuilder().setClusterId(members.getHeader().getClusterId()).build();
   }
 
@@ -82,7 +82,7 @@ public final class PdView {
             .setHeader(header())
             .setExcludeTombstoneStores(true)
             .build();
-    return calls().getAllStores(request).getStoresList().stream()
+    return stub().getAllStores(request).getStoresList().stream()
         .filter(store -> store.getState() != StoreState.Tombstone)
         .toList();
   }
@@ -90,34 +90,35 @@ public final class PdView {
   /// All Regions with their leaders, by key.
   public List<Region> regions() {
     var request = ScanRegionsRequest.newBuilder().setHeader(header()).setLimit(10_000).build();
-    return calls().scanRegions(request).getRegionsList();
+    return stub().scanRegions(request).getRegionsList();
   }
 
   /// The Region that holds the key, with its leader if it has one.
   public Region region(ByteString key) {
     var request = GetRegionRequest.newBuilder().setHeader(header()).setRegionKey(key).build();
-    var answer = calls().getRegion(request);
+    var response = stub().getRegion(request);
     return Region.newBuilder()
-        .setRegion(answer.getRegion())
-        .setLeader(answer.getLeader())
-        .addAllDownPeers(answer.getDownPeersList())
-        .addAllPendingPeers(answer.getPendingPeersList())
+        .setRegion(response.getRegion())
+        .setLeader(response.getLeader())
+        .addAllDownPeers(response.getDownPeersList())
+        .addAllPendingPeers(response.getPendingPeersList())
         .build();
   }
 
   /// Whether any Region has a running operator.
-  public boolean isOperating() {
-    var question = GetOperatorRequest.newBuilder().setHeader(header());
+  public boolean hasRunningOperators() {
+    var template = GetOperatorRequest.newBuilder().setHeader(header());
     return regions().stream()
-        .map(region -> question.setRegionId(region.getRegion().getId()).build())
-        .map(request -> calls().getOperator(request))
-        .anyMatch(one -> !one.getHeader().hasError() && one.getStatus() == OperatorStatus.RUNNING);
+        .map(region -> template.setRegionId(region.getRegion().getId()).build())
+        .map(request -> stub().getOperator(request))
+        .anyMatch(operator ->
+            !operator.getHeader().hasError() && operator.getStatus() == OperatorStatus.RUNNING);
   }
 
   /// The `host:port` of a store.
   public String storeAddress(long id) {
     var request = GetStoreRequest.newBuilder().setHeader(header()).setStoreId(id).build();
-    return calls().getStore(request).getStore().getAddress();
+    return stub().getStore(request).getStore().getAddress();
   }
 
   /// The stores and Regions, for failure messages.

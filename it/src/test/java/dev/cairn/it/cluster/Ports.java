@@ -57,7 +57,7 @@ public final class Ports {
   }
 
   /// The first of `count` consecutive free ports.
-  public static synchronized int freeRun(int count) {
+  public static synchronized int freeRange(int count) {
     int first = free();
     for (int port = first; port < first + count - 1; ) {
       int another = free();

@@ -21,27 +21,27 @@ public final class Prometheus implements AutoCloseable {
 
   private final HttpClient http = HttpClient.newHttpClient();
   private final String address = "127.0.0.1:" + Ports.free();
-  private final ForeignProgram program;
+  private final ExternalProgram program;
 
   /// Starts Prometheus with the rules file `alerts` and waits until it responds.
   public Prometheus(RealCluster cluster, Path alerts) {
-    var home = ForeignProgram.home("prometheus");
+    var home = ExternalProgram.home("prometheus");
     try {
       Files.writeString(home.resolve("prometheus.yml"), config(cluster, alerts));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
     program =
-        ForeignProgram.start(
+        ExternalProgram.start(
             home,
             "prometheus",
             "--config.file=" + home.resolve("prometheus.yml"),
             "--storage.tsdb.path=" + home.resolve("data"),
             "--web.listen-address=" + address);
     RealCluster.awaiting("Prometheus answers")
-        .failFast("Prometheus has ended", program::hasEnded)
+        .failFast("Prometheus has ended", program::hasExited)
         .ignoreException(UncheckedIOException.class)
-        .until(() -> !ask("query?query=up").isEmpty());
+        .until(() -> !callApi("query?query=up").isEmpty());
   }
 
   private static String config(RealCluster cluster, Path alerts) {
@@ -52,36 +52,36 @@ public final class Prometheus implements AutoCloseable {
       - {job_name: pd, static_configs: [{targets: [%s]}]}
       - {job_name: store, static_configs: [{targets: [%s]}]}
     """
-        .formatted(alerts.toAbsolutePath(), places(cluster.pds()), places(cluster.stores()));
+        .formatted(alerts.toAbsolutePath(), targets(cluster.pds()), targets(cluster.stores()));
   }
 
-  private static String places(List<Member> members) {
+  private static String targets(List<Member> members) {
     return String.join(", ", members.stream().map(Member::statusAddress).toList());
   }
 
   /// The series that a query returns.
   public JsonNode query(String expression) {
-    return ask("query?query=" + URLEncoder.encode(expression, StandardCharsets.UTF_8))
+    return callApi("query?query=" + URLEncoder.encode(expression, StandardCharsets.UTF_8))
         .path("result");
   }
 
   /// The loaded rules.
   public JsonNode rules() {
-    return ask("rules").path("groups").path(0).path("rules");
+    return callApi("rules").path("groups").path(0).path("rules");
   }
 
   /// Throws [IllegalStateException] if the API returns an error.
-  private JsonNode ask(String path) {
+  private JsonNode callApi(String path) {
     var request =
         HttpRequest.newBuilder(URI.create("http://" + address + "/api/v1/" + path))
             .timeout(Duration.ofSeconds(10))
             .build();
     try {
-      var answer = JSON.readTree(http.send(request, HttpResponse.BodyHandlers.ofString()).body());
-      if (!answer.path("status").asText().equals("success")) {
-        throw new IllegalStateException(path + ": " + answer);
+      var response = JSON.readTree(http.send(request, HttpResponse.BodyHandlers.ofString()).body());
+      if (!response.path("status").asText().equals("success")) {
+        throw new IllegalStateException(path + ": " + response);
       }
-      return answer.path("data");
+      return response.path("data");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {

@@ -42,10 +42,10 @@ public final class RealCluster implements AutoCloseable {
   private static final int LOG_LINES = 60;
   private static final long SECONDS_PER_CALL = 5;
 
-  private final Channels channels = new Channels();
+  private final ChannelCache channels = new ChannelCache();
   private final List<Member> stores = new ArrayList<>();
   private final Map<Member, TcpProxy> proxies = new HashMap<>();
-  private final Map<Member, Outlet> outlets = new HashMap<>();
+  private final Map<Member, EgressProxy> egressProxies = new HashMap<>();
   private final Path home;
   private final List<Member> pds;
   private final PdView pdView;
@@ -108,35 +108,35 @@ public final class RealCluster implements AutoCloseable {
   }
 
   /// Like [#withPds], but supports [#isolate].
-  public static RealCluster wired(int pdCount, int storeCount) {
+  public static RealCluster partitionable(int pdCount, int storeCount) {
     var cluster = new RealCluster(home -> Member.pds(home, pdCount));
-    cluster.pds.replaceAll(cluster::wire);
+    cluster.pds.replaceAll(cluster::withEgressProxy);
     for (int i = 1; i <= storeCount; i++) {
       cluster.addStore("store-" + i);
     }
     return cluster;
   }
 
-  private Member wire(Member member) {
-    var outlet = new Outlet();
-    var options = new ArrayList<>(outlet.jvmOptions());
+  private Member withEgressProxy(Member member) {
+    var egressProxy = new EgressProxy();
+    var options = new ArrayList<>(egressProxy.jvmOptions());
     options.add("-Xmx256m");
-    var wired = member.withJvm(options);
-    outlets.put(wired, outlet);
-    return wired;
+    var proxied = member.withJvm(options);
+    egressProxies.put(proxied, egressProxy);
+    return proxied;
   }
 
   private RealCluster(List<String> pdArguments) {
     this(home -> List.of(Member.pd(home, "pd", pdArguments)));
   }
 
-  private RealCluster(Function<Path, List<Member>> pdsBelow) {
+  private RealCluster(Function<Path, List<Member>> pdFactory) {
     try {
       home = Files.createTempDirectory("cairn-it-");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    pds = new CopyOnWriteArrayList<>(pdsBelow.apply(home));
+    pds = new CopyOnWriteArrayList<>(pdFactory.apply(home));
     pdView = new PdView(channels, () -> pds.stream().map(Member::address).toList());
   }
 
@@ -183,7 +183,7 @@ public final class RealCluster implements AutoCloseable {
   }
 
   /// The PD leader, according to the first member that knows one.
-  public Member leadingPd() {
+  public Member pdLeader() {
     var address = pdView.leader();
     return pds.stream().filter(pd -> pd.address().equals(address)).findFirst().orElseThrow();
   }
@@ -213,38 +213,38 @@ public final class RealCluster implements AutoCloseable {
     return List.copyOf(stores);
   }
 
-  /// Adds an empty store to a [#wired] cluster, without starting it.
+  /// Adds an empty store to a [#partitionable] cluster, without starting it.
   public Member addStore(String name) {
-    var store = wire(Member.store(home, name, pdAddresses(), List.of()));
+    var store = withEgressProxy(Member.store(home, name, pdAddresses(), List.of()));
     stores.add(store);
     return store;
   }
 
   /// Drops a stopped store, so that waits no longer expect it.
-  public void retire(Member store) {
+  public void forgetStore(Member store) {
     if (isAlive(store) || !stores.remove(store)) {
       throw new IllegalStateException(store.name() + " is alive, or unknown");
     }
   }
 
-  /// Stalls all traffic between this process and the others until [#rejoin]. Requires a [#wired]
-  /// cluster.
+  /// Stalls all traffic between this process and the others until [#rejoin]. Requires a
+  /// [#partitionable] cluster.
   public void isolate(Member member) {
-    pass(member, Passage.SILENT);
+    setLinks(member, LinkState.STALLED);
   }
 
   /// Ends the partition.
   public void rejoin(Member member) {
-    pass(member, Passage.OPEN);
+    setLinks(member, LinkState.OPEN);
   }
 
-  private void pass(Member member, Passage passage) {
+  private void setLinks(Member member, LinkState state) {
     for (var other : members()) {
       if (!other.equals(member)) {
         for (var pair : List.of(List.of(member, other), List.of(other, member))) {
-          var way = Objects.requireNonNull(outlets.get(pair.getFirst()), "made by wired");
-          way.set(pair.getLast().address(), passage);
-          way.set(pair.getLast().peerAddress(), passage);
+          var egress = Objects.requireNonNull(egressProxies.get(pair.getFirst()), "made by wired");
+          egress.setState(pair.getLast().address(), state);
+          egress.setState(pair.getLast().peerAddress(), state);
         }
       }
     }
@@ -268,13 +268,13 @@ public final class RealCluster implements AutoCloseable {
   }
 
   /// Channels to any process.
-  public Channels channels() {
+  public ChannelCache channels() {
     return channels;
   }
 
   /// A new official client, which the caller must close.
   public OfficialClient client() {
-    return OfficialClient.to(pdAddresses());
+    return OfficialClient.connect(pdAddresses());
   }
 
   /// Waits for a condition, ignoring gRPC errors from processes that are down.
@@ -304,18 +304,18 @@ public final class RealCluster implements AutoCloseable {
 
   /// Waits until no operator is running and everything is replicated. PD may start new ones later.
   public void awaitSettled() {
-    awaiting("the end of all operators").until(() -> !pdView.isOperating());
+    awaiting("the end of all operators").until(() -> !pdView.hasRunningOperators());
     awaitReplicated();
   }
 
   /// Splits Regions at these keys and waits until they are scattered.
-  public void spreadRegions(List<String> keys) {
-    var wish =
+  public void splitAndScatter(List<String> keys) {
+    var request =
         SplitAndScatterRegionsRequest.newBuilder().setHeader(pdView.header()).setRetryLimit(20);
-    keys.forEach(key -> wish.addSplitKeys(ByteString.copyFromUtf8(key)));
-    var answer = pdView.patientCalls().splitAndScatterRegions(wish.build());
-    if (answer.getSplitFinishedPercentage() != 100) {
-      throw new AssertionError("not all Regions were divided: " + answer);
+    keys.forEach(key -> request.addSplitKeys(ByteString.copyFromUtf8(key)));
+    var response = pdView.longDeadlineStub().splitAndScatterRegions(request.build());
+    if (response.getSplitFinishedPercentage() != 100) {
+      throw new AssertionError("not all Regions were divided: " + response);
     }
     // PD responds as soon as scattering has started.
     awaitSettled();
@@ -347,7 +347,7 @@ public final class RealCluster implements AutoCloseable {
         && region.getPendingPeersCount() == 0
         && peers.size() == wanted
         && peers.stream().allMatch(peer -> peer.getRole() == PeerRole.Voter)
-        && replicas(region).stream().anyMatch(Replica::leads);
+        && replicas(region).stream().anyMatch(Replica::isLeader);
   }
 
   /// The replicas of the Region that holds the key, as PD knows them.
@@ -379,7 +379,7 @@ public final class RealCluster implements AutoCloseable {
         .until(() -> {
           for (Replica replica : replicas(key)) {
             var store = storeAt(replica.address());
-            if (store.process().isAlive() && replica.leads()) {
+            if (store.process().isAlive() && replica.isLeader()) {
               found.add(store);
               return true;
             }
@@ -416,10 +416,10 @@ public final class RealCluster implements AutoCloseable {
   @Override
   public void close() {
     channels.close();
-    members().stream().filter(this::isAlive).forEach(member -> member.process().strike());
+    members().stream().filter(this::isAlive).forEach(member -> member.process().sendKill());
     members().forEach(member -> member.process().close());
     proxies.values().forEach(TcpProxy::close);
-    outlets.values().forEach(Outlet::close);
+    egressProxies.values().forEach(EgressProxy::close);
     Member.deleteTree(home);
   }
 }

@@ -17,17 +17,17 @@ import kvproto.tikvpb.TikvGrpc;
 ///
 /// @param address the store's address
 /// @param region as PD reported it
-public record Replica(Channels channels, String address, Region region, Peer peer) {
+public record Replica(ChannelCache channels, String address, Region region, Peer peer) {
   private static final long SECONDS_PER_CALL = 20;
 
   /// A stub with a fresh deadline.
-  public TikvGrpc.TikvBlockingStub calls() {
+  public TikvGrpc.TikvBlockingStub stub() {
     return TikvGrpc.newBlockingStub(channels.to(address))
         .withDeadlineAfter(SECONDS_PER_CALL, TimeUnit.SECONDS);
   }
 
   /// The context for a request that only the leader may serve.
-  public Context toLeader() {
+  public Context leaderContext() {
     return Context.newBuilder()
         .setRegionId(region.getId())
         .setRegionEpoch(region.getRegionEpoch())
@@ -36,30 +36,30 @@ public record Replica(Channels channels, String address, Region region, Peer pee
   }
 
   /// The context for a replica read, which a follower serves after a read index.
-  public Context toAnyReplica() {
-    return toLeader().toBuilder().setReplicaRead(true).build();
+  public Context replicaReadContext() {
+    return leaderContext().toBuilder().setReplicaRead(true).build();
   }
 
   /// Whether this peer serves leader reads.
-  public boolean leads() {
+  public boolean isLeader() {
     var request =
-        RawGetRequest.newBuilder().setContext(toLeader()).setKey(region.getStartKey()).build();
-    return !calls().rawGet(request).hasRegionError();
+        RawGetRequest.newBuilder().setContext(leaderContext()).setKey(region.getStartKey()).build();
+    return !stub().rawGet(request).hasRegionError();
   }
 
   /// Reads a key with a replica read.
   public RawGetResponse get(ByteString key) {
-    return calls()
-        .rawGet(RawGetRequest.newBuilder().setContext(toAnyReplica()).setKey(key).build());
+    return stub()
+        .rawGet(RawGetRequest.newBuilder().setContext(replicaReadContext()).setKey(key).build());
   }
 
   /// The checksum of this peer's whole Region, up to date as of the call.
   public RawChecksumResponse checksum() {
     var all = KeyRange.newBuilder().setStartKey(region.getStartKey()).setEndKey(region.getEndKey());
-    return calls()
+    return stub()
         .rawChecksum(
             RawChecksumRequest.newBuilder()
-                .setContext(toAnyReplica())
+                .setContext(replicaReadContext())
                 .setAlgorithm(ChecksumAlgorithm.Crc64_Xor)
                 .addRanges(all)
                 .build());

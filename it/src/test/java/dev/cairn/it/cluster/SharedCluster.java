@@ -54,8 +54,8 @@ final class SharedCluster implements AutoCloseable {
   private static boolean clear(RealCluster cluster, String columnFamily) {
     var leader = cluster.replica(cluster.awaitLeader(ByteString.EMPTY), ByteString.EMPTY);
     var request =
-        RawDeleteRangeRequest.newBuilder().setContext(leader.toLeader()).setCf(columnFamily);
-    var response = leader.calls().rawDeleteRange(request.build());
+        RawDeleteRangeRequest.newBuilder().setContext(leader.leaderContext()).setCf(columnFamily);
+    var response = leader.stub().rawDeleteRange(request.build());
     assertThat(response.getError()).isEmpty();
     return !response.hasRegionError();
   }

@@ -69,12 +69,12 @@ final class StartupCache {
             "playground",
             "--rehearse=" + files,
             "--pd-port=" + Ports.free(),
-            "--store-port=" + Ports.freeRun(4),
-            "--status-port=" + Ports.freeRun(4));
+            "--store-port=" + Ports.freeRange(4),
+            "--status-port=" + Ports.freeRange(4));
     try (var training =
         new CairnProcess("AOT training", files.resolve("training.log"), jvmOptions, arguments)) {
       training.start();
-      assertThat(training.awaitDeath(RealCluster.DEADLINE)).as(training.logTail(60)).isZero();
+      assertThat(training.awaitExit(RealCluster.DEADLINE)).as(training.logTail(60)).isZero();
       assertThat(cache).as(training.logTail(60)).isNotEmptyFile();
     }
   }

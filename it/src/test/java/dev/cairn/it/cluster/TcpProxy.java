@@ -11,19 +11,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 ///
 /// Thread-safe.
 public final class TcpProxy implements AutoCloseable {
-  private static final InetAddress HERE = InetAddress.ofLiteral("127.0.0.1");
-  private static final byte[] NOTHING = {};
+  private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
+  private static final byte[] NO_GREETING = {};
 
   private final ServerSocket listener;
-  private final InetSocketAddress target = new InetSocketAddress(HERE, Ports.free());
-  private final Cable cable = new Cable(target);
-  private final AtomicInteger callers = new AtomicInteger();
+  private final InetSocketAddress target = new InetSocketAddress(LOOPBACK, Ports.free());
+  private final TcpForwarder forwarder = new TcpForwarder(target);
+  private final AtomicInteger accepted = new AtomicInteger();
 
   /// Picks free ports for the proxy and the server.
   public TcpProxy() {
     try {
       listener = new ServerSocket();
-      listener.bind(new InetSocketAddress(HERE, Ports.free()));
+      listener.bind(new InetSocketAddress(LOOPBACK, Ports.free()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -32,22 +32,22 @@ public final class TcpProxy implements AutoCloseable {
 
   /// The proxy's `host:port`.
   public String address() {
-    return HERE.getHostAddress() + ":" + listener.getLocalPort();
+    return LOOPBACK.getHostAddress() + ":" + listener.getLocalPort();
   }
 
   /// The `host:port` on which the server must listen.
   public String target() {
-    return HERE.getHostAddress() + ":" + target.getPort();
+    return LOOPBACK.getHostAddress() + ":" + target.getPort();
   }
 
   /// The number of connections accepted so far.
-  public int callers() {
-    return callers.get();
+  public int acceptedConnections() {
+    return accepted.get();
   }
 
   /// Applies to existing and future connections.
-  public void set(Passage next) {
-    cable.set(next);
+  public void setState(LinkState next) {
+    forwarder.setState(next);
   }
 
   @Override
@@ -57,15 +57,15 @@ public final class TcpProxy implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    set(Passage.CUT);
+    setState(LinkState.CUT);
   }
 
   private void accept() {
     while (!listener.isClosed()) {
       try {
-        var caller = listener.accept();
-        callers.incrementAndGet();
-        cable.join(caller, NOTHING);
+        var client = listener.accept();
+        accepted.incrementAndGet();
+        forwarder.forward(client, NO_GREETING);
       } catch (IOException _) {
         // The listener was closed, which ends the loop, or the client disconnected.
       }

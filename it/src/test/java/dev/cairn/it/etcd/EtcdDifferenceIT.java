@@ -3,8 +3,8 @@ package dev.cairn.it.etcd;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.cairn.it.cluster.Etcd;
-import dev.cairn.it.cluster.ForeignProgram;
-import dev.cairn.it.cluster.LonePd;
+import dev.cairn.it.cluster.ExternalProgram;
+import dev.cairn.it.cluster.StandalonePd;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
@@ -12,18 +12,18 @@ import org.junit.jupiter.api.TestReporter;
 /// Differential test of PD's etcd API against the installed etcd.
 @Tag("seeded")
 final class EtcdDifferenceIT {
-  private static final int QUESTIONS = Integer.getInteger("it.etcd.questions", 3000);
+  private static final int REQUESTS = Integer.getInteger("it.etcd.questions", 3000);
 
   @Test
-  void theSameRequestsGetTheSameAnswers(TestReporter reporter) throws InterruptedException {
+  void theSameRequestsGetTheSameResponses(TestReporter reporter) throws InterruptedException {
     assumeTrue(
-        ForeignProgram.isInstalled("etcd"),
+        ExternalProgram.isInstalled("etcd"),
         "etcd is not installed, so there is nothing to compare with: apt-get install etcd-server");
     long seed = Long.getLong("it.seed", System.nanoTime());
     reporter.publishEntry("seed (repeat with -Dit.seed=…)", Long.toString(seed));
-    try (var pd = new LonePd();
+    try (var pd = new StandalonePd();
         var etcd = new Etcd()) {
-      new SideBySide(etcd.channel(), pd.channel(), seed).ask(QUESTIONS);
+      new EtcdComparison(etcd.channel(), pd.channel(), seed).run(REQUESTS);
     }
   }
 }

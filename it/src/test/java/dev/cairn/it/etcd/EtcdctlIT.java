@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.cairn.it.cluster.Etcdctl;
-import dev.cairn.it.cluster.ForeignProgram;
-import dev.cairn.it.cluster.LonePd;
+import dev.cairn.it.cluster.ExternalProgram;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.cluster.StandalonePd;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -15,14 +15,14 @@ import org.junit.jupiter.api.Test;
 
 /// Runs the installed, unmodified `etcdctl` against PD. Each test uses its own keys.
 final class EtcdctlIT {
-  private static @Nullable LonePd pd;
+  private static @Nullable StandalonePd pd;
 
   @BeforeAll
   static void start() {
     assumeTrue(
-        ForeignProgram.isInstalled("etcdctl"),
+        ExternalProgram.isInstalled("etcdctl"),
         "etcdctl is not installed, so PD cannot be asked with it: apt-get install etcd-client");
-    pd = new LonePd();
+    pd = new StandalonePd();
   }
 
   @AfterAll
@@ -32,7 +32,7 @@ final class EtcdctlIT {
     }
   }
 
-  private static LonePd pd() {
+  private static StandalonePd pd() {
     if (pd == null) {
       throw new AssertionError("not started");
     }
@@ -44,7 +44,7 @@ final class EtcdctlIT {
   }
 
   @Test
-  void pairsAreReadByPrefixInAnyOrderAndAsTheyWere() {
+  void rangesSupportPrefixSortAndRevision() {
     var ctl = etcdctl();
     assertThat(ctl.run("put", "pairs/a", "3")).isEqualTo("OK\n");
     ctl.run("put", "pairs/b", "2");
@@ -64,14 +64,14 @@ final class EtcdctlIT {
   }
 
   @Test
-  void aTransactionGoesOneWay() {
+  void aTransactionRunsExactlyOneBranch() {
     var txn = "create(\"txn/a\") = \"0\"\n\nput txn/a mine\n\nget txn/a\n\n";
-    assertThat(etcdctl().runWith(txn, "txn")).isEqualTo("SUCCESS\n\nOK\n");
-    assertThat(etcdctl().runWith(txn, "txn")).isEqualTo("FAILURE\n\ntxn/a\nmine\n");
+    assertThat(etcdctl().runWithInput(txn, "txn")).isEqualTo("SUCCESS\n\nOK\n");
+    assertThat(etcdctl().runWithInput(txn, "txn")).isEqualTo("FAILURE\n\ntxn/a\nmine\n");
   }
 
   @Test
-  void aWatchTellsHistoryAndThenWhatHappens() {
+  void aWatchReplaysHistoryThenStreamsEvents() {
     var ctl = etcdctl();
     ctl.run("put", "watch/a", "1");
     long revision = revision();
@@ -84,21 +84,21 @@ final class EtcdctlIT {
   }
 
   @Test
-  void whoWatchesHearsOfProgressWhenItAsks() {
+  void aWatchReportsProgressOnRequest() {
     try (var watch = etcdctl().start("watch", "--interactive")) {
-      watch.say("watch progress\n");
+      watch.send("watch progress\n");
       RealCluster.awaiting("the watch")
           .until(() -> {
             etcdctl().run("put", "progress", "made");
             return watch.output().contains("made");
           });
-      watch.say("progress\n");
+      watch.send("progress\n");
       watch.awaitOutput("progress notify: ");
     }
   }
 
   @Test
-  void aLeaseKeepsItsKeysUntilItEndsOrIsRevoked() {
+  void aLeaseKeepsItsKeysUntilItExpiresOrIsRevoked() {
     var ctl = etcdctl();
     // Each lease must outlast the start of the next etcdctl, even on a busy machine.
     var kept = grant(10);
@@ -121,7 +121,7 @@ final class EtcdctlIT {
   }
 
   @Test
-  void oneCandidateLeadsAndTheNextFollowsIt() {
+  void theNextCandidateIsElectedWhenTheLeaderResigns() {
     try (var first = etcdctl().start("elect", "election", "first")) {
       first.awaitOutput("first");
       try (var second = etcdctl().start("elect", "election", "second");
@@ -153,7 +153,7 @@ final class EtcdctlIT {
   }
 
   @Test
-  void theMemberTellsWhoAndHowItIs() {
+  void memberListHealthAndStatusAreServed() {
     assertThat(etcdctl().run("member", "list"))
         .contains("started, pd, ")
         .contains("http://" + pd().address());
@@ -164,7 +164,7 @@ final class EtcdctlIT {
   }
 
   @Test
-  void whatIsCompactedCannotBeReadAndWhatIsThereSurvivesAKill() {
+  void compactedRevisionsAreUnreadableAndDataSurvivesAKill() {
     var ctl = etcdctl();
     ctl.run("put", "kept/a", "1");
     long old = revision();
@@ -192,9 +192,9 @@ final class EtcdctlIT {
 
   /// Grants a lease and returns its id in `etcdctl`'s format.
   private static String grant(int seconds) {
-    var answer = etcdctl().run("lease", "grant", "" + seconds);
-    var found = Pattern.compile("lease (\\w+) granted").matcher(answer);
-    assertThat(found.find()).as(answer).isTrue();
+    var output = etcdctl().run("lease", "grant", "" + seconds);
+    var found = Pattern.compile("lease (\\w+) granted").matcher(output);
+    assertThat(found.find()).as(output).isTrue();
     return found.group(1);
   }
 }

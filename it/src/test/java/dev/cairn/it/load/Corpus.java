@@ -39,13 +39,13 @@ public final class Corpus {
 
   /// Random pairs: keys of 1 to 40 bytes after the prefix, values of 0 to 256 bytes.
   public static NavigableMap<ByteString, ByteString> random(String prefix, long seed, int count) {
-    var dice = new SplittableRandom(seed);
+    var random = new SplittableRandom(seed);
     var before = ByteString.copyFromUtf8(prefix);
     var pairs = empty();
     while (pairs.size() < count) {
       pairs.put(
-          before.concat(bytes(dice, 1 + dice.nextInt(KEY_BYTES_MAX))),
-          bytes(dice, dice.nextInt(VALUE_BYTES_MAX + 1)));
+          before.concat(bytes(random, 1 + random.nextInt(KEY_BYTES_MAX))),
+          bytes(random, random.nextInt(VALUE_BYTES_MAX + 1)));
     }
     return pairs;
   }
@@ -55,9 +55,9 @@ public final class Corpus {
     return new TreeMap<>(ByteString.unsignedLexicographicalComparator());
   }
 
-  private static ByteString bytes(SplittableRandom dice, int length) {
+  private static ByteString bytes(SplittableRandom random, int length) {
     var bytes = new byte[length];
-    dice.nextBytes(bytes);
+    random.nextBytes(bytes);
     return ByteString.copyFrom(bytes);
   }
 }

@@ -23,22 +23,22 @@ import org.tikv.txn.KVClient;
 /// reader checks that the total never changes.
 public final class OfficialBank implements AutoCloseable {
   private static final int ACCOUNTS = 12;
-  private static final int OPENED = 100;
-  private static final int TELLERS = 4;
+  private static final int INITIAL_BALANCE = 100;
+  private static final int TRANSFER_THREADS = 4;
 
   /// The lock TTL: how long a transaction abandoned after prewrite blocks others.
-  private static final long LOCK_MILLIS = 3_000;
+  private static final long LOCK_TTL_MILLIS = 3_000;
 
   private final OfficialClient client;
   private final KVClient reader;
   private final List<String> accounts;
   private final ExecutorService threads = Executors.newCachedThreadPool();
-  private final AtomicBoolean over = new AtomicBoolean();
+  private final AtomicBoolean stopping = new AtomicBoolean();
   private final AtomicInteger transfers = new AtomicInteger();
   private final AtomicInteger sums = new AtomicInteger();
-  private final AtomicInteger refusals = new AtomicInteger();
-  private final AtomicReference<String> lastRefusal = new AtomicReference<>("none");
-  private final AtomicReference<@Nullable String> wrong = new AtomicReference<>();
+  private final AtomicInteger failures = new AtomicInteger();
+  private final AtomicReference<String> lastFailure = new AtomicReference<>("none");
+  private final AtomicReference<@Nullable String> violation = new AtomicReference<>();
 
   /// Creates the accounts, cycling through `prefixes` for their keys.
   public OfficialBank(OfficialClient client, List<String> prefixes) {
@@ -49,44 +49,46 @@ public final class OfficialBank implements AutoCloseable {
             .mapToObj(i -> "%s/account%02d".formatted(prefixes.get(i % prefixes.size()), i))
             .toList();
     var opened = new TreeMap<String, String>();
-    accounts.forEach(account -> opened.put(account, "" + OPENED));
-    new OfficialTransaction(client, client.timestamp(), opened, LOCK_MILLIS).prewrite().commit();
+    accounts.forEach(account -> opened.put(account, "" + INITIAL_BALANCE));
+    new OfficialTransaction(client, client.timestamp(), opened, LOCK_TTL_MILLIS)
+        .prewrite()
+        .commit();
   }
 
   /// Starts the transfer threads and the thread that checks the total.
   public void start() {
-    for (int i = 0; i < TELLERS; i++) {
+    for (int i = 0; i < TRANSFER_THREADS; i++) {
       var _ = repeat(this::transfer);
     }
-    var _ = repeat(this::add);
+    var _ = repeat(this::checkTotal);
   }
 
   private Future<?> repeat(Runnable work) {
     return threads.submit(() -> {
-      while (!over.get()) {
+      while (!stopping.get()) {
         try {
           work.run();
-        } catch (RuntimeException refused) {
+        } catch (RuntimeException failure) {
           // A conflict or a timeout. Both are allowed, and neither may change the total.
-          refusals.incrementAndGet();
-          lastRefusal.set(refused.toString());
+          failures.incrementAndGet();
+          lastFailure.set(failure.toString());
         }
       }
     });
   }
 
   private void transfer() {
-    var dice = ThreadLocalRandom.current();
-    int from = dice.nextInt(ACCOUNTS);
-    int to = (from + 1 + dice.nextInt(ACCOUNTS - 1)) % ACCOUNTS;
+    var random = ThreadLocalRandom.current();
+    int from = random.nextInt(ACCOUNTS);
+    int to = (from + 1 + random.nextInt(ACCOUNTS - 1)) % ACCOUNTS;
     long startTs = client.timestamp();
     int source = balance(accounts.get(from), startTs);
     int target = balance(accounts.get(to), startTs);
-    int amount = dice.nextInt(source + 1);
+    int amount = random.nextInt(source + 1);
     var after =
         Map.of(
             accounts.get(from), "" + (source - amount), accounts.get(to), "" + (target + amount));
-    new OfficialTransaction(client, startTs, after, LOCK_MILLIS).prewrite().commit();
+    new OfficialTransaction(client, startTs, after, LOCK_TTL_MILLIS).prewrite().commit();
     transfers.incrementAndGet();
   }
 
@@ -95,40 +97,40 @@ public final class OfficialBank implements AutoCloseable {
     return value.isEmpty() ? 0 : Integer.parseInt(value.toStringUtf8());
   }
 
-  private void add() {
+  private void checkTotal() {
     long now = client.timestamp();
     int sum = accounts.stream().mapToInt(account -> balance(account, now)).sum();
-    if (sum != ACCOUNTS * OPENED) {
-      wrong.compareAndSet(null, "at " + now + " there were " + sum);
+    if (sum != ACCOUNTS * INITIAL_BALANCE) {
+      violation.compareAndSet(null, "at " + now + " there were " + sum);
     }
     sums.incrementAndGet();
   }
 
   /// Waits for more transfers and more checks of the total.
-  public void awaitWork() {
+  public void awaitProgress() {
     int moved = transfers.get();
     int added = sums.get();
     RealCluster.awaiting("money to be moved and added up")
-        .until(() -> transfers.get() > moved + TELLERS && sums.get() > added + 1);
+        .until(() -> transfers.get() > moved + TRANSFER_THREADS && sums.get() > added + 1);
   }
 
   /// Stops the workload and asserts that the total never changed.
   public void check() {
-    over.set(true);
+    stopping.set(true);
     threads.close();
-    add();
-    assertThat(wrong.get()).isNull();
+    checkTotal();
+    assertThat(violation.get()).isNull();
   }
 
   @Override
   public void close() {
-    over.set(true);
+    stopping.set(true);
     threads.shutdownNow();
   }
 
   @Override
   public String toString() {
     return "%s transfers, %s sums, %s refusals, the last: %s"
-        .formatted(transfers, sums, refusals, lastRefusal);
+        .formatted(transfers, sums, failures, lastFailure);
   }
 }

@@ -15,8 +15,8 @@ import org.tikv.txn.TwoPhaseCommitter;
 /// Drives a two-phase commit of the official client step by step. The smallest key is the primary.
 /// Not thread-safe.
 public final class OfficialTransaction {
-  private static final int PATIENCE_MILLIS = 20_000;
-  private static final int IMPATIENCE_MILLIS = 500;
+  private static final int BACKOFF_MILLIS = 20_000;
+  private static final int SHORT_BACKOFF_MILLIS = 500;
 
   private final OfficialClient client;
   private final long startTs;
@@ -35,8 +35,8 @@ public final class OfficialTransaction {
   }
 
   /// The backoff budget for calls that are expected to succeed.
-  public static BackOffer patience() {
-    return ConcreteBackOffer.newCustomBackOff(PATIENCE_MILLIS);
+  public static BackOffer backOffer() {
+    return ConcreteBackOffer.newCustomBackOff(BACKOFF_MILLIS);
   }
 
   private static byte[] utf8(String text) {
@@ -54,19 +54,19 @@ public final class OfficialTransaction {
 
   /// Prewrites all keys.
   public OfficialTransaction prewrite() {
-    committer.prewritePrimaryKey(patience(), primary, utf8(pairs.firstEntry().getValue()));
+    committer.prewritePrimaryKey(backOffer(), primary, utf8(pairs.firstEntry().getValue()));
     var others =
         secondaries().stream()
             .map(key -> new BytePairWrapper(utf8(key), utf8(pairs.getOrDefault(key, ""))))
             .iterator();
-    committer.prewriteSecondaryKeys(primary, others, PATIENCE_MILLIS);
+    committer.prewriteSecondaryKeys(primary, others, BACKOFF_MILLIS);
     return this;
   }
 
   /// Commits the primary key, which commits the transaction, and returns the commit timestamp.
   public long commitPrimary() {
     long commitTs = client.timestamp();
-    committer.commitPrimaryKey(patience(), primary, commitTs);
+    committer.commitPrimaryKey(backOffer(), primary, commitTs);
     return commitTs;
   }
 
@@ -74,7 +74,7 @@ public final class OfficialTransaction {
   /// error.
   public void commitPrimary(long commitTs) {
     committer.commitPrimaryKey(
-        ConcreteBackOffer.newCustomBackOff(IMPATIENCE_MILLIS), primary, commitTs);
+        ConcreteBackOffer.newCustomBackOff(SHORT_BACKOFF_MILLIS), primary, commitTs);
   }
 
   /// Commits all keys.
@@ -83,6 +83,6 @@ public final class OfficialTransaction {
     committer.commitSecondaryKeys(
         secondaries().stream().map(key -> new ByteWrapper(utf8(key))).iterator(),
         commitTs,
-        PATIENCE_MILLIS);
+        BACKOFF_MILLIS);
   }
 }

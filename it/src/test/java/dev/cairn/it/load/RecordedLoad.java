@@ -30,14 +30,14 @@ import org.tikv.shade.com.google.protobuf.ByteString;
 /// others are written only once.
 public final class RecordedLoad implements AutoCloseable {
   private static final int SHARED_REGISTERS = 8;
-  private static final Duration CALLS_TAKE_AT_MOST = Duration.ofSeconds(90);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(90);
 
   private final RawKVClient client;
   private final long seed;
   private final List<Thread> threads = new ArrayList<>();
   private final List<String> writtenOnce = new CopyOnWriteArrayList<>();
   private final Queue<RegisterOperation> operations = new ConcurrentLinkedQueue<>();
-  private final AtomicLong answered = new AtomicLong();
+  private final AtomicLong completed = new AtomicLong();
   private volatile boolean stopping;
   private volatile @Nullable RuntimeException lastFailure;
 
@@ -59,8 +59,8 @@ public final class RecordedLoad implements AutoCloseable {
   }
 
   /// The number of completed operations.
-  public long answered() {
-    return answered.get();
+  public long completedCalls() {
+    return completed.get();
   }
 
   /// Stops after the calls in progress.
@@ -68,7 +68,7 @@ public final class RecordedLoad implements AutoCloseable {
     stopping = true;
     for (Thread thread : threads) {
       try {
-        if (!thread.join(CALLS_TAKE_AT_MOST)) {
+        if (!thread.join(STOP_TIMEOUT)) {
           throw new AssertionError(
               thread.getName() + " is stuck in " + List.of(thread.getStackTrace()));
         }
@@ -84,15 +84,15 @@ public final class RecordedLoad implements AutoCloseable {
     var history = new ArrayList<RegisterOperation>(operations.size());
     operations.stream()
         .sorted(Comparator.comparingLong(RegisterOperation::invokedAt))
-        .forEach(one ->
+        .forEach(operation ->
             history.add(
                 new RegisterOperation(
                     history.size(),
-                    one.client(),
-                    one.invokedAt(),
-                    one.completedAt(),
-                    one.call(),
-                    one.outcome())));
+                    operation.client(),
+                    operation.invokedAt(),
+                    operation.completedAt(),
+                    operation.call(),
+                    operation.outcome())));
     return history;
   }
 
@@ -104,7 +104,9 @@ public final class RecordedLoad implements AutoCloseable {
   @Override
   public String toString() {
     long unknown =
-        operations.stream().filter(one -> one.outcome() instanceof RegisterOutcome.Unknown).count();
+        operations.stream()
+            .filter(operation -> operation.outcome() instanceof RegisterOutcome.Unknown)
+            .count();
     return "%d operations, %d of unknown fate (the last failure: %s)"
         .formatted(operations.size(), unknown, lastFailure);
   }
@@ -115,20 +117,20 @@ public final class RecordedLoad implements AutoCloseable {
 
   private final class User implements Runnable {
     private final int number;
-    private final SplittableRandom dice;
+    private final SplittableRandom random;
     private final Map<String, Optional<String>> seen = new HashMap<>();
     private int values;
 
     User(int number) {
       this.number = number;
-      this.dice = new SplittableRandom(seed + number);
+      this.random = new SplittableRandom(seed + number);
     }
 
     @Override
     public void run() {
       while (!stopping) {
-        var shared = "shared/" + dice.nextInt(SHARED_REGISTERS);
-        int choice = dice.nextInt(100);
+        var shared = "shared/" + random.nextInt(SHARED_REGISTERS);
+        int choice = random.nextInt(100);
         if (choice < 40) {
           get(shared);
         } else if (choice < 85) {
@@ -136,17 +138,17 @@ public final class RecordedLoad implements AutoCloseable {
         } else if (choice < 90 || writtenOnce.isEmpty()) {
           putOnce("once/%d/%d".formatted(number, values++));
         } else {
-          get(writtenOnce.get(dice.nextInt(writtenOnce.size())));
+          get(writtenOnce.get(random.nextInt(writtenOnce.size())));
         }
       }
     }
 
     private void get(String key) {
       var call = new RegisterCall.Get(key);
-      long asked = System.nanoTime();
+      long invokedNanos = System.nanoTime();
       try {
         var value = client.get(bytes(key)).map(ByteString::toStringUtf8);
-        heard(call, asked, new RegisterOutcome.Read(value));
+        recordCompleted(call, invokedNanos, new RegisterOutcome.Read(value));
         seen.put(key, value);
       } catch (RuntimeException e) {
         // A failed read does not constrain the history.
@@ -156,48 +158,59 @@ public final class RecordedLoad implements AutoCloseable {
 
     private void putOnce(String key) {
       var call = new RegisterCall.Put(key, "value of " + key);
-      long asked = System.nanoTime();
+      long invokedNanos = System.nanoTime();
       writtenOnce.add(key);
       try {
         client.put(bytes(key), bytes(call.value()));
-        heard(call, asked, new RegisterOutcome.Done());
+        recordCompleted(call, invokedNanos, new RegisterOutcome.Done());
       } catch (RuntimeException e) {
-        unknown(call, asked, e);
+        recordUnknown(call, invokedNanos, e);
       }
     }
 
     private void compareAndSwap(String key) {
       var expected = seen.getOrDefault(key, Optional.empty());
       var call = new RegisterCall.CompareAndSet(key, expected, number + "-" + values++);
-      long asked = System.nanoTime();
+      long invokedNanos = System.nanoTime();
       try {
         client.compareAndSet(bytes(key), expected.map(RecordedLoad::bytes), bytes(call.value()));
-        heard(call, asked, new RegisterOutcome.Swapped(true, expected));
+        recordCompleted(call, invokedNanos, new RegisterOutcome.Swapped(true, expected));
         seen.put(key, Optional.of(call.value()));
       } catch (RawCASConflictException e) {
         // This is the last attempt's result: an earlier one whose response was lost may have
         // written.
         var found = e.getPrevValue().map(ByteString::toStringUtf8);
-        heard(new RegisterCall.Get(key), asked, new RegisterOutcome.Read(found));
+        recordCompleted(new RegisterCall.Get(key), invokedNanos, new RegisterOutcome.Read(found));
         operations.add(
             new RegisterOperation(
-                0, number, asked, RegisterOperation.NEVER, call, new RegisterOutcome.Unknown()));
+                0,
+                number,
+                invokedNanos,
+                RegisterOperation.NEVER,
+                call,
+                new RegisterOutcome.Unknown()));
         seen.put(key, found);
       } catch (RuntimeException e) {
-        unknown(call, asked, e);
+        recordUnknown(call, invokedNanos, e);
         seen.remove(key);
       }
     }
 
-    private void heard(RegisterCall call, long asked, RegisterOutcome outcome) {
-      operations.add(new RegisterOperation(0, number, asked, System.nanoTime(), call, outcome));
-      answered.incrementAndGet();
+    private void recordCompleted(RegisterCall call, long invokedNanos, RegisterOutcome outcome) {
+      operations.add(
+          new RegisterOperation(0, number, invokedNanos, System.nanoTime(), call, outcome));
+      completed.incrementAndGet();
     }
 
-    private void unknown(RegisterCall call, long asked, RuntimeException failure) {
+    private void recordUnknown(RegisterCall call, long invokedNanos, RuntimeException failure) {
       operations.add(
           new RegisterOperation(
-              0, number, asked, RegisterOperation.NEVER, call, new RegisterOutcome.Unknown()));
+              0,
+              number,
+              invokedNanos,
+              RegisterOperation.NEVER,
+              call,
+              new RegisterOutcome.Unknown()));
       lastFailure = failure;
     }
   }

@@ -17,14 +17,14 @@ import org.tikv.raw.RawKVClient;
 /// under faults; a wrong result is a bug.
 public final class RegisterLoad implements AutoCloseable {
   private static final int REGISTERS_PER_WRITER = 8;
-  private static final Duration CALLS_TAKE_AT_MOST = Duration.ofSeconds(90);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(90);
 
   private final RawKVClient client;
   private final String name;
   private final List<Writer> writers = new ArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
   private final List<Register> registers = new CopyOnWriteArrayList<>();
-  private final Queue<AssertionError> wrong = new ConcurrentLinkedQueue<>();
+  private final Queue<AssertionError> violations = new ConcurrentLinkedQueue<>();
   private final AtomicLong acknowledged = new AtomicLong();
   private final AtomicLong reads = new AtomicLong();
   private final AtomicLong failures = new AtomicLong();
@@ -44,8 +44,8 @@ public final class RegisterLoad implements AutoCloseable {
       threads.add(thread("writer-" + i, writer));
     }
     for (int i = 0; i < readerCount; i++) {
-      var dice = new SplittableRandom(i);
-      threads.add(thread("reader-" + i, () -> read(dice)));
+      var random = new SplittableRandom(i);
+      threads.add(thread("reader-" + i, () -> read(random)));
     }
   }
 
@@ -56,8 +56,8 @@ public final class RegisterLoad implements AutoCloseable {
   }
 
   /// Whether every writer has begun a write after `nanoTime` that was acknowledged.
-  public boolean flowsSince(long nanoTime) {
-    return writers.stream().allMatch(writer -> writer.flowsSince(nanoTime));
+  public boolean hasProgressedSince(long nanoTime) {
+    return writers.stream().allMatch(writer -> writer.hasProgressedSince(nanoTime));
   }
 
   /// How many writes were acknowledged so far.
@@ -67,9 +67,9 @@ public final class RegisterLoad implements AutoCloseable {
 
   /// Throws the violations found so far.
   public void check() {
-    var first = wrong.peek();
+    var first = violations.peek();
     if (first != null) {
-      wrong.stream().skip(1).limit(10).forEach(first::addSuppressed);
+      violations.stream().skip(1).limit(10).forEach(first::addSuppressed);
       throw first;
     }
   }
@@ -79,7 +79,7 @@ public final class RegisterLoad implements AutoCloseable {
     stopping = true;
     for (Thread thread : threads) {
       try {
-        if (!thread.join(CALLS_TAKE_AT_MOST)) {
+        if (!thread.join(STOP_TIMEOUT)) {
           throw new AssertionError(
               thread.getName() + " is stuck in " + List.of(thread.getStackTrace()));
         }
@@ -114,7 +114,7 @@ public final class RegisterLoad implements AutoCloseable {
     return Thread.ofPlatform().name(name + "-" + role).daemon().unstarted(task);
   }
 
-  private void read(SplittableRandom dice) {
+  private void read(SplittableRandom random) {
     while (!stopping) {
       int count = registers.size();
       if (count == 0) {
@@ -122,12 +122,12 @@ public final class RegisterLoad implements AutoCloseable {
         continue;
       }
       try {
-        registers.get(dice.nextInt(count)).check(client);
+        registers.get(random.nextInt(count)).check(client);
         reads.incrementAndGet();
       } catch (RuntimeException e) {
         failed(e);
       } catch (AssertionError e) {
-        wrong.add(e);
+        violations.add(e);
       }
     }
   }
@@ -140,15 +140,15 @@ public final class RegisterLoad implements AutoCloseable {
   private final class Writer implements Runnable {
     private final int number;
     private int created;
-    private volatile long lastGoodBegin;
+    private volatile long lastAckedStartNanos;
     private volatile boolean hasWritten;
 
     Writer(int number) {
       this.number = number;
     }
 
-    boolean flowsSince(long nanoTime) {
-      return hasWritten && lastGoodBegin - nanoTime > 0;
+    boolean hasProgressedSince(long nanoTime) {
+      return hasWritten && lastAckedStartNanos - nanoTime > 0;
     }
 
     @Override
@@ -161,11 +161,11 @@ public final class RegisterLoad implements AutoCloseable {
           registers.add(register);
           mine[i] = register;
         }
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         try {
           register.increment(client);
           acknowledged.incrementAndGet();
-          lastGoodBegin = begun;
+          lastAckedStartNanos = startNanos;
           hasWritten = true;
         } catch (RuntimeException e) {
           failed(e);

@@ -2,7 +2,7 @@ package dev.cairn.it.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.it.cluster.Channels;
+import dev.cairn.it.cluster.ChannelCache;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import java.time.Duration;
@@ -21,37 +21,37 @@ import org.jspecify.annotations.Nullable;
 /// strictly increase.
 public final class TimestampLoad implements AutoCloseable {
   private static final int LOGICAL_BITS = 18;
-  private static final long CALLS_TAKE_AT_MOST_MILLIS = 500;
+  private static final long RPC_TIMEOUT_MILLIS = 500;
 
-  private final Channels channels;
+  private final ChannelCache channels;
   private final Supplier<List<String>> addresses;
   private final Thread thread;
   private final AtomicLong newest = new AtomicLong();
-  private final AtomicLong given = new AtomicLong();
-  private final AtomicLong lastAskedNanos = new AtomicLong(System.nanoTime());
-  private final AtomicLong lastGivenNanos = new AtomicLong(System.nanoTime());
+  private final AtomicLong received = new AtomicLong();
+  private final AtomicLong lastRequestNanos = new AtomicLong(System.nanoTime());
+  private final AtomicLong lastResponseNanos = new AtomicLong(System.nanoTime());
   private final AtomicLong longestPauseNanos = new AtomicLong();
-  private final AtomicReference<@Nullable String> wrong = new AtomicReference<>();
+  private final AtomicReference<@Nullable String> violation = new AtomicReference<>();
   private volatile boolean stopping;
 
   /// Starts requesting from the PDs at these addresses.
-  public TimestampLoad(Channels channels, List<String> addresses) {
+  public TimestampLoad(ChannelCache channels, List<String> addresses) {
     this(channels, () -> addresses);
   }
 
   /// Starts requesting from a changing set of PDs.
-  public TimestampLoad(Channels channels, Supplier<List<String>> addresses) {
+  public TimestampLoad(ChannelCache channels, Supplier<List<String>> addresses) {
     this.channels = channels;
     this.addresses = addresses;
-    this.thread = Thread.ofPlatform().name("timestamps").start(this::ask);
+    this.thread = Thread.ofPlatform().name("timestamps").start(this::run);
   }
 
-  private void ask() {
+  private void run() {
     while (!stopping) {
       for (var address : addresses.get()) {
-        long asked = System.nanoTime();
+        long requestNanos = System.nanoTime();
         try {
-          took(address, one(address), asked);
+          onTimestamp(address, requestTimestamp(address), requestNanos);
         } catch (StatusRuntimeException _) {
           // Not the leader, or down.
         }
@@ -59,10 +59,10 @@ public final class TimestampLoad implements AutoCloseable {
     }
   }
 
-  private long one(String address) {
+  private long requestTimestamp(String address) {
     var stub =
         PDGrpc.newBlockingStub(channels.to(address))
-            .withDeadlineAfter(CALLS_TAKE_AT_MOST_MILLIS, TimeUnit.MILLISECONDS);
+            .withDeadlineAfter(RPC_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     long cluster =
         stub.getMembers(GetMembersRequest.getDefaultInstance()).getHeader().getClusterId();
     var request =
@@ -77,20 +77,20 @@ public final class TimestampLoad implements AutoCloseable {
     return (timestamp.getPhysical() << LOGICAL_BITS) + timestamp.getLogical();
   }
 
-  private void took(String address, long timestamp, long asked) {
+  private void onTimestamp(String address, long timestamp, long requestNanos) {
     long before = newest.getAndSet(timestamp);
     if (timestamp <= before) {
-      wrong.compareAndSet(null, "%s gave %d after %d".formatted(address, timestamp, before));
+      violation.compareAndSet(null, "%s gave %d after %d".formatted(address, timestamp, before));
     }
-    given.incrementAndGet();
+    received.incrementAndGet();
     long now = System.nanoTime();
-    longestPauseNanos.accumulateAndGet(now - lastGivenNanos.getAndSet(now), Math::max);
-    lastAskedNanos.set(asked);
+    longestPauseNanos.accumulateAndGet(now - lastResponseNanos.getAndSet(now), Math::max);
+    lastRequestNanos.set(requestNanos);
   }
 
   /// Whether a request that started after `nanoTime` has succeeded.
-  public boolean flowsSince(long nanoTime) {
-    return lastAskedNanos.get() - nanoTime > 0;
+  public boolean hasProgressedSince(long nanoTime) {
+    return lastRequestNanos.get() - nanoTime > 0;
   }
 
   /// The longest time between two timestamps.
@@ -100,7 +100,7 @@ public final class TimestampLoad implements AutoCloseable {
 
   /// Fails if a timestamp did not increase.
   public void check() {
-    assertThat(wrong.get()).isNull();
+    assertThat(violation.get()).isNull();
   }
 
   @Override
@@ -115,6 +115,6 @@ public final class TimestampLoad implements AutoCloseable {
 
   @Override
   public String toString() {
-    return given + " timestamps";
+    return received + " timestamps";
   }
 }

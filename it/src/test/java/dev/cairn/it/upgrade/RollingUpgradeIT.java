@@ -65,7 +65,7 @@ final class RollingUpgradeIT {
       ctl("format-level hold 1");
       upgrade(stores.get(2), load);
       assertLevelOne();
-      var pd = cluster.leadingPd();
+      var pd = cluster.pdLeader();
       downgrade(stores.get(0), load);
       downgrade(pd, load);
       ctl("format-level release");
@@ -119,7 +119,7 @@ final class RollingUpgradeIT {
     RealCluster.awaiting("two GC rounds")
         .until(() -> {
           var request = GetGCSafePointRequest.newBuilder().setHeader(cluster.pdView().header());
-          seen.add(cluster.pdView().calls().getGCSafePoint(request.build()).getSafePoint());
+          seen.add(cluster.pdView().stub().getGCSafePoint(request.build()).getSafePoint());
           return seen.size() > 2;
         });
   }
@@ -160,7 +160,7 @@ final class RollingUpgradeIT {
       int before = process.output().length();
       process.useClassPath(ReleasedBuild.classPath());
       process.start();
-      assertThat(process.awaitDeath(RealCluster.DEADLINE)).isEqualTo(1);
+      assertThat(process.awaitExit(RealCluster.DEADLINE)).isEqualTo(1);
       assertThat(process.output().substring(before)).contains(messages);
     }
   }

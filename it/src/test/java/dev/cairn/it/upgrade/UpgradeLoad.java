@@ -26,12 +26,12 @@ final class UpgradeLoad implements AutoCloseable {
 
   UpgradeLoad(RealCluster cluster) {
     this.cluster = cluster;
-    txnClient = OfficialClient.transactionalTo(cluster.pdAddresses());
+    txnClient = OfficialClient.connectTransactional(cluster.pdAddresses());
     txnClient
         .session()
         .splitRegionAndScatter(Stream.of("g", "n", "t").map(key -> key.getBytes(UTF_8)).toList());
     cluster.awaitReplicated();
-    rawClient = OfficialClient.to(cluster.pdAddresses());
+    rawClient = OfficialClient.connect(cluster.pdAddresses());
     bank = new OfficialBank(txnClient, List.of("a", "g", "n", "t"));
     bank.start();
     puts =
@@ -60,7 +60,7 @@ final class UpgradeLoad implements AutoCloseable {
   void awaitProgress() {
     puts.awaitProgress();
     transactions.awaitProgress();
-    bank.awaitWork();
+    bank.awaitProgress();
   }
 
   /// Stops writing, and checks the bank's total.
@@ -72,8 +72,8 @@ final class UpgradeLoad implements AutoCloseable {
 
   /// Reads every acknowledged write with new clients.
   void verify() {
-    try (var raw = OfficialClient.to(cluster.pdAddresses());
-        var txn = OfficialClient.transactionalTo(cluster.pdAddresses());
+    try (var raw = OfficialClient.connect(cluster.pdAddresses());
+        var txn = OfficialClient.connectTransactional(cluster.pdAddresses());
         var reader = txn.session().createKVClient()) {
       for (int number : puts.acknowledged()) {
         assertThat(raw.raw().get(rawKey(number)).map(ByteString::toStringUtf8))

@@ -24,7 +24,7 @@ import kvproto.etcdserverpb.WatchCreateRequest;
 
 /// Generates valid, unusual and invalid etcd requests from a seed. It uses few keys, values and
 /// leases, so that requests interact.
-final class Requests {
+final class EtcdRequestGenerator {
   /// Few enough that Go's unstable sort leaves equal pairs in key order.
   private static final int KEYS = 10;
 
@@ -32,79 +32,79 @@ final class Requests {
   private static final long LEASE_SECONDS = 10_000;
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
-  private final SplittableRandom dice;
+  private final SplittableRandom random;
   private final Set<Long> compactions = new HashSet<>();
 
   /// The latest revision seen; requests use revisions near it.
   private long revision = 1;
 
-  Requests(long seed) {
-    dice = new SplittableRandom(seed);
+  EtcdRequestGenerator(long seed) {
+    random = new SplittableRandom(seed);
   }
 
-  void heardOf(long newest) {
+  void observeRevision(long newest) {
     revision = Math.max(revision, newest);
   }
 
   /// The next unary request.
-  Question<?, ?> next() {
-    int what = dice.nextInt(100);
-    if (what < 30) {
-      return new Question<>(KVGrpc.getPutMethod(), put());
+  EtcdCall<?, ?> next() {
+    int choice = random.nextInt(100);
+    if (choice < 30) {
+      return new EtcdCall<>(KVGrpc.getPutMethod(), put());
     }
-    if (what < 50) {
-      return new Question<>(KVGrpc.getRangeMethod(), range());
+    if (choice < 50) {
+      return new EtcdCall<>(KVGrpc.getRangeMethod(), range());
     }
-    if (what < 60) {
-      return new Question<>(KVGrpc.getDeleteRangeMethod(), delete());
+    if (choice < 60) {
+      return new EtcdCall<>(KVGrpc.getDeleteRangeMethod(), delete());
     }
-    if (what < 85) {
+    if (choice < 85) {
       var txn = txn(2);
-      while (isDeadly(txn)) {
+      while (crashesEtcd(txn)) {
         txn = txn(2);
       }
-      return new Question<>(KVGrpc.getTxnMethod(), txn);
+      return new EtcdCall<>(KVGrpc.getTxnMethod(), txn);
     }
-    if (what < 87) {
-      long to = revision + 1 - dice.nextInt(20);
+    if (choice < 87) {
+      long to = revision + 1 - random.nextInt(20);
       compactions.add(to);
-      return new Question<>(
+      return new EtcdCall<>(
           KVGrpc.getCompactMethod(), CompactionRequest.newBuilder().setRevision(to).build());
     }
-    if (what < 93) {
-      long ttl = oneIn(20) ? 9_000_000_001L : oneIn(10) ? 0 : LEASE_SECONDS + dice.nextInt(3);
-      return new Question<>(
+    if (choice < 93) {
+      long ttl = oneIn(20) ? 9_000_000_001L : oneIn(10) ? 0 : LEASE_SECONDS + random.nextInt(3);
+      return new EtcdCall<>(
           LeaseGrpc.getLeaseGrantMethod(),
           LeaseGrantRequest.newBuilder().setID(lease()).setTTL(Math.max(ttl, 1000)).build());
     }
-    if (what < 95) {
-      return new Question<>(
+    if (choice < 95) {
+      return new EtcdCall<>(
           LeaseGrpc.getLeaseRevokeMethod(), LeaseRevokeRequest.newBuilder().setID(lease()).build());
     }
-    if (what < 99) {
-      return new Question<>(
+    if (choice < 99) {
+      return new EtcdCall<>(
           LeaseGrpc.getLeaseTimeToLiveMethod(),
-          LeaseTimeToLiveRequest.newBuilder().setID(lease()).setKeys(dice.nextBoolean()).build());
+          LeaseTimeToLiveRequest.newBuilder().setID(lease()).setKeys(random.nextBoolean()).build());
     }
-    return new Question<>(
+    return new EtcdCall<>(
         LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance());
   }
 
   /// A watch, usually from a past revision, that covers its start key. It never starts at a
   /// compaction revision, because etcd 3.4 omits that revision's deletes and PD does not.
   WatchCreateRequest.Builder watch() {
-    long from = oneIn(4) ? 0 : Math.clamp(somewhere(), 1, revision);
+    long from = oneIn(4) ? 0 : Math.clamp(nearbyRevision(), 1, revision);
     var request =
         WatchCreateRequest.newBuilder()
             .setKey(key())
             .setStartRevision(compactions.contains(from) ? from + 1 : from)
-            .setPrevKv(dice.nextBoolean());
-    if (dice.nextBoolean()) {
+            .setPrevKv(random.nextBoolean());
+    if (random.nextBoolean()) {
       request.setRangeEnd(ZERO);
     }
     if (oneIn(3)) {
       request.addFilters(
-          dice.nextBoolean()
+          random.nextBoolean()
               ? WatchCreateRequest.FilterType.NOPUT
               : WatchCreateRequest.FilterType.NODELETE);
     }
@@ -132,25 +132,25 @@ final class Requests {
         RangeRequest.newBuilder()
             .setKey(oneIn(100) ? ByteString.EMPTY : key())
             .setRangeEnd(end())
-            .setLimit(oneIn(3) ? dice.nextInt(5) : 0)
-            .setRevision(oneIn(2) ? 0 : somewhere())
+            .setLimit(oneIn(3) ? random.nextInt(5) : 0)
+            .setRevision(oneIn(2) ? 0 : nearbyRevision())
             .setSerializable(oneIn(3))
             .setKeysOnly(oneIn(5))
             .setCountOnly(oneIn(8));
     if (oneIn(2)) {
-      request.setSortOrderValue(dice.nextInt(3)).setSortTargetValue(dice.nextInt(5));
+      request.setSortOrderValue(random.nextInt(3)).setSortTargetValue(random.nextInt(5));
     }
     if (oneIn(5)) {
-      request.setMinModRevision(somewhere());
+      request.setMinModRevision(nearbyRevision());
     }
     if (oneIn(5)) {
-      request.setMaxModRevision(somewhere());
+      request.setMaxModRevision(nearbyRevision());
     }
     if (oneIn(5)) {
-      request.setMinCreateRevision(somewhere());
+      request.setMinCreateRevision(nearbyRevision());
     }
     if (oneIn(5)) {
-      request.setMaxCreateRevision(somewhere());
+      request.setMaxCreateRevision(nearbyRevision());
     }
     return request.build();
   }
@@ -159,33 +159,33 @@ final class Requests {
     return DeleteRangeRequest.newBuilder()
         .setKey(oneIn(100) ? ByteString.EMPTY : key())
         .setRangeEnd(oneIn(2) ? ByteString.EMPTY : end())
-        .setPrevKv(dice.nextBoolean())
+        .setPrevKv(random.nextBoolean())
         .build();
   }
 
   private TxnRequest txn(int depth) {
     var request = TxnRequest.newBuilder();
-    IntStream.range(0, dice.nextInt(3)).forEach(_ -> request.addCompare(compare()));
+    IntStream.range(0, random.nextInt(3)).forEach(_ -> request.addCompare(compare()));
     return request.addAllSuccess(steps(depth)).addAllFailure(steps(depth)).build();
   }
 
   /// etcd 3.4 crashes on a transaction that deletes an unbounded range and then puts a key in it
   /// with `ignore_value` or `ignore_lease`, and crashes again on every restart.
-  private static boolean isDeadly(TxnRequest txn) {
+  private static boolean crashesEtcd(TxnRequest txn) {
     var text = txn.toString();
     return text.contains("range_end: \"\\000\"") && text.contains("ignore_");
   }
 
   private List<RequestOp> steps(int depth) {
     var steps = new ArrayList<RequestOp>();
-    for (int i = dice.nextInt(4); i > 0; i--) {
-      int what = dice.nextInt(depth == 0 ? 9 : 12);
+    for (int i = random.nextInt(4); i > 0; i--) {
+      int choice = random.nextInt(depth == 0 ? 9 : 12);
       var step = RequestOp.newBuilder();
-      if (what < 5) {
+      if (choice < 5) {
         step.setRequestPut(put());
-      } else if (what < 7) {
+      } else if (choice < 7) {
         step.setRequestRange(range());
-      } else if (what < 9) {
+      } else if (choice < 9) {
         step.setRequestDeleteRange(delete());
       } else {
         step.setRequestTxn(txn(depth - 1));
@@ -199,13 +199,13 @@ final class Requests {
     var compare =
         Compare.newBuilder()
             .setKey(key())
-            .setResultValue(dice.nextInt(4))
-            .setTargetValue(dice.nextInt(5))
+            .setResultValue(random.nextInt(4))
+            .setTargetValue(random.nextInt(5))
             .setRangeEnd(oneIn(3) ? end() : ByteString.EMPTY);
     switch (oneIn(20) ? Compare.CompareTarget.VERSION : compare.getTarget()) {
-      case VERSION -> compare.setVersion(dice.nextInt(3));
-      case CREATE -> compare.setCreateRevision(oneIn(2) ? 0 : somewhere());
-      case MOD -> compare.setModRevision(oneIn(2) ? 0 : somewhere());
+      case VERSION -> compare.setVersion(random.nextInt(3));
+      case CREATE -> compare.setCreateRevision(oneIn(2) ? 0 : nearbyRevision());
+      case MOD -> compare.setModRevision(oneIn(2) ? 0 : nearbyRevision());
       case VALUE -> compare.setValue(value());
       case LEASE -> compare.setLease(lease());
       case UNRECOGNIZED -> throw new AssertionError("no such target");
@@ -214,11 +214,11 @@ final class Requests {
   }
 
   private ByteString key() {
-    return ByteString.copyFromUtf8(Character.toString('a' + dice.nextInt(KEYS)));
+    return ByteString.copyFromUtf8(Character.toString('a' + random.nextInt(KEYS)));
   }
 
   private ByteString end() {
-    return switch (dice.nextInt(4)) {
+    return switch (random.nextInt(4)) {
       case 0 -> ByteString.EMPTY;
       case 1 -> ZERO;
       default -> key();
@@ -226,19 +226,19 @@ final class Requests {
   }
 
   private ByteString value() {
-    return ByteString.copyFromUtf8("v".repeat(dice.nextInt(4)));
+    return ByteString.copyFromUtf8("v".repeat(random.nextInt(4)));
   }
 
   private long lease() {
-    return 1L + dice.nextInt(LEASES);
+    return 1L + random.nextInt(LEASES);
   }
 
   /// Near the latest revision, sometimes beyond it, and rarely zero or negative.
-  private long somewhere() {
-    return oneIn(30) ? -dice.nextInt(3) : revision + 2 - dice.nextInt(30);
+  private long nearbyRevision() {
+    return oneIn(30) ? -random.nextInt(3) : revision + 2 - random.nextInt(30);
   }
 
   private boolean oneIn(int times) {
-    return dice.nextInt(times) == 0;
+    return random.nextInt(times) == 0;
   }
 }

@@ -10,12 +10,12 @@ import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
 /// Runs a third-party program in a temporary directory that is deleted on close.
-public final class ForeignProgram implements AutoCloseable {
+public final class ExternalProgram implements AutoCloseable {
   private final String name;
   private final Path home;
   private final Process process;
 
-  private ForeignProgram(String name, Path home, Process process) {
+  private ExternalProgram(String name, Path home, Process process) {
     this.name = name;
     this.home = home;
     this.process = process;
@@ -37,21 +37,21 @@ public final class ForeignProgram implements AutoCloseable {
   }
 
   /// Starts a command line. Its output goes to the file `log` in `home`.
-  static ForeignProgram start(Path home, String... line) {
+  static ExternalProgram start(Path home, String... line) {
     try {
       var process =
           new ProcessBuilder(line)
               .redirectErrorStream(true)
               .redirectOutput(Redirect.to(home.resolve("log").toFile()))
               .start();
-      Undertaker.watch(process);
-      return new ForeignProgram(line[0], home, process);
+      ProcessReaper.watch(process);
+      return new ExternalProgram(line[0], home, process);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  boolean hasEnded() {
+  boolean hasExited() {
     return !process.isAlive();
   }
 
@@ -66,7 +66,7 @@ public final class ForeignProgram implements AutoCloseable {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted while " + name + " ends", e);
     }
-    Undertaker.forget(process);
+    ProcessReaper.forget(process);
     Member.deleteTree(home);
   }
 }

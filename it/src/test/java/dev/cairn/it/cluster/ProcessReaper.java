@@ -13,46 +13,46 @@ import java.util.TreeSet;
 ///
 /// A shell reads the current list of live process ids, one list per line. However the JVM dies, the
 /// shell's input reaches end of file, and it kills the processes in the last list.
-final class Undertaker {
-  private static final Undertaker INSTANCE = new Undertaker();
+final class ProcessReaper {
+  private static final ProcessReaper INSTANCE = new ProcessReaper();
   private static final String SCRIPT =
       "trap '' INT TERM HUP; while read -r line; do pids=$line; done; "
           + "[ -z \"$pids\" ] || kill -9 $pids 2>/dev/null";
 
   private final Set<Long> alive = new TreeSet<>();
-  private final OutputStream orders;
+  private final OutputStream shellInput;
 
-  private Undertaker() {
+  private ProcessReaper() {
     try {
       var shell =
           new ProcessBuilder("/bin/sh", "-c", SCRIPT)
               .redirectOutput(Redirect.DISCARD)
               .redirectError(Redirect.DISCARD)
               .start();
-      orders = shell.getOutputStream();
+      shellInput = shell.getOutputStream();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   static void watch(Process process) {
-    INSTANCE.change(process, true);
+    INSTANCE.update(process, true);
   }
 
   static void forget(Process process) {
-    INSTANCE.change(process, false);
+    INSTANCE.update(process, false);
   }
 
-  private synchronized void change(Process process, boolean lives) {
-    boolean changed = lives ? alive.add(process.pid()) : alive.remove(process.pid());
+  private synchronized void update(Process process, boolean running) {
+    boolean changed = running ? alive.add(process.pid()) : alive.remove(process.pid());
     if (!changed) {
       return;
     }
     var line = new StringBuilder();
     alive.forEach(pid -> line.append(pid).append(' '));
     try {
-      orders.write(line.append('\n').toString().getBytes(US_ASCII));
-      orders.flush();
+      shellInput.write(line.append('\n').toString().getBytes(US_ASCII));
+      shellInput.flush();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

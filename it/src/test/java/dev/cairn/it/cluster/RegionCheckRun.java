@@ -10,30 +10,30 @@ import java.util.concurrent.atomic.AtomicInteger;
 ///
 /// @param code the exit code
 /// @param output standard output and standard error
-public record RegionTool(int code, String output) {
-  private static final Duration TAKES_AT_MOST = Duration.ofMinutes(10);
+public record RegionCheckRun(int code, String output) {
+  private static final Duration TIMEOUT = Duration.ofMinutes(10);
   private static final AtomicInteger RUNS = new AtomicInteger();
 
   /// PD's default `merge-schedule-limit`.
   private static final int MERGES_MAX = 8;
 
   /// Checks the cluster, with extra arguments.
-  public static RegionTool check(RealCluster cluster, String... more) {
+  public static RegionCheckRun check(RealCluster cluster, String... extraArguments) {
     var arguments = new ArrayList<>(List.of("ctl", "region", "--check", "--timeout", "60"));
     arguments.addAll(List.of("--pd", cluster.pd().address()));
-    arguments.addAll(List.of(more));
+    arguments.addAll(List.of(extraArguments));
     var name = "region-check-" + RUNS.incrementAndGet();
     Path log = cluster.home().resolve(name + ".log");
     try (var tool = new CairnProcess(name, log, arguments)) {
       tool.start();
-      int code = tool.awaitDeath(TAKES_AT_MOST);
-      return new RegionTool(code, tool.output());
+      int code = tool.awaitExit(TIMEOUT);
+      return new RegionCheckRun(code, tool.output());
     }
   }
 
   /// Checks with merges disabled, because keys of Regions that merge during the check are not
   /// counted.
-  public static RegionTool checkWithoutMerges(RealCluster cluster) {
+  public static RegionCheckRun checkWithoutMerges(RealCluster cluster) {
     limitMerges(cluster, 0);
     cluster.awaitSettled();
     var found = check(cluster);
@@ -41,8 +41,8 @@ public record RegionTool(int code, String output) {
     return found;
   }
 
-  private static void limitMerges(RealCluster cluster, int atOnce) {
-    var set = Ctl.run(cluster, "config", "set", "merge-schedule-limit", "" + atOnce);
+  private static void limitMerges(RealCluster cluster, int limit) {
+    var set = Ctl.run(cluster, "config", "set", "merge-schedule-limit", "" + limit);
     if (set.code() != 0) {
       throw new AssertionError("merges are not limited: " + set.output());
     }

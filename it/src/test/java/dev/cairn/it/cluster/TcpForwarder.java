@@ -8,51 +8,51 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Forwards TCP connections to one server, subject to a [Passage].
+/// Forwards TCP connections to one server, subject to a [LinkState].
 ///
 /// Thread-safe.
-final class Cable {
+final class TcpForwarder {
   private static final int BUFFER_BYTES = 64 << 10;
 
   private final InetSocketAddress server;
   private final Set<Socket> open = ConcurrentHashMap.newKeySet();
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
-  private Passage passage = Passage.OPEN;
+  private LinkState state = LinkState.OPEN;
 
-  Cable(InetSocketAddress server) {
+  TcpForwarder(InetSocketAddress server) {
     this.server = server;
   }
 
   /// Applies to existing and future connections.
-  void set(Passage next) {
+  void setState(LinkState next) {
     lock.lock();
     try {
-      passage = next;
+      state = next;
       changed.signalAll();
     } finally {
       lock.unlock();
     }
-    if (next == Passage.CUT) {
-      open.forEach(Cable::reset);
+    if (next == LinkState.CUT) {
+      open.forEach(TcpForwarder::reset);
     }
   }
 
   /// Connects a client to the server. The client first receives `greeting`.
-  void join(Socket caller, byte[] greeting) {
-    var callee = new Socket();
-    open.add(caller);
-    open.add(callee);
+  void forward(Socket client, byte[] greeting) {
+    var upstream = new Socket();
+    open.add(client);
+    open.add(upstream);
     Thread.ofVirtual()
         .start(() -> {
           try {
-            awaitPassage();
-            callee.connect(server);
-            caller.getOutputStream().write(greeting);
-            Thread.ofVirtual().start(() -> pump(callee, caller));
-            pump(caller, callee);
+            awaitOpen();
+            upstream.connect(server);
+            client.getOutputStream().write(greeting);
+            Thread.ofVirtual().start(() -> pump(upstream, client));
+            pump(client, upstream);
           } catch (IOException _) {
-            end(caller, callee);
+            resetBoth(client, upstream);
           }
         });
   }
@@ -63,23 +63,23 @@ final class Cable {
       var in = from.getInputStream();
       var out = to.getOutputStream();
       for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
-        awaitPassage();
+        awaitOpen();
         out.write(buffer, 0, length);
       }
     } catch (IOException _) {
       // One side closed; the other is reset below.
     }
-    end(from, to);
+    resetBoth(from, to);
   }
 
   /// Blocks while the link is stalled, and throws if it is cut.
-  private void awaitPassage() throws IOException {
+  private void awaitOpen() throws IOException {
     lock.lock();
     try {
-      while (passage == Passage.SILENT) {
+      while (state == LinkState.STALLED) {
         changed.awaitUninterruptibly();
       }
-      if (passage == Passage.CUT) {
+      if (state == LinkState.CUT) {
         throw new IOException("cut");
       }
     } finally {
@@ -87,7 +87,7 @@ final class Cable {
     }
   }
 
-  private void end(Socket one, Socket other) {
+  private void resetBoth(Socket one, Socket other) {
     reset(one);
     reset(other);
     open.remove(one);

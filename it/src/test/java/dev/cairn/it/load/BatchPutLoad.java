@@ -26,7 +26,7 @@ import org.tikv.shade.com.google.protobuf.ByteString;
 /// reads them back. Pairs are derived from their numbers, so none is kept in memory.
 ///
 /// A failed batch is expected under faults; a lost acknowledged one is a bug.
-public final class ManyPairs implements AutoCloseable {
+public final class BatchPutLoad implements AutoCloseable {
   private static final int BATCH = 500;
 
   /// [#deleteMost] keeps one pair in this many.
@@ -46,14 +46,14 @@ public final class ManyPairs implements AutoCloseable {
   private final AtomicLong acknowledged = new AtomicLong();
   private final AtomicLong failedCalls = new AtomicLong();
   private final Queue<String> failures = new ConcurrentLinkedQueue<>();
-  private final Queue<Throwable> broken = new ConcurrentLinkedQueue<>();
+  private final Queue<Throwable> uncaught = new ConcurrentLinkedQueue<>();
   private final List<Thread> threads = new ArrayList<>();
   private volatile boolean stopping;
   private volatile boolean mostDeleted;
   private int allowed;
 
   /// Creates the threads without starting them.
-  public ManyPairs(RawKVClient client, int pairs, int threadCount) {
+  public BatchPutLoad(RawKVClient client, int pairs, int threadCount) {
     this.client = client;
     this.pairs = pairs;
     this.allowed = pairs;
@@ -61,7 +61,7 @@ public final class ManyPairs implements AutoCloseable {
       threads.add(
           Thread.ofPlatform()
               .name("loader-" + i)
-              .uncaughtExceptionHandler((_, thrown) -> broken.add(thrown))
+              .uncaughtExceptionHandler((_, thrown) -> uncaught.add(thrown))
               .unstarted(this::load));
     }
   }
@@ -73,9 +73,9 @@ public final class ManyPairs implements AutoCloseable {
 
   /// The value of a pair.
   public static ByteString value(int number) {
-    var dice = new SplittableRandom(number);
-    var bytes = new byte[VALUE_BYTES_MIN + dice.nextInt(VALUE_BYTES_MORE)];
-    dice.nextBytes(bytes);
+    var random = new SplittableRandom(number);
+    var bytes = new byte[VALUE_BYTES_MIN + random.nextInt(VALUE_BYTES_MORE)];
+    random.nextBytes(bytes);
     return ByteString.copyFrom(bytes);
   }
 
@@ -85,7 +85,7 @@ public final class ManyPairs implements AutoCloseable {
     var start = ByteString.copyFrom(region.getStartKey().toByteArray());
     var end = ByteString.copyFrom(region.getEndKey().toByteArray());
     return IntStream.range(0, pairs)
-        .mapToObj(ManyPairs::key)
+        .mapToObj(BatchPutLoad::key)
         .filter(key -> order.compare(key, start) >= 0)
         .filter(key -> end.isEmpty() || order.compare(key, end) < 0)
         .findFirst()
@@ -94,7 +94,7 @@ public final class ManyPairs implements AutoCloseable {
   }
 
   /// Starts the threads.
-  public ManyPairs start() {
+  public BatchPutLoad start() {
     threads.forEach(Thread::start);
     return this;
   }
@@ -106,7 +106,7 @@ public final class ManyPairs implements AutoCloseable {
     notifyAll();
   }
 
-  private synchronized void awaitLeave(int batch) {
+  private synchronized void awaitAllowed(int batch) {
     try {
       while (!stopping && batch * BATCH >= allowed) {
         wait();
@@ -121,7 +121,7 @@ public final class ManyPairs implements AutoCloseable {
   public void deleteMost() {
     for (int next = 0; next < batches(); next++) {
       var keys =
-          batch(next).stream().filter(number -> !isKept(number)).map(ManyPairs::key).toList();
+          batch(next).stream().filter(number -> !isKept(number)).map(BatchPutLoad::key).toList();
       while (!delete(keys)) {
         failedCalls.incrementAndGet();
       }
@@ -144,7 +144,7 @@ public final class ManyPairs implements AutoCloseable {
   }
 
   /// The expected number of pairs once everything is acknowledged.
-  public int left() {
+  public int expectedPairs() {
     return mostDeleted ? Math.ceilDiv(pairs, KEEP_ONE_OF) : pairs;
   }
 
@@ -161,7 +161,7 @@ public final class ManyPairs implements AutoCloseable {
     for (int next = nextBatch.getAndIncrement();
         next < batches() && !stopping;
         next = nextBatch.getAndIncrement()) {
-      awaitLeave(next);
+      awaitAllowed(next);
       Map<ByteString, ByteString> batch = new LinkedHashMap<>();
       batch(next).forEach(number -> batch.put(key(number), value(number)));
       while (!stopping && !put(batch)) {
@@ -202,7 +202,7 @@ public final class ManyPairs implements AutoCloseable {
     for (Thread thread : threads) {
       join(thread, Duration.ofNanos(Math.max(1, deadline - System.nanoTime())));
     }
-    assertThat(broken).isEmpty();
+    assertThat(uncaught).isEmpty();
     assertThat(acknowledged())
         .as("acknowledged within " + atMost + "; " + failures())
         .isEqualTo(pairs);
@@ -221,39 +221,39 @@ public final class ManyPairs implements AutoCloseable {
   public void checkAll(int threadCount) {
     var next = new AtomicInteger();
     var found = new AtomicLong();
-    var wrong = new ConcurrentLinkedQueue<String>();
+    var mismatches = new ConcurrentLinkedQueue<String>();
     var readers = new ArrayList<Thread>();
     for (int i = 0; i < threadCount; i++) {
       readers.add(
           Thread.ofPlatform()
-              .uncaughtExceptionHandler((_, thrown) -> broken.add(thrown))
+              .uncaughtExceptionHandler((_, thrown) -> uncaught.add(thrown))
               .start(() -> {
                 for (int at = next.getAndIncrement(); at < batches(); at = next.getAndIncrement()) {
-                  found.addAndGet(check(batch(at), wrong));
+                  found.addAndGet(check(batch(at), mismatches));
                 }
               }));
     }
     readers.forEach(reader -> join(reader, Duration.ofHours(1)));
-    assertThat(broken).isEmpty();
-    assertThat(wrong).isEmpty();
-    assertThat(found.get()).isEqualTo(left());
+    assertThat(uncaught).isEmpty();
+    assertThat(mismatches).isEmpty();
+    assertThat(found.get()).isEqualTo(expectedPairs());
   }
 
-  private int check(List<Integer> numbers, Queue<String> wrong) {
+  private int check(List<Integer> numbers, Queue<String> mismatches) {
     Map<ByteString, ByteString> expected = new LinkedHashMap<>();
     for (int number : numbers) {
       if (!mostDeleted || isKept(number)) {
         expected.put(key(number), value(number));
       }
     }
-    var answer = read(numbers.stream().map(ManyPairs::key).toList());
-    for (var pair : answer) {
+    var response = read(numbers.stream().map(BatchPutLoad::key).toList());
+    for (var pair : response) {
       if (!pair.getValue().equals(expected.remove(pair.getKey()))) {
-        wrong.add("another value, or one that was deleted: " + text(pair.getKey()));
+        mismatches.add("another value, or one that was deleted: " + text(pair.getKey()));
       }
     }
-    expected.keySet().forEach(key -> wrong.add("acknowledged and lost: " + text(key)));
-    return answer.size();
+    expected.keySet().forEach(key -> mismatches.add("acknowledged and lost: " + text(key)));
+    return response.size();
   }
 
   /// Retries a failed read. The client allows a batch two seconds and backs off for up to half a

@@ -11,13 +11,13 @@ import java.nio.file.Path;
 import java.util.List;
 
 /// A single PD without stores, in a temporary directory.
-public final class LonePd implements AutoCloseable {
-  private final Channels channels = new Channels();
+public final class StandalonePd implements AutoCloseable {
+  private final ChannelCache channels = new ChannelCache();
   private final Path home;
   private final Member pd;
 
   /// Starts PD and waits until it serves.
-  public LonePd() {
+  public StandalonePd() {
     try {
       home = Files.createTempDirectory("cairn-it-");
     } catch (IOException e) {

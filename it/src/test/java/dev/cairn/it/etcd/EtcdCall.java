@@ -16,27 +16,27 @@ import kvproto.etcdserverpb.LeaseTimeToLiveResponse;
 import kvproto.etcdserverpb.ResponseHeader;
 
 /// A unary etcd RPC that can be sent to either server.
-record Question<Q extends Message, A extends Message>(MethodDescriptor<Q, A> method, Q request) {
-  private static final long SECONDS = 20;
+record EtcdCall<Q extends Message, A extends Message>(MethodDescriptor<Q, A> method, Q request) {
+  private static final long TIMEOUT_SECONDS = 20;
 
   /// Returns the response as text without the cluster id, member id and term, or the error's code
   /// and description.
-  String ask(Channel channel) {
+  String send(Channel channel) {
     try {
-      var options = CallOptions.DEFAULT.withDeadlineAfter(SECONDS, TimeUnit.SECONDS);
+      var options = CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
       return text(ClientCalls.blockingUnaryCall(channel, method, options, request));
     } catch (StatusRuntimeException e) {
       return e.getStatus().getCode() + " " + e.getStatus().getDescription();
     }
   }
 
-  static String text(Message answer) {
-    return comparable(answer).toString();
+  static String text(Message response) {
+    return comparable(response).toString();
   }
 
-  private static Message comparable(Message answer) {
+  private static Message comparable(Message response) {
     var comparable =
-        switch (answer) {
+        switch (response) {
           case ResponseHeader header ->
               header.toBuilder().clearClusterId().clearMemberId().clearRaftTerm();
           // The servers are called at different times, and etcd does not order a lease's keys.
@@ -55,9 +55,9 @@ record Question<Q extends Message, A extends Message>(MethodDescriptor<Q, A> met
                       leases.getLeasesList().stream()
                           .sorted(Comparator.comparingLong(LeaseStatus::getID))
                           .toList());
-          default -> answer.toBuilder();
+          default -> response.toBuilder();
         };
-    for (var field : answer.getAllFields().keySet()) {
+    for (var field : response.getAllFields().keySet()) {
       if (field.getJavaType() == JavaType.MESSAGE) {
         if (field.isRepeated()) {
           for (int i = 0; i < comparable.getRepeatedFieldCount(field); i++) {

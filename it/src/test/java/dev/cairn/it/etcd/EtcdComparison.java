@@ -23,46 +23,46 @@ import kvproto.mvccpb.Event;
 
 /// Sends the same requests to etcd and PD, and asserts that every response field and error message
 /// matches.
-final class SideBySide {
+final class EtcdComparison {
   private static final int WATCH_EVERY = 20;
   private static final Pattern REVISION = Pattern.compile("header \\{\\s+revision: (\\d+)");
 
   private final ManagedChannel etcd;
   private final ManagedChannel pd;
   private final long seed;
-  private final Requests requests;
-  private final ArrayDeque<String> before = new ArrayDeque<>();
+  private final EtcdRequestGenerator requests;
+  private final ArrayDeque<String> recent = new ArrayDeque<>();
 
-  SideBySide(ManagedChannel etcd, ManagedChannel pd, long seed) {
+  EtcdComparison(ManagedChannel etcd, ManagedChannel pd, long seed) {
     this.etcd = etcd;
     this.pd = pd;
     this.seed = seed;
-    this.requests = new Requests(seed);
+    this.requests = new EtcdRequestGenerator(seed);
   }
 
-  void ask(int questions) throws InterruptedException {
-    for (int step = 0; step < questions; step++) {
+  void run(int count) throws InterruptedException {
+    for (int step = 0; step < count; step++) {
       if (step % WATCH_EVERY == WATCH_EVERY - 1) {
         var watch = requests.watch();
         compare(step, watch, watch(etcd, watch), watch(pd, watch));
       }
-      var question = requests.next();
-      var expected = question.ask(etcd);
-      compare(step, question.request(), expected, question.ask(pd));
+      var call = requests.next();
+      var expected = call.send(etcd);
+      compare(step, call.request(), expected, call.send(pd));
       var revision = REVISION.matcher(expected);
       if (revision.find()) {
-        requests.heardOf(Long.parseLong(revision.group(1)));
+        requests.observeRevision(Long.parseLong(revision.group(1)));
       }
     }
   }
 
-  private void compare(int step, Object request, String expected, String answer) {
-    assertThat(answer)
-        .as("seed %d, step %d, after\n%s\nasked\n%s", seed, step, before, request)
+  private void compare(int step, Object request, String expected, String response) {
+    assertThat(response)
+        .as("seed %d, step %d, after\n%s\nasked\n%s", seed, step, recent, request)
         .isEqualTo(expected);
-    before.add(request + "→ " + expected);
-    if (before.size() > 5) {
-      before.remove();
+    recent.add(request + "→ " + expected);
+    if (recent.size() > 5) {
+      recent.remove();
     }
   }
 
@@ -70,14 +70,14 @@ final class SideBySide {
   /// responses is unspecified, so it is not compared.
   private static String watch(ManagedChannel channel, WatchCreateRequest.Builder request)
       throws InterruptedException {
-    var answers = new LinkedBlockingQueue<WatchResponse>();
+    var responses = new LinkedBlockingQueue<WatchResponse>();
     var stream =
         WatchGrpc.newStub(channel)
             .watch(
                 new StreamObserver<WatchResponse>() {
                   @Override
-                  public void onNext(WatchResponse answer) {
-                    answers.add(answer);
+                  public void onNext(WatchResponse response) {
+                    responses.add(response);
                   }
 
                   @Override
@@ -87,7 +87,7 @@ final class SideBySide {
                   public void onCompleted() {}
                 });
     stream.onNext(WatchRequest.newBuilder().setCreateRequest(request).build());
-    var heard = new StringBuilder(Question.text(next(answers)));
+    var transcript = new StringBuilder(EtcdCall.text(next(responses)));
     long last =
         change(
             channel,
@@ -96,35 +96,34 @@ final class SideBySide {
                 && request.getFilters(0) == WatchCreateRequest.FilterType.NODELETE);
     List<Event> events = new ArrayList<>();
     while (events.isEmpty() || events.getLast().getKv().getModRevision() < last) {
-      var answer = next(answers);
-      if (answer.getEventsCount() == 0) {
-        heard.append(Question.text(answer));
+      var response = next(responses);
+      if (response.getEventsCount() == 0) {
+        transcript.append(EtcdCall.text(response));
         break;
       }
-      events.addAll(answer.getEventsList());
+      events.addAll(response.getEventsList());
     }
     ((ClientCallStreamObserver<WatchRequest>) stream).cancel("heard enough", null);
-    return heard.append(events).toString();
+    return transcript.append(events).toString();
   }
 
   /// Puts and deletes the key. Returns the last revision that the watch will report.
   private static long change(ManagedChannel channel, ByteString key, boolean onlyPuts) {
-    var calls = KVGrpc.newBlockingStub(channel).withDeadlineAfter(20, TimeUnit.SECONDS);
-    long put = calls.put(PutRequest.newBuilder().setKey(key).build()).getHeader().getRevision();
+    var stub = KVGrpc.newBlockingStub(channel).withDeadlineAfter(20, TimeUnit.SECONDS);
+    long put = stub.put(PutRequest.newBuilder().setKey(key).build()).getHeader().getRevision();
     long deleted =
-        calls
-            .deleteRange(DeleteRangeRequest.newBuilder().setKey(key).build())
+        stub.deleteRange(DeleteRangeRequest.newBuilder().setKey(key).build())
             .getHeader()
             .getRevision();
     return onlyPuts ? put : deleted;
   }
 
-  private static WatchResponse next(LinkedBlockingQueue<WatchResponse> answers)
+  private static WatchResponse next(LinkedBlockingQueue<WatchResponse> responses)
       throws InterruptedException {
-    var answer = answers.poll(20, TimeUnit.SECONDS);
-    if (answer == null) {
+    var response = responses.poll(20, TimeUnit.SECONDS);
+    if (response == null) {
       throw new AssertionError("a watch hears nothing more");
     }
-    return answer;
+    return response;
   }
 }

@@ -15,7 +15,7 @@ import org.tikv.shade.com.google.protobuf.ByteString;
 
 /// A workload on a private key range, so that every result is predictable. Runs single, batch and
 /// scan operations, and records each failed call and wrong result.
-public final class OwnKeys implements AutoCloseable {
+public final class PrivateKeysLoad implements AutoCloseable {
   /// The number of keys per user.
   public static final int COUNT = 300;
 
@@ -23,23 +23,23 @@ public final class OwnKeys implements AutoCloseable {
 
   private final RawKVClient client;
   private final int user;
-  private final SplittableRandom dice;
+  private final SplittableRandom random;
   private final TreeMap<Integer, ByteString> expected = new TreeMap<>();
-  private final AtomicLong done = new AtomicLong();
-  private final Queue<String> complaints = new ConcurrentLinkedQueue<>();
+  private final AtomicLong completed = new AtomicLong();
+  private final Queue<String> errors = new ConcurrentLinkedQueue<>();
   private final Thread thread;
   private volatile boolean stopping;
 
-  private OwnKeys(RawKVClient client, int user) {
+  private PrivateKeysLoad(RawKVClient client, int user) {
     this.client = client;
     this.user = user;
-    this.dice = new SplittableRandom(user);
+    this.random = new SplittableRandom(user);
     this.thread = Thread.ofPlatform().name("user-" + user).unstarted(this::work);
   }
 
   /// Starts the workload for one user.
-  public static OwnKeys start(RawKVClient client, int user) {
-    var keys = new OwnKeys(client, user);
+  public static PrivateKeysLoad start(RawKVClient client, int user) {
+    var keys = new PrivateKeysLoad(client, user);
     keys.thread.start();
     return keys;
   }
@@ -50,19 +50,19 @@ public final class OwnKeys implements AutoCloseable {
   }
 
   /// The number of completed calls.
-  public long done() {
-    return done.get();
+  public long completedCalls() {
+    return completed.get();
   }
 
   /// The failed calls and wrong results.
-  public List<String> complaints() {
-    return List.copyOf(complaints);
+  public List<String> errors() {
+    return List.copyOf(errors);
   }
 
   private void work() {
     while (!stopping) {
       try {
-        switch (dice.nextInt(6)) {
+        switch (random.nextInt(6)) {
           case 0 -> put();
           case 1 -> batchPut();
           case 2 -> delete();
@@ -70,20 +70,20 @@ public final class OwnKeys implements AutoCloseable {
           case 4 -> batchGet();
           default -> scan();
         }
-        done.incrementAndGet();
+        completed.incrementAndGet();
       } catch (RuntimeException failed) {
-        complaints.add("a call failed: " + failed + " because of " + failed.getCause());
+        errors.add("a call failed: " + failed + " because of " + failed.getCause());
         return;
       }
     }
   }
 
   private ByteString value() {
-    return ByteString.copyFromUtf8("value " + dice.nextInt());
+    return ByteString.copyFromUtf8("value " + random.nextInt());
   }
 
   private void put() {
-    int number = dice.nextInt(COUNT);
+    int number = random.nextInt(COUNT);
     var value = value();
     client.put(key(user, number), value);
     expected.put(number, value);
@@ -92,7 +92,7 @@ public final class OwnKeys implements AutoCloseable {
   private void batchPut() {
     var values = new TreeMap<Integer, ByteString>();
     for (int i = 0; i < BATCH; i++) {
-      values.put(dice.nextInt(COUNT), value());
+      values.put(random.nextInt(COUNT), value());
     }
     var pairs = new HashMap<ByteString, ByteString>();
     values.forEach((number, value) -> pairs.put(key(user, number), value));
@@ -101,15 +101,15 @@ public final class OwnKeys implements AutoCloseable {
   }
 
   private void delete() {
-    int number = dice.nextInt(COUNT);
+    int number = random.nextInt(COUNT);
     client.delete(key(user, number));
     expected.remove(number);
   }
 
   private void get() {
-    int number = dice.nextInt(COUNT);
-    var answer = client.get(key(user, number));
-    judge("get " + number, Optional.ofNullable(expected.get(number)), answer);
+    int number = random.nextInt(COUNT);
+    var actual = client.get(key(user, number));
+    expectEqual("get " + number, Optional.ofNullable(expected.get(number)), actual);
   }
 
   private void batchGet() {
@@ -117,7 +117,7 @@ public final class OwnKeys implements AutoCloseable {
         new TreeMap<ByteString, ByteString>(ByteString.unsignedLexicographicalComparator());
     var keys = new ArrayList<ByteString>();
     for (int i = 0; i < BATCH; i++) {
-      int number = dice.nextInt(COUNT);
+      int number = random.nextInt(COUNT);
       if (keys.contains(key(user, number))) {
         continue;
       }
@@ -129,22 +129,22 @@ public final class OwnKeys implements AutoCloseable {
     }
     var found = new TreeMap<ByteString, ByteString>(wanted.comparator());
     client.batchGet(keys).forEach(pair -> found.put(pair.getKey(), pair.getValue()));
-    judge("batch get", wanted, found);
+    expectEqual("batch get", wanted, found);
   }
 
   private void scan() {
-    int from = dice.nextInt(COUNT);
-    int to = from + dice.nextInt(COUNT - from);
+    int from = random.nextInt(COUNT);
+    int to = from + random.nextInt(COUNT - from);
     var found = client.scan(key(user, from), key(user, to));
-    judge(
+    expectEqual(
         "scan from %d to %d".formatted(from, to),
         expected.subMap(from, to).values().stream().toList(),
         found.stream().map(pair -> pair.getValue()).toList());
   }
 
-  private void judge(String call, Object wanted, Object found) {
+  private void expectEqual(String call, Object wanted, Object found) {
     if (!Objects.equals(wanted, found)) {
-      complaints.add("%s: wanted %s, found %s".formatted(call, wanted, found));
+      errors.add("%s: wanted %s, found %s".formatted(call, wanted, found));
     }
   }
 

@@ -18,20 +18,20 @@ import java.util.regex.Pattern;
 /// on one machine without root.
 ///
 /// Thread-safe.
-final class Outlet implements AutoCloseable {
-  private static final InetAddress HERE = InetAddress.ofLiteral("127.0.0.1");
+final class EgressProxy implements AutoCloseable {
+  private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
   private static final Pattern REQUEST =
       Pattern.compile("CONNECT \\S+:(\\d+) HTTP/1\\.1\r\n.*", Pattern.DOTALL);
   private static final byte[] CONNECTED = "HTTP/1.1 200 OK\r\n\r\n".getBytes(US_ASCII);
   private static final int REQUEST_BYTES_MAX = 4 << 10;
 
   private final ServerSocket listener;
-  private final ConcurrentMap<Integer, Cable> cables = new ConcurrentHashMap<>();
+  private final ConcurrentMap<Integer, TcpForwarder> forwarders = new ConcurrentHashMap<>();
 
-  Outlet() {
+  EgressProxy() {
     try {
       listener = new ServerSocket();
-      listener.bind(new InetSocketAddress(HERE, Ports.free()));
+      listener.bind(new InetSocketAddress(LOOPBACK, Ports.free()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -41,15 +41,15 @@ final class Outlet implements AutoCloseable {
   /// The JVM options that route a process through this proxy.
   List<String> jvmOptions() {
     return List.of(
-        "-Dhttps.proxyHost=" + HERE.getHostAddress(),
+        "-Dhttps.proxyHost=" + LOOPBACK.getHostAddress(),
         "-Dhttps.proxyPort=" + listener.getLocalPort(),
         // By default, local addresses bypass the proxy.
         "-Dhttp.nonProxyHosts=");
   }
 
   /// Sets the state of existing and future connections to `address` (`host:port`).
-  void set(String address, Passage next) {
-    cable(Integer.parseInt(address.substring(address.lastIndexOf(':') + 1))).set(next);
+  void setState(String address, LinkState next) {
+    forwarderFor(Integer.parseInt(address.substring(address.lastIndexOf(':') + 1))).setState(next);
   }
 
   @Override
@@ -59,46 +59,47 @@ final class Outlet implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    cables.values().forEach(cable -> cable.set(Passage.CUT));
+    forwarders.values().forEach(forwarder -> forwarder.setState(LinkState.CUT));
   }
 
-  private Cable cable(int port) {
-    return cables.computeIfAbsent(port, _ -> new Cable(new InetSocketAddress(HERE, port)));
+  private TcpForwarder forwarderFor(int port) {
+    return forwarders.computeIfAbsent(
+        port, _ -> new TcpForwarder(new InetSocketAddress(LOOPBACK, port)));
   }
 
   private void accept() {
     while (!listener.isClosed()) {
       try {
-        var caller = listener.accept();
-        Thread.ofVirtual().start(() -> connect(caller));
+        var client = listener.accept();
+        Thread.ofVirtual().start(() -> connect(client));
       } catch (IOException _) {
         // The listener was closed, which ends the loop, or the client disconnected.
       }
     }
   }
 
-  private void connect(Socket caller) {
+  private void connect(Socket client) {
     try {
-      cable(wantedPort(caller)).join(caller, CONNECTED);
+      forwarderFor(readTargetPort(client)).forward(client, CONNECTED);
     } catch (IOException _) {
       // The client disconnected before it sent a valid request.
     }
   }
 
-  private static int wantedPort(Socket caller) throws IOException {
+  private static int readTargetPort(Socket client) throws IOException {
     var request = new StringBuilder();
-    var in = caller.getInputStream();
+    var in = client.getInputStream();
     while (request.indexOf("\r\n\r\n") < 0) {
       int next = in.read();
       if (next < 0 || request.length() > REQUEST_BYTES_MAX) {
-        caller.close();
+        client.close();
         throw new IOException("no request: " + request);
       }
       request.append((char) next);
     }
     var match = REQUEST.matcher(request);
     if (!match.matches()) {
-      caller.close();
+      client.close();
       throw new IOException("not a request to connect: " + request);
     }
     return Integer.parseInt(match.group(1));

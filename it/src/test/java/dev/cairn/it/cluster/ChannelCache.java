@@ -8,14 +8,14 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /// Caches one plaintext gRPC channel per address. Thread-safe.
-public final class Channels implements AutoCloseable {
+public final class ChannelCache implements AutoCloseable {
   private static final int MESSAGE_BYTES_MAX = 256 << 20;
 
   private final SortedMap<String, ManagedChannel> channels = new TreeMap<>();
 
   /// The channel to `host:port`. Calls fail fast while the server is down.
   public synchronized ManagedChannel to(String address) {
-    return channels.computeIfAbsent(address, Channels::open);
+    return channels.computeIfAbsent(address, ChannelCache::open);
   }
 
   /// Resets the connect backoff, so that restarted processes are reached at once.
