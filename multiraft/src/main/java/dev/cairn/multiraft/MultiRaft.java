@@ -12,7 +12,7 @@ import dev.cairn.multiraft.group.GroupEvent;
 import dev.cairn.multiraft.group.GroupInput;
 import dev.cairn.multiraft.group.GroupServices;
 import dev.cairn.multiraft.group.RaftStateMachine;
-import dev.cairn.multiraft.measure.RaftstoreMetrics;
+import dev.cairn.multiraft.metrics.RaftstoreMetrics;
 import dev.cairn.multiraft.persist.LogWriter;
 import dev.cairn.multiraft.persist.PersistRequest;
 import dev.cairn.multiraft.poll.Poller;

@@ -2,7 +2,7 @@ package dev.cairn.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.mvcc.flow.PessimisticLockTable;
+import dev.cairn.mvcc.concurrency.PessimisticLockTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -8,7 +8,7 @@ import static kvproto.kvrpcpb.PessimisticLockWakeUpMode.WakeUpModeForceLock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.mvcc.command.TxnProtoConverter;
-import dev.cairn.mvcc.flow.WaiterManager;
+import dev.cairn.mvcc.concurrency.WaiterManager;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,9 +2,9 @@ package dev.cairn.pd;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Printable;
-import dev.cairn.pd.revisions.EtcdCallback;
-import dev.cairn.pd.revisions.EtcdError;
-import dev.cairn.pd.revisions.EtcdStore;
+import dev.cairn.pd.etcd.EtcdCallback;
+import dev.cairn.pd.etcd.EtcdError;
+import dev.cairn.pd.etcd.EtcdStore;
 import dev.cairn.pd.safepoint.GcBarrier;
 import dev.cairn.pd.safepoint.GcEtcd;
 import dev.cairn.pd.safepoint.GcScope;

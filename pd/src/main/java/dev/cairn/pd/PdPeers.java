@@ -2,7 +2,7 @@ package dev.cairn.pd;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.pd.replica.InitialCluster;
+import dev.cairn.pd.raft.InitialCluster;
 import java.net.URI;
 import java.util.Arrays;
 import java.util.List;

@@ -7,7 +7,7 @@ import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.mvcc.gc.GcRunner;
 import dev.cairn.mvcc.resolved.ResolvedTsAdvancer;
 import dev.cairn.net.placement.PdClient;
-import dev.cairn.server.expiry.TtlChecker;
+import dev.cairn.server.ttl.TtlChecker;
 import dev.cairn.store.Store;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

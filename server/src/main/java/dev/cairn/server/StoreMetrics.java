@@ -6,7 +6,7 @@ import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.mvcc.TxnScheduler;
 import dev.cairn.mvcc.gc.GcRunner;
 import dev.cairn.server.admission.MemoryQuota;
-import dev.cairn.server.expiry.TtlChecker;
+import dev.cairn.server.ttl.TtlChecker;
 import dev.cairn.store.Store;
 import dev.cairn.store.health.StoreHealth;
 import dev.cairn.store.replication.SemiSync;

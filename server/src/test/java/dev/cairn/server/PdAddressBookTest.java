@@ -10,7 +10,7 @@ import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.PdClientConfig;
-import dev.cairn.server.placement.PdAddressBook;
+import dev.cairn.server.pd.PdAddressBook;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

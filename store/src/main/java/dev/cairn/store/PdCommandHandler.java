@@ -5,11 +5,11 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.multiraft.MultiRaft;
 import dev.cairn.store.message.ApplyResult;
 import dev.cairn.store.message.PeerMessage;
+import dev.cairn.store.pd.LocalRecoveryPlan;
+import dev.cairn.store.pd.PdGateway;
+import dev.cairn.store.pd.RegionScheduleCommand;
 import dev.cairn.store.peer.PreAdminHook;
 import dev.cairn.store.peer.RegionMap;
-import dev.cairn.store.report.LocalRecoveryPlan;
-import dev.cairn.store.report.PdGateway;
-import dev.cairn.store.report.RegionScheduleCommand;
 import java.util.function.Consumer;
 
 /// Executes the commands that PD sends to this store.

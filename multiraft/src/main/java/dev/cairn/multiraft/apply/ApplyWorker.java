@@ -2,7 +2,7 @@ package dev.cairn.multiraft.apply;
 
 import dev.cairn.base.env.Loop;
 import dev.cairn.engine.Engine;
-import dev.cairn.multiraft.measure.RaftstoreMetrics;
+import dev.cairn.multiraft.metrics.RaftstoreMetrics;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jctools.queues.MpscUnboundedArrayQueue;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package dev.cairn.multiraft.persist;
 
 import dev.cairn.base.env.Loop;
 import dev.cairn.engine.raftlog.RaftLog;
-import dev.cairn.multiraft.measure.RaftstoreMetrics;
+import dev.cairn.multiraft.metrics.RaftstoreMetrics;
 import dev.cairn.multiraft.transport.Transport;
 import java.util.ArrayList;
 import java.util.List;

@@ -9,7 +9,7 @@ import dev.cairn.engine.raftlog.HardStateRecord;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.multiraft.ManualStepLoop;
 import dev.cairn.multiraft.apply.ApplyWorker;
-import dev.cairn.multiraft.measure.RaftstoreMetrics;
+import dev.cairn.multiraft.metrics.RaftstoreMetrics;
 import dev.cairn.multiraft.poll.Poller;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.GroupMessage.Hibernate.Kind;

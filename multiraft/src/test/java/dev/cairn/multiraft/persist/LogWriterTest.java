@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.engine.raftlog.HardStateRecord;
 import dev.cairn.multiraft.ManualStepLoop;
-import dev.cairn.multiraft.measure.RaftstoreMetrics;
+import dev.cairn.multiraft.metrics.RaftstoreMetrics;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.MessageEpoch;
 import dev.cairn.multiraft.transport.OutgoingSnapshot;

@@ -2,7 +2,7 @@ package dev.cairn.mvcc.command;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
-import dev.cairn.mvcc.flow.WaiterManager;
+import dev.cairn.mvcc.concurrency.WaiterManager;
 import dev.cairn.mvcc.read.Version;
 import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.Timestamps;

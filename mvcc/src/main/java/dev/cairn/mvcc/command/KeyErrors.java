@@ -1,7 +1,7 @@
 package dev.cairn.mvcc.command;
 
 import dev.cairn.base.bytes.Key;
-import dev.cairn.mvcc.flow.WaiterManager;
+import dev.cairn.mvcc.concurrency.WaiterManager;
 import dev.cairn.mvcc.read.Version;
 import dev.cairn.mvcc.record.Lock;
 import java.util.List;

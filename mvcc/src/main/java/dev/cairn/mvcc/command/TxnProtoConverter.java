@@ -4,7 +4,7 @@ import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.cairn.base.bytes.Key;
-import dev.cairn.mvcc.flow.WaiterManager;
+import dev.cairn.mvcc.concurrency.WaiterManager;
 import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.StoredKeys;
 import java.util.LinkedHashSet;

@@ -8,7 +8,7 @@ import dev.cairn.base.env.Loop;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Reads;
 import dev.cairn.engine.replicated.RegionView;
-import dev.cairn.mvcc.flow.PessimisticLockTable;
+import dev.cairn.mvcc.concurrency.PessimisticLockTable;
 import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.RecordException;

@@ -15,7 +15,7 @@ import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
-import dev.cairn.mvcc.flow.PessimisticLockTable;
+import dev.cairn.mvcc.concurrency.PessimisticLockTable;
 import dev.cairn.mvcc.gc.SteppedLoop;
 import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.mvcc.record.Lock;

@@ -1,8 +1,8 @@
 package dev.cairn.pd.grpc;
 
 import dev.cairn.pd.cluster.MetapbCodec;
-import dev.cairn.pd.rescue.StoreRecoveryPlan;
-import dev.cairn.pd.rescue.SurvivingPeerReport;
+import dev.cairn.pd.unsaferecovery.StoreRecoveryPlan;
+import dev.cairn.pd.unsaferecovery.SurvivingPeerReport;
 import java.util.List;
 import kvproto.pdpb.ForceLeader;
 import kvproto.pdpb.RecoveryPlan;

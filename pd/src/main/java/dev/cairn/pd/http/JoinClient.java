@@ -18,7 +18,7 @@ import com.linecorp.armeria.common.MediaType;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.format.FormatLevel;
-import dev.cairn.pd.replica.JoinState;
+import dev.cairn.pd.raft.JoinState;
 import dev.cairn.pd.tls.PdTls;
 import java.net.URI;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.pd.member.Member;
-import dev.cairn.pd.replica.JoinState;
+import dev.cairn.pd.raft.JoinState;
 import java.util.List;
 import java.util.stream.StreamSupport;
 

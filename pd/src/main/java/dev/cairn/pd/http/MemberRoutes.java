@@ -7,8 +7,8 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.pd.format.FormatCoordinator;
 import dev.cairn.pd.format.FormatRefusedException;
 import dev.cairn.pd.http.HttpApi.JsonResponse;
-import dev.cairn.pd.roster.MembershipException;
-import dev.cairn.pd.roster.MembershipService;
+import dev.cairn.pd.membership.MembershipException;
+import dev.cairn.pd.membership.MembershipService;
 import java.util.function.BiFunction;
 
 /// Routes for PD's members and leader. Tools print the response texts.

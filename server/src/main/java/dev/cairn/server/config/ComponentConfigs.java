@@ -10,7 +10,7 @@ import dev.cairn.multiraft.MultiRaftConfig;
 import dev.cairn.multiraft.transport.ByteRateLimiter;
 import dev.cairn.multiraft.transport.grpc.LinkConfig;
 import dev.cairn.multiraft.transport.grpc.SnapshotLimits;
-import dev.cairn.mvcc.flow.PessimisticLockTable;
+import dev.cairn.mvcc.concurrency.PessimisticLockTable;
 import dev.cairn.raft.RaftConfig;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.memory.MemoryPlan;

@@ -1,8 +1,8 @@
 package dev.cairn.server.grpc;
 
 import dev.cairn.base.env.Clock;
-import dev.cairn.mvcc.flow.WaitForGraph;
-import dev.cairn.mvcc.flow.WaiterManager;
+import dev.cairn.mvcc.concurrency.WaitForGraph;
+import dev.cairn.mvcc.concurrency.WaiterManager;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 

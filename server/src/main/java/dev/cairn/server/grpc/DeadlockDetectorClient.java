@@ -3,7 +3,7 @@ package dev.cairn.server.grpc;
 import dev.cairn.base.env.Loop;
 import dev.cairn.mvcc.TxnScheduler;
 import dev.cairn.mvcc.command.TxnProtoConverter;
-import dev.cairn.mvcc.flow.WaiterManager;
+import dev.cairn.mvcc.concurrency.WaiterManager;
 import dev.cairn.net.channel.ChannelPool;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;

@@ -1,8 +1,8 @@
 package dev.cairn.server.grpc;
 
 import dev.cairn.mvcc.command.TxnProtoConverter;
-import dev.cairn.mvcc.flow.WaitForGraph;
-import dev.cairn.mvcc.flow.WaiterManager;
+import dev.cairn.mvcc.concurrency.WaitForGraph;
+import dev.cairn.mvcc.concurrency.WaiterManager;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.List;

@@ -3,8 +3,8 @@ package dev.cairn.server.grpc;
 import static java.util.Comparator.comparing;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.server.bulk.Importer;
-import dev.cairn.server.operation.RegionRequests;
+import dev.cairn.server.handler.RegionRequests;
+import dev.cairn.server.importer.Importer;
 import dev.cairn.server.raw.RawImportFormat;
 import dev.cairn.server.txn.TxnImportFormat;
 import io.grpc.stub.StreamObserver;

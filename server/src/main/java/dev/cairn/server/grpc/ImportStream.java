@@ -1,8 +1,8 @@
 package dev.cairn.server.grpc;
 
-import dev.cairn.server.bulk.ImportFormat;
-import dev.cairn.server.bulk.Importer;
-import dev.cairn.server.bulk.StagedFile;
+import dev.cairn.server.importer.ImportFormat;
+import dev.cairn.server.importer.Importer;
+import dev.cairn.server.importer.StagedFile;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;

@@ -1,7 +1,7 @@
 package dev.cairn.server.grpc;
 
 import dev.cairn.base.env.Clock;
-import dev.cairn.server.operation.ResponseCallback;
+import dev.cairn.server.handler.ResponseCallback;
 import dev.cairn.server.raw.RawHandlers;
 import dev.cairn.server.region.HealthFeedbackSource;
 import dev.cairn.server.region.RegionHandlers;

@@ -1,6 +1,6 @@
 package dev.cairn.server.grpc;
 
-import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.handler.RequestHandler;
 
 /// A request handler with its duration metric.
 record TimedHandler<Q, R>(RequestHandler<Q, R> operation, GrpcMetrics.Timer timer) {

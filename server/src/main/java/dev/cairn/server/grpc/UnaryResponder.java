@@ -1,7 +1,7 @@
 package dev.cairn.server.grpc;
 
 import dev.cairn.engine.replicated.Stages;
-import dev.cairn.server.operation.ResponseCallback;
+import dev.cairn.server.handler.ResponseCallback;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;

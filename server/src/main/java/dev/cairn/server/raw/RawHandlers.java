@@ -1,7 +1,7 @@
 package dev.cairn.server.raw;
 
-import dev.cairn.server.operation.ReadExecutor;
-import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.handler.ReadExecutor;
+import dev.cairn.server.handler.RequestHandler;
 import kvproto.kvrpcpb.RawBatchDeleteRequest;
 import kvproto.kvrpcpb.RawBatchDeleteResponse;
 import kvproto.kvrpcpb.RawBatchGetRequest;

@@ -2,8 +2,8 @@ package dev.cairn.server.raw;
 
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.Mutation;
-import dev.cairn.server.bulk.ImportFormat;
-import dev.cairn.server.bulk.StagedFile;
+import dev.cairn.server.importer.ImportFormat;
+import dev.cairn.server.importer.StagedFile;
 import java.io.IOException;
 import java.util.List;
 import kvproto.import_sstpb.Pair;

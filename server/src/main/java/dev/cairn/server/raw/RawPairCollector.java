@@ -4,7 +4,7 @@ import dev.cairn.engine.Cursor;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.server.admission.MemoryPermit;
-import dev.cairn.server.operation.WireBytes;
+import dev.cairn.server.handler.WireBytes;
 import java.util.ArrayList;
 import java.util.List;
 import kvproto.kvrpcpb.KvPair;

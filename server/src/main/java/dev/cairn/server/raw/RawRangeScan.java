@@ -8,7 +8,7 @@ import dev.cairn.engine.Reads;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
-import dev.cairn.server.operation.ScanRange;
+import dev.cairn.server.handler.ScanRange;
 import org.jspecify.annotations.Nullable;
 
 /// Scans one range of raw pairs.

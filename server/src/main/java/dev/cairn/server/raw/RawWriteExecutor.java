@@ -8,7 +8,7 @@ import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteListener;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.server.admission.MemoryQuota;
-import dev.cairn.server.operation.RegionRequests;
+import dev.cairn.server.handler.RegionRequests;
 import java.util.function.Consumer;
 import kvproto.kvrpcpb.Context;
 import org.jspecify.annotations.Nullable;

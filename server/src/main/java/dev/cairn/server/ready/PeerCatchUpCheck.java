@@ -2,7 +2,7 @@ package dev.cairn.server.ready;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.net.ready.Finding;
-import dev.cairn.store.report.StoreReadinessState;
+import dev.cairn.store.pd.StoreReadinessState;
 import java.time.Duration;
 import java.util.Map;
 

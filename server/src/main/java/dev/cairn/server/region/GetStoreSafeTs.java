@@ -1,7 +1,7 @@
 package dev.cairn.server.region;
 
-import dev.cairn.server.operation.RequestHandler;
-import dev.cairn.server.operation.ResponseCallback;
+import dev.cairn.server.handler.RequestHandler;
+import dev.cairn.server.handler.ResponseCallback;
 import java.util.function.LongSupplier;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.StoreSafeTSRequest;

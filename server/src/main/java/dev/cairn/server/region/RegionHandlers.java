@@ -1,7 +1,7 @@
 package dev.cairn.server.region;
 
 import dev.cairn.engine.replicated.RawFormat;
-import dev.cairn.server.operation.RequestHandler;
+import dev.cairn.server.handler.RequestHandler;
 import java.util.function.LongSupplier;
 import kvproto.kvrpcpb.GetHealthFeedbackRequest;
 import kvproto.kvrpcpb.GetHealthFeedbackResponse;

@@ -2,8 +2,8 @@ package dev.cairn.server.txn;
 
 import dev.cairn.mvcc.TxnScheduler;
 import dev.cairn.mvcc.command.TxnProtoConverter;
-import dev.cairn.server.operation.RequestHandler;
-import dev.cairn.server.operation.ResponseCallback;
+import dev.cairn.server.handler.RequestHandler;
+import dev.cairn.server.handler.ResponseCallback;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.GetLockWaitInfoRequest;
 import kvproto.kvrpcpb.GetLockWaitInfoResponse;

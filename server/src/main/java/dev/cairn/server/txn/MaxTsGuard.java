@@ -4,7 +4,7 @@ import dev.cairn.base.env.Loops;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.Stages;
 import dev.cairn.mvcc.command.KeyErrors;
-import dev.cairn.mvcc.flow.MaxTsLimit;
+import dev.cairn.mvcc.concurrency.MaxTsLimit;
 import dev.cairn.mvcc.record.Timestamps;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.error.ErrorMapper;

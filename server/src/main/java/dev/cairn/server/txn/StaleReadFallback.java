@@ -1,7 +1,7 @@
 package dev.cairn.server.txn;
 
-import dev.cairn.server.operation.RequestHandler;
-import dev.cairn.server.operation.ResponseCallback;
+import dev.cairn.server.handler.RequestHandler;
+import dev.cairn.server.handler.ResponseCallback;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import kvproto.errorpb.Error;

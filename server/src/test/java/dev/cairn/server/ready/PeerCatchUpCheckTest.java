@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.engine.replicated.DiskUsage;
-import dev.cairn.store.report.StoreReadinessState;
+import dev.cairn.store.pd.StoreReadinessState;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;

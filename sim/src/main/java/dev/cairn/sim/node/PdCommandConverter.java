@@ -5,7 +5,7 @@ import dev.cairn.engine.replicated.Peer;
 import dev.cairn.pd.operator.ScheduleCommand;
 import dev.cairn.pd.operator.SplitPolicy;
 import dev.cairn.store.command.ChangePeers;
-import dev.cairn.store.report.RegionScheduleCommand;
+import dev.cairn.store.pd.RegionScheduleCommand;
 import java.util.List;
 
 /// Converts PD's operator steps to the commands that stores receive, in place of the gRPC encoding.

@@ -15,7 +15,7 @@ import dev.cairn.sim.node.StoreNode;
 import dev.cairn.sim.runtime.SeededRandom;
 import dev.cairn.sim.runtime.World;
 import dev.cairn.sim.trace.Trace;
-import dev.cairn.store.report.RegionScheduleCommand;
+import dev.cairn.store.pd.RegionScheduleCommand;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;

@@ -5,8 +5,8 @@ import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.raft.membership.MembershipChange;
 import dev.cairn.store.message.ApplyResult;
+import dev.cairn.store.pd.RegionScheduleCommand;
 import dev.cairn.store.peer.LocalPeer;
-import dev.cairn.store.report.RegionScheduleCommand;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -4,7 +4,7 @@ import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.raft.Status;
 import dev.cairn.store.command.ChangePeers;
-import dev.cairn.store.report.RegionScheduleCommand;
+import dev.cairn.store.pd.RegionScheduleCommand;
 import java.util.Optional;
 
 /// Validates a conf change before the leader proposes it: it must match the Region's epoch, and a

@@ -2,7 +2,7 @@ package dev.cairn.store.heartbeat;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.store.load.ReadLoad;
-import dev.cairn.store.report.RegionReport.Traffic;
+import dev.cairn.store.pd.RegionReport.Traffic;
 import dev.cairn.store.write.WriteQueue;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

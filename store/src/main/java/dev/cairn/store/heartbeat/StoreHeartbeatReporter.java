@@ -5,9 +5,9 @@ import dev.cairn.multiraft.MultiRaft;
 import dev.cairn.store.health.DiskState;
 import dev.cairn.store.message.ApplyResult;
 import dev.cairn.store.message.PeerMessage;
+import dev.cairn.store.pd.PdGateway;
+import dev.cairn.store.pd.StoreReport;
 import dev.cairn.store.peer.PeerServices;
-import dev.cairn.store.report.PdGateway;
-import dev.cairn.store.report.StoreReport;
 import java.time.Duration;
 import java.util.function.IntSupplier;
 

@@ -1,6 +1,6 @@
 package dev.cairn.store.message;
 
-import dev.cairn.store.report.RegionScheduleCommand;
+import dev.cairn.store.pd.RegionScheduleCommand;
 import java.util.Set;
 
 /// A message for a peer, other than a Raft message.

@@ -2,8 +2,8 @@ package dev.cairn.store.message;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.engine.replicated.Region;
+import dev.cairn.store.pd.SplitRegionIds;
 import dev.cairn.store.region.RegionSize;
-import dev.cairn.store.report.SplitRegionIds;
 import java.util.List;
 import java.util.function.Consumer;
 

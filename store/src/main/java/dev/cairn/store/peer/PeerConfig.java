@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 /// @param rightDerive whether the last part of a split keeps the Region's id, rather than the first
 /// @param split the thresholds of size-based splits; may change at any time
 /// @param bucketBytes the target bucket size, or 0 for no buckets; see
-///   [dev.cairn.store.report.RegionBuckets]
+///   [dev.cairn.store.pd.RegionBuckets]
 /// @param encodedKeys whether Region boundaries must be encoded keys
 public record PeerConfig(
     Duration tick,

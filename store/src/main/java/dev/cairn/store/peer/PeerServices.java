@@ -11,11 +11,11 @@ import dev.cairn.store.disk.DiskUsageTracker;
 import dev.cairn.store.health.StoreHealth;
 import dev.cairn.store.message.ApplyResult;
 import dev.cairn.store.message.PeerMessage;
+import dev.cairn.store.pd.PdGateway;
 import dev.cairn.store.region.LocalPeerState;
 import dev.cairn.store.region.LocalStateStorage;
 import dev.cairn.store.region.StoreSafePoints;
 import dev.cairn.store.replication.SemiSync;
-import dev.cairn.store.report.PdGateway;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -5,7 +5,7 @@ import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.WriteListener;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.multiraft.group.Group;
-import dev.cairn.multiraft.measure.RaftstoreMetrics;
+import dev.cairn.multiraft.metrics.RaftstoreMetrics;
 import dev.cairn.raft.ProposeResult;
 import dev.cairn.raft.Transition;
 import dev.cairn.store.command.LogEntryCodec;

@@ -17,7 +17,7 @@ import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.multiraft.apply.ApplyWorker;
-import dev.cairn.multiraft.measure.RaftstoreMetrics;
+import dev.cairn.multiraft.metrics.RaftstoreMetrics;
 import dev.cairn.store.region.DataReads;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

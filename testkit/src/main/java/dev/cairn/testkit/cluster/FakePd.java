@@ -1,13 +1,13 @@
 package dev.cairn.testkit.cluster;
 
 import dev.cairn.engine.replicated.Region;
-import dev.cairn.store.report.PdGateway;
-import dev.cairn.store.report.PeerReport;
-import dev.cairn.store.report.RegionBuckets;
-import dev.cairn.store.report.RegionReport;
-import dev.cairn.store.report.RegionScheduleCommand;
-import dev.cairn.store.report.SplitRegionIds;
-import dev.cairn.store.report.StoreReport;
+import dev.cairn.store.pd.PdGateway;
+import dev.cairn.store.pd.PeerReport;
+import dev.cairn.store.pd.RegionBuckets;
+import dev.cairn.store.pd.RegionReport;
+import dev.cairn.store.pd.RegionScheduleCommand;
+import dev.cairn.store.pd.SplitRegionIds;
+import dev.cairn.store.pd.StoreReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

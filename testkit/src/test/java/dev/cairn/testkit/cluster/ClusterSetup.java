@@ -3,11 +3,11 @@ package dev.cairn.testkit.cluster;
 import static org.awaitility.Awaitility.await;
 
 import dev.cairn.engine.replicated.Peer;
-import dev.cairn.pd.rescue.SurvivingPeerReport;
-import dev.cairn.pd.rescue.UnsafeRecoveryPlan;
+import dev.cairn.pd.unsaferecovery.SurvivingPeerReport;
+import dev.cairn.pd.unsaferecovery.UnsafeRecoveryPlan;
 import dev.cairn.store.command.ChangePeers.Kind;
 import dev.cairn.store.command.ChangePeers.PeerChange;
-import dev.cairn.store.report.LocalRecoveryPlan;
+import dev.cairn.store.pd.LocalRecoveryPlan;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -14,7 +14,7 @@ import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.store.command.ChangePeers.Kind;
 import dev.cairn.store.command.ChangePeers.PeerChange;
-import dev.cairn.store.report.LocalRecoveryPlan;
+import dev.cairn.store.pd.LocalRecoveryPlan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

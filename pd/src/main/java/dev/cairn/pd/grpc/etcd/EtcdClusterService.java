@@ -2,10 +2,10 @@ package dev.cairn.pd.grpc.etcd;
 
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.error.CairnException;
+import dev.cairn.pd.etcd.EtcdError;
 import dev.cairn.pd.member.Membership;
-import dev.cairn.pd.revisions.EtcdError;
-import dev.cairn.pd.roster.MembershipException;
-import dev.cairn.pd.roster.MembershipService;
+import dev.cairn.pd.membership.MembershipException;
+import dev.cairn.pd.membership.MembershipService;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;

@@ -1,10 +1,10 @@
 package dev.cairn.pd.grpc.etcd;
 
+import dev.cairn.pd.etcd.EtcdCallback;
+import dev.cairn.pd.etcd.EtcdError;
 import dev.cairn.pd.member.Membership;
-import dev.cairn.pd.revisions.EtcdCallback;
-import dev.cairn.pd.revisions.EtcdError;
-import dev.cairn.pd.roster.MembershipException;
-import dev.cairn.pd.roster.MembershipService;
+import dev.cairn.pd.membership.MembershipException;
+import dev.cairn.pd.membership.MembershipService;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import kvproto.etcdserverpb.AlarmRequest;

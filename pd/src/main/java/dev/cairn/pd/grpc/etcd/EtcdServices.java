@@ -1,9 +1,9 @@
 package dev.cairn.pd.grpc.etcd;
 
 import dev.cairn.base.env.Loops;
+import dev.cairn.pd.etcd.EtcdStore;
 import dev.cairn.pd.member.Membership;
-import dev.cairn.pd.revisions.EtcdStore;
-import dev.cairn.pd.roster.MembershipService;
+import dev.cairn.pd.membership.MembershipService;
 import io.grpc.BindableService;
 import java.util.List;
 import java.util.function.Supplier;

@@ -1,8 +1,8 @@
 package dev.cairn.pd.grpc.etcd;
 
-import dev.cairn.pd.revisions.EtcdError;
-import dev.cairn.pd.revisions.WatchSink;
-import dev.cairn.pd.revisions.WatchStream;
+import dev.cairn.pd.etcd.EtcdError;
+import dev.cairn.pd.etcd.WatchSink;
+import dev.cairn.pd.etcd.WatchStream;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import kvproto.etcdserverpb.WatchGrpc;

@@ -1,6 +1,6 @@
 package dev.cairn.pd.grpc.etcd;
 
-import dev.cairn.pd.revisions.EtcdError;
+import dev.cairn.pd.etcd.EtcdError;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 

@@ -1,8 +1,8 @@
 package dev.cairn.pd.grpc.etcd;
 
-import dev.cairn.pd.revisions.EtcdCallback;
-import dev.cairn.pd.revisions.EtcdError;
-import dev.cairn.pd.revisions.EtcdStore;
+import dev.cairn.pd.etcd.EtcdCallback;
+import dev.cairn.pd.etcd.EtcdError;
+import dev.cairn.pd.etcd.EtcdStore;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;

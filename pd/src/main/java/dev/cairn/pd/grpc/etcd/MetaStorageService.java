@@ -1,7 +1,7 @@
 package dev.cairn.pd.grpc.etcd;
 
-import dev.cairn.pd.revisions.EtcdCallback;
-import dev.cairn.pd.revisions.EtcdError;
+import dev.cairn.pd.etcd.EtcdCallback;
+import dev.cairn.pd.etcd.EtcdError;
 import io.grpc.stub.StreamObserver;
 import kvproto.etcdserverpb.RangeRequest;
 import kvproto.etcdserverpb.RangeResponse;

@@ -1,5 +1,5 @@
 /// etcd's gRPC services on PD's client port. They pass calls to the leader's
-/// [dev.cairn.pd.revisions.EtcdStore] and map errors to etcd's status codes.
+/// [dev.cairn.pd.etcd.EtcdStore] and map errors to etcd's status codes.
 /// [dev.cairn.pd.grpc.etcd.EtcdServices] lists them; [dev.cairn.pd.grpc.etcd.LeaderGuard] rejects
 /// calls when this member is not the leader.
 @NullMarked

@@ -3,7 +3,7 @@ package dev.cairn.pd.grpc.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.pd.member.Member;
-import dev.cairn.pd.roster.FakeMembershipAdmin;
+import dev.cairn.pd.membership.FakeMembershipAdmin;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;

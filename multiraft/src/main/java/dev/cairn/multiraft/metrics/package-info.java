@@ -1,0 +1,5 @@
+/// Latency metrics for the Raft write path.
+@NullMarked
+package dev.cairn.multiraft.metrics;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.cairn.multiraft.measure;
-
-import org.jspecify.annotations.NullMarked;

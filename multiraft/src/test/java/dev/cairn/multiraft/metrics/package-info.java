@@ -1,0 +1,4 @@
+@NullMarked
+package dev.cairn.multiraft.metrics;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.cairn.mvcc.concurrency;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.cairn.mvcc.flow;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,136 @@
+package dev.cairn.pd.gc;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import kvproto.kvrpcpb.KeyError;
+import kvproto.kvrpcpb.LockInfo;
+import kvproto.kvrpcpb.Op;
+import kvproto.kvrpcpb.ResolveLockRequest;
+import kvproto.kvrpcpb.ScanLockRequest;
+import kvproto.kvrpcpb.TxnInfo;
+
+/// Scans the Regions of a GC scope once and resolves their locks up to a timestamp.
+///
+/// This must finish before old versions are collected. A lock's outcome is stored at the
+/// transaction's primary key as an ordinary write record, and without that record part of a
+/// committed transaction would be rolled back.
+///
+/// An old transaction may still lock a key in a Region that was already scanned. That is safe,
+/// because it can no longer commit at a timestamp before the scan.
+///
+/// Not thread-safe.
+final class ResolveLocksTask {
+  private static final int SCAN_LOCK_LIMIT = 256;
+
+  private final LockResolverClient client;
+  private final LongSupplier timestamps;
+  private final long maxStartTs;
+  private final KeyRange range;
+  private final Predicate<ByteString> inScope;
+  private Key nextKey;
+  private boolean finished;
+  private long resolvedUpTo;
+
+  /// Creates a task for transactions with a start ts up to `maxStartTs`. It visits the Regions in
+  /// `range` and resolves the locks whose key or primary key is `inScope`.
+  ResolveLocksTask(
+      LockResolverClient client,
+      LongSupplier timestamps,
+      long maxStartTs,
+      KeyRange range,
+      Predicate<ByteString> inScope) {
+    this.client = client;
+    this.timestamps = timestamps;
+    this.maxStartTs = maxStartTs;
+    this.range = range;
+    this.inScope = inScope;
+    this.nextKey = range.start();
+    this.resolvedUpTo = maxStartTs;
+  }
+
+  /// Once the scan has finished, the timestamp up to which all locks are resolved. A live
+  /// transaction keeps it below the target.
+  long resolvedUpTo() {
+    return resolvedUpTo;
+  }
+
+  /// The key at which the scan resumes.
+  Key nextKey() {
+    return nextKey;
+  }
+
+  /// Continues the scan for up to `count` Regions while `shouldContinue` returns true. Returns
+  /// whether it has finished. Throws [IOException] if a Region's locks cannot be resolved now; the
+  /// next call retries that Region.
+  boolean run(int count, BooleanSupplier shouldContinue) throws IOException {
+    for (int i = 0; i < count && !finished && shouldContinue.getAsBoolean(); i++) {
+      var location = client.locate(nextKey);
+      resolveLocks(location);
+      nextKey = location.region().region().range().end();
+      finished = nextKey.isEmpty() || !range.contains(nextKey);
+    }
+    return finished;
+  }
+
+  private void resolveLocks(LockResolverClient.RegionLocation location) throws IOException {
+    var from = ByteString.EMPTY;
+    int found;
+    do {
+      var request =
+          ScanLockRequest.newBuilder()
+              .setMaxVersion(maxStartTs)
+              .setStartKey(from)
+              .setLimit(SCAN_LOCK_LIMIT)
+              .build();
+      var response = client.scanLock(location, request);
+      throwOnError(response.hasError(), response.getError());
+      resolveLocks(location, response.getLocksList());
+      found = response.getLocksCount();
+      if (found > 0) {
+        var last = Key.of(response.getLocks(found - 1).getKey().toByteArray());
+        from = ByteString.copyFrom(last.next().bytes());
+      }
+    } while (found == SCAN_LOCK_LIMIT);
+  }
+
+  private void resolveLocks(LockResolverClient.RegionLocation location, List<LockInfo> locks)
+      throws IOException {
+    var request = ResolveLockRequest.newBuilder();
+    var checkedTxns = new HashSet<Long>();
+    for (var lock : locks) {
+      if (!inScope.test(lock.getKey()) && !inScope.test(lock.getPrimaryLock())) {
+        continue;
+      }
+      // A pessimistic lock holds no data, so it does not affect reads of old versions.
+      if (lock.getLockType() == Op.PessimisticLock || !checkedTxns.add(lock.getLockVersion())) {
+        continue;
+      }
+      switch (new TxnStatusResolver(client).resolveStatus(lock, timestamps.getAsLong())) {
+        case TxnStatusResolver.TxnStatus.Decided(long commitTs) ->
+            request.addTxnInfos(
+                TxnInfo.newBuilder().setTxn(lock.getLockVersion()).setStatus(commitTs));
+        case TxnStatusResolver.TxnStatus.Alive() -> {
+          long before = lock.getLockVersion() - 1;
+          resolvedUpTo = Long.compareUnsigned(before, resolvedUpTo) < 0 ? before : resolvedUpTo;
+        }
+      }
+    }
+    if (request.getTxnInfosCount() > 0) {
+      var response = client.resolveLock(location, request.build());
+      throwOnError(response.hasError(), response.getError());
+    }
+  }
+
+  private static void throwOnError(boolean hasError, KeyError error) throws IOException {
+    if (hasError) {
+      throw new IOException("locks cannot be resolved: " + error.toString().strip());
+    }
+  }
+}

@@ -1,0 +1,38 @@
+package dev.cairn.pd.membership;
+
+import dev.cairn.pd.member.Member;
+import dev.cairn.pd.member.Membership;
+import dev.cairn.pd.raft.MemberHealth;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
+
+/// Selects the target of a PD leader transfer.
+final class TransfereeSelector {
+  private TransfereeSelector() {}
+
+  /// The caught-up voter with the highest priority.
+  static Optional<Member> highestPriority(
+      Membership membership, LongFunction<MemberHealth> health) {
+    return candidates(membership, health).max(Comparator.comparingInt(Member::leaderPriority));
+  }
+
+  /// A caught-up voter with a higher priority than this member's. It must have been alive for a
+  /// while, so that a flapping member does not repeatedly become leader.
+  static Optional<Member> preferredToSelf(
+      Membership membership, LongFunction<MemberHealth> health) {
+    int ownPriority = membership.self().leaderPriority();
+    return candidates(membership, health)
+        .filter(
+            member -> member.leaderPriority() > ownPriority && health.apply(member.id()).stable())
+        .max(Comparator.comparingInt(Member::leaderPriority));
+  }
+
+  private static Stream<Member> candidates(
+      Membership membership, LongFunction<MemberHealth> health) {
+    long self = membership.self().id();
+    return membership.voters().stream()
+        .filter(member -> member.id() != self && health.apply(member.id()).isCaughtUp());
+  }
+}

@@ -1,0 +1,57 @@
+package dev.cairn.pd.unsaferecovery;
+
+import dev.cairn.engine.replicated.Peer;
+import dev.cairn.engine.replicated.Region;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// Describes for the user what unsafe recovery does to a Region and what data it may lose.
+public final class RecoveryPlanFormatter {
+  private RecoveryPlanFormatter() {}
+
+  /// Describes the recovery of a Region from a surviving replica.
+  public static String describe(UnsafeRecoveryPlan.Survivor survivor) {
+    var region = survivor.region();
+    var chosen = survivor.chosen();
+    var missing =
+        region.peers().stream()
+            .map(Peer::store)
+            .filter(store -> store != chosen.store())
+            .filter(
+                store -> survivor.others().stream().noneMatch(report -> report.store() == store))
+            .map(String::valueOf)
+            .collect(Collectors.joining(", "));
+    var reason =
+        survivor.others().isEmpty()
+            ? "the only surviving replica"
+            : "the longest log; other survivors: "
+                + survivor.others().stream()
+                    .map(report ->
+                        "store %d up to %s".formatted(report.store(), describeLastEntry(report)))
+                    .collect(Collectors.joining(", "));
+    return "Region %d %s recovers from store %d, up to %s (%s); any later writes held only by stores %s are permanently lost, even if committed"
+        .formatted(
+            region.id(),
+            region.range(),
+            chosen.store(),
+            describeLastEntry(chosen),
+            reason,
+            missing);
+  }
+
+  private static String describeLastEntry(SurvivingPeerReport report) {
+    return "entry %d of term %d".formatted(report.lastIndex(), report.lastTerm());
+  }
+
+  /// Describes an empty Region that replaces the lost Regions in `lostRegions`.
+  public static String describe(Region emptyRegion, List<Region> lostRegions) {
+    var names =
+        lostRegions.stream().map(region -> "" + region.id()).collect(Collectors.joining(", "));
+    return "Region %d %s is created empty on store %d; all data in this range is permanently lost (previous Regions: %s)"
+        .formatted(
+            emptyRegion.id(),
+            emptyRegion.range(),
+            emptyRegion.peers().getFirst().store(),
+            names.isEmpty() ? "none" : names);
+  }
+}

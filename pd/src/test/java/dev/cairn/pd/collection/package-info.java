@@ -1,4 +1,0 @@
-@NullMarked
-package dev.cairn.pd.collection;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.cairn.pd.etcd;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,126 @@
+package dev.cairn.pd.gc;
+
+import static dev.cairn.pd.gc.FakeLockResolverClient.lock;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.base.bytes.KeyRange;
+import java.io.IOException;
+import kvproto.kvrpcpb.LockInfo;
+import kvproto.kvrpcpb.Op;
+import org.junit.jupiter.api.Test;
+
+/// Timestamps are given by their physical part, in milliseconds.
+final class ResolveLocksTaskTest {
+  private static final long TTL = 3_000;
+
+  private final FakeLockResolverClient cluster = new FakeLockResolverClient("h", "p");
+
+  private static long at(long millis) {
+    return millis << 18;
+  }
+
+  private ResolveLocksTask resolveLocks(long untilMillis) throws IOException {
+    var settling =
+        new ResolveLocksTask(
+            cluster, () -> at(1_000_000), at(untilMillis), KeyRange.ALL, _ -> true);
+    assertThat(settling.run(100, () -> true)).isTrue();
+    return settling;
+  }
+
+  @Test
+  void aLockWhosePrimaryIsCommittedIsCommitted() throws IOException {
+    cluster.put("x", lock("a", at(500), TTL));
+    cluster.decide(at(500), at(600));
+    assertThat(resolveLocks(900_000).resolvedUpTo()).isEqualTo(at(900_000));
+    assertThat(cluster.resolved()).containsExactly("x@" + at(600));
+  }
+
+  @Test
+  void anExpiredTransactionIsRolledBackInAllRegions() throws IOException {
+    cluster.put("k", lock("x", at(500), TTL));
+    cluster.put("x", lock("x", at(500), TTL));
+    resolveLocks(900_000);
+    assertThat(cluster.resolved()).containsExactly("k@0");
+    assertThat(cluster.locked()).isEmpty();
+  }
+
+  @Test
+  void aLiveTransactionLimitsTheResultToBeforeItsStartTs() throws IOException {
+    cluster.put("a", lock("a", at(500), 999_999_000));
+    cluster.put("x", lock("a", at(500), TTL));
+    assertThat(resolveLocks(900_000).resolvedUpTo()).isEqualTo(at(500) - 1);
+    assertThat(cluster.locked()).containsExactly("a", "x");
+  }
+
+  @Test
+  void transactionsThatBeganLaterAreLeftAlone() throws IOException {
+    cluster.put("a", lock("a", at(900_001), 0));
+    assertThat(resolveLocks(900_000).resolvedUpTo()).isEqualTo(at(900_000));
+    assertThat(cluster.locked()).containsExactly("a");
+  }
+
+  @Test
+  void anAsyncCommitWithAllItsLocksCommitsAtTheHighestMinCommitTs() throws IOException {
+    cluster.put("a", async(at(510)).addSecondaries(key("k")).addSecondaries(key("x")));
+    cluster.put("k", async(at(530)));
+    cluster.put("x", async(at(520)));
+    resolveLocks(900_000);
+    assertThat(cluster.resolved()).containsExactly("a@" + at(530), "k@" + at(530), "x@" + at(530));
+  }
+
+  @Test
+  void anAsyncCommitThatLacksALockIsRolledBack() throws IOException {
+    cluster.put("a", async(at(510)).addSecondaries(key("k")).addSecondaries(key("x")));
+    cluster.put("k", async(at(530)));
+    resolveLocks(900_000);
+    assertThat(cluster.resolved()).containsExactly("a@0", "k@0");
+  }
+
+  @Test
+  void anAsyncCommitThatFellBackTo2pcIsDecidedByItsPrimary() throws IOException {
+    cluster.put("a", async(at(510)).addSecondaries(key("k")));
+    cluster.put("k", lock("a", at(500), TTL));
+    resolveLocks(900_000);
+    assertThat(cluster.resolved()).containsExactly("k@0");
+    assertThat(cluster.locked()).isEmpty();
+  }
+
+  @Test
+  void pessimisticLocksAreIgnored() throws IOException {
+    cluster.put("a", lock("a", at(500), 999_999_000).setLockType(Op.PessimisticLock));
+    assertThat(resolveLocks(900_000).resolvedUpTo()).isEqualTo(at(900_000));
+    assertThat(cluster.locked()).containsExactly("a");
+  }
+
+  @Test
+  void manyLocksInARegionAreScannedInBatches() throws IOException {
+    for (int i = 0; i < 1_000; i++) {
+      var key = "b%04d".formatted(i);
+      cluster.put(key, lock(key, at(i + 1), i < 600 ? 999_999_000 : TTL));
+    }
+    assertThat(resolveLocks(900_000).resolvedUpTo()).isEqualTo(at(1) - 1);
+    assertThat(cluster.locked()).hasSize(600);
+  }
+
+  @Test
+  void theScanResumesAtTheRegionThatDidNotRespond() throws IOException {
+    cluster.makeUnresponsive("k");
+    var settling =
+        new ResolveLocksTask(cluster, () -> at(1_000_000), at(900_000), KeyRange.ALL, _ -> true);
+    assertThatThrownBy(() -> settling.run(100, () -> true)).isInstanceOf(IOException.class);
+    assertThat(cluster.scans()).isEqualTo(1);
+    cluster.makeUnresponsive("");
+    assertThat(settling.run(100, () -> true)).isTrue();
+    assertThat(cluster.scans()).isEqualTo(3);
+  }
+
+  private static ByteString key(String key) {
+    return ByteString.copyFromUtf8(key);
+  }
+
+  private static LockInfo.Builder async(long minCommitTs) {
+    return lock("a", at(500), TTL).setUseAsyncCommit(true).setMinCommitTs(minCommitTs);
+  }
+}

@@ -1,0 +1,5 @@
+/// Tests of membership changes on the PD leader.
+@NullMarked
+package dev.cairn.pd.membership;
+
+import org.jspecify.annotations.NullMarked;

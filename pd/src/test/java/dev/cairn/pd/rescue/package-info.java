@@ -1,5 +1,0 @@
-/// Tests of unsafe recovery.
-@NullMarked
-package dev.cairn.pd.rescue;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.cairn.pd.revisions;
-
-import org.jspecify.annotations.NullMarked;

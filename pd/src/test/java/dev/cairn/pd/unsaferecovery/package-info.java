@@ -1,0 +1,5 @@
+/// Tests of unsafe recovery.
+@NullMarked
+package dev.cairn.pd.unsaferecovery;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,7 @@
+/// What all request handlers share: their interface ([dev.cairn.server.handler.RequestHandler]),
+/// Region addressing ([dev.cairn.server.handler.RegionRequests]) and read scheduling
+/// ([dev.cairn.server.handler.ReadExecutor]).
+@NullMarked
+package dev.cairn.server.handler;
+
+import org.jspecify.annotations.NullMarked;

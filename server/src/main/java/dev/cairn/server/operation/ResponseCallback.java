@@ -1,7 +1,0 @@
-package dev.cairn.server.operation;
-
-/// Receives the response to one request.
-public interface ResponseCallback<R> {
-  /// Called exactly once, on any thread. Does not block.
-  void send(R response);
-}

@@ -1,0 +1,65 @@
+package dev.cairn.server.pd;
+
+import dev.cairn.base.env.Env;
+import dev.cairn.net.channel.Deadline;
+import dev.cairn.net.placement.PdClient;
+import dev.cairn.net.placement.PdRefusedException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import kvproto.metapb.Store;
+import kvproto.pdpb.ErrorType;
+import kvproto.pdpb.PutStoreResponse;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Sends PutStore to PD, retrying while PD reports a duplicate.
+///
+/// A store that lost its disk returns with a new id at its old address. PD keeps the address for
+/// the old store until that has been silent for 20 seconds, so the new store must retry. So must a
+/// store that moved to another address. A store started on a copy of another's data is rejected as
+/// long as the original runs.
+final class PutStoreRetrier {
+  private static final Logger log = LoggerFactory.getLogger(PutStoreRetrier.class);
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+  private final Env env;
+  private final PdClient pd;
+
+  PutStoreRetrier(Env env, PdClient pd) {
+    this.env = env;
+    this.pd = pd;
+  }
+
+  /// Returns once PD has registered `store`. Throws PD's error otherwise.
+  PutStoreResponse putStore(Store store) {
+    var deadline = Deadline.in(TIMEOUT, env.clock());
+    boolean logged = false;
+    while (true) {
+      try {
+        return PdClient.await(pd.putStore(store));
+      } catch (PdRefusedException refused) {
+        if (refused.type() != ErrorType.DUPLICATED_ENTRY || deadline.expired()) {
+          throw refused;
+        }
+        if (!logged) {
+          log.atInfo()
+              .addKeyValue("store", store.getId())
+              .addKeyValue("reason", refused.getMessage())
+              .log("PD rejected this store as a duplicate; retrying for up to a minute");
+          logged = true;
+        }
+      }
+      pause();
+    }
+  }
+
+  private void pause() {
+    var elapsed = new CompletableFuture<Void>();
+    try (var loop = env.loops().open("announce", elapsed::completeExceptionally)) {
+      loop.schedule(RETRY_DELAY, () -> elapsed.complete(null));
+      PdClient.await(elapsed);
+    }
+  }
+}

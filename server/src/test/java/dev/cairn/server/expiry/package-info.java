@@ -1,4 +1,0 @@
-@NullMarked
-package dev.cairn.server.expiry;
-
-import org.jspecify.annotations.NullMarked;

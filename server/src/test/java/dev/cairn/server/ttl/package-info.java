@@ -1,0 +1,4 @@
+@NullMarked
+package dev.cairn.server.ttl;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,27 @@
+package dev.cairn.store.pd;
+
+import java.time.Duration;
+
+/// The content of a store heartbeat.
+///
+/// @param regionCount the number of local peers
+/// @param capacityBytes the size of the data disk
+/// @param availableBytes the free space on that disk
+/// @param usedBytes the size of the store's data
+/// @param busy whether the store is rejecting requests
+/// @param writeLatency the mean time for a write to reach a quorum since the last report; zero if
+///   there was none
+/// @param slowScore the score of the worse disk, 1 to 100
+public record StoreReport(
+    long store,
+    int regionCount,
+    long capacityBytes,
+    long availableBytes,
+    long usedBytes,
+    int sendingSnapshots,
+    int receivingSnapshots,
+    int applyingSnapshots,
+    long startedWallMillis,
+    boolean busy,
+    Duration writeLatency,
+    int slowScore) {}
