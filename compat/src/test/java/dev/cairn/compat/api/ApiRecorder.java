@@ -36,7 +36,7 @@ import javassist.bytecode.ClassFile;
 final class ApiRecorder {
   private static final Pattern PUBLIC =
       Pattern.compile(
-          "dev\\.cairn\\.((client|raft|net\\.ready)\\..*|cli\\.raw\\.(Cluster|RawClient)"
+          "dev\\.cairn\\.((client(?!\\.internal)|raft|net\\.ready)\\..*|cli\\.raw\\.(Cluster|RawClient)"
               + "|cli\\.txn\\.GrpcTxnCluster|server\\.StoreServer|pd\\.PdServer)");
   private static final Pattern KEEPS_NAME = Pattern.compile("dev\\.cairn\\.(base|engine|net)\\..*");
   private static final Pattern TYPE_IN_SIGNATURE = Pattern.compile("L(dev/cairn/[^;<]+)");

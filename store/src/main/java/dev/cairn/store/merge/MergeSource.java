@@ -83,11 +83,15 @@ final class MergeSource {
         group.propose(LogEntryCodec.prepareMerge(prepare));
       }
     }
-    log.atInfo()
-        .addKeyValue("region", region.id())
-        .addKeyValue("target", command.target().id())
-        .addKeyValue("refused", rejection)
-        .log("merge requested by PD; proposed unless a refusal reason is given");
+    var event =
+        log.atInfo()
+            .addKeyValue("region", region.id())
+            .addKeyValue("target", command.target().id());
+    if (rejection == null) {
+      event.log("prepare merge proposed");
+    } else {
+      event.addKeyValue("reason", rejection).log("region merge rejected");
+    }
   }
 
   private static @Nullable String validate(
