@@ -131,7 +131,7 @@ public final class RegionsInfo {
   }
 
   /// Ids of the Regions that the store leads.
-  public NavigableSet<Long> regionsWithLeader(long store) {
+  public NavigableSet<Long> regionsLedBy(long store) {
     return storeIndex.leaderRegionIds(store);
   }
 

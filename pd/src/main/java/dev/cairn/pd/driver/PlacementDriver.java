@@ -158,7 +158,7 @@ public final class PlacementDriver {
   }
 
   /// Records a store's min resolved ts: no later commit in the Regions it leads is at or below it.
-  public synchronized void minResolvedTs(long store, long timestamp) {
+  public synchronized void reportMinResolvedTs(long store, long timestamp) {
     if (cluster.stores().get(store) != null) {
       minResolvedTsByStore.merge(store, timestamp, Math::max);
     }

@@ -92,7 +92,7 @@ sealed class SchedulerCluster implements SchedulerClusterView permits RangeClust
 
   @Override
   public NavigableSet<Long> leaderRegionIds(long store) {
-    return regions.regionsWithLeader(store);
+    return regions.regionsLedBy(store);
   }
 
   @Override

@@ -205,7 +205,7 @@ final class StoreHandler {
   ReportMinResolvedTsResponse reportMinResolvedTs(ReportMinResolvedTsRequest request) {
     var header = dispatcher.bootstrapCheckedHeader();
     if (!header.hasError()) {
-      driver.minResolvedTs(request.getStoreId(), request.getMinResolvedTs());
+      driver.reportMinResolvedTs(request.getStoreId(), request.getMinResolvedTs());
     }
     return ReportMinResolvedTsResponse.newBuilder().setHeader(header).build();
   }
