@@ -202,7 +202,7 @@ final class BadStartIT {
     original.process().start();
     assertServing();
     assertThat(runExpectingFailure(FAILED, store(copy, freeAddress(), List.of())))
-        .contains("runs at " + original.address() + " already")
+        .contains("is already running at " + original.address())
         .contains("a copy of its data directory");
     assertServing();
   }

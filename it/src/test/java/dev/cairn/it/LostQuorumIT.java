@@ -42,7 +42,7 @@ final class LostQuorumIT {
     }
     assertThat(RegionCheckRun.check(cluster).output())
         .as("all replicas are equal")
-        .contains("All is well");
+        .contains("No problems: PD and the stores agree");
 
     var failing = cluster.stores().subList(3, 5);
     var lost = failing.stream().map(store -> idOf(cluster, store)).collect(Collectors.toSet());
@@ -72,7 +72,8 @@ final class LostQuorumIT {
         .until(() ->
             cluster.pdView().regions().stream()
                 .allMatch(region -> isFullyReplicated(region, lost)));
-    assertThat(RegionCheckRun.check(cluster).output()).contains("All is well");
+    assertThat(RegionCheckRun.check(cluster).output())
+        .contains("No problems: PD and the stores agree");
     RealCluster.awaiting("all that are left to be ready")
         .until(() -> left.stream().allMatch(store -> store.status("/ready?level=full") == 200));
   }
@@ -83,10 +84,11 @@ final class LostQuorumIT {
     assertThat(Ctl.run(cluster, "unsafe-recovery", names))
         .as("nobody is there to confirm it")
         .satisfies(unconfirmed -> assertThat(unconfirmed.code()).isEqualTo(1))
-        .satisfies(unconfirmed -> assertThat(unconfirmed.output()).contains("Nothing was done."));
+        .satisfies(unconfirmed ->
+            assertThat(unconfirmed.output()).contains("Cancelled; nothing was changed."));
     var done = Ctl.run(cluster, "unsafe-recovery", names, "--yes");
     reporter.publishEntry("unsafe-recovery", done.output());
-    assertThat(done.output()).contains("Done: every Region has a quorum");
+    assertThat(done.output()).contains("Unsafe recovery finished: every Region has a quorum");
     assertThat(done.code()).isZero();
   }
 

@@ -91,7 +91,7 @@ final class ManyPairsIT {
     load.checkAll(THREADS);
     var check = RegionCheckRun.checkWithoutMerges(CLUSTER.cluster());
     assertThat(check.code()).as(check.output()).isZero();
-    assertThat(check.output()).contains("%,d pairs in all".formatted(load.expectedPairs()));
+    assertThat(check.output()).contains(", %,d pairs).".formatted(load.expectedPairs()));
   }
 
   /// Kills the stores in turn, each during its own share of the load and after the previous one has

@@ -65,8 +65,8 @@ final class RegionCheckIT {
     var check = RegionCheckRun.check(CLUSTER.cluster());
     assertThat(check.code()).as(check.output()).isEqualTo(OK);
     assertThat(check.output())
-        .contains("All is well: PD and the stores agree on ")
-        .contains("%,d pairs in all".formatted(PAIRS));
+        .contains("No problems: PD and the stores agree on ")
+        .contains(", %,d pairs).".formatted(PAIRS));
   }
 
   @Test
@@ -116,8 +116,8 @@ final class RegionCheckIT {
     var check = RegionCheckRun.check(CLUSTER.cluster());
     assertThat(check.code()).as(check.output()).isEqualTo(FAILED);
     assertThat(check.output())
-        .contains("store %d at %s: does not tell what it holds".formatted(id, victim.address()))
-        .contains("Compared: the data of ");
+        .contains("store %d at %s: cannot list its peers".formatted(id, victim.address()))
+        .contains("Compared the data of ");
   }
 
   private static long storeId(Member member) {

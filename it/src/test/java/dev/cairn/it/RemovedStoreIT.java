@@ -61,7 +61,7 @@ final class RemovedStoreIT {
         assertThat(Ctl.run(cluster, "store", "delete", "" + id, "--force").code()).isZero();
       } else {
         assertThat(Ctl.run(cluster, "store", "delete", "" + id).output())
-            .contains("is being emptied");
+            .contains("is going offline");
       }
       RealCluster.awaiting("store " + id + " is a tombstone")
           .until(() -> stateOf(cluster, id) == StoreState.Tombstone);

@@ -32,7 +32,7 @@ final class TpccIT {
   /// The timeout for loading and checking; generous, for a busy machine.
   private static final Duration PHASE_TIMEOUT = Duration.ofMinutes(15);
 
-  private static final String CHECKS = "reading all tables";
+  private static final String CHECKS = "checking the consistency of all tables";
 
   @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(3);
 
