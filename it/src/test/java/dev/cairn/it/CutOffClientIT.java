@@ -71,7 +71,7 @@ final class CutOffClientIT {
 
     T next() throws InterruptedException {
       var response = received.poll(20, TimeUnit.SECONDS);
-      assertThat(response).as("the next answer").isNotNull();
+      assertThat(response).as("the next response").isNotNull();
       return response;
     }
   }
@@ -79,7 +79,7 @@ final class CutOffClientIT {
   @Test
   void aPdFollowerForwardsToTheLeader() {
     var cluster = CLUSTER.cluster();
-    RealCluster.awaiting("a PD that leads for as long as it takes")
+    RealCluster.awaiting("forwarded calls without a PD leader change")
         .until(() -> {
           var leader = cluster.pdLeader();
           try {
@@ -87,7 +87,8 @@ final class CutOffClientIT {
             return true;
           } catch (AssertionError | StatusRuntimeException failed) {
             if (cluster.pdLeader().equals(leader)) {
-              throw new AssertionError("though " + leader.name() + " led all the while", failed);
+              throw new AssertionError(
+                  "failed although " + leader.name() + " stayed leader", failed);
             }
             return false;
           }

@@ -99,7 +99,7 @@ final class DamagedFileIT {
     long middle = size(file) / 3;
     flip(file, middle);
     victim.process().start();
-    RealCluster.awaiting(victim.name() + " stops, or answers nothing, when it reads the block")
+    RealCluster.awaiting(victim.name() + " exits when it reads the corrupt block")
         .until(() -> {
           if (victim.process().isAlive()) {
             readAllFromVictim();
@@ -117,7 +117,9 @@ final class DamagedFileIT {
     try {
       CLUSTER.cluster().channels().retryNow();
       var sum = CLUSTER.cluster().replica(victim, ByteString.EMPTY).checksum();
-      assertThat(sum.getTotalKvs()).as("a sum over damaged data: %s", sum).isIn(0L, 1_000_000_000L);
+      assertThat(sum.getTotalKvs())
+          .as("checksum of corrupt data: %s", sum)
+          .isIn(0L, 1_000_000_000L);
     } catch (StatusRuntimeException starting) {
       assertThat(starting.getStatus()).isNotNull();
     }

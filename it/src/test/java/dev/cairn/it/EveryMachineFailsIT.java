@@ -49,7 +49,7 @@ final class EveryMachineFailsIT {
       }
       var leader = cluster.pdLeader();
       cluster.isolate(leader);
-      awaitProgress(leader.name() + ", PD's leader, is cut off", load, timestamps);
+      awaitProgress(leader.name() + ", the PD leader, is isolated", load, timestamps);
       cluster.rejoin(leader);
       cluster.awaitReplicated();
 
@@ -60,7 +60,7 @@ final class EveryMachineFailsIT {
 
       load.stop();
       timestamps.check();
-      reporter.publishEntry("milliseconds until clients got on", recoveryTimes.toString());
+      reporter.publishEntry("client recovery times in ms", recoveryTimes.toString());
       reporter.publishEntry("history", load + ", " + timestamps);
       assertThat(LinearizabilityChecker.findAnomaly(load.history()))
           .as("-Dit.seed=%d", seed)
@@ -72,7 +72,7 @@ final class EveryMachineFailsIT {
   private void awaitProgress(String event, RecordedLoad load, TimestampLoad timestamps) {
     long faultNanos = System.nanoTime();
     long enough = load.completedCalls() + CALLS_PER_FAULT;
-    RealCluster.awaiting("answers after " + event)
+    RealCluster.awaiting("responses after " + event)
         .until(() -> load.completedCalls() >= enough && timestamps.hasProgressedSince(faultNanos));
     recoveryTimes.add(event + ": " + Duration.ofNanos(System.nanoTime() - faultNanos).toMillis());
   }

@@ -119,7 +119,7 @@ final class FullDiskIT {
                     .build());
     assertThat(response.getError()).isEmpty();
     assertThat(response.hasRegionError()).isFalse();
-    RealCluster.awaiting("room was given back")
+    RealCluster.awaiting("disk space is reclaimed")
         .until(() -> !put(replica, KEY, VALUE).hasRegionError());
     assertThat(disk.toFile().getUsableSpace()).isGreaterThan((long) RESERVE_MIB * MIB);
   }

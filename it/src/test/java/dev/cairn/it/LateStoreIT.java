@@ -36,7 +36,7 @@ final class LateStoreIT {
       secondProcess.start();
       awaitReplicas(cluster, 2);
       pd.process().stop(Duration.ofSeconds(30));
-      var oldMetadata = cluster.home().resolve("old-memory");
+      var oldMetadata = cluster.home().resolve("old-metadata");
       copy(pd.dataDir(), oldMetadata);
       startPd(cluster);
       lateProcess.start();
@@ -56,7 +56,7 @@ final class LateStoreIT {
       assertThat(cluster.pdView().stores()).hasSize(2);
 
       lateProcess.start();
-      RealCluster.awaiting("the late store has what it missed")
+      RealCluster.awaiting("the late store has caught up")
           .atMost(CATCH_UP_TIMEOUT)
           .untilAsserted(() -> {
             cluster.channels().retryNow();
@@ -74,7 +74,7 @@ final class LateStoreIT {
   /// slowly.
   private static void startPd(RealCluster cluster) {
     cluster.pd().process().start();
-    RealCluster.awaiting("PD answers")
+    RealCluster.awaiting("PD responds")
         .until(() -> {
           cluster.channels().retryNow();
           return !cluster.pdView().stores().isEmpty();
@@ -95,7 +95,7 @@ final class LateStoreIT {
   }
 
   private static void write(RealCluster cluster, String prefix) {
-    RealCluster.awaiting("a client that writes")
+    RealCluster.awaiting("a successful write")
         .ignoreExceptions()
         .until(() -> {
           try (var client = cluster.client()) {

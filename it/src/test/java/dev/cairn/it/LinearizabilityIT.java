@@ -127,7 +127,7 @@ final class LinearizabilityIT {
 
   private static void awaitMoreCalls(RecordedLoad load, long more) {
     long enough = load.completedCalls() + more;
-    RealCluster.awaiting(more + " more answers").until(() -> load.completedCalls() >= enough);
+    RealCluster.awaiting(more + " more responses").until(() -> load.completedCalls() >= enough);
   }
 
   private static long count(

@@ -50,17 +50,17 @@ final class LostQuorumIT {
     assertThat(stuck).as("Regions with two replicas on stores %s", lost).isNotEmpty();
     failing.forEach(store -> store.process().kill());
     var left = cluster.stores().subList(0, 3);
-    RealCluster.awaiting("a store that says it knows no leader of some Regions")
+    RealCluster.awaiting("a store reports Regions without a leader")
         .until(() -> left.stream().anyMatch(store -> store.status("/ready/raft-leaders") == 503));
 
     // An unacknowledged write may still be applied, so use a key that is not checked later.
     var stuckKey = key(0, stuck.getFirst()) + "/other";
     try (var client = OfficialClient.connectWithShortTimeout(cluster.pd().address())) {
       assertThatThrownBy(() -> client.raw().put(shaded(stuckKey), shaded("x")))
-          .as("the official client gives up at its own time")
+          .as("the official client times out")
           .isInstanceOf(RuntimeException.class);
       assertErrorNamesLostStores(cluster, stuckKey, lost);
-      RealCluster.awaiting("leaders that are left tell PD who is down")
+      RealCluster.awaiting("surviving leaders report down peers to PD")
           .untilAsserted(() -> assertThat(Ctl.run(cluster, "region").output()).contains("(down "));
       runUnsafeRecovery(cluster, lost, reporter);
       for (int i = 0; i < PAIRS; i++) {
@@ -68,13 +68,13 @@ final class LostQuorumIT {
         client.raw().put(shaded(key(i)), shaded("w" + i));
       }
     }
-    RealCluster.awaiting("three replicas of everything on the stores that are left")
+    RealCluster.awaiting("three replicas of every Region on the surviving stores")
         .until(() ->
             cluster.pdView().regions().stream()
                 .allMatch(region -> isFullyReplicated(region, lost)));
     assertThat(RegionCheckRun.check(cluster).output())
         .contains("No problems: PD and the stores agree");
-    RealCluster.awaiting("all that are left to be ready")
+    RealCluster.awaiting("all surviving stores are ready")
         .until(() -> left.stream().allMatch(store -> store.status("/ready?level=full") == 200));
   }
 
@@ -82,7 +82,7 @@ final class LostQuorumIT {
       RealCluster cluster, Set<Long> lost, TestReporter reporter) {
     var names = lost.stream().sorted().map(String::valueOf).collect(Collectors.joining(","));
     assertThat(Ctl.run(cluster, "unsafe-recovery", names))
-        .as("nobody is there to confirm it")
+        .as("without confirmation")
         .satisfies(unconfirmed -> assertThat(unconfirmed.code()).isEqualTo(1))
         .satisfies(unconfirmed ->
             assertThat(unconfirmed.output()).contains("Cancelled; nothing was changed."));
@@ -110,7 +110,7 @@ final class LostQuorumIT {
 
   private static void assertErrorNamesLostStores(RealCluster cluster, String key, Set<Long> lost) {
     var runs = new TreeSet<Integer>();
-    RealCluster.awaiting("a refusal of " + key + " that names who is missing")
+    RealCluster.awaiting("an error for " + key + " that names the lost stores")
         .until(() -> {
           runs.add(runs.size());
           var name = "put-" + runs.size();

@@ -40,7 +40,7 @@ final class PdMembersIT {
         timestamps.check();
       }
       long all = System.nanoTime();
-      RealCluster.awaiting("timestamps of the new ones")
+      RealCluster.awaiting("timestamps from the new members")
           .until(() -> timestamps.hasProgressedSince(all));
       assertThat(timestamps.longestPause()).isLessThan(PAUSE_MAX);
       reporter.publishEntry("longest pause", timestamps.longestPause().toString());
@@ -85,7 +85,7 @@ final class PdMembersIT {
   private static void transferLeaderWithEtcdctl() {
     var cluster = CLUSTER.cluster();
     // Any PD accepts the request, but rejects it while there is no leader or the target lags.
-    RealCluster.awaiting("PDs that could all lead")
+    RealCluster.awaiting("all PDs are ready")
         .until(() -> cluster.pds().stream().allMatch(pd -> pd.status("/ready?level=full") == 200));
     var before = cluster.pdLeader();
     var target = cluster.pds().stream().filter(pd -> !pd.equals(before)).findFirst().orElseThrow();

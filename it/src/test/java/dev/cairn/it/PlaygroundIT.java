@@ -77,7 +77,7 @@ final class PlaygroundIT {
   }
 
   private static void awaitReady(CairnProcess playground) {
-    RealCluster.awaiting("the playground says that it is ready")
+    RealCluster.awaiting("the playground is ready")
         .failFast(() -> assertThat(playground.isAlive()).as(playground.logTail(60)).isTrue())
         .until(() -> playground.output().toLowerCase(Locale.ROOT).contains("ready"));
   }

@@ -86,7 +86,7 @@ final class RawTtlIT {
     assertThat(client.scan(EMPTY, EMPTY)).hasSize(500);
     assertThat(client.getKeyTTL(pairs.firstKey()).orElseThrow()).isPositive();
     client.batchPut(pairs, SOON_SECONDS);
-    RealCluster.awaiting("the end of a batch").until(() -> client.scan(EMPTY, EMPTY).isEmpty());
+    RealCluster.awaiting("the batch expires").until(() -> client.scan(EMPTY, EMPTY).isEmpty());
   }
 
   @Test
@@ -107,7 +107,7 @@ final class RawTtlIT {
   void expiredPairsAreReclaimed() {
     var before = deleted();
     client.batchPut(Corpus.random("space/", 5, 2_000), SOON_SECONDS);
-    RealCluster.awaiting("the sweep").until(() -> deleted() - before >= 2_000);
+    RealCluster.awaiting("expired pairs are deleted").until(() -> deleted() - before >= 2_000);
     assertThat(client.scan(EMPTY, EMPTY)).isEmpty();
   }
 
@@ -120,7 +120,7 @@ final class RawTtlIT {
   }
 
   private static void awaitGone(String key) {
-    RealCluster.awaiting("the end of " + key).until(() -> client.get(bytes(key)).isEmpty());
+    RealCluster.awaiting(key + " expires").until(() -> client.get(bytes(key)).isEmpty());
   }
 
   /// The number of expired pairs deleted, summed over all stores.

@@ -140,7 +140,7 @@ final class RawV2IT {
     client.put(bytes("soon"), bytes("v"), 2);
     client.put(bytes("later"), bytes("v"), 10_000);
     assertThat(client.getKeyTTL(bytes("later")).orElseThrow()).isBetween(9_800L, 10_000L);
-    RealCluster.awaiting("the end of a pair").until(() -> client.get(bytes("soon")).isEmpty());
+    RealCluster.awaiting("the pair expires").until(() -> client.get(bytes("soon")).isEmpty());
     assertThat(client.getKeyTTL(bytes("soon"))).isEmpty();
     assertThat(client.scan(EMPTY, EMPTY))
         .extracting(KvPair::getKey)

@@ -345,7 +345,7 @@ final class RawWireIT {
     public void onCompleted() {}
 
     void await(int responses) {
-      RealCluster.awaiting(responses + " answers")
+      RealCluster.awaiting(responses + " responses")
           .failFast(() -> assertThat(failures).isEmpty())
           .until(() ->
               received.stream().mapToInt(BatchCommandsResponse::getRequestIdsCount).sum()

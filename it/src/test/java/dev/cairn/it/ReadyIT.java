@@ -18,7 +18,7 @@ final class ReadyIT {
   static final ClusterExtension CLUSTER = new ClusterExtension(() -> RealCluster.withPds(3, 1));
 
   private static void await(Member member, String path, int status) {
-    RealCluster.awaiting(member.name() + " answers " + path + " with " + status)
+    RealCluster.awaiting(member.name() + " responds to " + path + " with " + status)
         .until(() -> member.status(path) == status);
   }
 
@@ -41,7 +41,7 @@ final class ReadyIT {
     var cluster = CLUSTER.cluster();
     cluster.members().forEach(member -> member.process().kill());
     cluster.pds().forEach(pd -> pd.process().start());
-    RealCluster.awaiting("a PD that leads and has heard of no Region")
+    RealCluster.awaiting("a PD leader without Region heartbeats")
         .until(() -> cluster.pds().stream().anyMatch(pd -> pd.status("/ready/regions") == 503));
     cluster.start();
     cluster.pds().forEach(pd -> await(pd, "/ready?level=full", 200));

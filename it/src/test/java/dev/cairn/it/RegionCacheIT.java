@@ -49,7 +49,7 @@ final class RegionCacheIT {
         splitAndScatter(random);
         int parts = cluster.pdView().regions().size();
         long before = users.stream().mapToLong(PrivateKeysLoad::completedCalls).sum();
-        RealCluster.awaiting("parts being merged, with users at work meanwhile")
+        RealCluster.awaiting("Regions merge while clients make progress")
             .until(() ->
                 cluster.pdView().regions().size() < parts
                     && users.stream().mapToLong(PrivateKeysLoad::completedCalls).sum() > before);

@@ -68,7 +68,7 @@ final class RemovedStoreIT {
       if (!dies) {
         leaving.process().stop(Duration.ofSeconds(30));
       }
-      assertThat(load.isAlive()).as("the load goes on").isTrue();
+      assertThat(load.isAlive()).as("the load is still running").isTrue();
     }
     // This process must stop connecting to it too.
     cluster.channels().forget(leaving.address());
@@ -76,7 +76,7 @@ final class RemovedStoreIT {
     assertThat(Ctl.run(cluster, "store", "remove-tombstone").output()).contains("successfully");
     try (var client = cluster.client();
         var user = PrivateKeysLoad.start(client.raw(), dies ? 0 : 1)) {
-      RealCluster.awaiting("nobody speaks of store " + id + " for " + QUIET)
+      RealCluster.awaiting("no connections or log lines for store " + id + " for " + QUIET)
           .pollInterval(Duration.ofSeconds(1))
           .during(QUIET)
           .atMost(QUIET.plusMinutes(1))

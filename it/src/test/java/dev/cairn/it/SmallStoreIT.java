@@ -30,7 +30,7 @@ final class SmallStoreIT {
 
   @Test
   void aStoreWithOneGibibyteStaysBelowItUnderAnyLoad(TestReporter reporter) throws IOException {
-    assumeTrue(Files.isDirectory(PROC), "this system does not tell how much memory a process took");
+    assumeTrue(Files.isDirectory(PROC), "no /proc to read a process's peak memory from");
     try (var pd = new StandalonePd()) {
       // The JVM options that the launcher derives from this limit.
       var store =

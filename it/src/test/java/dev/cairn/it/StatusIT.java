@@ -154,7 +154,7 @@ final class StatusIT {
   void everyDashboardAndAlertMetricExists() throws IOException {
     assumeTrue(
         ExternalProgram.isInstalled("prometheus"),
-        "Prometheus is not installed, so nobody reads the metrics: apt-get install prometheus");
+        "Prometheus is not installed: apt-get install prometheus");
     var dashboard = JSON.readTree(DEPLOY.resolve("grafana/cairn.json").toFile());
     try (var prometheus =
             new Prometheus(CLUSTER.cluster(), DEPLOY.resolve("prometheus/alerts.yml"));
@@ -172,13 +172,13 @@ final class StatusIT {
       }
       var key = org.tikv.shade.com.google.protobuf.ByteString.copyFromUtf8("metrics");
       for (String query : queries) {
-        RealCluster.awaiting("an answer to " + query)
+        RealCluster.awaiting("a result for " + query)
             .until(() -> {
               client.raw().put(key, key);
               return !prometheus.query(query).isEmpty();
             });
       }
-      RealCluster.awaiting("no rule to find anything in a healthy cluster")
+      RealCluster.awaiting("no alert fires in a healthy cluster")
           .untilAsserted(() -> {
             // With so few writes, a single slow one would set the 99th percentile.
             for (int i = 0; i < 100; i++) {

@@ -62,7 +62,8 @@ final class ThreePdsIT {
             .atMost(TSO_RECOVERY_TIMEOUT)
             .until(() -> timestamps.hasProgressedSince(faultNanos));
         outages.add(Duration.ofNanos(System.nanoTime() - faultNanos).toMillis());
-        RealCluster.awaiting("writes meanwhile").until(() -> load.hasProgressedSince(faultNanos));
+        RealCluster.awaiting("writes during the fault")
+            .until(() -> load.hasProgressedSince(faultNanos));
         // A new leader serves timestamps before anything else.
         RealCluster.awaiting("all Regions, known to the new leader")
             .until(() -> cluster.pdView().regions().size() >= regions);

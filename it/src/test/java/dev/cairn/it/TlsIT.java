@@ -51,7 +51,7 @@ final class TlsIT {
           List.of(
               "store", "--pd", PD, "--addr", STORES.getLast(), "--status-addr", STATUS.getLast()));
     }
-    RealCluster.awaiting("an answer to a client with a certificate")
+    RealCluster.awaiting("a successful write with a client certificate")
         .ignoreExceptionsInstanceOf(RuntimeException.class)
         .until(() -> {
           try (var client = client("client")) {

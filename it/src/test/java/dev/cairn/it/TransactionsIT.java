@@ -118,7 +118,7 @@ final class TransactionsIT {
     transaction(Map.of("d/left", "before", "j/left", "before")).prewrite().commit();
     var left = transaction(Map.of("d/left", "after", "j/left", "after"), SHORT_MILLIS);
     left.prewrite();
-    RealCluster.awaiting("the end of a lock's life")
+    RealCluster.awaiting("the lock's TTL expires")
         .until(() -> millis(connection.timestamp()) > millis(left.startTs()) + SHORT_MILLIS);
     assertThat(reader.get(bytes("j/left"), connection.timestamp())).isEqualTo(bytes("before"));
     assertThatThrownBy(() -> left.commitPrimary(connection.timestamp()))

@@ -47,7 +47,7 @@ final class WholeClusterKillIT {
     var early = cluster.stores().getFirst();
     cluster.pd().process().start();
     early.process().start();
-    RealCluster.awaiting("a store that is well but for that")
+    RealCluster.awaiting("the store is ready except for raft-peers-caught-up")
         .until(() -> early.status("/ready?exclude=raft-peers-caught-up") == 200);
     assertThat(early.status("/ready/raft-peers-caught-up")).isEqualTo(503);
     assertThat(early.status("/ready")).isEqualTo(503);

@@ -129,7 +129,7 @@ final class WordsIT {
   private static SequencedMap<Replica, RawChecksumResponse> checksumsOfRegionWith(
       com.google.protobuf.ByteString key) {
     var checksums = new LinkedHashMap<Replica, RawChecksumResponse>();
-    RealCluster.awaiting("checksums of a Region that stays as it is")
+    RealCluster.awaiting("checksums of all replicas at one epoch")
         .until(() -> {
           checksums.clear();
           CLUSTER.cluster().replicas(key).forEach(it -> checksums.put(it, it.checksum()));

@@ -43,7 +43,7 @@ public final class ChannelCache implements AutoCloseable {
     for (ManagedChannel channel : channels.values()) {
       try {
         if (!channel.awaitTermination(10, TimeUnit.SECONDS)) {
-          throw new IllegalStateException(channel + " does not end");
+          throw new IllegalStateException(channel + " did not terminate");
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();

@@ -120,7 +120,7 @@ public record Etcdctl(String address) {
     int awaitExit() {
       try {
         if (!process.waitFor(SECONDS_PER_COMMAND, TimeUnit.SECONDS)) {
-          throw new AssertionError("etcdctl does not end; it printed: " + output());
+          throw new AssertionError("etcdctl did not exit; its output: " + output());
         }
         reader.join();
         return process.exitValue();

@@ -60,7 +60,7 @@ public final class ExternalProgram implements AutoCloseable {
     process.destroyForcibly();
     try {
       if (!process.waitFor(30, TimeUnit.SECONDS)) {
-        throw new IllegalStateException(name + " does not die");
+        throw new IllegalStateException(name + " did not exit");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -49,7 +49,7 @@ public final class PdView {
       }
     }
     throw last == null
-        ? Status.UNAVAILABLE.withDescription("no PD leads").asRuntimeException()
+        ? Status.UNAVAILABLE.withDescription("no PD leader").asRuntimeException()
         : last;
   }
 

@@ -38,7 +38,7 @@ public final class Prometheus implements AutoCloseable {
             "--config.file=" + home.resolve("prometheus.yml"),
             "--storage.tsdb.path=" + home.resolve("data"),
             "--web.listen-address=" + address);
-    RealCluster.awaiting("Prometheus answers")
+    RealCluster.awaiting("Prometheus responds")
         .failFast("Prometheus has ended", program::hasExited)
         .ignoreException(UncheckedIOException.class)
         .until(() -> !callApi("query?query=up").isEmpty());
@@ -86,7 +86,7 @@ public final class Prometheus implements AutoCloseable {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while Prometheus is asked", e);
+      throw new IllegalStateException("interrupted while querying Prometheus", e);
     }
   }
 

@@ -157,7 +157,7 @@ public final class RealCluster implements AutoCloseable {
   }
 
   private void awaitPd(Member pd) {
-    awaiting(pd.name() + " knows who leads")
+    awaiting(pd.name() + " knows the PD leader")
         .until(() -> {
           channels.retryNow();
           return PDGrpc.newBlockingStub(channels.to(pd.address()))
@@ -242,7 +242,9 @@ public final class RealCluster implements AutoCloseable {
     for (var other : members()) {
       if (!other.equals(member)) {
         for (var pair : List.of(List.of(member, other), List.of(other, member))) {
-          var egress = Objects.requireNonNull(egressProxies.get(pair.getFirst()), "made by wired");
+          var egress =
+              Objects.requireNonNull(
+                  egressProxies.get(pair.getFirst()), "requires a partitionable cluster");
           egress.setState(pair.getLast().address(), state);
           egress.setState(pair.getLast().peerAddress(), state);
         }
@@ -252,7 +254,7 @@ public final class RealCluster implements AutoCloseable {
 
   /// The proxy in front of a store.
   public TcpProxy proxy(Member store) {
-    return Objects.requireNonNull(proxies.get(store), "made by behindProxies");
+    return Objects.requireNonNull(proxies.get(store), "requires a cluster from behindProxies");
   }
 
   /// PD and the stores.
@@ -291,7 +293,7 @@ public final class RealCluster implements AutoCloseable {
   /// one per store if there are fewer stores.
   public void awaitReplicated() {
     int wanted = Math.min(REPLICAS, stores.size());
-    awaiting(wanted + " replicas of everything, with a leader")
+    awaiting(wanted + " replicas and a leader for every Region")
         .failFast("a process is dead", () -> !members().stream().allMatch(this::isAlive))
         .until(() -> {
           channels.retryNow();
@@ -304,7 +306,7 @@ public final class RealCluster implements AutoCloseable {
 
   /// Waits until no operator is running and everything is replicated. PD may start new ones later.
   public void awaitSettled() {
-    awaiting("the end of all operators").until(() -> !pdView.hasRunningOperators());
+    awaiting("all operators finish").until(() -> !pdView.hasRunningOperators());
     awaitReplicated();
   }
 
@@ -315,7 +317,7 @@ public final class RealCluster implements AutoCloseable {
     keys.forEach(key -> request.addSplitKeys(ByteString.copyFromUtf8(key)));
     var response = pdView.longDeadlineStub().splitAndScatterRegions(request.build());
     if (response.getSplitFinishedPercentage() != 100) {
-      throw new AssertionError("not all Regions were divided: " + response);
+      throw new AssertionError("not all Regions were split: " + response);
     }
     // PD responds as soon as scattering has started.
     awaitSettled();
@@ -393,7 +395,7 @@ public final class RealCluster implements AutoCloseable {
     return stores.stream()
         .filter(store -> store.address().equals(address))
         .findFirst()
-        .orElseThrow(() -> new AssertionError("PD knows a store at " + address));
+        .orElseThrow(() -> new AssertionError("PD reports an unknown store at " + address));
   }
 
   /// PD's view and the tail of every log, for failure messages.
@@ -402,7 +404,7 @@ public final class RealCluster implements AutoCloseable {
     try {
       text.append(pdView.describe());
     } catch (StatusRuntimeException e) {
-      text.append("PD does not answer: ").append(e.getMessage());
+      text.append("PD does not respond: ").append(e.getMessage());
     }
     for (Member member : members()) {
       text.append("\n=== ").append(member.name()).append(" at ").append(member.address());

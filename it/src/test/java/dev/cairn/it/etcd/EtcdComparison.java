@@ -58,7 +58,7 @@ final class EtcdComparison {
 
   private void compare(int step, Object request, String expected, String response) {
     assertThat(response)
-        .as("seed %d, step %d, after\n%s\nasked\n%s", seed, step, recent, request)
+        .as("seed %d, step %d, after\n%s\nrequest\n%s", seed, step, recent, request)
         .isEqualTo(expected);
     recent.add(request + "→ " + expected);
     if (recent.size() > 5) {
@@ -103,7 +103,7 @@ final class EtcdComparison {
       }
       events.addAll(response.getEventsList());
     }
-    ((ClientCallStreamObserver<WatchRequest>) stream).cancel("heard enough", null);
+    ((ClientCallStreamObserver<WatchRequest>) stream).cancel("all expected events received", null);
     return transcript.append(events).toString();
   }
 
@@ -122,7 +122,7 @@ final class EtcdComparison {
       throws InterruptedException {
     var response = responses.poll(20, TimeUnit.SECONDS);
     if (response == null) {
-      throw new AssertionError("a watch hears nothing more");
+      throw new AssertionError("timed out waiting for a watch response");
     }
     return response;
   }

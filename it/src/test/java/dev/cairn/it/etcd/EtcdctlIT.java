@@ -21,7 +21,7 @@ final class EtcdctlIT {
   static void start() {
     assumeTrue(
         ExternalProgram.isInstalled("etcdctl"),
-        "etcdctl is not installed, so PD cannot be asked with it: apt-get install etcd-client");
+        "etcdctl is not installed: apt-get install etcd-client");
     pd = new StandalonePd();
   }
 
@@ -107,7 +107,7 @@ final class EtcdctlIT {
       ctl.run("put", "lease/kept", "", "--lease=" + kept);
       var lease = grant(10);
       ctl.run("put", "lease/short", "", "--lease=" + lease);
-      RealCluster.awaiting("the end of the short lease")
+      RealCluster.awaiting("the short lease expires")
           .until(() -> ctl.run("get", "lease/short").isEmpty());
       assertThat(ctl.run("lease", "timetolive", lease)).contains("already expired");
       assertThat(ctl.run("lease", "timetolive", kept, "--keys")).contains("lease/kept");
@@ -142,7 +142,7 @@ final class EtcdctlIT {
     try (var holder = etcdctl().start("lock", "door")) {
       holder.awaitOutput("door/");
       try (var next = etcdctl().start("lock", "door", "echo", "inside")) {
-        RealCluster.awaiting("somebody at the door")
+        RealCluster.awaiting("a second client waits for the lock")
             .until(() ->
                 etcdctl().run("get", "door/", "--prefix", "--keys-only").contains("\n\ndoor/"));
         assertThat(next.output()).isEmpty();

@@ -101,7 +101,7 @@ public final class OfficialBank implements AutoCloseable {
     long now = client.timestamp();
     int sum = accounts.stream().mapToInt(account -> balance(account, now)).sum();
     if (sum != ACCOUNTS * INITIAL_BALANCE) {
-      violation.compareAndSet(null, "at " + now + " there were " + sum);
+      violation.compareAndSet(null, "at " + now + " the total was " + sum);
     }
     sums.incrementAndGet();
   }
@@ -110,7 +110,7 @@ public final class OfficialBank implements AutoCloseable {
   public void awaitProgress() {
     int moved = transfers.get();
     int added = sums.get();
-    RealCluster.awaiting("money to be moved and added up")
+    RealCluster.awaiting("more transfers and checks of the total")
         .until(() -> transfers.get() > moved + TRANSFER_THREADS && sums.get() > added + 1);
   }
 
@@ -130,7 +130,7 @@ public final class OfficialBank implements AutoCloseable {
 
   @Override
   public String toString() {
-    return "%s transfers, %s sums, %s refusals, the last: %s"
+    return "%s transfers, %s sums, %s failures, the last: %s"
         .formatted(transfers, sums, failures, lastFailure);
   }
 }

@@ -107,7 +107,7 @@ public final class RecordedLoad implements AutoCloseable {
         operations.stream()
             .filter(operation -> operation.outcome() instanceof RegisterOutcome.Unknown)
             .count();
-    return "%d operations, %d of unknown fate (the last failure: %s)"
+    return "%d operations, %d with unknown outcome (the last failure: %s)"
         .formatted(operations.size(), unknown, lastFailure);
   }
 
