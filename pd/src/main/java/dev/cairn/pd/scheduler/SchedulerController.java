@@ -193,8 +193,8 @@ public final class SchedulerController {
     throw new IllegalArgumentException(scheduler.name() + " does not take a list of stores");
   }
 
-  /// Disables a scheduler and resets its settings. Returns false if it is not enabled. Durable when
-  /// this returns.
+  /// Disables a scheduler, resets its settings and ends its pause. Returns false if it is not
+  /// enabled. Durable when this returns.
   public boolean remove(String name) {
     var scheduler = active.get(name);
     if (scheduler == null) {
@@ -206,6 +206,7 @@ public final class SchedulerController {
         SchedulerType.of(name).isEnabledByDefault() ? batch.put(key, OFF) : batch.delete(key));
     scheduler.settings().reset();
     active.remove(name);
+    pausedUntilNanos.remove(name);
     log.atInfo().addKeyValue("scheduler", name).log("scheduler removed");
     return true;
   }
