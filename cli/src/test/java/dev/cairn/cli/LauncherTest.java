@@ -170,7 +170,14 @@ final class LauncherTest {
   @Test
   void aReleaseRunsWithoutACompiler() throws IOException, InterruptedException {
     javaHome("25");
-    for (var file : List.of("LICENSE", "README.md", "docs/page", "deploy/unit")) {
+    for (var file :
+        List.of(
+            "LICENSE",
+            "README.md",
+            "ARCHITECTURE.md",
+            "CONTRIBUTING.md",
+            "docs/page",
+            "deploy/unit")) {
       box.write(file, "");
     }
     box.succeeds("-c", "tar -xzf \"$(./cairn release)\"");

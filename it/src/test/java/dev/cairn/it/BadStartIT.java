@@ -86,7 +86,7 @@ final class BadStartIT {
       store.start();
       RealCluster.awaiting("the store serves its own cluster again")
           .failFast(() -> assertThat(store.isAlive()).as(store.logTail(40)).isTrue())
-          .until(() -> store.output().split("Store serves", -1).length == 3);
+          .until(() -> store.output().split("store is serving", -1).length == 3);
     }
   }
 
@@ -237,7 +237,7 @@ final class BadStartIT {
   private static void awaitServing(CairnProcess store) {
     RealCluster.awaiting("the store serves")
         .failFast(() -> assertThat(store.isAlive()).as(store.logTail(40)).isTrue())
-        .until(() -> store.output().contains("Store serves"));
+        .until(() -> store.output().contains("store is serving"));
   }
 
   private static void assertServing() {

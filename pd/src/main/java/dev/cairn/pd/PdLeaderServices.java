@@ -118,11 +118,7 @@ final class PdLeaderServices implements LeadershipListener {
     var env = dependencies.env();
     var config = dependencies.config();
     var membership = dependencies.membership();
-    if (membership.clusterId() == 0) {
-      long id = Math.max(1, env.dice().nextLong() & ID_MASK);
-      leaderTerm.apply(new MetaBatch().put(MetaKeys.CLUSTER_ID, id));
-    }
-    dependencies.directory().bindToCluster(membership.clusterId());
+    initClusterId(leaderTerm);
     var membershipService = openMembershipService(leaderTerm);
 
     var ids = new IdAllocator(leaderTerm);
@@ -187,12 +183,26 @@ final class PdLeaderServices implements LeadershipListener {
     scheduleRepeating(timer, TSO_TICK, oracle::updateBoundIfNeeded);
     var gcController = openGcController(driver, gc, oracle);
     scheduleRepeating(timer, TICK, gcController::tick);
+    logReady(leaderTerm);
+    return new RunningServices(service, etcd, gcController, List.of(jobLoop, timer));
+  }
+
+  /// The first leader chooses the cluster id; every leader records it in its data directory.
+  private void initClusterId(LeaderTerm leaderTerm) {
+    var membership = dependencies.membership();
+    if (membership.clusterId() == 0) {
+      long id = Math.max(1, dependencies.env().dice().nextLong() & ID_MASK);
+      leaderTerm.apply(new MetaBatch().put(MetaKeys.CLUSTER_ID, id));
+    }
+    dependencies.directory().bindToCluster(membership.clusterId());
+  }
+
+  private void logReady(LeaderTerm leaderTerm) {
     log.atInfo()
-        .addKeyValue("cluster", Long.toUnsignedString(membership.clusterId()))
+        .addKeyValue("cluster", Long.toUnsignedString(dependencies.membership().clusterId()))
         .addKeyValue("term", leaderTerm.term())
         .addKeyValue("client_url", dependencies.self().clientUrls().getFirst())
         .log("PD leader is ready to serve");
-    return new RunningServices(service, etcd, gcController, List.of(jobLoop, timer));
   }
 
   private GcStateManager openGc(

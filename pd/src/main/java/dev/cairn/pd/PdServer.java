@@ -14,6 +14,7 @@ import dev.cairn.engine.rocks.RocksOptions;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.debug.DebugRoutes;
 import dev.cairn.net.placement.BackgroundMarker;
+import dev.cairn.net.ready.NamedCheck;
 import dev.cairn.net.ready.Readiness;
 import dev.cairn.net.ready.ReadyMetrics;
 import dev.cairn.net.ready.ReadyRoutes;
@@ -142,37 +143,18 @@ public final class PdServer implements AutoCloseable {
     var local = openReplica(env, config, tls, directory, onFatal, resources);
     var membership = local.membership();
     var leaderServicesRef = new AtomicReference<@Nullable PdLeaderServices>();
-    var readinessInputs =
-        new PdReadinessChecks.Dependencies(
-            () -> failureCause(failure),
-            local.replica()::leader,
-            local.replica()::lag,
-            () -> knowsRegions(leaderServicesRef.get()),
-            threads);
-    var readiness =
-        Readiness.open(unwatched, "pd-ready", PdReadinessChecks.of(readinessInputs), onFatal);
+    var checks = readinessChecks(failure, local, leaderServicesRef::get, threads);
+    var readiness = Readiness.open(unwatched, "pd-ready", checks, onFatal);
     resources.add(readiness::close);
     var listenAddress = new HostPort(listen.socketHost(), listen.port());
     var routeDependencies =
         new LocalStatusRoutes.Dependencies(slowQueryPool, env.loops(), tls.tls());
     var metrics = new PrometheusRegistry();
     var routes =
-        statusRoutes(
-            () -> failureCause(failure),
-            readiness,
-            leaderServicesRef::get,
-            routeDependencies,
-            metrics);
+        statusRoutes(failure, readiness, leaderServicesRef::get, routeDependencies, metrics)
+            .withSlowRoutes(extraRoutes);
     var times = new RpcLatencyMetrics(metrics, env.clock());
-    var port =
-        ClientPort.open(
-            listenAddress,
-            membership,
-            routes.withSlowRoutes(extraRoutes),
-            tls,
-            VERSION,
-            times,
-            env.clock());
+    var port = ClientPort.open(listenAddress, membership, routes, tls, VERSION, times, env.clock());
     resources.add(port::close);
     var boundUrl = advertised.withBoundPort(port.portNumber());
     var stored = membership.self();
@@ -247,6 +229,20 @@ public final class PdServer implements AutoCloseable {
         .log("PD started");
   }
 
+  private static List<NamedCheck> readinessChecks(
+      CompletableFuture<Void> failure,
+      LocalReplica local,
+      Supplier<@Nullable PdLeaderServices> leaderServices,
+      WatchedLoops threads) {
+    return PdReadinessChecks.of(
+        new PdReadinessChecks.Dependencies(
+            () -> failureCause(failure),
+            local.replica()::leader,
+            local.replica()::lag,
+            () -> knowsRegions(leaderServices.get()),
+            threads));
+  }
+
   /// False only before startup, or on a leader that lacks heartbeats from most Regions.
   private static boolean knowsRegions(@Nullable PdLeaderServices leaderServices) {
     var driver = driver(leaderServices);
@@ -270,7 +266,7 @@ public final class PdServer implements AutoCloseable {
   }
 
   private static LocalStatusRoutes statusRoutes(
-      Supplier<@Nullable Throwable> stopped,
+      CompletableFuture<Void> failure,
       Readiness readiness,
       Supplier<@Nullable PdLeaderServices> leaderServices,
       LocalStatusRoutes.Dependencies routeDependencies,
@@ -281,7 +277,7 @@ public final class PdServer implements AutoCloseable {
         metrics, () -> gcStates(leaderServices.get()), () -> driver(leaderServices.get()));
     PdMetrics.register(metrics, () -> driver(leaderServices.get()));
     var cheapRoutes = new ArrayList<>(ReadyRoutes.of(readiness));
-    cheapRoutes.add(StatusRoutes.live(() -> livenessProblems(stopped.get())));
+    cheapRoutes.add(StatusRoutes.live(() -> livenessProblems(failureCause(failure))));
     var slowRoutes = new ArrayList<>(DebugRoutes.all());
     slowRoutes.add(StatusRoutes.metrics(metrics));
     return new LocalStatusRoutes(cheapRoutes, slowRoutes, routeDependencies);

@@ -175,7 +175,7 @@ public final class StoreServer implements AutoCloseable {
     teardown.push("status", statusPort::close);
     status = statusPort;
 
-    LOG.atInfo().addKeyValue("pd", config.pd().endpoints()).log("Store is connecting to PD");
+    LOG.atInfo().addKeyValue("pd", config.pd().endpoints()).log("store is connecting to PD");
     long clusterId = PdClient.await(cluster.pd().clusterId());
     dataDir.checkCluster(clusterId);
     return new ClusterHandles(dataDir, format, cluster, clusterId, pdContact, statusPort.address());
@@ -257,7 +257,7 @@ public final class StoreServer implements AutoCloseable {
         .addKeyValue("status", started.statusAddress)
         .addKeyValue("cluster", Long.toUnsignedString(clusterId))
         .addKeyValue("memory", context.memory())
-        .log("Store serves");
+        .log("store is serving");
   }
 
   /// Opens the pool for reads and transaction commands that miss the block cache.
@@ -381,8 +381,8 @@ public final class StoreServer implements AutoCloseable {
       int left = ShutdownLeaderTransfer.run(started.store, context.env(), timeout);
       LOG.atInfo()
           .addKeyValue("store", started.store.id())
-          .addKeyValue("leadershipsLeft", left)
-          .log("Store is stopping");
+          .addKeyValue("leaders_left", left)
+          .log("store is stopping");
     }
     started.grpc.closePort(CALLS_GRACE);
     teardown.close();

@@ -42,9 +42,9 @@ final class Teardown implements AutoCloseable {
         next.step.run();
       } catch (IOException | RuntimeException failed) {
         LOG.atWarn()
-            .addKeyValue("what", next.name)
+            .addKeyValue("resource", next.name)
             .setCause(failed)
-            .log("Failed to close a resource; closing the remaining ones");
+            .log("failed to close a resource; closing the remaining ones");
       }
     }
   }

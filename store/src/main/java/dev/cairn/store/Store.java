@@ -7,7 +7,6 @@ import dev.cairn.base.env.Loops;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.engine.replicated.DiskUsage;
-import dev.cairn.engine.replicated.ReadFrom;
 import dev.cairn.engine.replicated.ReadGuard;
 import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionContext;
@@ -349,8 +348,8 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   }
 
   /// Publishes the resolved ts of Regions returned by [#leaderRegions]: nothing more commits at or
-  /// below it, so all replicas can serve stale reads ([ReadFrom.Past]) up to it. Call it
-  /// periodically, from one thread.
+  /// below it, so all replicas can serve stale reads up to it. Call it periodically, from one
+  /// thread.
   public void publishResolvedTs(Map<RegionView, Long> resolved) {
     replicaReads.publishResolvedTs(resolved);
   }

@@ -124,8 +124,8 @@ final class StoreTicker implements AutoCloseable {
       logger
           .atWarn()
           .addKeyValue("store", store)
-          .addKeyValue("availableBytes", space.available)
-          .addKeyValue("reserveBytes", deps.disk.reserveBytes(space.total))
+          .addKeyValue("available_bytes", space.available)
+          .addKeyValue("reserve_bytes", deps.disk.reserveBytes(space.total))
           .log(
               switch (now) {
                 case NORMAL -> "disk space recovered; writes are accepted again";

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// @param <C> the commands that it receives
 /// @param <R> the results that its apply tasks report
 public interface RaftStateMachine<C, R> {
-  /// Creates the state machine of a group that is being opened.
+  /// Creates the state machine of a group that is being opened. The group is incomplete until this
+  /// returns, so it must not send to `inbox` or call anything of `group` that posts an event.
   interface Factory<C, R> {
     RaftStateMachine<C, R> create(Group group, GroupInbox<C, R> inbox);
   }

@@ -91,7 +91,7 @@ public final class RegionHeartbeats {
       if (!disconnected) {
         disconnected = true;
         LOG.atWarn()
-            .addKeyValue("why", reason)
+            .addKeyValue("reason", reason)
             .log("region heartbeat stream to PD lost; buffering heartbeats and reconnecting");
       }
     }

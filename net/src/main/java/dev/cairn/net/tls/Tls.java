@@ -140,7 +140,7 @@ public final class Tls implements AutoCloseable {
     }
     lastWarning = now;
     LOG.atLevel(expired ? Level.ERROR : Level.WARN)
-        .addKeyValue("until", expiry)
+        .addKeyValue("expires", expiry)
         .addKeyValue("file", config.certPath())
         .log(
             expired
@@ -156,7 +156,7 @@ public final class Tls implements AutoCloseable {
       if (!loaded.equals(credentials)) {
         install(loaded);
         LOG.atInfo()
-            .addKeyValue("until", loaded.chain().getFirst().getNotAfter().toInstant())
+            .addKeyValue("expires", loaded.chain().getFirst().getNotAfter().toInstant())
             .log("reloaded TLS certificates; they apply to new connections");
       }
       reloadFailing = false;

@@ -104,7 +104,7 @@ public final class StoreHealthTracker {
     if (thresholdReached) {
       log.atWarn()
           .addKeyValue("store", store)
-          .addKeyValue("missed_looks", consecutive)
+          .addKeyValue("missed_probes", consecutive)
           .log(
               "store failed its health checks or sends no heartbeats; it gets no leaders until it recovers;"
                   + " check its process and its network");

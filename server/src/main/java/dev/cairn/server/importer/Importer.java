@@ -121,7 +121,7 @@ public final class Importer {
         LOG.atWarn()
             .addKeyValue("file", path(name))
             .addKeyValue("reason", failed)
-            .log("Cannot delete an unused import file; it will be deleted at the next start");
+            .log("cannot delete an unused import file; it will be deleted at the next start");
       }
     }
   }

@@ -74,6 +74,6 @@ public final class SlowLog implements CompletedRequest.Listener {
     }
     var source = request.context().getRequestSource();
     line = source.isEmpty() ? line : line.addKeyValue("source", source);
-    (suppressed == 0 ? line : line.addKeyValue("more_left_out", suppressed)).log("Slow request");
+    (suppressed == 0 ? line : line.addKeyValue("suppressed", suppressed)).log("slow request");
   }
 }

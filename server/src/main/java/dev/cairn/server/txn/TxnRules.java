@@ -113,7 +113,8 @@ public record TxnRules(RawFormat format, int keyBytesMax, long responseBytesMax)
     return context.getApiVersion() == APIVersion.V2 ? first == 'x' : first == 'm' || first == 't';
   }
 
-  /// PD detects API V2 by the start of this text, also across releases, so it must not change.
+  /// PD detects API V2 by the words "to a store of API V2 takes keys of", also across releases, so
+  /// they must not change.
   private static String invalidKeyMessage(String command, Context context, byte[] key) {
     return command
         + " to a store of API V2 takes keys of "

@@ -155,7 +155,9 @@ public final class PdNode implements RaftEndpoint {
       var url = List.of(SimPdCluster.url(machine));
       var joinResult =
           pdCluster.callAndWait(
-              machine, services -> services.roster().join(machine.name(), url), JOIN_TIMEOUT_NANOS);
+              machine,
+              services -> services.membershipService().join(machine.name(), url),
+              JOIN_TIMEOUT_NANOS);
       known = joinResult == null ? null : joinResult.initializeStorage(engine, log, disk);
     }
     return known;
@@ -232,9 +234,10 @@ public final class PdNode implements RaftEndpoint {
       incarnation.etcd =
           SimEtcdService.open(env, leaderTerm, membership, cluster.mutant(), this::onLeaderError);
       var serving = env.loops().open("pd", this::onLeaderError);
-      var roster = new MembershipService(leaderTerm, membership, env.dice());
+      var membershipService = new MembershipService(leaderTerm, membership, env.dice());
       int term = Math.toIntExact(leaderTerm.term());
-      var services = new SimPdServices(term, membership, roster, driver, oracle, ids, this::send);
+      var services =
+          new SimPdServices(term, membership, membershipService, driver, oracle, ids, this::send);
       serving.execute(() -> tick(services, serving));
       incarnation.serving = serving;
       incarnation.services = services;
@@ -245,7 +248,7 @@ public final class PdNode implements RaftEndpoint {
       send(services.driver().tick());
       services.driver().save();
       services.oracle().updateBoundIfNeeded();
-      services.roster().tick();
+      services.membershipService().tick();
       var _ = serving.schedule(TICK, () -> tick(services, serving));
     }
 

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 public record SimPdServices(
     int term,
     Membership membership,
-    MembershipService roster,
+    MembershipService membershipService,
     PlacementDriver driver,
     TsoAllocator oracle,
     IdAllocator ids,
@@ -40,7 +40,7 @@ public record SimPdServices(
   /// Removes the named member, which then rejoins by itself. Returns the outcome for the trace.
   public String replaceMember(String name) {
     try {
-      roster.remove(roster.find(name).id());
+      membershipService.remove(membershipService.find(name).id());
       return name + " is removed";
     } catch (MembershipException e) {
       return String.valueOf(e.getMessage());

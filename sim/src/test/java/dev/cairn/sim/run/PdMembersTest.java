@@ -66,8 +66,8 @@ final class PdMembersTest {
         .pd()
         .call(
             cluster.clients().getFirst(),
-            room -> {
-              room.roster().setLeaderPriority(name, priority);
+            services -> {
+              services.membershipService().setLeaderPriority(name, priority);
               return name;
             },
             _ -> {});

@@ -86,8 +86,8 @@ final class QuorumLossTracker {
     if (lost.size() > regionsWithoutQuorum) {
       log.atWarn()
           .addKeyValue("regions", lost.size())
-          .addKeyValue("first", lost.subList(0, Math.min(LOGGED_REGIONS_MAX, lost.size())))
-          .addKeyValue("silent_stores", downSince.keySet())
+          .addKeyValue("examples", lost.subList(0, Math.min(LOGGED_REGIONS_MAX, lost.size())))
+          .addKeyValue("unresponsive_stores", downSince.keySet())
           .log(
               "regions have lost their quorum and are unavailable until these stores return; if"
                   + " the stores are permanently lost, see 'cairn ctl unsafe-recovery --help'");

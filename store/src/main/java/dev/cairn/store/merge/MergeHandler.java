@@ -106,7 +106,7 @@ public final class MergeHandler {
     peer.invalidateReads();
     log.atInfo()
         .addKeyValue("region", group.id())
-        .addKeyValue("into", source.targetId())
+        .addKeyValue("target", source.targetId())
         .log("region merge prepared");
     publishAndResume(prepared.index());
     if (!peer.isStopped()) {
@@ -188,7 +188,7 @@ public final class MergeHandler {
     log.atInfo()
         .addKeyValue("region", group.id())
         .addKeyValue("source", committed.source().id())
-        .addKeyValue("leads", group.isLeader())
+        .addKeyValue("is_leader", group.isLeader())
         .addKeyValue("range", peer.region().range())
         .log("region merge committed");
     services.regions().claim(peer.region());

@@ -21,7 +21,8 @@ public sealed interface PeerLifecycle {
   /// The peer takes part in Raft. It may still be uninitialized.
   record Running() implements PeerLifecycle {}
 
-  /// The peer has claimed the range of a received snapshot.
+  /// The peer has claimed the range of a received snapshot. This state ends within the same Raft
+  /// step, so no other message is handled in it.
   record SnapshotAccepted(ReceivedSnapshot files) implements PeerLifecycle {}
 
   /// Another thread is installing a snapshot, which cannot be interrupted.

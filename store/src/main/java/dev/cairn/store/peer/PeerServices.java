@@ -51,7 +51,8 @@ public record PeerServices(
   public @Nullable RegionError submit(long region, PeerMessage request) {
     return multiRaft.trySend(region, request)
         ? null
-        : new RegionError.ServerBusy("too many requests wait for this region", BUSY_BACKOFF_MILLIS);
+        : new RegionError.ServerBusy(
+            "too many pending requests for this region", BUSY_BACKOFF_MILLIS);
   }
 
   /// The applied state of a Region's peer on this store, which may be a tombstone. Reads the

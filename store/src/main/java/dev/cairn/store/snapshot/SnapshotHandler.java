@@ -176,11 +176,13 @@ public final class SnapshotHandler {
     switch (peer.lifecycle()) {
       case PeerLifecycle.ApplyingSnapshot(var incoming, var destroyAfter, _) ->
           peer.transitionTo(new PeerLifecycle.ApplyingSnapshot(incoming, destroyAfter, true));
-      case PeerLifecycle.Running _, PeerLifecycle.SnapshotAccepted _ -> {
+      case PeerLifecycle.Running _ -> {
         peer.transitionTo(new PeerLifecycle.Stopped());
         startYielding();
       }
       case PeerLifecycle.Stopped _ -> startYielding();
+      case PeerLifecycle.SnapshotAccepted _ ->
+          throw new IllegalStateException("message handled while Raft decides on a snapshot");
       // The range becomes free when the data is deleted.
       case PeerLifecycle.Destroying _ -> {}
     }

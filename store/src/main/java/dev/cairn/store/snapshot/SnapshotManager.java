@@ -135,13 +135,14 @@ public final class SnapshotManager implements AutoCloseable {
           message,
           built.get().files(),
           result -> {
+            boolean delivered = result == Transport.SnapshotResult.DELIVERED;
             log.atInfo()
                 .addKeyValue("region", group.id())
                 .addKeyValue("to", to.store())
                 .addKeyValue("index", built.get().meta().index())
                 .addKeyValue("result", result)
-                .log("snapshot sent");
-            onSendFinished(directory, result == Transport.SnapshotResult.DELIVERED, callback);
+                .log(delivered ? "snapshot sent" : "snapshot not delivered; Raft retries it");
+            onSendFinished(directory, delivered, callback);
           });
     } catch (IOException e) {
       throw new UncheckedIOException("cannot build a snapshot in " + directory, e);

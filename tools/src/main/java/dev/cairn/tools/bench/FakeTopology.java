@@ -28,7 +28,7 @@ public record FakeTopology(int regions, int stores) {
   Store store(long id) {
     return Store.newBuilder()
         .setId(id)
-        .setAddress("pretend-" + id + ":20160")
+        .setAddress("simulated-" + id + ":20160")
         .setVersion("8.5.0")
         .build();
   }
