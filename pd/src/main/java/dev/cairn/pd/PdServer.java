@@ -14,8 +14,8 @@ import dev.cairn.engine.rocks.RocksOptions;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.debug.DebugRoutes;
 import dev.cairn.net.placement.BackgroundMarker;
-import dev.cairn.net.ready.NamedCheck;
 import dev.cairn.net.ready.Readiness;
+import dev.cairn.net.ready.ReadyCheck;
 import dev.cairn.net.ready.ReadyMetrics;
 import dev.cairn.net.ready.ReadyRoutes;
 import dev.cairn.net.status.RuntimeMetrics;
@@ -229,7 +229,7 @@ public final class PdServer implements AutoCloseable {
         .log("PD started");
   }
 
-  private static List<NamedCheck> readinessChecks(
+  private static List<ReadyCheck> readinessChecks(
       CompletableFuture<Void> failure,
       LocalReplica local,
       Supplier<@Nullable PdLeaderServices> leaderServices,

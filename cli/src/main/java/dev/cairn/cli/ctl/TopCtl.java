@@ -110,7 +110,7 @@ final class TopCtl implements Callable<Integer> {
     after.forEach((store, now) -> {
       var previous = before.get(store);
       if (now == null || previous == null) {
-        table.row(store, "does not answer", "", "", "", "", "", "", "");
+        table.row(store, "unreachable", "", "", "", "", "", "", "");
         return;
       }
       double requests =
