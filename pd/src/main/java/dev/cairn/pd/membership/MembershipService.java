@@ -105,7 +105,9 @@ public final class MembershipService {
     if (peerUrls.isEmpty() || !peerUrls.stream().allMatch(MembershipService::isValidPeerUrl)) {
       throw rejection(
           Reason.INVALID_PEER_URL,
-          "a member needs a peer URL of the form http://host:port (--peer-urls), not " + peerUrls);
+          "a member needs a peer URL of the form http://host:port, or https://host:port with TLS"
+              + " (--peer-urls), not "
+              + peerUrls);
     }
   }
 
@@ -113,7 +115,9 @@ public final class MembershipService {
   private static boolean isValidPeerUrl(String url) {
     try {
       var uri = new URI(url);
-      return "http".equals(uri.getScheme()) && uri.getHost() != null && uri.getPort() > 0;
+      return ("http".equals(uri.getScheme()) || "https".equals(uri.getScheme()))
+          && uri.getHost() != null
+          && uri.getPort() > 0;
     } catch (URISyntaxException _) {
       return false;
     }
@@ -127,8 +131,13 @@ public final class MembershipService {
                 existing.name(), String.join(",", existing.peerUrls()), state, existing.id()));
   }
 
+  /// Ignores the scheme, as connections do: a stored URL may predate a change to TLS.
   private static boolean overlap(List<String> left, List<String> right) {
-    return !Collections.disjoint(left, right);
+    return !Collections.disjoint(withoutScheme(left), withoutScheme(right));
+  }
+
+  private static List<String> withoutScheme(List<String> urls) {
+    return urls.stream().map(url -> url.replaceFirst("^https?://", "")).toList();
   }
 
   private Member applyAddLearner(String name, List<String> peerUrls) {

@@ -32,21 +32,52 @@ final class MembershipServiceTest {
 
   @Test
   void joiningMemberIsALearnerUntilCaughtUp() {
-    var enrolment = service.join("d", NEW);
-    assertThat(names(enrolment.members())).containsExactly("a", "b", "c");
-    assertThat(enrolment.learners()).extracting(Member::id).containsExactly(enrolment.self());
-    three.setHealth(enrolment.self(), LAGS);
+    var joinState = service.join("d", NEW);
+    assertThat(names(joinState.members())).containsExactly("a", "b", "c");
+    assertThat(joinState.learners()).extracting(Member::id).containsExactly(joinState.self());
+    three.setHealth(joinState.self(), LAGS);
     service.tick();
     assertThat(three.configuration())
-        .isEqualTo(Configuration.of(PeerSet.of(1, 2, 3), PeerSet.of(enrolment.self())));
-    assertThatThrownBy(() -> service.promote(enrolment.self()))
+        .isEqualTo(Configuration.of(PeerSet.of(1, 2, 3), PeerSet.of(joinState.self())));
+    assertThatThrownBy(() -> service.promote(joinState.self()))
         .hasMessageContaining("not caught up");
 
-    three.setHealth(enrolment.self(), WELL);
+    three.setHealth(joinState.self(), WELL);
     service.tick();
-    assertThat(three.configuration()).isEqualTo(Configuration.ofVoters(1, 2, 3, enrolment.self()));
+    assertThat(three.configuration()).isEqualTo(Configuration.ofVoters(1, 2, 3, joinState.self()));
     assertThat(names(three.membership().voters())).containsExactly("a", "b", "c", "d");
     assertThat(three.membership().learners()).isEmpty();
+  }
+
+  @Test
+  void memberJoinsWithAnHttpsPeerUrl() {
+    service.join("d", List.of("https://d:2380"));
+    assertThat(service.find("d").peerUrls()).containsExactly("https://d:2380");
+  }
+
+  @Test
+  void peerUrlCanBeUpdatedToHttps() {
+    service.updatePeerUrls(1, List.of("https://a:2380"));
+    assertThat(service.find("a").peerUrls()).containsExactly("https://a:2380");
+  }
+
+  /// Stored URLs keep their `http` scheme when TLS is enabled on an existing cluster.
+  @Test
+  void anAddressIsTakenWhateverItsScheme() {
+    var addressOfB = List.of("https://b:2380");
+    assertThatThrownBy(() -> service.join("d", addressOfB))
+        .hasMessageContaining("PD 'b' at http://b:2380 is already a member");
+    assertThatThrownBy(() -> service.updatePeerUrls(1, addressOfB))
+        .hasMessageContaining("already uses this peer URL");
+    assertThat(service.isPeerUrlTaken(1, addressOfB)).isTrue();
+  }
+
+  @Test
+  void malformedPeerUrlIsRejected() {
+    for (var url : List.of("ftp://d:2380", "d:2380", "//d:2380", "https://d", "https://d 1:2380")) {
+      assertThatThrownBy(() -> service.join("d", List.of(url)))
+          .hasMessageContaining("a member needs a peer URL of the form");
+    }
   }
 
   @Test
