@@ -54,15 +54,15 @@ public record PdConfig(
   /// The defaults: 3 replicas, a store is down after 30 minutes, a TSO window of 3 seconds.
   public static PdConfig of(Path dataDir, String clientUrl) {
     return new PdConfig(
-        "pd",
+        /* name= */ "pd",
         dataDir,
         clientUrl,
-        "",
+        /* advertiseClientUrl= */ "",
         PdPeers.NONE,
         ScheduleConfig.DEFAULT,
         ReplicationConfig.DEFAULT,
         HealthConfig.DEFAULT,
-        Duration.ofSeconds(3),
+        /* tsoWindow= */ Duration.ofSeconds(3),
         TlsConfig.NONE);
   }
 

@@ -73,16 +73,21 @@ public record PdSettings(
         config.dataDir(),
         config.clientUrl(),
         config.advertiseClientUrl(),
-        "",
-        "",
-        "",
-        "",
+        /* peerUrls= */ "",
+        /* advertisePeerUrls= */ "",
+        /* initialCluster= */ "",
+        /* join= */ "",
         config.tsoWindow(),
         config.replication(),
         config.schedule(),
         config.health(),
-        new Log("info"),
-        new Security("", "", "", List.of(), false));
+        new Log(/* level= */ "info"),
+        new Security(
+            /* cacertPath= */ "",
+            /* certPath= */ "",
+            /* keyPath= */ "",
+            /* certAllowedCn= */ List.of(),
+            /* redactInfoLog= */ false));
   }
 
   /// Converts to the server's configuration.

@@ -15,7 +15,12 @@ public record StoreTuning(
     double addPeersPerMinute,
     double removePeersPerMinute) {
   /// The defaults.
-  public static final StoreTuning DEFAULT = new StoreTuning(1, 1, 15, 15);
+  public static final StoreTuning DEFAULT =
+      new StoreTuning(
+          /* leaderWeight= */ 1,
+          /* regionWeight= */ 1,
+          /* addPeersPerMinute= */ 15,
+          /* removePeersPerMinute= */ 15);
 
   public StoreTuning {
     if (!(leaderWeight >= 0 && regionWeight >= 0)) {

@@ -19,7 +19,12 @@ public record ReplicationConfig(
     boolean enablePlacementRules) {
   /// The upstream defaults.
   public static final ReplicationConfig DEFAULT =
-      new ReplicationConfig(3, List.of(), "", false, true);
+      new ReplicationConfig(
+          /* maxReplicas= */ 3,
+          /* locationLabels= */ List.of(),
+          /* isolationLevel= */ "",
+          /* strictlyMatchLabel= */ false,
+          /* enablePlacementRules= */ true);
 
   private static final int REPLICAS_MAX = 15;
 

@@ -49,7 +49,12 @@ public record ScheduleConfig(
     Duration gcLifeTime) {
   /// The upstream defaults.
   public static final ScheduleConfig DEFAULT =
-      of(Duration.ofMinutes(30), ByteSize.ofMib(54), 0, Duration.ofHours(1), 8);
+      of(
+          /* maxStoreDownTime= */ Duration.ofMinutes(30),
+          /* maxMergeRegionSize= */ ByteSize.ofMib(54),
+          /* maxMergeRegionKeys= */ 0,
+          /* splitMergeInterval= */ Duration.ofHours(1),
+          /* mergeScheduleLimit= */ 8);
 
   public ScheduleConfig {
     require(maxStoreDownTime.isPositive(), "max-store-down-time must be positive");
@@ -90,18 +95,18 @@ public record ScheduleConfig(
         maxMergeRegionKeys,
         splitMergeInterval,
         mergeScheduleLimit,
-        4,
-        2048,
-        64,
-        4,
-        3,
-        64,
-        0.8,
-        0,
-        LeaderPolicy.COUNT,
-        true,
-        false,
-        Duration.ofMinutes(10));
+        /* leaderScheduleLimit= */ 4,
+        /* regionScheduleLimit= */ 2048,
+        /* replicaScheduleLimit= */ 64,
+        /* hotRegionScheduleLimit= */ 4,
+        /* hotRegionCacheHitsThreshold= */ 3,
+        /* maxSnapshotCount= */ 64,
+        /* lowSpaceRatio= */ 0.8,
+        /* tolerantSizeRatio= */ 0,
+        /* leaderSchedulePolicy= */ LeaderPolicy.COUNT,
+        /* enableLocationReplacement= */ true,
+        /* haltScheduling= */ false,
+        /* gcLifeTime= */ Duration.ofMinutes(10));
   }
 
   private static void requireNonNegative(String name, int limit) {

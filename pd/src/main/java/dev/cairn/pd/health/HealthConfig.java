@@ -25,14 +25,17 @@ public record HealthConfig(
   /// A check every 5 s; three failures in a row make a store offline.
   public static final HealthConfig DEFAULT =
       new HealthConfig(
-          Duration.ofSeconds(5),
-          Duration.ofSeconds(2),
-          3,
-          Duration.ofSeconds(10),
-          true,
-          new Trigger(true, 500, Duration.ofSeconds(10)),
-          new Trigger(true, 95, Duration.ofSeconds(60)),
-          new Trigger(true, 95, Duration.ofSeconds(60)));
+          /* interval= */ Duration.ofSeconds(5),
+          /* timeout= */ Duration.ofSeconds(2),
+          /* threshold= */ 3,
+          /* leaseTtl= */ Duration.ofSeconds(10),
+          /* enableFailover= */ true,
+          /* writeLatency= */ new Trigger(
+              /* enable= */ true, /* above= */ 500, /* duration= */ Duration.ofSeconds(10)),
+          /* cpu= */ new Trigger(
+              /* enable= */ true, /* above= */ 95, /* duration= */ Duration.ofSeconds(60)),
+          /* memory= */ new Trigger(
+              /* enable= */ true, /* above= */ 95, /* duration= */ Duration.ofSeconds(60)));
 
   public HealthConfig {
     require(interval.toMillis() >= 100, "interval must be at least 100 ms");

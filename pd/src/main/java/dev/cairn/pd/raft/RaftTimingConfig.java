@@ -20,7 +20,12 @@ public record RaftTimingConfig(
     Duration tick, int electionTicks, Duration lease, int diskTimeoutTicks, int stableTicks) {
   /// The production timing.
   public static final RaftTimingConfig DEFAULT =
-      new RaftTimingConfig(Duration.ofMillis(100), 10, Duration.ofMillis(700), 10, 300);
+      new RaftTimingConfig(
+          /* tick= */ Duration.ofMillis(100),
+          /* electionTicks= */ 10,
+          /* lease= */ Duration.ofMillis(700),
+          /* diskTimeoutTicks= */ 10,
+          /* stableTicks= */ 300);
 
   private static final int MAILBOX_CAPACITY = 65_536;
 

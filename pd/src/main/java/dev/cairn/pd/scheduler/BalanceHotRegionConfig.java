@@ -6,7 +6,8 @@ package dev.cairn.pd.scheduler;
 /// @param dstToleranceRatio a target store's load must be below the average divided by this
 public record BalanceHotRegionConfig(double srcToleranceRatio, double dstToleranceRatio)
     implements SchedulerConfig {
-  static final BalanceHotRegionConfig DEFAULT = new BalanceHotRegionConfig(1.05, 1.05);
+  static final BalanceHotRegionConfig DEFAULT =
+      new BalanceHotRegionConfig(/* srcToleranceRatio= */ 1.05, /* dstToleranceRatio= */ 1.05);
 
   public BalanceHotRegionConfig {
     if (!(srcToleranceRatio >= 1 && dstToleranceRatio >= 1)) {

@@ -15,7 +15,9 @@ public record EvictSlowStoreConfig(List<String> evictStores, long recoveryDurati
     implements EvictionCondition {
   private static final long RECOVERY_SECONDS_MAX = Duration.ofDays(365).toSeconds();
 
-  static final EvictSlowStoreConfig DEFAULT = new EvictSlowStoreConfig(List.of(), 600, 3);
+  static final EvictSlowStoreConfig DEFAULT =
+      new EvictSlowStoreConfig(
+          /* evictStores= */ List.of(), /* recoveryDuration= */ 600, /* batch= */ 3);
 
   private static final int SLOW_SCORE_MAX = 100;
 

@@ -12,7 +12,8 @@ import java.util.Map;
 /// @param batch the maximum number of operators per scheduling run
 public record EvictStoppingStoreConfig(List<String> evictedStores, int batch)
     implements EvictionCondition {
-  static final EvictStoppingStoreConfig DEFAULT = new EvictStoppingStoreConfig(List.of(), 3);
+  static final EvictStoppingStoreConfig DEFAULT =
+      new EvictStoppingStoreConfig(/* evictedStores= */ List.of(), /* batch= */ 3);
 
   public EvictStoppingStoreConfig {
     evictedStores = List.copyOf(evictedStores);

@@ -8,7 +8,8 @@ import java.util.List;
 /// @param storeId the stores that hold their replicas
 public record GrantHotRegionConfig(long storeLeaderId, List<String> storeId)
     implements SchedulerConfig {
-  static final GrantHotRegionConfig NONE = new GrantHotRegionConfig(0, List.of());
+  static final GrantHotRegionConfig NONE =
+      new GrantHotRegionConfig(/* storeLeaderId= */ 0, /* storeId= */ List.of());
 
   public GrantHotRegionConfig {
     storeId = List.copyOf(storeId);

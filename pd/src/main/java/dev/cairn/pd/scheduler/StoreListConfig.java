@@ -9,7 +9,7 @@ import java.util.TreeSet;
 /// @param batch the maximum number of operators per scheduling run
 public record StoreListConfig(List<String> stores, int batch) implements SchedulerConfig {
   /// No stores.
-  static final StoreListConfig NONE = new StoreListConfig(List.of(), 3);
+  static final StoreListConfig NONE = new StoreListConfig(/* stores= */ List.of(), /* batch= */ 3);
 
   public StoreListConfig {
     stores = List.copyOf(stores);
