@@ -12,19 +12,26 @@ import java.util.List;
 
 /// PD's configuration, structured like its TOML file.
 ///
-/// @param name the member's name
-/// @param dataDir the data directory
-/// @param clientUrls the URL to listen on for clients and stores
-/// @param advertiseClientUrls the client URL to advertise, if different
-/// @param peerUrls the URL to listen on for other members
-/// @param advertisePeerUrls the peer URL to advertise, if different
-/// @param initialCluster the members of a new cluster, `name=http://host:port,...`
-/// @param join members of an existing cluster to join, `http://host:port,...`
-/// @param tsoSaveInterval how far ahead the timestamp upper bound is persisted
-/// @param replication how Regions are replicated
-/// @param schedule scheduling limits. Run-time changes to this and to `replication` are persistent
-///   and override the file
-/// @param healthCheck how PD probes stores and reacts to unhealthy ones
+/// @param name Name of this member, unique in the cluster.
+/// @param dataDir Directory for this member's data, created if missing.
+/// @param clientUrls The one URL on which to serve clients and stores. Like every PD URL, it is
+///   `http://host:port`, or `https://host:port` with TLS.
+/// @param advertiseClientUrls Client URL that is given to clients and stores. Empty means
+///   `client-urls`; required if that is a wildcard address.
+/// @param peerUrls The one URL on which to serve other PD members. Required unless this is the only
+///   member.
+/// @param advertisePeerUrls Peer URL that is given to other members. Empty means `peer-urls`;
+///   required if that is a wildcard address.
+/// @param initialCluster Names and peer URLs of all members of a new cluster, as `name=URL,...`.
+///   Empty means only this member. Ignored once the data directory is initialized.
+/// @param join Client URLs of a running cluster to join, separated by commas. Cannot be combined
+///   with `initial-cluster`.
+/// @param tsoSaveInterval How far ahead of the clock the upper bound of timestamps is persisted. At
+///   least 1ms.
+/// @param replication How Regions are replicated where no placement rule overrides it.
+/// @param schedule Scheduling limits and thresholds. A schedule limit is the maximum number of
+///   concurrent operators of one kind; 0 disables that kind.
+/// @param healthCheck How PD probes stores and reacts to unhealthy ones.
 public record PdSettings(
     String name,
     Path dataDir,
@@ -43,17 +50,21 @@ public record PdSettings(
 
   /// Logging.
   ///
-  /// @param level the minimum level: debug, info, warn or error
+  /// @param level Lowest level that is logged: `debug`, `info`, `warn` or `error`. `cairn ctl log`
+  ///   changes it until the process ends.
   public record Log(String level) {}
 
   /// TLS and log redaction. With certificates, all ports and connections are encrypted and all URLs
   /// start with `https://`; see [TlsConfig].
   ///
-  /// @param cacertPath the trusted CA certificates, PEM
-  /// @param certPath this PD's certificate, PEM
-  /// @param keyPath its private key, PEM
-  /// @param certAllowedCn the client certificate common names to accept; empty for all
-  /// @param redactInfoLog whether user keys are redacted from the log
+  /// @param cacertPath PEM file with the trusted CA certificates. If set, clients must present a
+  ///   certificate signed by one of them.
+  /// @param certPath PEM file with this member's certificate. Setting it enables TLS on all ports
+  ///   and connections.
+  /// @param keyPath PEM file with the certificate's private key, in PKCS #8.
+  /// @param certAllowedCn Common names of the client certificates that are accepted. Empty accepts
+  ///   any trusted certificate. Requires `cacert-path`.
+  /// @param redactInfoLog Whether to hide user keys in the log.
   public record Security(
       String cacertPath,
       String certPath,

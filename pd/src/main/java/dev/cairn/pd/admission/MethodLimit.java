@@ -2,8 +2,8 @@ package dev.cairn.pd.admission;
 
 /// The rate and concurrency limit of one gRPC method.
 ///
-/// @param qps calls per second, and also the burst size; 0 for unlimited
-/// @param concurrency calls in flight; 0 for unlimited
+/// @param qps Calls of the method per second, and also the burst size. 0 means no limit.
+/// @param concurrency Calls of the method in flight. 0 means no limit.
 public record MethodLimit(double qps, long concurrency) {
   /// No limit.
   public static final MethodLimit NONE = new MethodLimit(0, 0);

@@ -7,8 +7,12 @@ import java.nio.ByteBuffer;
 
 /// The weights and store limits configured for one store or for all.
 ///
-/// @param leaderWeight the store's share of leaders, relative to other stores
-/// @param regionWeight the store's share of replicas, relative to other stores
+/// @param leaderWeight The store's share of leaders, relative to other stores.
+/// @param regionWeight The store's share of replicas, relative to other stores.
+/// @param addPeersPerMinute The `add-peer` store limit: replicas that PD may add to the store per
+///   minute. Small replicas count less. Greater than 0.
+/// @param removePeersPerMinute The `remove-peer` store limit: replicas that PD may remove from the
+///   store per minute. Small replicas count less. Greater than 0.
 public record StoreTuning(
     double leaderWeight,
     double regionWeight,

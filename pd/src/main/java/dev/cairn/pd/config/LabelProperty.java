@@ -4,7 +4,7 @@ import java.util.List;
 
 /// Scheduling properties attached to store labels.
 ///
-/// @param rejectLeader labels such as `zone=b`; a store with one of them gets no leaders
+/// @param rejectLeader Labels such as `zone=b`. A store with one of them gets no leaders.
 public record LabelProperty(List<String> rejectLeader) {
   /// No properties.
   public static final LabelProperty NONE = new LabelProperty(List.of());

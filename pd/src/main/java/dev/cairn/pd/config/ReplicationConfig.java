@@ -4,13 +4,14 @@ import java.util.List;
 
 /// How Regions are replicated where no placement rule overrides it.
 ///
-/// @param maxReplicas replicas per Region; the startup value only applies to a new cluster, after
-///   which the persisted value is used
-/// @param locationLabels the store labels that describe the topology, from widest to narrowest,
-///   such as `zone,rack,host`; replicas are spread across them
-/// @param isolationLevel the location label whose value no two replicas may share; empty for none
-/// @param strictlyMatchLabel whether to reject stores that do not have exactly the location labels
-/// @param enablePlacementRules whether user-defined placement rules apply
+/// @param maxReplicas Replicas per Region, 1 to 15. The startup value applies only to a new
+///   cluster; change it online after that.
+/// @param locationLabels Store labels that describe the topology, from widest to narrowest, such as
+///   `zone,rack,host`. Replicas are spread across them.
+/// @param isolationLevel The location label whose value no two replicas of a Region may share.
+///   Empty for none.
+/// @param strictlyMatchLabel Whether to reject stores that do not have exactly the location labels.
+/// @param enablePlacementRules Whether user-defined placement rules apply.
 public record ReplicationConfig(
     int maxReplicas,
     List<String> locationLabels,

@@ -8,27 +8,33 @@ import java.time.Duration;
 /// A schedule limit is the maximum number of concurrent operators of one kind; 0 disables that
 /// kind.
 ///
-/// @param maxStoreDownTime a store without heartbeats for this long is Down, and its replicas are
-///   replaced
-/// @param maxMergeRegionSize a larger Region is not merged into its neighbour; 0 disables merging
-/// @param maxMergeRegionKeys the same limit as a key count; 0 means 10,000 per MiB of the size
-///   limit
-/// @param splitMergeInterval how long a Region is not merged after it splits or PD starts
-/// @param mergeScheduleLimit limits merges
-/// @param leaderScheduleLimit limits leader transfers for balancing
-/// @param regionScheduleLimit limits replica moves for balancing
-/// @param replicaScheduleLimit limits replica repairs: additions, replacements and removals
-/// @param hotRegionScheduleLimit limits hot Region operators
-/// @param hotRegionCacheHitsThreshold the number of ten-second periods a Region must be hot before
-///   it is scheduled
-/// @param maxSnapshotCount a store that is sending or receiving more snapshots gets no replicas
-/// @param lowSpaceRatio a store whose disk usage exceeds this ratio gets no replicas
-/// @param tolerantSizeRatio the tolerated imbalance between stores, in average Regions (or in
-///   leaders, for leader balancing); 0 lets PD choose
-/// @param leaderSchedulePolicy whether leaders are balanced by count or by size
-/// @param enableLocationReplacement whether replicas move to improve isolation
-/// @param haltScheduling stops balancing; replicas are still repaired
-/// @param gcLifeTime how long overwritten versions stay readable; 0 keeps them forever
+/// @param maxStoreDownTime Time without a heartbeat after which a store is Down and its replicas
+///   are replaced. Not 0.
+/// @param maxMergeRegionSize Largest Region that is merged into an adjacent one. 0 disables
+///   merging. In the file, give the unit: a bare number means bytes, not MiB as in upstream PD.
+/// @param maxMergeRegionKeys Largest number of keys in a Region that is merged. 0 means 10,000 per
+///   MiB of `max-merge-region-size`.
+/// @param splitMergeInterval How long a Region is not merged after it splits or PD starts.
+/// @param mergeScheduleLimit Limit on concurrent merges.
+/// @param leaderScheduleLimit Limit on concurrent leader transfers that balance stores.
+/// @param regionScheduleLimit Limit on concurrent replica moves that balance stores.
+/// @param replicaScheduleLimit Limit on concurrent replica repairs: additions, replacements and
+///   removals.
+/// @param hotRegionScheduleLimit Limit on concurrent operators that spread hot Regions.
+/// @param hotRegionCacheHitsThreshold Number of ten-second periods for which a Region must be hot
+///   before it is scheduled.
+/// @param maxSnapshotCount A store that is sending or receiving more snapshots than this gets no
+///   new replicas.
+/// @param lowSpaceRatio Share of its disk in use above which a store gets no new replicas. Greater
+///   than 0, at most 1.
+/// @param tolerantSizeRatio Tolerated imbalance between stores, in average Regions (or in leaders,
+///   for leader balancing). 0 lets PD choose.
+/// @param leaderSchedulePolicy Whether leaders are balanced by their `count` or by the total `size`
+///   of their Regions.
+/// @param enableLocationReplacement Whether replicas are moved to spread them better across the
+///   location labels.
+/// @param haltScheduling Whether to stop all schedulers. Replicas are still repaired.
+/// @param gcLifeTime How long overwritten and deleted versions stay readable. 0 keeps them forever.
 public record ScheduleConfig(
     Duration maxStoreDownTime,
     ByteSize maxMergeRegionSize,

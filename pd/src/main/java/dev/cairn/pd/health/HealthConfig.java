@@ -4,15 +4,17 @@ import java.time.Duration;
 
 /// The configuration of store health checks.
 ///
-/// @param interval the time between checks
-/// @param timeout a store that has not responded by then fails the check
-/// @param threshold the number of consecutive failed checks after which a store is offline
-/// @param leaseTtl a store whose last heartbeat is older also fails the check; stores send one
-///   every three seconds
-/// @param enableFailover whether health affects scheduling; otherwise it is only reported
-/// @param writeLatency the overload trigger for write latency, in milliseconds
-/// @param cpu the overload trigger for the machine's CPU usage, in percent
-/// @param memory the overload trigger for the machine's memory usage, in percent
+/// @param interval Time between checks of each store. At least 100ms.
+/// @param timeout Time after which a store that has not responded fails the check. Not 0, and at
+///   most `interval`.
+/// @param threshold Number of consecutive failed checks after which a store counts as offline. At
+///   least 2.
+/// @param leaseTtl A store whose last heartbeat is older than this also fails the check. By default
+///   stores send one every 3s.
+/// @param enableFailover Whether health affects scheduling. If false, it is only reported.
+/// @param writeLatency When a store counts as overloaded by its write latency, in milliseconds.
+/// @param cpu When a store counts as overloaded by its machine's CPU usage, in percent.
+/// @param memory When a store counts as overloaded by its machine's memory usage, in percent.
 public record HealthConfig(
     Duration interval,
     Duration timeout,

@@ -4,9 +4,10 @@ import java.time.Duration;
 
 /// The threshold at which a store counts as overloaded.
 ///
-/// @param enable whether the trigger is active
-/// @param above the highest acceptable value, in percent or milliseconds
-/// @param duration how long the value must stay above that continuously
+/// @param enable Whether this measure can mark a store as overloaded.
+/// @param above Highest acceptable value: milliseconds for latency, percent for CPU and memory. At
+///   least 1.
+/// @param duration How long the value must stay higher without interruption.
 public record Trigger(boolean enable, int above, Duration duration) {
   public Trigger {
     if (above < 1) {

@@ -2,8 +2,10 @@ package dev.cairn.pd.scheduler;
 
 /// The configuration of `balance-hot-region-scheduler`.
 ///
-/// @param srcToleranceRatio a source store's load must exceed the average times this
-/// @param dstToleranceRatio a target store's load must be below the average divided by this
+/// @param srcToleranceRatio Load moves only off a store whose load exceeds the average times this.
+///   At least 1.
+/// @param dstToleranceRatio Load moves only to a store whose load is below the average divided by
+///   this. At least 1.
 public record BalanceHotRegionConfig(double srcToleranceRatio, double dstToleranceRatio)
     implements SchedulerConfig {
   static final BalanceHotRegionConfig DEFAULT =

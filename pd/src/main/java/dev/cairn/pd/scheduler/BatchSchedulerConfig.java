@@ -2,7 +2,7 @@ package dev.cairn.pd.scheduler;
 
 /// The configuration of a scheduler whose only option is the batch size.
 ///
-/// @param batch the maximum number of operators per scheduling run
+/// @param batch Maximum number of operators per scheduling run, 1 to 100.
 public record BatchSchedulerConfig(int batch) implements SchedulerConfig {
   private static final int MAX = 100;
 

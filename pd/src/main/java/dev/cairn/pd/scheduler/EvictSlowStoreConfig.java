@@ -8,9 +8,10 @@ import java.util.Map;
 /// The configuration of `evict-slow-store-scheduler`. A store's slow score ranges from 1 (healthy)
 /// to 100.
 ///
-/// @param evictStores the currently evicted store
-/// @param recoveryDuration how many seconds the store must be healthy before it gets leaders again
-/// @param batch the maximum number of operators per scheduling run
+/// @param evictStores Id of the store that is currently evicted. The scheduler sets it.
+/// @param recoveryDuration Seconds for which the store must be healthy before it gets leaders
+///   again. At most one year.
+/// @param batch Maximum number of operators per scheduling run, 1 to 100.
 public record EvictSlowStoreConfig(List<String> evictStores, long recoveryDuration, int batch)
     implements EvictionCondition {
   private static final long RECOVERY_SECONDS_MAX = Duration.ofDays(365).toSeconds();

@@ -8,8 +8,8 @@ import java.util.Map;
 /// The configuration of `evict-stopping-store-scheduler`, which evicts a store that reports it is
 /// about to stop.
 ///
-/// @param evictedStores the currently evicted store
-/// @param batch the maximum number of operators per scheduling run
+/// @param evictedStores Id of the store that is currently evicted. The scheduler sets it.
+/// @param batch Maximum number of operators per scheduling run, 1 to 100.
 public record EvictStoppingStoreConfig(List<String> evictedStores, int batch)
     implements EvictionCondition {
   static final EvictStoppingStoreConfig DEFAULT =

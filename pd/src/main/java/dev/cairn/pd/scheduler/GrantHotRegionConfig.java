@@ -4,8 +4,9 @@ import java.util.List;
 
 /// The configuration of `grant-hot-region-scheduler`.
 ///
-/// @param storeLeaderId the store that leads the hot Regions, or 0 if not set
-/// @param storeId the stores that hold their replicas
+/// @param storeLeaderId Id of the store that leads the hot Regions, which must be in `store-id`. 0
+///   if not set.
+/// @param storeId Ids of the stores that hold the replicas of the hot Regions.
 public record GrantHotRegionConfig(long storeLeaderId, List<String> storeId)
     implements SchedulerConfig {
   static final GrantHotRegionConfig NONE =

@@ -6,8 +6,8 @@ import dev.cairn.base.bytes.Percent;
 
 /// The configuration of a scheduler for one key range. In the keys, `%HH` encodes any byte.
 ///
-/// @param startKey inclusive
-/// @param endKey exclusive; empty means unbounded
+/// @param startKey First key of the range. `%HH` encodes any byte.
+/// @param endKey End of the range, exclusive. Empty means unbounded.
 public record ScatterRangeConfig(String startKey, String endKey) implements SchedulerConfig {
   /// All keys.
   static final ScatterRangeConfig ALL = new ScatterRangeConfig("", "");

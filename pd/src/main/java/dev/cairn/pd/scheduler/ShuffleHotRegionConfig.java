@@ -2,7 +2,7 @@ package dev.cairn.pd.scheduler;
 
 /// The configuration of a scheduler that never converges.
 ///
-/// @param limit the maximum number of concurrent operators
+/// @param limit Maximum number of hot Regions that are moved at once.
 public record ShuffleHotRegionConfig(int limit) implements SchedulerConfig {
   public ShuffleHotRegionConfig {
     if (limit < 0) {

@@ -5,8 +5,8 @@ import java.util.TreeSet;
 
 /// The configuration of a scheduler that applies to a list of stores.
 ///
-/// @param stores the store ids, as strings
-/// @param batch the maximum number of operators per scheduling run
+/// @param stores Ids of the stores to which the scheduler applies.
+/// @param batch Maximum number of operators per scheduling run, 1 to 100.
 public record StoreListConfig(List<String> stores, int batch) implements SchedulerConfig {
   /// No stores.
   static final StoreListConfig NONE = new StoreListConfig(/* stores= */ List.of(), /* batch= */ 3);

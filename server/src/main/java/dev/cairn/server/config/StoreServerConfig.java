@@ -512,12 +512,13 @@ public record StoreServerConfig(
   /// The `[security]` section: TLS and log redaction. With certificates, all ports and connections
   /// use TLS; see [TlsConfig].
   ///
-  /// @param caPath PEM file with the trusted CA certificates. Empty, like the other two paths,
-  ///   disables TLS.
-  /// @param certPath PEM file with this store's certificate.
-  /// @param keyPath PEM file with the certificate's private key.
+  /// @param caPath PEM file with the trusted CA certificates. If set, gRPC clients must present a
+  ///   certificate signed by one of them.
+  /// @param certPath PEM file with this store's certificate. Setting it enables TLS on all ports
+  ///   and connections.
+  /// @param keyPath PEM file with the certificate's private key, in PKCS #8.
   /// @param certAllowedCn Common names of the client certificates that are accepted. Empty accepts
-  ///   any trusted certificate.
+  ///   any trusted certificate. Requires `ca-path`.
   /// @param redactInfoLog Whether to hide user keys in the log.
   public record Security(
       String caPath,
