@@ -60,7 +60,7 @@ final class BalancingTest {
   void storesThatShareADiskAreBalancedByRegionSize() {
     var fleet = new MultiRegionCluster(5, 60, 10);
     for (long store = 1; store <= 5; store++) {
-      /// The disks are nearly full, and each store reports at a different time.
+      // The disks are nearly full, and each store reports at a different time.
       fleet.disk(store, 100, 20 + store % 2);
     }
     fleet.run(Duration.ofMinutes(30));

@@ -1,7 +1,6 @@
 package dev.cairn.store.snapshot;
 
 import dev.cairn.base.env.Disk;
-import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
