@@ -109,8 +109,8 @@ final class TlsIT {
   void plaintextAndDisallowedClientsAreRejected() {
     assertThatThrownBy(
             () -> {
-              try (var stranger = client("stranger")) {
-                stranger.raw().get(KEY);
+              try (var unknownPeer = client("stranger")) {
+                unknownPeer.raw().get(KEY);
               }
             })
         .isInstanceOf(RuntimeException.class);

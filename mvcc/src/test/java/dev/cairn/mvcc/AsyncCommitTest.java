@@ -59,9 +59,9 @@ final class AsyncCommitTest {
   @Test
   void onePhaseCommitsAtOnce() {
     region.readAt(30).findsNothing("a");
-    var answer =
+    var response =
         region.txn(10).inOnePhase().put("a", "1").put("b", "x".repeat(300)).delete("c").prewrite();
-    assertThat(answer.getOnePcCommitTs()).isEqualTo(31);
+    assertThat(response.getOnePcCommitTs()).isEqualTo(31);
     assertThat(region.lockOn("a")).isNull();
     assertThat(region.historyOf("a")).isEqualTo("31 PUT of 10");
     assertThat(region.historyOf("c")).isEqualTo("31 DELETE of 10");
@@ -103,10 +103,10 @@ final class AsyncCommitTest {
             region.txn(10).inOnePhase().put("a", "1"), region.txn(10).async("c").put("b", "1"))) {
       txn.with(one -> one.setMaxCommitTs(25));
       for (int times = 0; times < 2; times++) {
-        var answer = txn.prewrite();
-        assertThat(answer.getErrorsList()).isEmpty();
-        assertThat(answer.getOnePcCommitTs()).isZero();
-        assertThat(answer.getMinCommitTs()).isZero();
+        var response = txn.prewrite();
+        assertThat(response.getErrorsList()).isEmpty();
+        assertThat(response.getOnePcCommitTs()).isZero();
+        assertThat(response.getMinCommitTs()).isZero();
       }
     }
     assertThat(region.requireLock("a").isAsyncCommit()).isFalse();

@@ -56,11 +56,11 @@ final class BadInputTest {
   }
 
   private PendingResponse<ResolveLockResponse> resolveAll() {
-    var answer = new PendingResponse<ResolveLockResponse>();
+    var response = new PendingResponse<ResolveLockResponse>();
     new RegionLockResolver(region.kv, region.transactions)
-        .resolve(SingleRegionStore.CONTEXT, Map.of(10L, 20L), answer::complete);
+        .resolve(SingleRegionStore.CONTEXT, Map.of(10L, 20L), response::complete);
     region.thread.runReady();
-    return answer;
+    return response;
   }
 
   @Test
@@ -88,8 +88,8 @@ final class BadInputTest {
   @Test
   void aKeyOutsideOfTheRegionIsRefused() {
     region.kv.range = new KeyRange(SingleRegionStore.stored("b"), SingleRegionStore.stored("c"));
-    var answer = region.txn(10).put("b", "1").put("c", "1").sendPrewrite();
-    assertThat(answer.regionError()).isInstanceOf(RegionError.KeyNotInRegion.class);
+    var response = region.txn(10).put("b", "1").put("c", "1").sendPrewrite();
+    assertThat(response.regionError()).isInstanceOf(RegionError.KeyNotInRegion.class);
     assertThat(region.lockOn("b")).isNull();
     region.txn(10).prewrites("b", "1");
   }

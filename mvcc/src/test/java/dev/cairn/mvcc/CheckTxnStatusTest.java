@@ -183,9 +183,9 @@ final class CheckTxnStatusTest {
   @Test
   void missingSecondaryLockCannotBePrewrittenLater() {
     txn.async("b", "c").prewrites("a", "1", "b", "2");
-    var answer = txn.secondaries("b", "c");
-    assertThat(answer.getLocksList()).isEmpty();
-    assertThat(answer.getCommitTs()).isZero();
+    var response = txn.secondaries("b", "c");
+    assertThat(response.getLocksList()).isEmpty();
+    assertThat(response.getCommitTs()).isZero();
     assertThat(region.historyOf("c")).isEqualTo(START + " ROLLBACK!");
     assertThat(region.txn(START).async().put("c", "3").prewriteError())
         .startsWith("SelfRolledBack");

@@ -161,11 +161,11 @@ final class CommitTest {
     for (int i = 0; i < 600; i++) {
       region.txn(10 + i % 3).prewrites("key" + i, "1");
     }
-    var answer = new PendingResponse<ResolveLockResponse>();
+    var response = new PendingResponse<ResolveLockResponse>();
     new RegionLockResolver(region.kv, region.transactions)
-        .resolve(SingleRegionStore.CONTEXT, Map.of(10L, 20L, 11L, 0L), answer::complete);
+        .resolve(SingleRegionStore.CONTEXT, Map.of(10L, 20L, 11L, 0L), response::complete);
     region.thread.runReady();
-    assertThat(answer.get().hasError()).isFalse();
+    assertThat(response.get().hasError()).isFalse();
     // One third committed, one third rolled back, one third still running.
     var left = region.readAt(30).scan();
     assertThat(Pattern.compile("=1").matcher(left).results()).hasSize(200);

@@ -18,19 +18,19 @@ final class FlashbackTest {
   }
 
   private PendingResponse<String> prepare(long startTs) {
-    var answer = new PendingResponse<String>();
+    var response = new PendingResponse<String>();
     flashback.prepare(
-        SingleRegionStore.CONTEXT, request(KeyRange.ALL, startTs, 0), answer::complete);
+        SingleRegionStore.CONTEXT, request(KeyRange.ALL, startTs, 0), response::complete);
     region.thread.runReady();
-    return answer;
+    return response;
   }
 
   private PendingResponse<String> restore(KeyRange range, long startTs, long commitTs) {
-    var answer = new PendingResponse<String>();
+    var response = new PendingResponse<String>();
     flashback.restore(
-        SingleRegionStore.CONTEXT, request(range, startTs, commitTs), answer::complete);
+        SingleRegionStore.CONTEXT, request(range, startTs, commitTs), response::complete);
     region.thread.runReady();
-    return answer;
+    return response;
   }
 
   private void flashBack(long startTs, long commitTs) {

@@ -19,8 +19,8 @@ final class PendingResponse<R> {
   }
 
   R get() {
-    if (outcome instanceof TxnOutcome.Completed<R>(var answer)) {
-      return answer;
+    if (outcome instanceof TxnOutcome.Completed<R>(var response)) {
+      return response;
     }
     throw new AssertionError("not answered, but " + outcome);
   }

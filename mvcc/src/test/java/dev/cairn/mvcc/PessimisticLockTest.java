@@ -30,8 +30,8 @@ final class PessimisticLockTest {
     lock.setWakeUpMode(WakeUpModeForceLock).setWaitTimeout(-1);
   }
 
-  private static String describe(PendingResponse<PessimisticLockResponse> answer) {
-    return TestTxn.describe(answer.get().getErrorsList());
+  private static String describe(PendingResponse<PessimisticLockResponse> response) {
+    return TestTxn.describe(response.get().getErrorsList());
   }
 
   @Test
@@ -330,11 +330,11 @@ final class PessimisticLockTest {
     }
     region.txn(10).primary("key0").forUpdate(20).locks("late").putLocked("key2", "1").prewrites();
     var request = PessimisticRollbackRequest.newBuilder().setStartVersion(10).setForUpdateTs(15);
-    var answer = new PendingResponse<PessimisticRollbackResponse>();
+    var response = new PendingResponse<PessimisticRollbackResponse>();
     new RegionLockResolver(region.kv, region.transactions)
-        .pessimisticRollback(SingleRegionStore.CONTEXT, request.build(), answer::complete);
+        .pessimisticRollback(SingleRegionStore.CONTEXT, request.build(), response::complete);
     region.thread.runReady();
-    assertThat(answer.get().getErrorsList()).isEmpty();
+    assertThat(response.get().getErrorsList()).isEmpty();
     assertThat(region.lockOn("key0")).isNull();
     assertThat(region.lockOn("key598")).isNull();
     assertThat(region.lockOn("key599")).isNotNull();

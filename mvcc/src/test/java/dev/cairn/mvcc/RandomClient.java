@@ -96,14 +96,14 @@ final class RandomClient {
         () ->
             txn(at).lockForUpdate(lock -> lock.setLockTtl(ttlMillis).setWaitTimeout(-1), key).get();
     saveForReplay(() -> assertThat(request.get()).isNotNull());
-    var answer = request.get();
-    if (answer.getErrorsCount() == 0) {
+    var response = request.get();
+    if (response.getErrorsCount() == 0) {
       checkedAt.put(key, at);
       toLock.removeFirst();
       return true;
     }
     forUpdateTs = world.now();
-    return canRetry(answer.getErrors(0));
+    return canRetry(response.getErrors(0));
   }
 
   /// Whether a retry can succeed.
@@ -148,8 +148,8 @@ final class RandomClient {
       RandomTransactions.KEYS.forEach(key -> world.read(key, reader, false));
       world.region.applyWrites();
     }
-    var answer = pending.get();
-    var error = take(keys, answer);
+    var response = pending.get();
+    var error = take(keys, response);
     if (error != null) {
       return canRetry(error);
     }
@@ -181,16 +181,16 @@ final class RandomClient {
     return txn;
   }
 
-  private @Nullable KeyError take(List<String> keys, PrewriteResponse answer) {
-    if (answer.getErrorsCount() > 0) {
-      return answer.getErrors(0);
+  private @Nullable KeyError take(List<String> keys, PrewriteResponse response) {
+    if (response.getErrorsCount() > 0) {
+      return response.getErrors(0);
     }
-    if (answer.getOnePcCommitTs() != 0) {
-      world.ledger.committed(startTs, answer.getOnePcCommitTs());
-    } else if (answer.getMinCommitTs() == 0) {
+    if (response.getOnePcCommitTs() != 0) {
+      world.ledger.committed(startTs, response.getOnePcCommitTs());
+    } else if (response.getMinCommitTs() == 0) {
       isTwoPhases = true;
     } else {
-      keys.forEach(key -> bounds.merge(key, answer.getMinCommitTs(), Timestamps::max));
+      keys.forEach(key -> bounds.merge(key, response.getMinCommitTs(), Timestamps::max));
       if (!isTwoPhases && bounds.size() == values.size()) {
         world.ledger.committed(startTs, bounds.values().stream().reduce(0L, Timestamps::max));
       }

@@ -201,14 +201,14 @@ final class RandomTransactions {
       LockInfo primary, LockInfo blocking, long reader, Set<Long> resolved) {
     long start = primary.getLockVersion();
     var keys = primary.getSecondariesList().stream().map(KeyErrorText::text).toArray(String[]::new);
-    var answer = region.txn(start).secondaries(keys);
-    long commitTs = answer.getCommitTs();
-    if (commitTs == 0 && answer.getLocksCount() == keys.length) {
-      if (!answer.getLocksList().stream().allMatch(LockInfo::getUseAsyncCommit)) {
+    var response = region.txn(start).secondaries(keys);
+    long commitTs = response.getCommitTs();
+    if (commitTs == 0 && response.getLocksCount() == keys.length) {
+      if (!response.getLocksList().stream().allMatch(LockInfo::getUseAsyncCommit)) {
         return resolveLock(blocking, reader, resolved, true);
       }
       commitTs = primary.getMinCommitTs();
-      for (var lock : answer.getLocksList()) {
+      for (var lock : response.getLocksList()) {
         commitTs = Timestamps.max(commitTs, lock.getMinCommitTs());
       }
     }

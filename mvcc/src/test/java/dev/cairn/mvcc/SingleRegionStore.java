@@ -103,10 +103,10 @@ final class SingleRegionStore {
   }
 
   <R> PendingResponse<R> send(Command<R> command) {
-    var answer = new PendingResponse<R>();
-    transactions.execute(CONTEXT, command, answer::complete);
+    var response = new PendingResponse<R>();
+    transactions.execute(CONTEXT, command, response::complete);
     thread.runReady();
-    return answer;
+    return response;
   }
 
   void advance(Duration time) {

@@ -199,8 +199,8 @@ final class TestTxn {
             .setStartVersion(startTs)
             .setCommitVersion(commitTs)
             .addAllKeys(keys.length == 0 ? written() : all(keys));
-    var answer = region.send(new Commit(commit.build())).get();
-    return answer.hasError() ? KeyErrorText.of(answer.getError()) : "";
+    var response = region.send(new Commit(commit.build())).get();
+    return response.hasError() ? KeyErrorText.of(response.getError()) : "";
   }
 
   /// Commits all written keys if none are given.
@@ -218,8 +218,8 @@ final class TestTxn {
         BatchRollbackRequest.newBuilder()
             .setStartVersion(startTs)
             .addAllKeys(keys.length == 0 ? written() : all(keys));
-    var answer = region.send(new BatchRollback(rollback.build())).get();
-    return answer.hasError() ? KeyErrorText.of(answer.getError()) : "";
+    var response = region.send(new BatchRollback(rollback.build())).get();
+    return response.hasError() ? KeyErrorText.of(response.getError()) : "";
   }
 
   TestTxn rollsBack(String... keys) {
@@ -229,7 +229,7 @@ final class TestTxn {
 
   /// Sends `Cleanup` for the primary key: `committed at 7`, `rolled back`, or the error.
   String cleanUp(String key, long now) {
-    var answer =
+    var response =
         region
             .send(
                 new Cleanup(
@@ -239,12 +239,12 @@ final class TestTxn {
                         .setCurrentTs(now)
                         .build()))
             .get();
-    if (answer.hasError()) {
-      return KeyErrorText.of(answer.getError());
+    if (response.hasError()) {
+      return KeyErrorText.of(response.getError());
     }
-    return answer.getCommitVersion() == 0
+    return response.getCommitVersion() == 0
         ? "rolled back"
-        : "committed at " + answer.getCommitVersion();
+        : "committed at " + response.getCommitVersion();
   }
 
   /// Sends `CheckTxnStatus`.
@@ -267,7 +267,7 @@ final class TestTxn {
 
   /// Sends `ResolveLock`; a commit ts of 0 rolls back.
   String resolve(long commitTs, String... keys) {
-    var answer =
+    var response =
         region
             .send(
                 ResolveLock.ofKeys(
@@ -277,12 +277,12 @@ final class TestTxn {
                         .addAllKeys(all(keys))
                         .build()))
             .get();
-    return answer.hasError() ? KeyErrorText.of(answer.getError()) : "";
+    return response.hasError() ? KeyErrorText.of(response.getError()) : "";
   }
 
   /// Returns the TTL after a heartbeat, or the error.
   String heartbeat(String key, long ttlMillis) {
-    var answer =
+    var response =
         region
             .send(
                 new TxnHeartBeat(
@@ -292,7 +292,9 @@ final class TestTxn {
                         .setAdviseLockTtl(ttlMillis)
                         .build()))
             .get();
-    return answer.hasError() ? KeyErrorText.of(answer.getError()) : answer.getLockTtl() + " ms";
+    return response.hasError()
+        ? KeyErrorText.of(response.getError())
+        : response.getLockTtl() + " ms";
   }
 
   /// Requests pessimistic locks with the store's default wait timeout.
@@ -327,7 +329,7 @@ final class TestTxn {
   }
 
   TestTxn unlocks(long forUpdateTs, String... keys) {
-    var answer =
+    var response =
         region
             .send(
                 new PessimisticRollback(
@@ -337,7 +339,7 @@ final class TestTxn {
                         .addAllKeys(all(keys))
                         .build()))
             .get();
-    assertThat(answer.getErrorsList()).isEmpty();
+    assertThat(response.getErrorsList()).isEmpty();
     return this;
   }
 

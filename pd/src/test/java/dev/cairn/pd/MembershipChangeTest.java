@@ -174,7 +174,7 @@ final class MembershipChangeTest {
     assertThatThrownBy(() -> PdServer.start(env, configOf("a")))
         .isInstanceOfSatisfying(
             CairnException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.MEMBER_REMOVED))
-        .hasMessageContaining("start it with --join");
+        .hasMessageContaining("give --join");
   }
 
   @Test

@@ -71,8 +71,8 @@ final class NewerClientsTest {
   private static <T> StreamObserver<T> into(Queue<T> responses) {
     return new StreamObserver<>() {
       @Override
-      public void onNext(T answer) {
-        responses.add(answer);
+      public void onNext(T response) {
+        responses.add(response);
       }
 
       @Override
@@ -86,7 +86,7 @@ final class NewerClientsTest {
   @Test
   void queryRegionResolvesManyKeysOnAStream() throws InterruptedException {
     var responses = new LinkedBlockingQueue<QueryRegionResponse>();
-    var asked = PDGrpc.newStub(channel).queryRegion(into(responses));
+    var requested = PDGrpc.newStub(channel).queryRegion(into(responses));
     var any = ByteString.copyFromUtf8("any");
     var request =
         QueryRegionRequest.newBuilder()
@@ -96,18 +96,18 @@ final class NewerClientsTest {
             .addPrevKeys(any)
             .addIds(99)
             .build();
-    asked.onNext(request);
+    requested.onNext(request);
     assertThat(responses.take().getHeader().getError().getType())
         .isEqualTo(ErrorType.NOT_BOOTSTRAPPED);
     calls.bootstrap(bootstrap());
-    asked.onNext(request);
+    requested.onNext(request);
     var found = responses.take();
     var region = bootstrap().getRegion();
     assertThat(found.getKeyIdMapList()).containsExactly(region.getId(), region.getId());
     assertThat(found.getPrevKeyIdMapList()).containsExactly(0L);
     assertThat(found.getRegionsByIdMap()).containsOnlyKeys(region.getId());
     assertThat(found.getRegionsByIdOrThrow(region.getId()).getRegion()).isEqualTo(region);
-    asked.onCompleted();
+    requested.onCompleted();
   }
 
   @Test

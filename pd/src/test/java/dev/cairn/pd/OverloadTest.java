@@ -148,9 +148,9 @@ final class OverloadTest {
 
   private long timestampAfter(long last) {
     var request = TsoRequest.newBuilder().setHeader(header).setCount(1).build();
-    var answer =
+    var response =
         ClientCalls.blockingUnaryCall(calm, PDGrpc.getTsoMethod(), CallOptions.DEFAULT, request);
-    long now = (answer.getTimestamp().getPhysical() << 18) + answer.getTimestamp().getLogical();
+    long now = (response.getTimestamp().getPhysical() << 18) + response.getTimestamp().getLogical();
     assertThat(now).isGreaterThan(last);
     return now;
   }

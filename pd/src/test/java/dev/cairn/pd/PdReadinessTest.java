@@ -117,8 +117,8 @@ final class PdReadinessTest {
     await()
         .atMost(TIMEOUT)
         .untilAsserted(() -> {
-          var answer = get(path);
-          assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
+          var response = get(path);
+          assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
         });
   }
 
@@ -142,8 +142,8 @@ final class PdReadinessTest {
     try {
       for (int i = 0; i < CHANGES; i++) {
         var change = "{\"max-replicas\": %d}".formatted(1 + i % 2);
-        var asked = request(first, "/pd/api/v1/config").POST(BodyPublishers.ofString(change));
-        assertThat(send(asked).statusCode()).isEqualTo(200);
+        var requested = request(first, "/pd/api/v1/config").POST(BodyPublishers.ofString(change));
+        assertThat(send(requested).statusCode()).isEqualTo(200);
       }
       awaitStatus("/ready/caught-up", 503);
       assertThat(get("/ready").statusCode()).isEqualTo(200);

@@ -171,35 +171,35 @@ final class PdServerTest {
 
   @Test
   void clientThatCancelsManyCallsKeepsItsConnection() throws InterruptedException {
-    var answers = new ResponseCollector<TsoResponse>();
-    var requests = PDGrpc.newStub(channel).tso(answers);
+    var responses = new ResponseCollector<TsoResponse>();
+    var requests = PDGrpc.newStub(channel).tso(responses);
     var one = TsoRequest.newBuilder().setHeader(header).setCount(1).build();
     requests.onNext(one);
-    answers.next();
+    responses.next();
     for (int i = 0; i < 1_000; i++) {
       var call = channel.newCall(PDGrpc.getGetMembersMethod(), CallOptions.DEFAULT);
       call.start(new ClientCall.Listener<>() {}, new Metadata());
       call.cancel("the caller has no more time", null);
       if (i % 100 == 0) {
         requests.onNext(one);
-        answers.next();
+        responses.next();
       }
     }
     requests.onNext(one);
-    assertThat(answers.next().getCount()).isEqualTo(1);
+    assertThat(responses.next().getCount()).isEqualTo(1);
     requests.onCompleted();
   }
 
   @Test
   void timestampsComeInOrderOnAStreamAndOnlyGrowOverARestart() throws InterruptedException {
-    var answers = new ResponseCollector<TsoResponse>();
-    var requests = PDGrpc.newStub(channel).tso(answers);
+    var responses = new ResponseCollector<TsoResponse>();
+    var requests = PDGrpc.newStub(channel).tso(responses);
     long last = 0;
     for (int count = 1; count <= 100; count++) {
       requests.onNext(TsoRequest.newBuilder().setHeader(header).setCount(count).build());
     }
     for (int count = 1; count <= 100; count++) {
-      var response = answers.next();
+      var response = responses.next();
       assertThat(response.getCount()).isEqualTo(count);
       assertThat(value(response) - count + 1).isGreaterThan(last);
       last = value(response);
@@ -317,15 +317,15 @@ final class PdServerTest {
     var reports = PDGrpc.newStub(channel).regionHeartbeat(orders);
     reports.onNext(report(whole));
     var key = ByteString.copyFromUtf8("m");
-    var wish =
+    var request =
         SplitRegionsRequest.newBuilder()
             .setHeader(header)
             .addSplitKeys(key)
             .addSplitKeys(ByteString.EMPTY)
             .setRetryLimit(20)
             .build();
-    var answers = new ResponseCollector<SplitRegionsResponse>();
-    PDGrpc.newStub(channel).splitRegions(wish, answers);
+    var responses = new ResponseCollector<SplitRegionsResponse>();
+    PDGrpc.newStub(channel).splitRegions(request, responses);
     var order = orders.next();
     assertThat(order.getRegionId()).isEqualTo(whole.getId());
     assertThat(order.getRegionEpoch()).isEqualTo(whole.getRegionEpoch());
@@ -343,7 +343,7 @@ final class PdServerTest {
             .build();
     reports.onNext(report(right));
     reports.onNext(report(left));
-    var given = answers.next();
+    var given = responses.next();
     assertThat(given.getFinishedPercentage()).isEqualTo(100);
     assertThat(given.getRegionsIdList()).containsExactly(left.getId(), right.getId());
     var operator = operator(right.getId());
@@ -377,13 +377,13 @@ final class PdServerTest {
   void bucketsAreReturnedOnRequest() throws InterruptedException {
     calls.bootstrap(bootstrap());
     var stub = PDGrpc.newStub(channel);
-    var answers = new ResponseCollector<ReportBucketsResponse>();
-    var reports = stub.reportBuckets(answers);
+    var responses = new ResponseCollector<ReportBucketsResponse>();
+    var reports = stub.reportBuckets(responses);
     var key = ByteString.copyFromUtf8("m");
     reports.onNext(buckets(5, ByteString.EMPTY, key, ByteString.EMPTY));
     reports.onNext(buckets(4, ByteString.EMPTY, ByteString.copyFromUtf8("old"), ByteString.EMPTY));
     reports.onCompleted();
-    assertThat(answers.next().getHeader().hasError()).isFalse();
+    assertThat(responses.next().getHeader().hasError()).isFalse();
     var byKey = GetRegionRequest.newBuilder().setHeader(header).setRegionKey(key);
     assertThat(calls.getRegion(byKey.build()).hasBuckets()).isFalse();
     assertThat(calls.getRegion(byKey.setNeedBuckets(true).build()).getBuckets())

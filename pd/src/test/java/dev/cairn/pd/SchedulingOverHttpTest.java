@@ -71,9 +71,9 @@ final class SchedulingOverHttpTest {
             .version(HttpClient.Version.HTTP_1_1)
             .method(method, HttpRequest.BodyPublishers.ofString(body))
             .build();
-    var answer = web.send(request, HttpResponse.BodyHandlers.ofString());
-    assertThat(answer.statusCode()).as(path + " " + answer.body()).isEqualTo(status);
-    return new ObjectMapper().readTree(answer.body());
+    var response = web.send(request, HttpResponse.BodyHandlers.ofString());
+    assertThat(response.statusCode()).as(path + " " + response.body()).isEqualTo(status);
+    return new ObjectMapper().readTree(response.body());
   }
 
   private JsonNode get(String path) throws IOException, InterruptedException {

@@ -118,8 +118,8 @@ final class StoreReadinessTest {
     await()
         .atMost(TIMEOUT)
         .untilAsserted(() -> {
-          var answer = httpGet(path);
-          assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
+          var response = httpGet(path);
+          assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
         });
   }
 

@@ -104,9 +104,9 @@ final class StoreServerTest {
 
   /// Writes with retries, as a client does, until the only peer has become leader.
   private void put(StoreServer server) {
-    RawPutResponse answer;
+    RawPutResponse response;
     do {
-      answer =
+      response =
           client(server)
               .rawPut(
                   RawPutRequest.newBuilder()
@@ -114,19 +114,19 @@ final class StoreServerTest {
                       .setKey(KEY)
                       .setValue(VALUE)
                       .build());
-    } while (answer.getRegionError().hasNotLeader());
-    assertThat(answer.hasRegionError()).as(answer.getRegionError().getMessage()).isFalse();
+    } while (response.getRegionError().hasNotLeader());
+    assertThat(response.hasRegionError()).as(response.getRegionError().getMessage()).isFalse();
   }
 
   private void assertValuePresent(StoreServer server) {
-    kvproto.kvrpcpb.RawGetResponse answer;
+    kvproto.kvrpcpb.RawGetResponse response;
     do {
-      answer =
+      response =
           client(server)
               .rawGet(RawGetRequest.newBuilder().setContext(context()).setKey(KEY).build());
-    } while (answer.getRegionError().hasNotLeader()
-        || answer.getRegionError().hasReadIndexNotReady());
-    assertThat(answer.getValue()).isEqualTo(VALUE);
+    } while (response.getRegionError().hasNotLeader()
+        || response.getRegionError().hasReadIndexNotReady());
+    assertThat(response.getValue()).isEqualTo(VALUE);
   }
 
   private static String http(StoreServer server, String path)
@@ -134,9 +134,9 @@ final class StoreServerTest {
     try (var http = HttpClient.newHttpClient()) {
       var request =
           HttpRequest.newBuilder(URI.create("http://" + server.statusAddress() + path)).build();
-      var answer = http.send(request, HttpResponse.BodyHandlers.ofString());
-      assertThat(answer.statusCode()).isEqualTo(200);
-      return answer.body();
+      var response = http.send(request, HttpResponse.BodyHandlers.ofString());
+      assertThat(response.statusCode()).isEqualTo(200);
+      return response.body();
     }
   }
 
@@ -162,11 +162,11 @@ final class StoreServerTest {
   @Test
   void theStoreDescribesItselfToPdAndClients() throws IOException, InterruptedException {
     try (var server = start()) {
-      var told = Objects.requireNonNull(pd.stores.get(server.storeId()));
-      assertThat(told.getAddress()).isEqualTo(server.address().toString());
-      assertThat(told.getStatusAddress()).isEqualTo(server.statusAddress().toString());
-      assertThat(told.getVersion()).isEqualTo("8.5.0");
-      assertThat(told.getStartTimestamp()).isPositive();
+      var reported = Objects.requireNonNull(pd.stores.get(server.storeId()));
+      assertThat(reported.getAddress()).isEqualTo(server.address().toString());
+      assertThat(reported.getStatusAddress()).isEqualTo(server.statusAddress().toString());
+      assertThat(reported.getVersion()).isEqualTo("8.5.0");
+      assertThat(reported.getStartTimestamp()).isPositive();
       assertThat(http(server, "/config"))
           .contains("\"api-version\":1")
           .contains("\"enable-ttl\":false");
@@ -197,12 +197,12 @@ final class StoreServerTest {
       assertThat(info.getRaftApplyState().getAppliedIndex())
           .isEqualTo(info.getRaftLocalState().getLastIndex());
 
-      var wish = RegionConsistencyCheckRequest.newBuilder().setRegionId(region.getId()).build();
-      assertThat(debug.checkRegionConsistency(wish).getSerializedSize()).isZero();
-      var asked = GetRegionPropertiesRequest.newBuilder().setRegionId(region.getId()).build();
+      var request = RegionConsistencyCheckRequest.newBuilder().setRegionId(region.getId()).build();
+      assertThat(debug.checkRegionConsistency(request).getSerializedSize()).isZero();
+      var requested = GetRegionPropertiesRequest.newBuilder().setRegionId(region.getId()).build();
       PeerProperties properties;
       do {
-        properties = PeerProperties.fromProto(debug.getRegionProperties(asked));
+        properties = PeerProperties.fromProto(debug.getRegionProperties(requested));
       } while (properties.checksums().isEmpty());
       assertThat(properties.isLeader()).isTrue();
       assertThat(properties.checksums().getFirst().pairs()).isEqualTo(1);

@@ -23,13 +23,13 @@ final class StoreRpcClientTest {
         var channels =
             new ChannelPool(eventLoops, SystemEnv.create().loops(), ChannelPool.Config.DEFAULT);
         var calls = new StoreRpcClient(channels)) {
-      var answer =
+      var response =
           calls.call(
               "127.0.0.1:" + silent.getLocalPort(),
               TikvGrpc.getRawGetMethod(),
               RawGetRequest.getDefaultInstance(),
               Duration.ofMillis(1));
-      assertThatThrownBy(answer::get)
+      assertThatThrownBy(response::get)
           .cause()
           .satisfies(broken ->
               assertThat(Status.fromThrowable(broken).getCode()).isEqualTo(Status.Code.CANCELLED))

@@ -438,10 +438,10 @@ final class TransactionTest {
   void batchGetIsSplitWhenTheResponseIsTooLarge() {
     cluster.respondWith(request -> {
       var keys = ((BatchGetRequest) request).getKeysList();
-      var answer = BatchGetResponse.newBuilder();
+      var response = BatchGetResponse.newBuilder();
       return keys.size() > 1
-          ? reply(answer.setError(TOO_LARGE).build())
-          : reply(answer.addPairs(pair(keys.getFirst().toStringUtf8())).build());
+          ? reply(response.setError(TOO_LARGE).build())
+          : reply(response.addPairs(pair(keys.getFirst().toStringUtf8())).build());
     });
     assertThat(cluster.client(CONFIG).begin().getAll(List.of(bytes("a"), bytes("b"), bytes("c"))))
         .containsOnlyKeys(bytes("a"), bytes("b"), bytes("c"));
@@ -460,10 +460,10 @@ final class TransactionTest {
   void scanPageGrowsOnSuccessAndShrinksOnRejection() {
     cluster.respondWith(request -> {
       int limit = ((ScanRequest) request).getLimit();
-      var answer = ScanResponse.newBuilder();
+      var response = ScanResponse.newBuilder();
       return limit > 1024
-          ? reply(answer.setError(TOO_LARGE).build())
-          : reply(answer.addAllPairs(Collections.nCopies(limit, pair("b"))).build());
+          ? reply(response.setError(TOO_LARGE).build())
+          : reply(response.addAllPairs(Collections.nCopies(limit, pair("b"))).build());
     });
     cluster.client(CONFIG).begin().scan(ByteString.EMPTY, ByteString.EMPTY, 2500);
     assertThat(cluster.requests(ScanRequest.class))

@@ -9,31 +9,31 @@ final class ByteRateLimiterTest {
 
   @Test
   void reservationsAreSpacedByTheRate() {
-    var pacer = new ByteRateLimiter(1000);
-    assertThat(pacer.reserve(500, 7)).isZero();
-    assertThat(pacer.reserve(1000, 7)).isEqualTo(SECOND / 2);
-    assertThat(pacer.reserve(1, 7 + SECOND)).isEqualTo(SECOND / 2);
+    var limiter = new ByteRateLimiter(1000);
+    assertThat(limiter.reserve(500, 7)).isZero();
+    assertThat(limiter.reserve(1000, 7)).isEqualTo(SECOND / 2);
+    assertThat(limiter.reserve(1, 7 + SECOND)).isEqualTo(SECOND / 2);
   }
 
   @Test
   void idleTimeEarnsNoCredit() {
-    var pacer = new ByteRateLimiter(1000);
-    assertThat(pacer.reserve(1000, 0)).isZero();
-    assertThat(pacer.reserve(1000, 100 * SECOND)).isZero();
-    assertThat(pacer.reserve(1000, 100 * SECOND)).isEqualTo(SECOND);
+    var limiter = new ByteRateLimiter(1000);
+    assertThat(limiter.reserve(1000, 0)).isZero();
+    assertThat(limiter.reserve(1000, 100 * SECOND)).isZero();
+    assertThat(limiter.reserve(1000, 100 * SECOND)).isEqualTo(SECOND);
   }
 
   @Test
   void timeMayBeNegative() {
-    var pacer = new ByteRateLimiter(1000);
-    assertThat(pacer.reserve(1000, Long.MIN_VALUE)).isZero();
-    assertThat(pacer.reserve(1000, Long.MIN_VALUE)).isEqualTo(SECOND);
+    var limiter = new ByteRateLimiter(1000);
+    assertThat(limiter.reserve(1000, Long.MIN_VALUE)).isZero();
+    assertThat(limiter.reserve(1000, Long.MIN_VALUE)).isEqualTo(SECOND);
   }
 
   @Test
   void zeroIsNoLimit() {
-    var pacer = new ByteRateLimiter(0);
-    assertThat(pacer.reserve(Long.MAX_VALUE, 0)).isZero();
-    assertThat(pacer.reserve(Long.MAX_VALUE, 0)).isZero();
+    var limiter = new ByteRateLimiter(0);
+    assertThat(limiter.reserve(Long.MAX_VALUE, 0)).isZero();
+    assertThat(limiter.reserve(Long.MAX_VALUE, 0)).isZero();
   }
 }

@@ -44,12 +44,12 @@ final class GcRunnerTest {
   /// Runs one round to its end and returns the number of pauses.
   private int round() {
     assertThat(loop.runDelayed()).isEqualTo(INTERVAL);
-    int rests = 0;
+    int pauses = 0;
     while (!loop.delay().equals(INTERVAL)) {
       loop.runDelayed();
-      rests++;
+      pauses++;
     }
-    return rests;
+    return pauses;
   }
 
   @Test

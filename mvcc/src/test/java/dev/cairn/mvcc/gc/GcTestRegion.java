@@ -39,7 +39,7 @@ final class GcTestRegion implements RegionView, ReplicatedKv, AutoCloseable {
   private final Engine engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.UNWALLED);
   private final Region region = new Region(7, KeyRange.ALL, new Epoch(1, 3), List.of());
   private final List<Integer> batches = new ArrayList<>();
-  private @Nullable RegionError refusal;
+  private @Nullable RegionError rejection;
   private Runnable afterApplying = () -> {};
   private int grants;
 
@@ -143,7 +143,7 @@ final class GcTestRegion implements RegionView, ReplicatedKv, AutoCloseable {
   }
 
   void refuseWith(@Nullable RegionError error) {
-    refusal = error;
+    rejection = error;
   }
 
   void afterApplying(Runnable action) {
@@ -152,8 +152,8 @@ final class GcTestRegion implements RegionView, ReplicatedKv, AutoCloseable {
 
   @Override
   public void write(RegionContext context, WriteCommand command, WriteListener done) {
-    if (refusal != null) {
-      done.accept(new WriteOutcome.Refused(refusal));
+    if (rejection != null) {
+      done.accept(new WriteOutcome.Refused(rejection));
       return;
     }
     if (context.readTerm() != term() || !context.epoch().equals(region.epoch())) {

@@ -135,13 +135,13 @@ final class FakePd extends PDGrpc.PDImplBase implements AutoCloseable {
             .setMemberId(1)
             .addClientUrls("http://" + leaderAddress)
             .build();
-    var answer =
+    var response =
         GetMembersResponse.newBuilder().setHeader(header()).addMembers(leader).setLeader(leader);
     if (newMember != null) {
-      answer.addMembers(
+      response.addMembers(
           Member.newBuilder().setName("new").setMemberId(2).addClientUrls("http://" + newMember));
     }
-    observer.onNext(answer.build());
+    observer.onNext(response.build());
     observer.onCompleted();
   }
 

@@ -127,8 +127,8 @@ final class PdClientTest {
     var client = client(pd);
     pd.failWith = Status.UNAVAILABLE.withDescription("server not started");
     var call = client.allocateId();
-    int asked = pd.membersAsked.get();
-    while (pd.membersAsked.get() < asked + 2) {
+    int requested = pd.membersAsked.get();
+    while (pd.membersAsked.get() < requested + 2) {
       Thread.onSpinWait();
     }
     assertThat(call).isNotDone();
@@ -141,10 +141,10 @@ final class PdClientTest {
     var pd = pd();
     var client = client(pd);
     assertThat(PdClient.await(client.allocateId())).isEqualTo(1000);
-    int asked = pd.membersAsked.get();
+    int requested = pd.membersAsked.get();
     pd.refuseNext(3, Status.RESOURCE_EXHAUSTED.withDescription("rate limit exceeded"));
     assertThat(PdClient.await(client.allocateId())).as("the fourth attempt").isEqualTo(1004);
-    assertThat(pd.membersAsked).as("it still leads").hasValue(asked);
+    assertThat(pd.membersAsked).as("it still leads").hasValue(requested);
     pd.refuseNext(1, Status.RESOURCE_EXHAUSTED.withDescription("the message is too large"));
     assertFails(client.allocateId(), ErrorCode.REQUEST_FAILED, "the message is too large");
   }
@@ -248,8 +248,8 @@ final class PdClientTest {
     long first = PdClient.await(client.timestamp());
     pd.failWith = Status.UNAVAILABLE.withDescription("not leader");
     var call = client.timestamp();
-    int asked = pd.membersAsked.get();
-    while (pd.membersAsked.get() < asked + 1) {
+    int requested = pd.membersAsked.get();
+    while (pd.membersAsked.get() < requested + 1) {
       Thread.onSpinWait();
     }
     pd.failWith = null;

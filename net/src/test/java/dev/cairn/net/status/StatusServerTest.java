@@ -177,7 +177,7 @@ final class StatusServerTest {
             new StatusRoute("/waits", query -> StatusReply.text(200, "<" + query + ">")),
             StatusRoutes.live(() -> List.of()));
 
-    String answers =
+    String responses =
         exchange(
             server,
             "GET /waits?1 HTTP/1.1",
@@ -188,7 +188,7 @@ final class StatusServerTest {
             "Connection: close",
             "");
 
-    assertThat(answers).containsSubsequence("<1>", "ok", "<2>");
+    assertThat(responses).containsSubsequence("<1>", "ok", "<2>");
   }
 
   @Test

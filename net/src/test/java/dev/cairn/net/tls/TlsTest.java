@@ -127,16 +127,16 @@ final class TlsTest {
     try (var tls = open(certificates.config("client", "tidb"))) {
       var engine = tls.forHttp().createSSLEngine();
       var client = certificates.issue("client").getCertificatePath();
-      var stranger = certificates.issue("stranger").getCertificatePath();
+      var unknownPeer = certificates.issue("stranger").getCertificatePath();
       var names = new CommonNameVerifier(List.of("client", "tidb"));
       assertThatCode(() -> names.verifyPeerCertificate(client, "EC", engine))
           .doesNotThrowAnyException();
-      assertThatThrownBy(() -> names.verifyPeerCertificate(stranger, "EC", engine))
+      assertThatThrownBy(() -> names.verifyPeerCertificate(unknownPeer, "EC", engine))
           .isInstanceOf(CertificateException.class)
           .hasMessageContaining("CN=stranger")
           .hasMessageContaining("[client, tidb]");
       assertThat(tls.isAllowed(client[0])).isTrue();
-      assertThat(tls.isAllowed(stranger[0])).isFalse();
+      assertThat(tls.isAllowed(unknownPeer[0])).isFalse();
     }
   }
 

@@ -169,13 +169,13 @@ public final class RaftCluster {
       switch (store.meta().state()) {
         case PREPARING -> {
           if (isPrepared(store)) {
-            stores.applyEvent(id, StoreEvent.SETTLED);
+            stores.applyEvent(id, StoreEvent.PREPARED);
           }
         }
         case UP -> {}
         case OFFLINE -> {
           if (isEmpty(id)) {
-            stores.applyEvent(id, StoreEvent.EMPTIED);
+            stores.applyEvent(id, StoreEvent.DRAINED);
           }
         }
         case TOMBSTONE -> hasExpiredTombstone |= isEmpty(id) && isExpired(store);

@@ -7,11 +7,11 @@ import dev.cairn.pd.cluster.StoreMeta.State;
 ///
 /// | | Preparing | Serving | Removing | Removing, destroyed | Removed |
 /// |---|---|---|---|---|---|
-/// | SETTLED | Serving | – | – | – | – |
+/// | PREPARED | Serving | – | – | – | – |
 /// | DELETED | Removing | Removing | – | refused | refused |
 /// | DESTROYED | Removing, destroyed | Removing, destroyed | Removing, destroyed | – | refused |
-/// | KEPT | – | – | Serving | refused | refused |
-/// | EMPTIED | refused | refused | Removed | Removed | – |
+/// | DELETE_CANCELLED | – | – | Serving | refused | refused |
+/// | DRAINED | refused | refused | Removed | Removed | – |
 /// | REPLACED, LOST | Removed, destroyed | Removed, destroyed | Removed, destroyed | Removed | – |
 ///
 /// "–" means no change. A new store starts as Preparing, or as Serving in a small cluster. Removed
@@ -22,7 +22,7 @@ final class StoreStateMachine {
   /// The result of applying `event` to `store`. It holds the same object if nothing changes.
   static StoreChangeResult transition(StoreMeta store, StoreEvent event) {
     return switch (event) {
-      case SETTLED ->
+      case PREPARED ->
           store.state() == State.PREPARING ? changeTo(store, State.UP, false) : unchanged(store);
       case DELETED -> onDelete(store);
       case DESTROYED ->
@@ -34,8 +34,8 @@ final class StoreStateMachine {
                     : changeTo(store, State.OFFLINE, true);
             case TOMBSTONE -> new StoreChangeResult.Removed(store.id());
           };
-      case KEPT -> onCancelDelete(store);
-      case EMPTIED ->
+      case DELETE_CANCELLED -> onCancelDelete(store);
+      case DRAINED ->
           switch (store.state()) {
             case PREPARING, UP ->
                 new StoreChangeResult.Refused("store " + store.id() + " has not been deleted");

@@ -188,7 +188,8 @@ final class StoreRoutes {
     var outcome =
         switch (state.toLowerCase(Locale.ROOT)) {
           case "up" ->
-              driver.withCluster(cluster -> cluster.stores().applyEvent(id, StoreEvent.KEPT));
+              driver.withCluster(
+                  cluster -> cluster.stores().applyEvent(id, StoreEvent.DELETE_CANCELLED));
           case "offline" -> remove(id, false);
           default ->
               throw new IllegalArgumentException(

@@ -48,7 +48,7 @@ final class StoresInfoTest {
 
   private void remove(long id) {
     stores.applyEvent(id, StoreEvent.DELETED);
-    stores.applyEvent(id, StoreEvent.EMPTIED);
+    stores.applyEvent(id, StoreEvent.DRAINED);
   }
 
   @Test
@@ -63,8 +63,10 @@ final class StoresInfoTest {
     assertThat(stores.heartbeat(1, StoreStats.NONE)).isEqualTo(StoreHeartbeatResult.TOMBSTONE);
     assertThat(stores.heartbeat(2, StoreStats.NONE)).isEqualTo(StoreHeartbeatResult.UNKNOWN);
     assertThat(put(1, "h1:1")).isEqualTo(new PutStoreResult.IsTombstone(1));
-    assertThat(stores.applyEvent(1, StoreEvent.KEPT)).isEqualTo(new StoreChangeResult.Removed(1));
-    assertThat(stores.applyEvent(2, StoreEvent.KEPT)).isEqualTo(new StoreChangeResult.Unknown(2));
+    assertThat(stores.applyEvent(1, StoreEvent.DELETE_CANCELLED))
+        .isEqualTo(new StoreChangeResult.Removed(1));
+    assertThat(stores.applyEvent(2, StoreEvent.DELETE_CANCELLED))
+        .isEqualTo(new StoreChangeResult.Unknown(2));
     assertThat(Objects.requireNonNull(stores.getIncludingPurged(1)).isLeaving()).isTrue();
   }
 

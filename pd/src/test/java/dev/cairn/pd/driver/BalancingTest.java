@@ -23,93 +23,93 @@ final class BalancingTest {
 
   @Test
   void leadersOnOneStoreAreBalancedAndConverge() {
-    var fleet = new MultiRegionCluster(3, 60, 10);
-    fleet.run(A_WHILE);
-    assertThat(spread(fleet.leaders())).isLessThanOrEqualTo(10);
-    assertThat(fleet.orders).containsOnlyKeys("Transfer");
-    assertThat(fleet.commandCount()).as("none moves twice").isLessThanOrEqualTo(40);
-    fleet.assertConverged();
+    var cluster = new MultiRegionCluster(3, 60, 10);
+    cluster.run(A_WHILE);
+    assertThat(spread(cluster.leaders())).isLessThanOrEqualTo(10);
+    assertThat(cluster.orders).containsOnlyKeys("Transfer");
+    assertThat(cluster.commandCount()).as("none moves twice").isLessThanOrEqualTo(40);
+    cluster.assertConverged();
   }
 
   @Test
   void aSmallToleranceBalancesSmallClustersToo() {
-    var fleet = new MultiRegionCluster(3, 9, 10);
-    fleet.run(A_WHILE);
-    assertThat(fleet.leaders()).containsExactly(9, 0, 0);
-    fleet.configure(Map.of("tolerant-size-ratio", "1"));
-    fleet.run(A_WHILE);
-    assertThat(spread(fleet.leaders())).isLessThanOrEqualTo(2);
-    fleet.assertConverged();
+    var cluster = new MultiRegionCluster(3, 9, 10);
+    cluster.run(A_WHILE);
+    assertThat(cluster.leaders()).containsExactly(9, 0, 0);
+    cluster.configure(Map.of("tolerant-size-ratio", "1"));
+    cluster.run(A_WHILE);
+    assertThat(spread(cluster.leaders())).isLessThanOrEqualTo(2);
+    cluster.assertConverged();
   }
 
   @Test
   void newStoresGetTheirShareAndNothingMovesTwice() {
-    var fleet = new MultiRegionCluster(3, 60, 10);
-    fleet.run(A_WHILE);
-    fleet.addStore();
-    fleet.addStore();
-    fleet.run(Duration.ofMinutes(30));
-    assertThat(spread(fleet.peers())).isLessThanOrEqualTo(2);
-    assertThat(Collections.max(fleet.moves.values())).isLessThanOrEqualTo(2);
-    assertThat(fleet.moves.values().stream().mapToInt(Integer::intValue).sum())
+    var cluster = new MultiRegionCluster(3, 60, 10);
+    cluster.run(A_WHILE);
+    cluster.addStore();
+    cluster.addStore();
+    cluster.run(Duration.ofMinutes(30));
+    assertThat(spread(cluster.peers())).isLessThanOrEqualTo(2);
+    assertThat(Collections.max(cluster.moves.values())).isLessThanOrEqualTo(2);
+    assertThat(cluster.moves.values().stream().mapToInt(Integer::intValue).sum())
         .isLessThanOrEqualTo(75);
-    fleet.assertConverged();
+    cluster.assertConverged();
   }
 
   @Test
   void storesThatShareADiskAreBalancedByRegionSize() {
-    var fleet = new MultiRegionCluster(5, 60, 10);
+    var cluster = new MultiRegionCluster(5, 60, 10);
     for (long store = 1; store <= 5; store++) {
       // The disks are nearly full, and each store reports at a different time.
-      fleet.disk(store, 100, 20 + store % 2);
+      cluster.disk(store, 100, 20 + store % 2);
     }
-    fleet.run(Duration.ofMinutes(30));
-    assertThat(spread(fleet.peers())).isLessThanOrEqualTo(2);
-    fleet.assertConverged();
+    cluster.run(Duration.ofMinutes(30));
+    assertThat(spread(cluster.peers())).isLessThanOrEqualTo(2);
+    cluster.assertConverged();
   }
 
   @Test
   @Tag("full")
   void nearlyFullDisksAreBalancedByFreeSpace() {
-    var fleet = new MultiRegionCluster(4, 400, 100).withSeparateDisks(100, 80);
+    var cluster = new MultiRegionCluster(4, 400, 100).withSeparateDisks(100, 80);
     // Other data takes up space on the first store's disk.
-    fleet.disk(1, 100, 50);
-    fleet.run(Duration.ofHours(2));
-    assertThat(fleet.free(1)).isGreaterThan(39);
-    assertThat(fleet.free(4)).isGreaterThan(39);
-    fleet.assertConverged();
+    cluster.disk(1, 100, 50);
+    cluster.run(Duration.ofHours(2));
+    assertThat(cluster.free(1)).isGreaterThan(39);
+    assertThat(cluster.free(4)).isGreaterThan(39);
+    cluster.assertConverged();
   }
 
   @Test
   void evictLeaderRemovesAllLeadersAndKeepsThemOff() {
-    var fleet = new MultiRegionCluster(3, 60, 10);
-    fleet.run(A_WHILE);
-    addSchedulerStore(fleet, "evict-leader-scheduler", 1);
-    fleet.run(Duration.ofSeconds(10));
-    assertThat(fleet.leaders().getFirst()).isZero();
-    fleet.assertConverged();
-    fleet.restartPd().run(A_WHILE);
-    assertThat(fleet.leaders().getFirst()).isZero();
+    var cluster = new MultiRegionCluster(3, 60, 10);
+    cluster.run(A_WHILE);
+    addSchedulerStore(cluster, "evict-leader-scheduler", 1);
+    cluster.run(Duration.ofSeconds(10));
+    assertThat(cluster.leaders().getFirst()).isZero();
+    cluster.assertConverged();
+    cluster.restartPd().run(A_WHILE);
+    assertThat(cluster.leaders().getFirst()).isZero();
     boolean on =
-        fleet
+        cluster
             .driver()
             .withCoordinator(s -> s.schedulers().removeStore("evict-leader-scheduler", 1));
     assertThat(on).isTrue();
-    fleet.run(A_WHILE);
-    assertThat(spread(fleet.leaders())).isLessThanOrEqualTo(10);
+    cluster.run(A_WHILE);
+    assertThat(spread(cluster.leaders())).isLessThanOrEqualTo(10);
   }
 
   @Test
   void grantLeaderMakesAStoreLeadAllItsRegions() {
-    var fleet = new MultiRegionCluster(3, 30, 10);
-    addSchedulerStore(fleet, "grant-leader-scheduler", 2);
-    fleet.run(A_WHILE);
-    assertThat(fleet.leaders()).containsExactly(0, 30, 0);
-    fleet.assertConverged();
+    var cluster = new MultiRegionCluster(3, 30, 10);
+    addSchedulerStore(cluster, "grant-leader-scheduler", 2);
+    cluster.run(A_WHILE);
+    assertThat(cluster.leaders()).containsExactly(0, 30, 0);
+    cluster.assertConverged();
   }
 
-  private static void addSchedulerStore(MultiRegionCluster fleet, String scheduler, long store) {
-    fleet
+  private static void addSchedulerStore(MultiRegionCluster cluster, String scheduler, long store) {
+    cluster
         .driver()
         .withCoordinator(scheduling -> {
           scheduling.schedulers().addStore(scheduler, store);
@@ -119,98 +119,98 @@ final class BalancingTest {
 
   @Test
   void aZeroLimitAHaltOrARemovedSchedulerStopsBalancing() {
-    var fleet = new MultiRegionCluster(3, 60, 10);
-    fleet.configure(Map.of("leader-schedule-limit", "0"));
-    fleet.run(A_WHILE);
-    assertThat(fleet.commandCount()).isZero();
-    fleet.configure(Map.of("leader-schedule-limit", "4"));
-    fleet.configure(Map.of("halt-scheduling", "true"));
-    fleet.run(A_WHILE);
-    assertThat(fleet.commandCount()).isZero();
-    fleet.configure(Map.of("halt-scheduling", "false"));
-    fleet.driver().withCoordinator(s -> s.schedulers().pause("all", A_WHILE));
-    fleet.run(A_WHILE.minusMinutes(1));
-    assertThat(fleet.commandCount()).isZero();
-    fleet.removeScheduler("balance-leader-scheduler");
-    fleet.restartPd().run(A_WHILE);
-    assertThat(fleet.commandCount()).isZero();
-    fleet.addScheduler("balance-leader-scheduler", Map.of());
-    fleet.run(A_WHILE);
-    assertThat(fleet.commandCount()).isPositive();
+    var cluster = new MultiRegionCluster(3, 60, 10);
+    cluster.configure(Map.of("leader-schedule-limit", "0"));
+    cluster.run(A_WHILE);
+    assertThat(cluster.commandCount()).isZero();
+    cluster.configure(Map.of("leader-schedule-limit", "4"));
+    cluster.configure(Map.of("halt-scheduling", "true"));
+    cluster.run(A_WHILE);
+    assertThat(cluster.commandCount()).isZero();
+    cluster.configure(Map.of("halt-scheduling", "false"));
+    cluster.driver().withCoordinator(s -> s.schedulers().pause("all", A_WHILE));
+    cluster.run(A_WHILE.minusMinutes(1));
+    assertThat(cluster.commandCount()).isZero();
+    cluster.removeScheduler("balance-leader-scheduler");
+    cluster.restartPd().run(A_WHILE);
+    assertThat(cluster.commandCount()).isZero();
+    cluster.addScheduler("balance-leader-scheduler", Map.of());
+    cluster.run(A_WHILE);
+    assertThat(cluster.commandCount()).isPositive();
   }
 
   @Test
   void balancingResumesWhenATtlLimitExpires() {
-    var fleet = new MultiRegionCluster(3, 60, 10);
-    fleet
+    var cluster = new MultiRegionCluster(3, 60, 10);
+    cluster
         .driver()
         .withCoordinator(scheduling -> {
           scheduling.settings().update(Map.of("leader-schedule-limit", "0"), A_WHILE);
-          return fleet;
+          return cluster;
         });
-    fleet.run(Duration.ofMinutes(5)).restartPd().run(Duration.ofMinutes(4));
-    assertThat(fleet.commandCount()).isZero();
-    fleet.run(A_WHILE);
-    assertThat(spread(fleet.leaders())).isLessThanOrEqualTo(10);
+    cluster.run(Duration.ofMinutes(5)).restartPd().run(Duration.ofMinutes(4));
+    assertThat(cluster.commandCount()).isZero();
+    cluster.run(A_WHILE);
+    assertThat(spread(cluster.leaders())).isLessThanOrEqualTo(10);
   }
 
   @Test
   void writeHotRegionsAreBalancedAndConverge() {
-    var fleet = new MultiRegionCluster(3, 6, 10);
-    fleet.run(Duration.ofSeconds(1));
-    fleet.regions().forEach(info -> fleet.write(info, 60_000_000));
-    fleet.run(Duration.ofMinutes(30));
-    assertThat(fleet.leaders()).containsExactly(2, 2, 2);
-    assertThat(fleet.orders).containsOnlyKeys("Transfer");
-    fleet.assertConverged();
+    var cluster = new MultiRegionCluster(3, 6, 10);
+    cluster.run(Duration.ofSeconds(1));
+    cluster.regions().forEach(info -> cluster.write(info, 60_000_000));
+    cluster.run(Duration.ofMinutes(30));
+    assertThat(cluster.leaders()).containsExactly(2, 2, 2);
+    assertThat(cluster.orders).containsOnlyKeys("Transfer");
+    cluster.assertConverged();
   }
 
   @Test
   void readAndWriteBalancingDoNotOscillate() {
-    var fleet = new MultiRegionCluster(3, 12, 10);
-    fleet.run(Duration.ofSeconds(1));
+    var cluster = new MultiRegionCluster(3, 12, 10);
+    cluster.run(Duration.ofSeconds(1));
     int i = 0;
-    for (var info : fleet.regions()) {
+    for (var info : cluster.regions()) {
       i++;
-      fleet.write(info, i * 53 % 13 * 20_000_000L);
-      fleet.read(info, i * 37 % 11 * 20_000_000L);
+      cluster.write(info, i * 53 % 13 * 20_000_000L);
+      cluster.read(info, i * 37 % 11 * 20_000_000L);
     }
-    fleet.run(Duration.ofMinutes(30));
-    fleet.assertConverged();
+    cluster.run(Duration.ofMinutes(30));
+    cluster.assertConverged();
   }
 
   @Test
   void writeHotPeersMoveToColdStores() {
-    var fleet = new MultiRegionCluster(6, 4, 10);
-    fleet.removeScheduler("balance-region-scheduler");
-    fleet.run(Duration.ofSeconds(1));
-    fleet.regions().forEach(info -> fleet.write(info, 60_000_000));
-    fleet.run(Duration.ofMinutes(60));
-    assertThat(fleet.peers()).containsExactly(2, 2, 2, 2, 2, 2);
-    fleet.assertConverged();
+    var cluster = new MultiRegionCluster(6, 4, 10);
+    cluster.removeScheduler("balance-region-scheduler");
+    cluster.run(Duration.ofSeconds(1));
+    cluster.regions().forEach(info -> cluster.write(info, 60_000_000));
+    cluster.run(Duration.ofMinutes(60));
+    assertThat(cluster.peers()).containsExactly(2, 2, 2, 2, 2, 2);
+    cluster.assertConverged();
   }
 
   @Test
   void shufflingNeverEndsAndLosesNoReplica() {
-    var fleet = new MultiRegionCluster(4, 20, 10);
-    fleet.addScheduler("shuffle-leader-scheduler", Map.of());
-    fleet.addScheduler("shuffle-region-scheduler", Map.of());
-    fleet.run(A_WHILE);
-    int before = fleet.commandCount();
-    fleet.run(A_WHILE);
-    assertThat(fleet.commandCount()).isGreaterThan(before + 100);
-    fleet.removeScheduler("shuffle-leader-scheduler");
-    fleet.removeScheduler("shuffle-region-scheduler");
-    fleet.run(A_WHILE);
-    assertThat(fleet.peers().stream().mapToInt(Integer::intValue).sum()).isEqualTo(60);
-    fleet.assertConverged();
+    var cluster = new MultiRegionCluster(4, 20, 10);
+    cluster.addScheduler("shuffle-leader-scheduler", Map.of());
+    cluster.addScheduler("shuffle-region-scheduler", Map.of());
+    cluster.run(A_WHILE);
+    int before = cluster.commandCount();
+    cluster.run(A_WHILE);
+    assertThat(cluster.commandCount()).isGreaterThan(before + 100);
+    cluster.removeScheduler("shuffle-leader-scheduler");
+    cluster.removeScheduler("shuffle-region-scheduler");
+    cluster.run(A_WHILE);
+    assertThat(cluster.peers().stream().mapToInt(Integer::intValue).sum()).isEqualTo(60);
+    cluster.assertConverged();
   }
 
   @Test
   void replicaRepairPreemptsAStuckBalanceOperator() {
-    var fleet = new MultiRegionCluster(5, 1, 10);
-    fleet.run(Duration.ofSeconds(5));
-    var region = fleet.driver().scan(KeyRange.ALL, 0).getFirst();
+    var cluster = new MultiRegionCluster(5, 1, 10);
+    cluster.run(Duration.ofSeconds(5));
+    var region = cluster.driver().scan(KeyRange.ALL, 0).getFirst();
     var from = Objects.requireNonNull(region.region().peerOn(3));
     var hanging =
         Operator.of(
@@ -220,12 +220,12 @@ final class BalancingTest {
             List.of(
                 new OperatorStep.AddLearner(77, 4),
                 new OperatorStep.RemovePeer(from.id(), from.store())));
-    fleet.holdSnapshots(true);
-    boolean started = fleet.driver().withCoordinator(s -> s.operators().start(hanging));
+    cluster.holdSnapshots(true);
+    boolean started = cluster.driver().withCoordinator(s -> s.operators().start(hanging));
     assertThat(started).isTrue();
-    fleet.run(Duration.ofSeconds(20)).holdSnapshots(false);
-    fleet.driver().takeOffline(2, false);
-    fleet.run(Duration.ofSeconds(90));
-    assertThat(fleet.driver().storeTotals(2).peers()).isZero();
+    cluster.run(Duration.ofSeconds(20)).holdSnapshots(false);
+    cluster.driver().takeOffline(2, false);
+    cluster.run(Duration.ofSeconds(90));
+    assertThat(cluster.driver().storeTotals(2).peers()).isZero();
   }
 }

@@ -367,9 +367,9 @@ final class PlacementDriverTest {
     var leader = Objects.requireNonNull(cluster.driver().region(70)).leader();
     var other =
         left.peers().stream().filter(peer -> !peer.equals(leader)).findFirst().orElseThrow();
-    var wish = new AdminOperatorRequest.TransferLeader(other.store());
+    var request = new AdminOperatorRequest.TransferLeader(other.store());
     OperatorRequestResult begun =
-        cluster.driver().withCoordinator(scheduling -> scheduling.startOperator(70, wish));
+        cluster.driver().withCoordinator(scheduling -> scheduling.startOperator(70, request));
     assertThat(begun).isEqualTo(new OperatorRequestResult.Accepted(null));
     var spoken = new RegionInfo(left, leader, 6, List.of(), List.of(), RegionInfo.Traffic.NONE);
     assertThat(cluster.driver().regionHeartbeat(spoken))
@@ -384,10 +384,10 @@ final class PlacementDriverTest {
   void aLeaderIsNotTransferredToADisconnectedStore() {
     long gone = threeStores()[2];
     cluster.kill(gone).run(A_WHILE);
-    var wish = new AdminOperatorRequest.TransferLeader(gone);
+    var request = new AdminOperatorRequest.TransferLeader(gone);
     long region = cluster.region().id();
     assertThatThrownBy(
-            () -> cluster.driver().withCoordinator(one -> one.startOperator(region, wish)))
+            () -> cluster.driver().withCoordinator(one -> one.startOperator(region, request)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("store " + gone + " cannot become leader");
   }

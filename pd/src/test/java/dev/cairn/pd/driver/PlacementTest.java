@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 final class PlacementTest {
   private static final Duration A_WHILE = Duration.ofMinutes(20);
 
-  private static void change(MultiRegionCluster fleet, Consumer<Draft> work) {
-    fleet
+  private static void change(MultiRegionCluster cluster, Consumer<Draft> work) {
+    cluster
         .driver()
         .withCoordinator(scheduling -> {
           scheduling.rules().update(work);
@@ -32,8 +32,8 @@ final class PlacementTest {
         });
   }
 
-  private static List<PlacementRule> rules(MultiRegionCluster fleet) {
-    return fleet
+  private static List<PlacementRule> rules(MultiRegionCluster cluster) {
+    return cluster
         .driver()
         .withCoordinator(scheduling -> scheduling.rules().effectiveRules().rules());
   }
@@ -51,16 +51,16 @@ final class PlacementTest {
   }
 
   private static MultiRegionCluster twoStoresInEachOfThreeZones(int regions) {
-    var fleet = new MultiRegionCluster(6, regions, 10);
+    var cluster = new MultiRegionCluster(6, regions, 10);
     for (long store = 1; store <= 6; store++) {
       // Each Region starts on stores 1, 2 and 3: two in zone a, one in zone b.
-      fleet.label(store, "zone=" + "aabbcc".charAt((int) store - 1), "host=h" + store);
+      cluster.label(store, "zone=" + "aabbcc".charAt((int) store - 1), "host=h" + store);
     }
-    return fleet;
+    return cluster;
   }
 
-  private static void assertInThreeZones(MultiRegionCluster fleet) {
-    for (var stores : fleet.stores(Peer.Role.VOTER)) {
+  private static void assertInThreeZones(MultiRegionCluster cluster) {
+    for (var stores : cluster.stores(Peer.Role.VOTER)) {
       var zones = new HashSet<Long>();
       stores.forEach(store -> zones.add((store - 1) / 2));
       assertThat(stores).hasSize(3);
@@ -70,95 +70,95 @@ final class PlacementTest {
 
   @Test
   void replicasAreIsolatedByLocationLabels() {
-    var fleet = twoStoresInEachOfThreeZones(20);
-    fleet.configure(Map.of("location-labels", "zone,host"));
-    fleet.run(A_WHILE);
-    assertInThreeZones(fleet);
-    assertThat(fleet.peers()).allSatisfy(count -> assertThat(count).isBetween(8, 12));
-    fleet.assertConverged();
-    fleet.kill(5).run(Duration.ofMinutes(50));
-    assertInThreeZones(fleet);
-    assertThat(fleet.peers().get(4)).as("on the dead store").isZero();
+    var cluster = twoStoresInEachOfThreeZones(20);
+    cluster.configure(Map.of("location-labels", "zone,host"));
+    cluster.run(A_WHILE);
+    assertInThreeZones(cluster);
+    assertThat(cluster.peers()).allSatisfy(count -> assertThat(count).isBetween(8, 12));
+    cluster.assertConverged();
+    cluster.kill(5).run(Duration.ofMinutes(50));
+    assertInThreeZones(cluster);
+    assertThat(cluster.peers().get(4)).as("on the dead store").isZero();
   }
 
   @Test
   void aReplicaStaysMissingRatherThanViolateTheIsolationLevel() {
-    var fleet = new MultiRegionCluster(4, 5, 10);
-    fleet.label(1, "zone=a").label(2, "zone=b").label(3, "zone=c").label(4, "zone=a");
-    fleet.configure(Map.of("location-labels", "zone", "isolation-level", "zone"));
-    fleet.kill(3).restartPd().run(Duration.ofMinutes(50));
-    assertThat(fleet.stores(Peer.Role.VOTER))
+    var cluster = new MultiRegionCluster(4, 5, 10);
+    cluster.label(1, "zone=a").label(2, "zone=b").label(3, "zone=c").label(4, "zone=a");
+    cluster.configure(Map.of("location-labels", "zone", "isolation-level", "zone"));
+    cluster.kill(3).restartPd().run(Duration.ofMinutes(50));
+    assertThat(cluster.stores(Peer.Role.VOTER))
         .allSatisfy(stores -> assertThat(stores).doesNotContain(4L));
-    fleet.configure(Map.of("isolation-level", ""));
-    fleet.run(A_WHILE);
-    assertThat(fleet.stores(Peer.Role.VOTER))
+    cluster.configure(Map.of("isolation-level", ""));
+    cluster.run(A_WHILE);
+    assertThat(cluster.stores(Peer.Role.VOTER))
         .allSatisfy(stores -> assertThat(stores).containsExactly(1L, 2L, 4L));
   }
 
   @Test
   void rulesPlaceVotersLearnersAndLeaders() {
-    var fleet = new MultiRegionCluster(6, 10, 10);
-    fleet.label(1, "disk=hdd").label(2, "disk=hdd").label(3, "disk=ssd");
-    fleet.label(4, "disk=ssd").label(5, "disk=ssd").label(6, "engine=tiflash");
-    fleet.run(A_WHILE);
-    assertThat(fleet.peers().get(5)).as("only for rules that name its engine").isZero();
+    var cluster = new MultiRegionCluster(6, 10, 10);
+    cluster.label(1, "disk=hdd").label(2, "disk=hdd").label(3, "disk=ssd");
+    cluster.label(4, "disk=ssd").label(5, "disk=ssd").label(6, "engine=tiflash");
+    cluster.run(A_WHILE);
+    assertThat(cluster.peers().get(5)).as("only for rules that name its engine").isZero();
     change(
-        fleet,
+        cluster,
         draft -> {
           draft.remove(PlacementRule.DEFAULT);
           draft.put(rule("lead", PlacementRule.Role.LEADER, 1, "disk", "ssd"));
           draft.put(rule("more", PlacementRule.Role.FOLLOWER, 2, "disk", "ssd", "hdd"));
           draft.put(rule("read", PlacementRule.Role.LEARNER, 1, "engine", "tiflash"));
         });
-    fleet.run(A_WHILE);
-    for (var info : fleet.regions()) {
+    cluster.run(A_WHILE);
+    for (var info : cluster.regions()) {
       assertThat(Objects.requireNonNull(info.leader()).store()).isBetween(3L, 5L);
       assertThat(info.voters()).hasSize(3);
       assertThat(info.learners()).extracting(Peer::store).containsExactly(6L);
     }
-    fleet.assertConverged();
-    fleet.restartPd().run(A_WHILE);
-    assertThat(rules(fleet)).hasSize(3);
+    cluster.assertConverged();
+    cluster.restartPd().run(A_WHILE);
+    assertThat(rules(cluster)).hasSize(3);
     PlacementRule standard =
-        fleet.driver().withCoordinator(scheduling -> scheduling.settings().defaultRule());
+        cluster.driver().withCoordinator(scheduling -> scheduling.settings().defaultRule());
     change(
-        fleet,
+        cluster,
         draft -> {
           draft.rules().forEach(rule -> draft.remove(rule.id()));
           draft.put(standard);
         });
-    fleet.run(A_WHILE);
-    assertThat(fleet.regions()).allSatisfy(info -> assertThat(info.region().peers()).hasSize(3));
+    cluster.run(A_WHILE);
+    assertThat(cluster.regions()).allSatisfy(info -> assertThat(info.region().peers()).hasSize(3));
   }
 
   @Test
   void leaderEvictionAlsoWorksUnderALeaderRule() {
-    var fleet = new MultiRegionCluster(3, 10, 10);
-    fleet.label(1, "disk=ssd").label(2, "disk=ssd").label(3, "disk=ssd");
+    var cluster = new MultiRegionCluster(3, 10, 10);
+    cluster.label(1, "disk=ssd").label(2, "disk=ssd").label(3, "disk=ssd");
     change(
-        fleet,
+        cluster,
         draft -> {
           draft.remove(PlacementRule.DEFAULT);
           draft.put(rule("lead", PlacementRule.Role.LEADER, 1, "disk", "ssd"));
           draft.put(rule("more", PlacementRule.Role.FOLLOWER, 2, "disk", "ssd"));
         });
-    fleet
+    cluster
         .driver()
         .withCoordinator(scheduling -> {
           scheduling.schedulers().addStore("evict-leader-scheduler", 1);
           return scheduling;
         });
-    fleet.run(A_WHILE);
-    assertThat(fleet.leaders().getFirst()).isZero();
-    fleet.assertConverged();
+    cluster.run(A_WHILE);
+    assertThat(cluster.leaders().getFirst()).isZero();
+    cluster.assertConverged();
   }
 
   @Test
   void maxReplicasDoesNotChangeTheCountOfALeaderRule() {
-    var fleet = new MultiRegionCluster(3, 3, 10);
-    fleet.label(1, "disk=ssd").label(2, "disk=ssd").label(3, "disk=ssd");
+    var cluster = new MultiRegionCluster(3, 3, 10);
+    cluster.label(1, "disk=ssd").label(2, "disk=ssd").label(3, "disk=ssd");
     change(
-        fleet,
+        cluster,
         draft -> {
           draft.put(
               new PlacementRule(
@@ -171,19 +171,19 @@ final class PlacementTest {
                   PlacementRule.Location.NONE));
           draft.put(rule("more", PlacementRule.Role.FOLLOWER, 2, "disk", "ssd"));
         });
-    fleet.configure(Map.of("max-replicas", "5"));
-    fleet.restartPd().run(A_WHILE);
-    assertThat(rules(fleet)).extracting(PlacementRule::count).containsExactlyInAnyOrder(1, 2);
+    cluster.configure(Map.of("max-replicas", "5"));
+    cluster.restartPd().run(A_WHILE);
+    assertThat(rules(cluster)).extracting(PlacementRule::count).containsExactlyInAnyOrder(1, 2);
   }
 
   @Test
   @Tag("full")
   void aRegionWithoutAQuorumDoesNotBlockOtherRepairs() {
-    var fleet = new MultiRegionCluster(5, 300, 10);
-    fleet.run(Duration.ofHours(1));
-    fleet.kill(4).kill(5).run(Duration.ofHours(2));
+    var cluster = new MultiRegionCluster(5, 300, 10);
+    cluster.run(Duration.ofHours(1));
+    cluster.kill(4).kill(5).run(Duration.ofHours(2));
     var live =
-        fleet.stores(Peer.Role.VOTER).stream()
+        cluster.stores(Peer.Role.VOTER).stream()
             .map(stores -> stores.stream().filter(store -> store < 4).count())
             .toList();
     assertThat(live).containsOnly(1L, 3L);
@@ -191,27 +191,27 @@ final class PlacementTest {
 
   @Test
   void invalidRulesAreRejectedAndTheOldOnesStay() {
-    var fleet = new MultiRegionCluster(3, 3, 10);
-    assertThatThrownBy(() -> change(fleet, draft -> draft.remove(PlacementRule.DEFAULT)))
+    var cluster = new MultiRegionCluster(3, 3, 10);
+    assertThatThrownBy(() -> change(cluster, draft -> draft.remove(PlacementRule.DEFAULT)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("no replica that can lead");
     assertThatThrownBy(() ->
             change(
-                fleet,
+                cluster,
                 draft -> {
                   draft.put(rule("a", PlacementRule.Role.LEADER, 1, "disk", "ssd"));
                   draft.put(rule("b", PlacementRule.Role.LEADER, 1, "disk", "ssd"));
                 }))
         .hasMessageContaining("2 leaders");
-    assertThat(rules(fleet)).extracting(PlacementRule::id).containsExactly(PlacementRule.DEFAULT);
+    assertThat(rules(cluster)).extracting(PlacementRule::id).containsExactly(PlacementRule.DEFAULT);
   }
 
   @Test
   void aRegionIsSplitAtARuleBoundary() {
-    var fleet = new MultiRegionCluster(4, 2, 10);
+    var cluster = new MultiRegionCluster(4, 2, 10);
     var inside = Key.of("00000x");
     change(
-        fleet,
+        cluster,
         draft ->
             draft.put(
                 new PlacementRule(
@@ -222,17 +222,17 @@ final class PlacementTest {
                     1,
                     List.of(),
                     PlacementRule.Location.NONE)));
-    fleet.run(Duration.ofMinutes(2));
-    assertThat(fleet.splits).containsExactly(inside);
+    cluster.run(Duration.ofMinutes(2));
+    assertThat(cluster.splits).containsExactly(inside);
   }
 
   @Test
   void aRegionIsSplitAtALabelBoundary() {
-    var fleet = new MultiRegionCluster(4, 2, 10);
+    var cluster = new MultiRegionCluster(4, 2, 10);
     var inside = Key.of("00000x");
     var label = new LabelRule.Label("schedule", "deny", 0, Duration.ZERO);
     var range = new KeyRange(inside, Key.of("00001"));
-    fleet
+    cluster
         .driver()
         .withCoordinator(scheduling -> {
           scheduling
@@ -240,8 +240,8 @@ final class PlacementTest {
               .patch(List.of(), List.of(new LabelRule("t", 0, List.of(label), List.of(range))));
           return label;
         });
-    fleet.run(Duration.ofMinutes(2));
-    assertThat(fleet.splits).containsExactly(inside);
+    cluster.run(Duration.ofMinutes(2));
+    assertThat(cluster.splits).containsExactly(inside);
   }
 
   @Test

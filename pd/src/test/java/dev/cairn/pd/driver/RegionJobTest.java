@@ -87,23 +87,23 @@ final class RegionJobTest {
   void everyRegionIsSplitAtAllItsKeysAtOnce() {
     var first = new SplitJob(driver, keys("m"));
     first.advance().forEach(this::execute);
-    var wish = new SplitJob(driver, keys("x", "c", "m", "d", "c", "p"));
-    assertThat(wish.isDone()).isFalse();
-    var orders = wish.advance();
+    var request = new SplitJob(driver, keys("x", "c", "m", "d", "c", "p"));
+    assertThat(request.isDone()).isFalse();
+    var orders = request.advance();
     assertThat(orders)
         .extracting(command -> ((ScheduleCommand.Action.Split) command.action()).keys())
         .containsExactly(keys("c", "d"), keys("p", "x"));
-    assertThat(wish.finishedPercentage()).isEqualTo(20);
-    assertThat(wish.isRoundInProgress()).isTrue();
-    assertThat(wish.advance()).isEmpty();
+    assertThat(request.finishedPercentage()).isEqualTo(20);
+    assertThat(request.isRoundInProgress()).isTrue();
+    assertThat(request.advance()).isEmpty();
     execute(orders.getFirst());
-    assertThat(wish.advance()).isEmpty();
-    assertThat(wish.finishedPercentage()).isEqualTo(60);
+    assertThat(request.advance()).isEmpty();
+    assertThat(request.finishedPercentage()).isEqualTo(60);
     execute(orders.getLast());
-    assertThat(wish.advance()).isEmpty();
-    assertThat(wish.isDone()).isTrue();
-    assertThat(wish.finishedPercentage()).isEqualTo(100);
-    assertThat(wish.regions())
+    assertThat(request.advance()).isEmpty();
+    assertThat(request.isDone()).isTrue();
+    assertThat(request.finishedPercentage()).isEqualTo(100);
+    assertThat(request.regions())
         .containsExactlyElementsOf(
             keys("c", "d", "m", "p", "x").stream()
                 .map(key -> Objects.requireNonNull(driver.regionOf(key)).id())
@@ -113,20 +113,20 @@ final class RegionJobTest {
 
   @Test
   void aCommandIsResentAndTheRoundEndsWhenItsOperatorEnds() {
-    var wish = new SplitJob(driver, keys("m"));
-    assertThat(wish.advance()).hasSize(1);
+    var request = new SplitJob(driver, keys("m"));
+    assertThat(request.advance()).hasSize(1);
     clock.advance(Duration.ofSeconds(2));
     assertThat(driver.tick()).singleElement().extracting(ScheduleCommand::regionId).isEqualTo(2L);
     clock.advance(Duration.ofMinutes(1));
     driver.tick();
-    assertThat(wish.advance()).isEmpty();
-    assertThat(wish.isRoundInProgress()).isFalse();
-    assertThat(wish.finishedPercentage()).isZero();
+    assertThat(request.advance()).isEmpty();
+    assertThat(request.isRoundInProgress()).isFalse();
+    assertThat(request.finishedPercentage()).isZero();
     assertThat(operator(2).state()).isEqualTo(OperatorStatus.State.TIMEOUT);
-    wish.newRound();
-    wish.advance().forEach(this::execute);
-    wish.advance();
-    assertThat(wish.isDone()).isTrue();
+    request.newRound();
+    request.advance().forEach(this::execute);
+    request.advance();
+    assertThat(request.isDone()).isTrue();
     assertThat(operator(2).state()).isEqualTo(OperatorStatus.State.SUCCESS);
     assertThat(operator(2).operator().description()).isEqualTo("region-splitter");
   }
@@ -141,13 +141,13 @@ final class RegionJobTest {
     for (int i = 0; i < 2500; i++) {
       many.add(Key.of("k%04d".formatted(i)));
     }
-    var wish = new SplitJob(driver, many);
+    var request = new SplitJob(driver, many);
     for (int i = 0; i < 3; i++) {
-      wish.advance().forEach(this::execute);
+      request.advance().forEach(this::execute);
     }
-    wish.advance();
-    assertThat(wish.isDone()).isTrue();
-    assertThat(wish.regions()).hasSize(2500).doesNotHaveDuplicates();
+    request.advance();
+    assertThat(request.isDone()).isTrue();
+    assertThat(request.regions()).hasSize(2500).doesNotHaveDuplicates();
   }
 
   @Test
@@ -174,11 +174,11 @@ final class RegionJobTest {
 
   @Test
   void aScatterRetriesFailedRegionsInTheNextRound() {
-    var wish = new ScatterJob(driver, List.of(2L, 77L, 2L), "g");
-    assertThat(wish.advance()).isEmpty();
-    assertThat(wish.failed()).containsExactly(77L);
-    assertThat(wish.finishedPercentage()).isEqualTo(50);
-    assertThat(wish.isDone()).isFalse();
-    assertThat(wish.isRoundInProgress()).isFalse();
+    var request = new ScatterJob(driver, List.of(2L, 77L, 2L), "g");
+    assertThat(request.advance()).isEmpty();
+    assertThat(request.failed()).containsExactly(77L);
+    assertThat(request.finishedPercentage()).isEqualTo(50);
+    assertThat(request.isDone()).isFalse();
+    assertThat(request.isRoundInProgress()).isFalse();
   }
 }

@@ -28,90 +28,90 @@ final class SpecialPurposeSchedulersTest {
   }
 
   private static MultiRegionCluster balancedCluster(int stores, int regions) {
-    var fleet = new MultiRegionCluster(stores, regions, 10).run(Duration.ofMinutes(30));
-    assertThat(spread(fleet.leaders())).isLessThanOrEqualTo(10);
-    return fleet;
+    var cluster = new MultiRegionCluster(stores, regions, 10).run(Duration.ofMinutes(30));
+    assertThat(spread(cluster.leaders())).isLessThanOrEqualTo(10);
+    return cluster;
   }
 
   @Test
   void aSlowStoreIsEvictedUntilItHasBeenHealthyForTenMinutes() {
-    var fleet = balancedCluster(3, 60);
-    fleet.report(1, 99, false).run(A_WHILE);
-    assertThat(fleet.leaders().getFirst()).as("slow, but bearable").isPositive();
-    fleet.report(1, 100, false).run(Duration.ofSeconds(30));
-    assertThat(fleet.leaders().getFirst()).isZero();
-    fleet.assertConverged();
-    fleet.restartPd().report(1, 50, false).run(A_WHILE);
-    assertThat(fleet.leaders().getFirst()).as("better is not well").isZero();
-    fleet.report(1, 1, false).run(A_WHILE.minusMinutes(1));
-    assertThat(fleet.leaders().getFirst()).isZero();
-    fleet.run(A_WHILE);
-    assertThat(spread(fleet.leaders())).isLessThanOrEqualTo(10);
-    fleet.assertConverged();
+    var cluster = balancedCluster(3, 60);
+    cluster.report(1, 99, false).run(A_WHILE);
+    assertThat(cluster.leaders().getFirst()).as("slow, but bearable").isPositive();
+    cluster.report(1, 100, false).run(Duration.ofSeconds(30));
+    assertThat(cluster.leaders().getFirst()).isZero();
+    cluster.assertConverged();
+    cluster.restartPd().report(1, 50, false).run(A_WHILE);
+    assertThat(cluster.leaders().getFirst()).as("better is not well").isZero();
+    cluster.report(1, 1, false).run(A_WHILE.minusMinutes(1));
+    assertThat(cluster.leaders().getFirst()).isZero();
+    cluster.run(A_WHILE);
+    assertThat(spread(cluster.leaders())).isLessThanOrEqualTo(10);
+    cluster.assertConverged();
   }
 
   @Test
   void noStoreIsEvictedWhenSeveralAreSlow() {
-    var fleet = balancedCluster(3, 60);
-    fleet.report(1, 100, false).report(2, 80, false).assertConverged();
-    fleet.report(2, 79, false).run(Duration.ofSeconds(30));
-    assertThat(fleet.leaders().getFirst()).isZero();
-    fleet.report(2, 100, false).run(A_WHILE);
-    assertThat(fleet.leaders().get(1)).as("one at a time").isPositive();
+    var cluster = balancedCluster(3, 60);
+    cluster.report(1, 100, false).report(2, 80, false).assertConverged();
+    cluster.report(2, 79, false).run(Duration.ofSeconds(30));
+    assertThat(cluster.leaders().getFirst()).isZero();
+    cluster.report(2, 100, false).run(A_WHILE);
+    assertThat(cluster.leaders().get(1)).as("one at a time").isPositive();
   }
 
   @Test
   void aStoreThatIsAboutToStopLosesItsLeadersAndGetsThemBack() {
-    var fleet = balancedCluster(3, 60);
-    fleet.report(2, 1, true).run(Duration.ofSeconds(30));
-    assertThat(fleet.leaders().get(1)).isZero();
-    fleet.assertConverged();
-    fleet.report(2, 1, false).run(A_WHILE);
-    assertThat(spread(fleet.leaders())).isLessThanOrEqualTo(10);
-    fleet.assertConverged();
+    var cluster = balancedCluster(3, 60);
+    cluster.report(2, 1, true).run(Duration.ofSeconds(30));
+    assertThat(cluster.leaders().get(1)).isZero();
+    cluster.assertConverged();
+    cluster.report(2, 1, false).run(A_WHILE);
+    assertThat(spread(cluster.leaders())).isLessThanOrEqualTo(10);
+    cluster.assertConverged();
   }
 
   @Test
   void anUnreachableStoreIsEvictedAfterSeveralFailedHealthChecks() {
-    var fleet = balancedCluster(3, 60);
+    var cluster = balancedCluster(3, 60);
     var all = Set.of(1L, 2L, 3L);
     for (int look = 1; look <= HealthConfig.DEFAULT.threshold(); look++) {
-      assertThat(fleet.leaders().get(1)).as("before look %d", look).isPositive();
-      fleet.driver().recordHealthCheck(all, Set.of(1L, 3L), HealthConfig.DEFAULT);
-      fleet.run(Duration.ofSeconds(5));
+      assertThat(cluster.leaders().get(1)).as("before look %d", look).isPositive();
+      cluster.driver().recordHealthCheck(all, Set.of(1L, 3L), HealthConfig.DEFAULT);
+      cluster.run(Duration.ofSeconds(5));
     }
-    fleet.run(Duration.ofSeconds(30));
-    assertThat(fleet.leaders().get(1)).isZero();
+    cluster.run(Duration.ofSeconds(30));
+    assertThat(cluster.leaders().get(1)).isZero();
     for (int look = 1; look <= HealthConfig.DEFAULT.threshold(); look++) {
-      assertThat(fleet.leaders().get(1)).as("before good look %d", look).isZero();
-      fleet.driver().recordHealthCheck(all, all, HealthConfig.DEFAULT);
-      fleet.run(Duration.ofSeconds(5));
+      assertThat(cluster.leaders().get(1)).as("before good look %d", look).isZero();
+      cluster.driver().recordHealthCheck(all, all, HealthConfig.DEFAULT);
+      cluster.run(Duration.ofSeconds(5));
     }
-    fleet.run(A_WHILE);
-    assertThat(spread(fleet.leaders())).isLessThanOrEqualTo(10);
-    fleet.assertConverged();
+    cluster.run(A_WHILE);
+    assertThat(spread(cluster.leaders())).isLessThanOrEqualTo(10);
+    cluster.assertConverged();
   }
 
   @Test
   void storesWhoseLabelRejectsLeadersLeadNothing() {
-    var fleet = balancedCluster(4, 60);
-    fleet.label(1, "zone=far").label(2, "zone=far").label(3, "zone=near").label(4, "zone=near");
-    fleet
+    var cluster = balancedCluster(4, 60);
+    cluster.label(1, "zone=far").label(2, "zone=far").label(3, "zone=near").label(4, "zone=near");
+    cluster
         .driver()
         .withCoordinator(scheduling -> {
           scheduling.settings().labelProperties().update(Map.of("reject-leader", "zone=far"));
-          return fleet;
+          return cluster;
         });
-    fleet.addScheduler("label-scheduler", Map.of()).run(A_WHILE);
-    assertThat(fleet.leaders().subList(0, 2)).containsExactly(0, 0);
-    assertThat(spread(fleet.leaders().subList(2, 4))).isLessThanOrEqualTo(10);
-    fleet.assertConverged();
+    cluster.addScheduler("label-scheduler", Map.of()).run(A_WHILE);
+    assertThat(cluster.leaders().subList(0, 2)).containsExactly(0, 0);
+    assertThat(spread(cluster.leaders().subList(2, 4))).isLessThanOrEqualTo(10);
+    cluster.assertConverged();
   }
 
   private static List<Integer> count(
-      MultiRegionCluster fleet, Predicate<RegionInfo> which, boolean leadersOnly) {
-    var counts = new ArrayList<>(Collections.nCopies(fleet.peers().size(), 0));
-    for (var region : fleet.regions()) {
+      MultiRegionCluster cluster, Predicate<RegionInfo> which, boolean leadersOnly) {
+    var counts = new ArrayList<>(Collections.nCopies(cluster.peers().size(), 0));
+    for (var region : cluster.regions()) {
       for (var peer : region.region().peers()) {
         if (which.test(region) && (!leadersOnly || region.isLeader(peer))) {
           counts.set((int) peer.store() - 1, counts.get((int) peer.store() - 1) + 1);
@@ -123,79 +123,80 @@ final class SpecialPurposeSchedulersTest {
 
   @Test
   void aRangeOfKeysIsSpreadOverAllStores() {
-    var fleet = new MultiRegionCluster(6, 120, 10).run(Duration.ofMinutes(30));
+    var cluster = new MultiRegionCluster(6, 120, 10).run(Duration.ofMinutes(30));
     Predicate<RegionInfo> table =
         region -> {
           var start = region.region().range().start().toString();
           return start.compareTo("00090") >= 0 && start.compareTo("00110") < 0;
         };
-    assertThat(spread(count(fleet, table, false))).as("replicas before").isGreaterThan(5);
-    fleet.addScheduler("scatter-range-t", Map.of("start-key", "0009%30", "end-key", "00110"));
-    fleet.run(Duration.ofHours(1));
-    assertThat(spread(count(fleet, table, false))).isLessThanOrEqualTo(4);
-    assertThat(spread(count(fleet, table, true))).isLessThanOrEqualTo(4);
-    assertThat(spread(fleet.peers())).isLessThanOrEqualTo(5);
-    fleet.assertConverged();
-    fleet.restartPd();
-    Set<String> on = fleet.driver().withCoordinator(scheduling -> scheduling.schedulers().names());
+    assertThat(spread(count(cluster, table, false))).as("replicas before").isGreaterThan(5);
+    cluster.addScheduler("scatter-range-t", Map.of("start-key", "0009%30", "end-key", "00110"));
+    cluster.run(Duration.ofHours(1));
+    assertThat(spread(count(cluster, table, false))).isLessThanOrEqualTo(4);
+    assertThat(spread(count(cluster, table, true))).isLessThanOrEqualTo(4);
+    assertThat(spread(cluster.peers())).isLessThanOrEqualTo(5);
+    cluster.assertConverged();
+    cluster.restartPd();
+    Set<String> on =
+        cluster.driver().withCoordinator(scheduling -> scheduling.schedulers().names());
     assertThat(on).contains("scatter-range-t");
-    fleet.removeScheduler("scatter-range-t").restartPd();
-    on = fleet.driver().withCoordinator(scheduling -> scheduling.schedulers().names());
+    cluster.removeScheduler("scatter-range-t").restartPd();
+    on = cluster.driver().withCoordinator(scheduling -> scheduling.schedulers().names());
     assertThat(on).doesNotContain("scatter-range-t");
   }
 
   @Test
   void aDenyLabelBlocksBalancingButNotEviction() {
-    var fleet = new MultiRegionCluster(3, 60, 10);
+    var cluster = new MultiRegionCluster(3, 60, 10);
     var still = new KeyRange(Key.of("00010"), Key.of("00030"));
     var deny = new LabelRule.Label("schedule", "deny", 0, Duration.ZERO);
-    fleet
+    cluster
         .driver()
         .withCoordinator(scheduling -> {
           var rule = new LabelRule("import", 0, List.of(deny), List.of(still));
           scheduling.labels().patch(List.of(), List.of(rule));
           return rule;
         });
-    fleet.run(Duration.ofMinutes(30));
+    cluster.run(Duration.ofMinutes(30));
     Predicate<RegionInfo> inside = region -> still.contains(region.region().range());
-    assertThat(count(fleet, inside, true)).containsExactly(20, 0, 0);
-    assertThat(count(fleet, inside.negate(), true).getFirst()).isLessThan(20);
-    fleet.assertConverged();
-    fleet.report(1, 1, true).run(Duration.ofMinutes(1));
-    assertThat(fleet.leaders().getFirst()).isZero();
-    assertThat(fleet.splits).as("labels begin where Regions do").isEmpty();
+    assertThat(count(cluster, inside, true)).containsExactly(20, 0, 0);
+    assertThat(count(cluster, inside.negate(), true).getFirst()).isLessThan(20);
+    cluster.assertConverged();
+    cluster.report(1, 1, true).run(Duration.ofMinutes(1));
+    assertThat(cluster.leaders().getFirst()).isZero();
+    assertThat(cluster.splits).as("labels begin where Regions do").isEmpty();
   }
 
   private static MultiRegionCluster withHotRegions(int stores, int hot) {
-    var fleet = balancedCluster(stores, 20);
-    fleet.regions().subList(0, hot).forEach(region -> fleet.write(region, 60_000_000));
-    return fleet;
+    var cluster = balancedCluster(stores, 20);
+    cluster.regions().subList(0, hot).forEach(region -> cluster.write(region, 60_000_000));
+    return cluster;
   }
 
   @Test
   void hotRegionsMoveToTheGrantedStores() {
-    var fleet = withHotRegions(6, 5);
-    fleet.addScheduler(
+    var cluster = withHotRegions(6, 5);
+    cluster.addScheduler(
         "grant-hot-region-scheduler", Map.of("store-leader-id", "5", "store-id", "2,5,6"));
-    fleet.run(Duration.ofHours(1));
-    for (var region : fleet.regions().subList(0, 5)) {
+    cluster.run(Duration.ofHours(1));
+    for (var region : cluster.regions().subList(0, 5)) {
       assertThat(Objects.requireNonNull(region.leader()).store()).isEqualTo(5);
       assertThat(region.region().peers().stream().map(peer -> peer.store()).sorted())
           .containsExactly(2L, 5L, 6L);
     }
-    fleet.assertConverged();
+    cluster.assertConverged();
   }
 
   @Test
   void hotRegionsAreShuffledUntilTheSchedulerIsRemoved() {
-    var fleet = withHotRegions(5, 3);
-    fleet.removeScheduler("balance-hot-region-scheduler");
-    fleet.addScheduler("shuffle-hot-region-scheduler", Map.of("limit", "2")).run(A_WHILE);
-    int before = fleet.commandCount();
-    fleet.run(A_WHILE);
-    assertThat(fleet.commandCount()).isGreaterThan(before + 20);
-    fleet.removeScheduler("shuffle-hot-region-scheduler").run(Duration.ofMinutes(30));
-    assertThat(fleet.peers().stream().mapToInt(Integer::intValue).sum()).isEqualTo(60);
-    fleet.assertConverged();
+    var cluster = withHotRegions(5, 3);
+    cluster.removeScheduler("balance-hot-region-scheduler");
+    cluster.addScheduler("shuffle-hot-region-scheduler", Map.of("limit", "2")).run(A_WHILE);
+    int before = cluster.commandCount();
+    cluster.run(A_WHILE);
+    assertThat(cluster.commandCount()).isGreaterThan(before + 20);
+    cluster.removeScheduler("shuffle-hot-region-scheduler").run(Duration.ofMinutes(30));
+    assertThat(cluster.peers().stream().mapToInt(Integer::intValue).sum()).isEqualTo(60);
+    cluster.assertConverged();
   }
 }

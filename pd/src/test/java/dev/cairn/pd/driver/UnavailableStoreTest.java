@@ -20,82 +20,84 @@ final class UnavailableStoreTest {
   @ParameterizedTest
   @CsvSource({"true, false", "true, true", "false, false", "false, true"})
   void aMoveToAStoreThatDiesOrHangsIsPlannedAgain(boolean dies, boolean byRules) {
-    var fleet = new MultiRegionCluster(4, 1, 1).holdSnapshots(true).run(MINUTE);
+    var cluster = new MultiRegionCluster(4, 1, 1).holdSnapshots(true).run(MINUTE);
     if (byRules) {
-      fleet.configure(Map.of("location-labels", "zone"));
-      fleet.label(1, "zone=a").label(2, "zone=b").label(3, "zone=c").label(4, "zone=b");
+      cluster.configure(Map.of("location-labels", "zone"));
+      cluster.label(1, "zone=a").label(2, "zone=b").label(3, "zone=c").label(4, "zone=b");
     }
-    fleet.driver().takeOffline(2, false);
-    assertThat(fleet.run(MINUTE).stores(Peer.Role.LEARNER)).containsExactly(List.of(4L));
+    cluster.driver().takeOffline(2, false);
+    assertThat(cluster.run(MINUTE).stores(Peer.Role.LEARNER)).containsExactly(List.of(4L));
 
-    (dies ? fleet.kill(4) : fleet.report(4, 100, false)).run(MINUTE);
-    assertThat(fleet.stores(Peer.Role.LEARNER)).as("no better store").containsExactly(List.of(4L));
-    long spare = fleet.addStore();
-    fleet.label(spare, "zone=a");
-    assertThat(fleet.run(MINUTE).stores(Peer.Role.LEARNER)).containsExactly(List.of(spare));
-    fleet.holdSnapshots(false).run(MINUTE);
-    assertThat(fleet.stores(Peer.Role.VOTER).getFirst()).containsExactlyInAnyOrder(1L, 3L, spare);
+    (dies ? cluster.kill(4) : cluster.report(4, 100, false)).run(MINUTE);
+    assertThat(cluster.stores(Peer.Role.LEARNER))
+        .as("no better store")
+        .containsExactly(List.of(4L));
+    long spare = cluster.addStore();
+    cluster.label(spare, "zone=a");
+    assertThat(cluster.run(MINUTE).stores(Peer.Role.LEARNER)).containsExactly(List.of(spare));
+    cluster.holdSnapshots(false).run(MINUTE);
+    assertThat(cluster.stores(Peer.Role.VOTER).getFirst()).containsExactlyInAnyOrder(1L, 3L, spare);
   }
 
   @Test
   void evictingASlowStoreReplacesAStuckHotRegionMove() {
-    var fleet = new MultiRegionCluster(4, 1, 1).holdSnapshots(true).run(MINUTE);
-    var region = fleet.regions().getFirst();
+    var cluster = new MultiRegionCluster(4, 1, 1).holdSnapshots(true).run(MINUTE);
+    var region = cluster.regions().getFirst();
     var move =
         Operator.of(
             region,
             Operator.Kind.HOT_REGION,
             "move-hot-write-peer",
             OperatorStep.movePeer(region.voters().getLast(), 9_000, 4));
-    fleet.driver().withCoordinator(scheduling -> scheduling.operators().start(move));
-    assertThat(fleet.run(MINUTE).driver().operator(region.id()))
+    cluster.driver().withCoordinator(scheduling -> scheduling.operators().start(move));
+    assertThat(cluster.run(MINUTE).driver().operator(region.id()))
         .isEqualTo(new OperatorStatus(move, OperatorStatus.State.RUNNING, ""));
-    assertThat(fleet.leaders().getFirst()).isOne();
+    assertThat(cluster.leaders().getFirst()).isOne();
 
-    assertThat(fleet.report(1, 100, false).run(Duration.ofSeconds(6)).leaders().getFirst())
+    assertThat(cluster.report(1, 100, false).run(Duration.ofSeconds(6)).leaders().getFirst())
         .isZero();
   }
 
   @Test
   void balancersSendNothingToSlowStoresThatAreNotEvicted() {
-    var fleet =
+    var cluster =
         new MultiRegionCluster(4, 60, 96).report(3, 90, false).report(4, 90, false).run(MINUTE);
-    assertThat(fleet.leaders().get(1)).isPositive();
-    assertThat(fleet.leaders().get(2)).isZero();
-    assertThat(fleet.peers().get(3)).isZero();
+    assertThat(cluster.leaders().get(1)).isPositive();
+    assertThat(cluster.leaders().get(2)).isZero();
+    assertThat(cluster.peers().get(3)).isZero();
   }
 
   @Test
   void theFirstOfSeveralSlowingStoresIsNotEvicted() {
-    var fleet =
+    var cluster =
         new MultiRegionCluster(3, 3, 1)
             .report(2, 60, false)
             .report(3, 60, false)
             .report(1, 100, false);
-    assertThat(fleet.run(MINUTE).leaders().getFirst()).isPositive();
+    assertThat(cluster.run(MINUTE).leaders().getFirst()).isPositive();
   }
 
   @Test
   void aBriefStallIsNoReasonToEvict() {
-    var fleet = new MultiRegionCluster(3, 3, 1).report(1, 100, false).run(Duration.ofSeconds(2));
-    assertThat(fleet.report(1, 1, false).run(MINUTE).leaders().getFirst()).isPositive();
+    var cluster = new MultiRegionCluster(3, 3, 1).report(1, 100, false).run(Duration.ofSeconds(2));
+    assertThat(cluster.report(1, 1, false).run(MINUTE).leaders().getFirst()).isPositive();
   }
 
   @Test
   void evictionMovesFromARecoveredStoreToASlowOne() {
-    var fleet = new MultiRegionCluster(3, 6, 1).report(1, 100, false).run(MINUTE);
-    assertThat(fleet.leaders().get(1)).isPositive();
-    assertThat(fleet.report(1, 1, false).report(2, 100, false).run(MINUTE).leaders().get(1))
+    var cluster = new MultiRegionCluster(3, 6, 1).report(1, 100, false).run(MINUTE);
+    assertThat(cluster.leaders().get(1)).isPositive();
+    assertThat(cluster.report(1, 1, false).report(2, 100, false).run(MINUTE).leaders().get(1))
         .isZero();
   }
 
   @ParameterizedTest
   @CsvSource({"55, true", "85, false"})
   void onlyARelapseRestartsTheRecoveryTime(int peakScore, boolean leadsAgain) {
-    var fleet = new MultiRegionCluster(3, 60, 1).report(1, 100, false).run(MINUTE);
+    var cluster = new MultiRegionCluster(3, 60, 1).report(1, 100, false).run(MINUTE);
     for (int i = 0; i < 7; i++) {
-      fleet.report(1, peakScore, false).run(MINUTE).report(1, 10, false).run(MINUTE);
+      cluster.report(1, peakScore, false).run(MINUTE).report(1, 10, false).run(MINUTE);
     }
-    assertThat(fleet.leaders().getFirst() > 0).isEqualTo(leadsAgain);
+    assertThat(cluster.leaders().getFirst() > 0).isEqualTo(leadsAgain);
   }
 }

@@ -116,12 +116,12 @@ final class EtcdDurabilityTest {
     var all = new ArrayList<Object>();
     long first = until;
     for (long revision = until; revision > 0; revision--) {
-      var answer = etcd.range(rangeAll().setRevision(revision));
-      if (answer.refusal() != null) {
+      var response = etcd.range(rangeAll().setRevision(revision));
+      if (response.refusal() != null) {
         break;
       }
       first = revision;
-      all.add(answer.message().getKvsList().stream().map(KeyValue::toString).toList());
+      all.add(response.message().getKvsList().stream().map(KeyValue::toString).toList());
     }
     all.addAll(
         etcd.watch(

@@ -43,13 +43,13 @@ final class EtcdFixture {
 
   /// Captures the outcome of one request.
   static final class Outcome<T> implements EtcdCallback<T> {
-    private @Nullable T answer;
+    private @Nullable T response;
     private @Nullable EtcdError error;
 
     @Override
     public void onResponse(T message) {
       assertThat(isComplete()).as("already completed").isFalse();
-      answer = message;
+      response = message;
     }
 
     @Override
@@ -59,7 +59,7 @@ final class EtcdFixture {
     }
 
     boolean isComplete() {
-      return answer != null || error != null;
+      return response != null || error != null;
     }
 
     @Nullable EtcdError refusal() {
@@ -67,7 +67,7 @@ final class EtcdFixture {
     }
 
     T message() {
-      var there = answer;
+      var there = response;
       if (there == null) {
         throw new AssertionError("expected a response, but got " + error);
       }

@@ -74,10 +74,10 @@ final class EtcdStoreTest {
             .setSortTarget(SortTarget.VALUE)
             .setSortOrder(SortOrder.DESCEND)
             .setLimit(2);
-    var answer = etcd.range(request).message();
-    assertThat(answer.getKvsList()).extracting(EtcdFixture::text).containsExactly("b=2", "c=1");
-    assertThat(answer.getMore()).isTrue();
-    assertThat(answer.getCount()).isEqualTo(4);
+    var response = etcd.range(request).message();
+    assertThat(response.getKvsList()).extracting(EtcdFixture::text).containsExactly("b=2", "c=1");
+    assertThat(response.getMore()).isTrue();
+    assertThat(response.getCount()).isEqualTo(4);
   }
 
   @Test
@@ -114,15 +114,15 @@ final class EtcdStoreTest {
   void operationsSeeEarlierOnesButComparisonsDoNot() {
     var inner =
         TxnRequest.newBuilder().addCompare(isMissing("a")).addSuccess(op(putRequest("b", "2")));
-    var answer =
+    var response =
         etcd.txn(
                 TxnRequest.newBuilder()
                     .addSuccess(op(putRequest("a", "1")))
                     .addSuccess(op(inner))
                     .addSuccess(op(rangeAll())))
             .message();
-    assertThat(answer.getResponses(1).getResponseTxn().getSucceeded()).isTrue();
-    assertThat(answer.getResponses(2).getResponseRange().getKvsList())
+    assertThat(response.getResponses(1).getResponseTxn().getSucceeded()).isTrue();
+    assertThat(response.getResponses(2).getResponseRange().getKvsList())
         .extracting(EtcdFixture::text)
         .containsExactly("a=1", "b=2");
   }

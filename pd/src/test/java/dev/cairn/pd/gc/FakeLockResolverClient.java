@@ -97,43 +97,43 @@ final class FakeLockResolverClient implements LockResolverClient {
   @Override
   public ScanLockResponse scanLock(RegionLocation place, ScanLockRequest request) {
     scans++;
-    var answer = ScanLockResponse.newBuilder();
+    var response = ScanLockResponse.newBuilder();
     locks
         .tailMap(request.getStartKey().toStringUtf8())
         .forEach((key, lock) -> {
           if (isIn(place, key)
               && lock.getLockVersion() <= request.getMaxVersion()
-              && answer.getLocksCount() < request.getLimit()) {
-            answer.addLocks(lock);
+              && response.getLocksCount() < request.getLimit()) {
+            response.addLocks(lock);
           }
         });
-    return answer.build();
+    return response.build();
   }
 
   @Override
   public CheckTxnStatusResponse check(RegionLocation place, CheckTxnStatusRequest request) {
     var key = request.getPrimaryKey().toStringUtf8();
     var lock = locks.get(key);
-    var answer = CheckTxnStatusResponse.newBuilder();
+    var response = CheckTxnStatusResponse.newBuilder();
     if (lock != null && lock.getLockVersion() == request.getLockTs()) {
       boolean expired =
           (request.getLockTs() >>> 18) + lock.getLockTtl() < request.getCurrentTs() >>> 18;
       if (!expired || (lock.getUseAsyncCommit() && !request.getForceSyncCommit())) {
-        return answer.setLockTtl(lock.getLockTtl()).setLockInfo(lock).build();
+        return response.setLockTtl(lock.getLockTtl()).setLockInfo(lock).build();
       }
       locks.remove(key);
     }
-    return answer.setCommitVersion(fates.computeIfAbsent(request.getLockTs(), _ -> 0L)).build();
+    return response.setCommitVersion(fates.computeIfAbsent(request.getLockTs(), _ -> 0L)).build();
   }
 
   @Override
   public CheckSecondaryLocksResponse check(
       RegionLocation place, CheckSecondaryLocksRequest request) {
     var lock = locks.get(request.getKeys(0).toStringUtf8());
-    var answer = CheckSecondaryLocksResponse.newBuilder();
+    var response = CheckSecondaryLocksResponse.newBuilder();
     return lock != null && lock.getLockVersion() == request.getStartVersion()
-        ? answer.addLocks(lock).build()
-        : answer.setCommitTs(fates.getOrDefault(request.getStartVersion(), 0L)).build();
+        ? response.addLocks(lock).build()
+        : response.setCommitTs(fates.getOrDefault(request.getStartVersion(), 0L)).build();
   }
 
   @Override

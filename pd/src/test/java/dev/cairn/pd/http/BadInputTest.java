@@ -48,8 +48,8 @@ final class BadInputTest {
 
   @Test
   void unknownStoreIsRejected() throws InterruptedException {
-    var answer = cluster.storeHeartbeat(9).getHeader().getError();
-    assertThat(answer.getMessage()).isEqualTo("store 9 not found");
+    var response = cluster.storeHeartbeat(9).getHeader().getError();
+    assertThat(response.getMessage()).isEqualTo("store 9 not found");
     var end = cluster.reportExpectingError(cluster.heartbeat(region(2, "", "", 9, voters(9))));
     assertThat(Status.fromThrowable(end).getDescription())
         .isEqualTo("invalid store ID 9, not found");
@@ -75,9 +75,9 @@ final class BadInputTest {
   @Test
   void ofTwoStoresAtOneAddressTheSecondWaitsUntilTheFirstIsGone() {
     cluster.put(2, "h2:20160");
-    var refusal = cluster.put(3, "h2:20160").getError();
-    assertThat(refusal.getType()).isEqualTo(ErrorType.DUPLICATED_ENTRY);
-    assertThat(refusal.getMessage())
+    var rejection = cluster.put(3, "h2:20160").getError();
+    assertThat(rejection.getType()).isEqualTo(ErrorType.DUPLICATED_ENTRY);
+    assertThat(rejection.getMessage())
         .startsWith("duplicated store address: store 3 at h2:20160, already registered by store 2");
     cluster.clock.advance(Duration.ofSeconds(21));
     assertThat(cluster.put(3, "h2:20160").hasError()).isFalse();
@@ -86,9 +86,9 @@ final class BadInputTest {
   @Test
   void storeOnACopiedDirectoryIsRejectedWhileTheOriginalRuns()
       throws IOException, InterruptedException {
-    var refusal = cluster.put(1, "copy:20160").getError();
-    assertThat(refusal.getType()).isEqualTo(ErrorType.DUPLICATED_ENTRY);
-    assertThat(refusal.getMessage())
+    var rejection = cluster.put(1, "copy:20160").getError();
+    assertThat(rejection.getType()).isEqualTo(ErrorType.DUPLICATED_ENTRY);
+    assertThat(rejection.getMessage())
         .startsWith(
             "store 1 is already running at h1:20160: the process at copy:20160 has a copy of its data"
                 + " directory");

@@ -181,9 +181,9 @@ final class PdFixture implements AutoCloseable {
   }
 
   JsonNode get(String path) throws IOException, InterruptedException {
-    var answer = send("GET", path, "");
-    assertThat(answer.statusCode()).as(path + " " + answer.body()).isEqualTo(200);
-    return JSON.readTree(answer.body());
+    var response = send("GET", path, "");
+    assertThat(response.statusCode()).as(path + " " + response.body()).isEqualTo(200);
+    return JSON.readTree(response.body());
   }
 
   /// The ids of the Regions in the response.

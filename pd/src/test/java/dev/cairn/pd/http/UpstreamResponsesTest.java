@@ -92,14 +92,14 @@ final class UpstreamResponsesTest {
     assertThat(cluster.send("POST", "/config/rule", rule).statusCode()).isEqualTo(200);
     var differences = new ArrayList<String>();
     for (var path : documented.paths().entrySet()) {
-      var answer = cluster.send("GET", path.getKey(), "");
-      if (answer.statusCode() == 200) {
+      var response = cluster.send("GET", path.getKey(), "");
+      if (response.statusCode() == 200) {
         var json = cluster.get(path.getKey());
         documented
             .differences(path.getValue(), json)
             .forEach(one -> differences.add(path.getKey() + " " + one));
       } else {
-        differences.add(path.getKey() + " " + answer.statusCode() + " " + answer.body());
+        differences.add(path.getKey() + " " + response.statusCode() + " " + response.body());
       }
     }
     assertThat(differences).isEmpty();
@@ -180,8 +180,8 @@ final class UpstreamResponsesTest {
 
   private void assertRejected(int status, String path, String reason)
       throws IOException, InterruptedException {
-    var answer = cluster.send("GET", path, "");
-    assertThat(answer.body()).as(path).contains(reason);
-    assertThat(answer.statusCode()).as(path).isEqualTo(status);
+    var response = cluster.send("GET", path, "");
+    assertThat(response.body()).as(path).contains(reason);
+    assertThat(response.statusCode()).as(path).isEqualTo(status);
   }
 }

@@ -41,7 +41,7 @@ public final class FakeMembershipAdmin implements MembershipAdmin {
   private final MapMetaStore meta = new MapMetaStore();
   private final Map<Long, MemberHealth> health = new HashMap<>();
   private final Membership membership;
-  private final MembershipService roster;
+  private final MembershipService membershipService;
   private Configuration configuration;
   private long transferee;
   private boolean leads = true;
@@ -55,7 +55,7 @@ public final class FakeMembershipAdmin implements MembershipAdmin {
     meta.apply(batch);
     configuration = Configuration.ofVoters(members.stream().mapToLong(Member::id).toArray());
     membership = new Membership(meta, members.getFirst().id(), members.getFirst()::id);
-    roster = new MembershipService(this, membership, new SequentialIds());
+    membershipService = new MembershipService(this, membership, new SequentialIds());
   }
 
   /// Generates sequential ids from 101.
@@ -84,7 +84,7 @@ public final class FakeMembershipAdmin implements MembershipAdmin {
   }
 
   public MembershipService membershipService() {
-    return roster;
+    return membershipService;
   }
 
   void setHealth(long member, MemberHealth how) {

@@ -70,9 +70,9 @@ final class StoreLimitGateTest {
   void userRequestedOperatorsAreChargedButNotRejected() {
     var region = region(96L << 20);
     var steps = List.<OperatorStep>of(new OperatorStep.AddLearner(10, STORE));
-    var wish = Operator.of(region, Operator.Kind.SCATTER, "scatter-region", steps);
-    assertThat(quota.tryAcquire(wish)).isTrue();
-    assertThat(quota.tryAcquire(wish)).isTrue();
+    var request = Operator.of(region, Operator.Kind.SCATTER, "scatter-region", steps);
+    assertThat(quota.tryAcquire(request)).isTrue();
+    assertThat(quota.tryAcquire(request)).isTrue();
     assertThat(
             quota.tryAcquire(
                 Operator.ofReplica(region, "make-up", new OperatorStep.AddLearner(10, STORE))))

@@ -176,15 +176,15 @@ final class RegionScattererTest {
   @Test
   void aJustSplitRegionIsRejectedUntilItsPeersCatchUp() {
     stores(3);
-    var divided = region(1, 2, 3);
-    var late = new ArrayList<>(divided.voters());
+    var splitPart = region(1, 2, 3);
+    var late = new ArrayList<>(splitPart.voters());
     late.removeFirst();
     var soon =
         new RegionInfo(
-            divided.region(), divided.leader(), 6, late, List.of(), RegionInfo.Traffic.NONE);
+            splitPart.region(), splitPart.leader(), 6, late, List.of(), RegionInfo.Traffic.NONE);
     assertThat(scatter(region(1, 2, 3), "g")).isEmpty();
     assertThat(refusal(soon)).endsWith("has a replica that is not up to date yet");
-    assertThat(scatter(divided, "g")).containsExactly(new OperatorStep.TransferLeader(2));
+    assertThat(scatter(splitPart, "g")).containsExactly(new OperatorStep.TransferLeader(2));
   }
 
   @Test

@@ -141,7 +141,7 @@ final class UnsafeRecoveryControllerTest {
   }
 
   private String refusal(Set<Long> stores) {
-    return driver.withUnsafeRecovery(rescue -> rescue.validateFailedStores(stores)).orElse("");
+    return driver.withUnsafeRecovery(recovery -> recovery.validateFailedStores(stores)).orElse("");
   }
 
   private UnsafeRecoveryProgress progress() {
@@ -164,9 +164,9 @@ final class UnsafeRecoveryControllerTest {
   void aDryRunRunsOnlyOnRequestAndChangesNothing() {
     advanceSeconds(20);
     assertThat(driver.recoveryPlan(1)).as("no dry run was requested").isNull();
-    driver.withUnsafeRecovery(rescue -> {
-      rescue.startDryRun(LOST);
-      return rescue;
+    driver.withUnsafeRecovery(recovery -> {
+      recovery.startDryRun(LOST);
+      return recovery;
     });
     assertThat(progress().awaited()).containsExactlyInAnyOrder(1L, 2L);
     advanceSeconds(2);
@@ -185,9 +185,9 @@ final class UnsafeRecoveryControllerTest {
   @Test
   void everyKeyGetsARegionWithAQuorumEvenIfPdRestartsDuringRecovery() {
     advanceSeconds(20);
-    driver.withUnsafeRecovery(rescue -> {
-      rescue.start(LOST);
-      return rescue;
+    driver.withUnsafeRecovery(recovery -> {
+      recovery.start(LOST);
+      return recovery;
     });
     assertThat(driver.store(4))
         .extracting(StoreInfo::condition)
@@ -216,17 +216,17 @@ final class UnsafeRecoveryControllerTest {
   void aStoreThatFailsDuringRecoveryIsAwaited() {
     disks.remove(2L);
     advanceSeconds(20);
-    driver.withUnsafeRecovery(rescue -> {
-      rescue.start(LOST);
-      return rescue;
+    driver.withUnsafeRecovery(recovery -> {
+      recovery.start(LOST);
+      return recovery;
     });
     advanceSeconds(30);
     assertThat(progress().state()).isEqualTo(UnsafeRecoveryProgress.State.RUNNING);
     assertThat(progress().awaited()).containsExactly(2L);
     assertThat(disks.get(1L)).noneMatch(region -> region.hasQuorumWithout(LOST::contains));
-    driver.withUnsafeRecovery(rescue -> {
-      rescue.start(Set.of(2L));
-      return rescue;
+    driver.withUnsafeRecovery(recovery -> {
+      recovery.start(Set.of(2L));
+      return recovery;
     });
     advanceSeconds(20);
     assertThat(progress().state()).isEqualTo(UnsafeRecoveryProgress.State.FINISHED);
@@ -242,9 +242,9 @@ final class UnsafeRecoveryControllerTest {
     report(region(13, "", "c", 5, 3, 4, 5), 4);
     report(region(11, "c", "m", 5, 1, 4, 5), 4);
     advanceSeconds(20);
-    driver.withUnsafeRecovery(rescue -> {
-      rescue.start(LOST);
-      return rescue;
+    driver.withUnsafeRecovery(recovery -> {
+      recovery.start(LOST);
+      return recovery;
     });
     advanceSeconds(5);
     assertThat(driver.regionOf(Key.of("a"))).extracting(RegionInfo::id).isEqualTo(11L);
@@ -260,9 +260,9 @@ final class UnsafeRecoveryControllerTest {
     reportOnLostStores(13, raw);
     driver.save();
     advanceSeconds(20);
-    driver.withUnsafeRecovery(rescue -> {
-      rescue.start(LOST);
-      return rescue;
+    driver.withUnsafeRecovery(recovery -> {
+      recovery.start(LOST);
+      return recovery;
     });
     for (int restart = 0; restart < 7; restart++) {
       advanceSeconds(6);

@@ -168,15 +168,15 @@ final class SimulatedGroup {
   /// Prefers a peer that has pending work.
   private SimPeer choosePeer(int choice) {
     int first = random.nextInt(peers.size());
-    boolean anybody = random.nextInt(3) == 0;
+    boolean anyPeer = random.nextInt(3) == 0;
     for (int i = 0; i < peers.size(); i++) {
       SimPeer peer = peers.get((first + i) % peers.size());
       boolean useful =
           switch (choice) {
             case EventWeights.WRITE -> peer.unwritten() > 0;
             case EventWeights.APPLY -> peer.unapplied() > 0;
-            case EventWeights.PROPOSE, EventWeights.CHANGE -> anybody || peer.isLeader();
-            case EventWeights.CRASH -> anybody ? peer.isUp() : peer.isLeader();
+            case EventWeights.PROPOSE, EventWeights.CHANGE -> anyPeer || peer.isLeader();
+            case EventWeights.CRASH -> anyPeer ? peer.isUp() : peer.isLeader();
             case EventWeights.RESTART -> !peer.isUp();
             default -> true;
           };

@@ -52,17 +52,18 @@ final class ErrorMapperTest {
   @ParameterizedTest
   @MethodSource("all")
   void everyErrorHasAMessageAndExactlyOneField(RegionError error) {
-    Error told = ErrorMapper.regionError(error);
-    assertThat(told.getMessage()).isEqualTo(error.message()).isNotEmpty();
-    assertThat(told.getAllFields()).hasSize(2);
+    Error reported = ErrorMapper.regionError(error);
+    assertThat(reported.getMessage()).isEqualTo(error.message()).isNotEmpty();
+    assertThat(reported.getAllFields()).hasSize(2);
   }
 
   /// Clients then try the other peers.
   @Test
   void aLostQuorumIsNotLeaderWithoutAHint() {
-    var told = ErrorMapper.regionError(new RegionError.NoQuorum(3, "stores 4 and 5 are silent"));
-    assertThat(told.getNotLeader().getRegionId()).isEqualTo(3);
-    assertThat(told.getNotLeader().hasLeader()).isFalse();
+    var reported =
+        ErrorMapper.regionError(new RegionError.NoQuorum(3, "stores 4 and 5 are silent"));
+    assertThat(reported.getNotLeader().getRegionId()).isEqualTo(3);
+    assertThat(reported.getNotLeader().hasLeader()).isFalse();
   }
 
   @Test
@@ -97,8 +98,8 @@ final class ErrorMapperTest {
 
   @Test
   void regionsCarryRangeEpochAndPeers() {
-    var told = ErrorMapper.regionError(new RegionError.EpochNotMatch(List.of(REGION)));
-    var region = told.getEpochNotMatch().getCurrentRegions(0);
+    var reported = ErrorMapper.regionError(new RegionError.EpochNotMatch(List.of(REGION)));
+    var region = reported.getEpochNotMatch().getCurrentRegions(0);
     assertThat(region.getId()).isEqualTo(2);
     assertThat(region.getStartKey()).isEqualTo(ByteString.copyFromUtf8("b"));
     assertThat(region.getEndKey()).isEqualTo(ByteString.copyFromUtf8("y"));
@@ -109,9 +110,9 @@ final class ErrorMapperTest {
 
   @Test
   void aMissedDeadlineUsesBothSpellingsThatClientsMatch() {
-    var told = ErrorMapper.deadlineExceeded();
-    assertThat(told.getMessage()).contains("Deadline is exceeded");
-    assertThat(told.getServerIsBusy().getReason()).contains("deadline is exceeded");
+    var reported = ErrorMapper.deadlineExceeded();
+    assertThat(reported.getMessage()).contains("Deadline is exceeded");
+    assertThat(reported.getServerIsBusy().getReason()).contains("deadline is exceeded");
   }
 
   /// client-rust does not retry ServerIsBusy; client-java retries in place on these words.

@@ -33,9 +33,9 @@ import org.junit.jupiter.api.Test;
 
 final class BatchCommandsDispatcherTest {
   private final GrpcTestServer store = new GrpcTestServer();
-  private final ResponseCollector answers = new ResponseCollector();
+  private final ResponseCollector responses = new ResponseCollector();
   private final StreamObserver<BatchCommandsRequest> requests =
-      TikvGrpc.newStub(store.channel).batchCommands(answers);
+      TikvGrpc.newStub(store.channel).batchCommands(responses);
 
   @AfterEach
   void close() {
@@ -110,7 +110,7 @@ final class BatchCommandsDispatcherTest {
       message.addRequests(put("k" + i, "v" + i)).addRequestIds(1000 + i);
     }
     requests.onNext(message.build());
-    assertThat(answers.message().getRequestIdsList()).hasSize(100).contains(1000L, 1099L);
+    assertThat(responses.message().getRequestIdsList()).hasSize(100).contains(1000L, 1099L);
   }
 
   @Test
@@ -126,7 +126,7 @@ final class BatchCommandsDispatcherTest {
                     .setBroadcastTxnStatus(BroadcastTxnStatusRequest.getDefaultInstance()))
             .addRequestIds(2)
             .build());
-    var both = answers.take(2);
+    var both = responses.take(2);
     var health = Objects.requireNonNull(both.get(1L)).getGetHealthFeedback().getHealthFeedback();
     assertThat(health.getStoreId()).isEqualTo(1);
     assertThat(health.getSlowScore()).isEqualTo(1);
@@ -145,11 +145,11 @@ final class BatchCommandsDispatcherTest {
             .addRequests(put("l", "slow too"))
             .addRequestIds(3)
             .build());
-    assertThat(answers.take(1)).containsOnlyKeys(2L);
+    assertThat(responses.take(1)).containsOnlyKeys(2L);
     store.kv.releaseLast();
-    assertThat(answers.take(1)).containsOnlyKeys(3L);
+    assertThat(responses.take(1)).containsOnlyKeys(3L);
     store.kv.releaseLast();
-    assertThat(answers.take(1)).containsOnlyKeys(1L);
+    assertThat(responses.take(1)).containsOnlyKeys(1L);
   }
 
   @Test
@@ -161,7 +161,7 @@ final class BatchCommandsDispatcherTest {
             .addRequests(Request.getDefaultInstance())
             .addRequestIds(6)
             .build());
-    var nothing = answers.take(2);
+    var nothing = responses.take(2);
     assertThat(Objects.requireNonNull(nothing.get(5L))).isEqualTo(Response.getDefaultInstance());
     assertThat(Objects.requireNonNull(nothing.get(6L))).isEqualTo(Response.getDefaultInstance());
     requests.onNext(
@@ -169,7 +169,7 @@ final class BatchCommandsDispatcherTest {
             .addRequests(get(context(), "k"))
             .addRequestIds(7)
             .build());
-    assertThat(answers.take(1).get(7L)).satisfies(one -> assertThat(one.hasRawGet()).isTrue());
+    assertThat(responses.take(1).get(7L)).satisfies(one -> assertThat(one.hasRawGet()).isTrue());
   }
 
   @Test
@@ -180,7 +180,7 @@ final class BatchCommandsDispatcherTest {
             .addRequests(get(context(), "k"))
             .addRequestIds(1)
             .build());
-    assertThat(answers.take(1).get(1L)).isEqualTo(Response.getDefaultInstance());
+    assertThat(responses.take(1).get(1L)).isEqualTo(Response.getDefaultInstance());
     store.kv.throwFrom(null);
     requests.onNext(
         BatchCommandsRequest.newBuilder()
@@ -189,7 +189,7 @@ final class BatchCommandsDispatcherTest {
             .addRequests(get(context(), "a"))
             .addRequestIds(3)
             .build());
-    var errors = answers.take(2);
+    var errors = responses.take(2);
     assertThat(
             Objects.requireNonNull(errors.get(2L)).getRawGet().getRegionError().hasStoreNotMatch())
         .isTrue();
@@ -201,14 +201,14 @@ final class BatchCommandsDispatcherTest {
   @Test
   void idsWithoutACommandGetAResponseButCommandsWithoutAnIdDoNot() throws InterruptedException {
     requests.onNext(BatchCommandsRequest.newBuilder().addRequestIds(8).addRequestIds(9).build());
-    assertThat(answers.take(2).values()).containsOnly(Response.getDefaultInstance());
+    assertThat(responses.take(2).values()).containsOnly(Response.getDefaultInstance());
     requests.onNext(
         BatchCommandsRequest.newBuilder()
             .addRequests(get(context(), "k"))
             .addRequestIds(10)
             .addRequests(put("k", "v"))
             .build());
-    assertThat(answers.take(1)).containsOnlyKeys(10L);
+    assertThat(responses.take(1)).containsOnlyKeys(10L);
   }
 
   @Test
@@ -218,7 +218,7 @@ final class BatchCommandsDispatcherTest {
             .addRequests(get(contextBuilder().setClusterId(5).build(), "k"))
             .addRequestIds(1)
             .build());
-    assertThat(answers.end().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
+    assertThat(responses.end().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
   }
 
   @Test
@@ -231,7 +231,7 @@ final class BatchCommandsDispatcherTest {
             .addRequests(Request.newBuilder().setEmpty(delayed.toBuilder().setDelayTime(0)))
             .addRequestIds(2)
             .build());
-    var both = answers.take(2);
+    var both = responses.take(2);
     assertThat(both.keySet()).containsExactly(2L, 1L);
     assertThat(Objects.requireNonNull(both.get(1L)).getEmpty().getTestId()).isEqualTo(42);
   }
@@ -246,8 +246,8 @@ final class BatchCommandsDispatcherTest {
     }
     requests.onCompleted();
     store.kv.releaseLast();
-    assertThat(answers.take(1)).containsOnlyKeys(1L);
-    assertThat(answers.end().isOk()).isTrue();
+    assertThat(responses.take(1)).containsOnlyKeys(1L);
+    assertThat(responses.end().isOk()).isTrue();
   }
 
   @Test
@@ -260,7 +260,7 @@ final class BatchCommandsDispatcherTest {
       Thread.onSpinWait();
     }
     requests.onError(Status.CANCELLED.asRuntimeException());
-    assertThat(answers.end().getCode()).isEqualTo(Status.Code.CANCELLED);
+    assertThat(responses.end().getCode()).isEqualTo(Status.Code.CANCELLED);
     alone.cancel(true);
     var other = store.client().rawGet(get(context(), "k").getRawGet());
     assertThat(other.getNotFound()).isTrue();
@@ -280,7 +280,7 @@ final class BatchCommandsDispatcherTest {
     int each = 200;
     requests.onNext(
         BatchCommandsRequest.newBuilder().addRequests(put("k", value)).addRequestIds(1).build());
-    assertThat(answers.take(1)).hasSize(1);
+    assertThat(responses.take(1)).hasSize(1);
     for (int m = 0; m < messages; m++) {
       var message = BatchCommandsRequest.newBuilder();
       for (int i = 0; i < each; i++) {
@@ -298,7 +298,7 @@ final class BatchCommandsDispatcherTest {
       }
       requests.onNext(message.build());
     }
-    assertThat(answers.take(messages * each)).hasSize(messages * each);
+    assertThat(responses.take(messages * each)).hasSize(messages * each);
   }
 
   @Test
@@ -317,8 +317,8 @@ final class BatchCommandsDispatcherTest {
             .addRequests(put("k", "v"))
             .addRequestIds(2)
             .build());
-    assertThat(answers.message().getRequestIdsList()).containsExactly(2L);
-    var end = answers.end();
+    assertThat(responses.message().getRequestIdsList()).containsExactly(2L);
+    var end = responses.end();
     assertThat(end.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
     assertThat(end.getDescription()).contains("undetermined");
     store.awaitMemoryReleased();
@@ -329,12 +329,12 @@ final class BatchCommandsDispatcherTest {
     store.slowScore = 85;
     requests.onNext(
         BatchCommandsRequest.newBuilder().addRequests(put("k", "v")).addRequestIds(1).build());
-    assertThat(answers.message().getHealthFeedback().getSlowScore()).isEqualTo(85);
+    assertThat(responses.message().getHealthFeedback().getSlowScore()).isEqualTo(85);
     store.slowScore = 3;
     var ask =
         Request.newBuilder().setGetHealthFeedback(GetHealthFeedbackRequest.getDefaultInstance());
     requests.onNext(BatchCommandsRequest.newBuilder().addRequests(ask).addRequestIds(2).build());
-    assertThat(answers.message().getHealthFeedback().getSlowScore()).isEqualTo(3);
+    assertThat(responses.message().getHealthFeedback().getSlowScore()).isEqualTo(3);
   }
 
   @Test
@@ -347,8 +347,8 @@ final class BatchCommandsDispatcherTest {
             .addRequests(get(context(), "k"))
             .addRequestIds(2)
             .build());
-    assertThat(answers.take(1)).containsOnlyKeys(2L);
+    assertThat(responses.take(1)).containsOnlyKeys(2L);
     store.inFlight.abort(_ -> true);
-    assertThat(answers.end().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+    assertThat(responses.end().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
   }
 }

@@ -69,7 +69,7 @@ final class GrpcTestServer implements AutoCloseable {
   final SettableWallClock clock = new SettableWallClock(env.clock());
   final MemoryQuota admission =
       new MemoryQuota("requests under way", IN_FLIGHT_BYTES_MAX, env.clock());
-  final MemoryQuota answers = new MemoryQuota("answers", OUTGOING_BYTES_MAX, env.clock());
+  final MemoryQuota responses = new MemoryQuota("answers", OUTGOING_BYTES_MAX, env.clock());
   final MemoryQuota arriving = new MemoryQuota("arriving", OUTGOING_BYTES_MAX, env.clock());
   final GrpcServer.Limits limits = new GrpcServer.Limits(MESSAGE_BYTES_MAX, 1024, arriving);
   final ConcurrentLinkedQueue<RuntimeException> unexpected = new ConcurrentLinkedQueue<>();
@@ -144,7 +144,7 @@ final class GrpcTestServer implements AutoCloseable {
             new GrpcMetrics(metrics, env.clock(), CompletedRequest.Listener.NONE),
             new TikvService.LoadTracking(
                 admission::loadPercent,
-                new ResponseMemoryQuota(answers),
+                new ResponseMemoryQuota(responses),
                 feedback,
                 inFlight,
                 env.clock()),
@@ -215,7 +215,7 @@ final class GrpcTestServer implements AutoCloseable {
   void awaitMemoryReleased() {
     await()
         .atMost(Duration.ofSeconds(30))
-        .until(() -> answers.inFlightBytes() == 0 && admission.inFlightBytes() == 0);
+        .until(() -> responses.inFlightBytes() == 0 && admission.inFlightBytes() == 0);
   }
 
   static ByteString bytes(String text) {

@@ -90,14 +90,14 @@ final class ImportTest {
   }
 
   private WriteResponse write(WriteBatch... batches) {
-    var answer = new ResponseFuture<WriteResponse>();
-    var stream = streams.write(answer);
+    var response = new ResponseFuture<WriteResponse>();
+    var stream = streams.write(response);
     stream.onNext(WriteRequest.newBuilder().setMeta(FILE).build());
     for (var batch : batches) {
       stream.onNext(WriteRequest.newBuilder().setBatch(batch).build());
     }
     stream.onCompleted();
-    return answer.join();
+    return response.join();
   }
 
   private static WriteBatch batch(long commitTs, Pair... pairs) {
@@ -134,13 +134,13 @@ final class ImportTest {
 
   @Test
   void rawPairsAreLoadedToo() {
-    var answer = new ResponseFuture<RawWriteResponse>();
-    var stream = streams.rawWrite(answer);
+    var response = new ResponseFuture<RawWriteResponse>();
+    var stream = streams.rawWrite(response);
     stream.onNext(RawWriteRequest.newBuilder().setMeta(FILE).build());
     var batch = RawWriteBatch.newBuilder().addPairs(pair("c", "1")).addPairs(pair("d", "2"));
     stream.onNext(RawWriteRequest.newBuilder().setBatch(batch).build());
     stream.onCompleted();
-    var ingest = IngestRequest.newBuilder().setContext(CONTEXT).setSst(answer.join().getMetas(0));
+    var ingest = IngestRequest.newBuilder().setContext(CONTEXT).setSst(response.join().getMetas(0));
     assertThat(calls.ingest(ingest.build()).hasError()).isFalse();
     var get = RawGetRequest.newBuilder().setContext(CONTEXT).setKey(bytes("d")).build();
     assertThat(store.client().rawGet(get).getValue()).isEqualTo(bytes("2"));
@@ -179,8 +179,8 @@ final class ImportTest {
   }
 
   private SSTMeta upload(SSTMeta meta, byte[] file) {
-    var answer = new ResponseFuture<UploadResponse>();
-    var stream = streams.upload(answer);
+    var response = new ResponseFuture<UploadResponse>();
+    var stream = streams.upload(response);
     stream.onNext(UploadRequest.newBuilder().setMeta(meta).build());
     int half = file.length / 2;
     for (var piece :
@@ -190,7 +190,7 @@ final class ImportTest {
       stream.onNext(UploadRequest.newBuilder().setData(piece).build());
     }
     stream.onCompleted();
-    var _ = answer.join();
+    var _ = response.join();
     return meta;
   }
 

@@ -47,14 +47,14 @@ final class RawCommandsTest {
   }
 
   private void put(String key, String value) {
-    var answer =
+    var response =
         client.rawPut(
             RawPutRequest.newBuilder()
                 .setContext(context())
                 .setKey(bytes(key))
                 .setValue(bytes(value))
                 .build());
-    assertThat(answer).isEqualTo(RawPutResponse.getDefaultInstance());
+    assertThat(response).isEqualTo(RawPutResponse.getDefaultInstance());
   }
 
   private RawGetResponse get(String key) {
@@ -105,11 +105,11 @@ final class RawCommandsTest {
 
   @Test
   void aDeletedKeyIsGone() {
-    var answer =
+    var response =
         client.rawDelete(
             RawDeleteRequest.newBuilder().setContext(context()).setKey(bytes("d")).build());
-    assertThat(answer.hasRegionError()).isFalse();
-    assertThat(answer.getError()).isEmpty();
+    assertThat(response.hasRegionError()).isFalse();
+    assertThat(response.getError()).isEmpty();
     assertThat(get("d").getNotFound()).isTrue();
   }
 
@@ -144,19 +144,19 @@ final class RawCommandsTest {
 
   @Test
   void aBatchGetReturnsExistingKeysInRequestOrder() {
-    var answer =
+    var response =
         client.rawBatchGet(
             RawBatchGetRequest.newBuilder()
                 .setContext(context())
                 .addAllKeys(List.of(bytes("f"), bytes("x"), bytes("e"), bytes("c")))
                 .build());
-    assertThat(answer.getPairsList())
+    assertThat(response.getPairsList())
         .containsExactly(pair("f", "4"), pair("e", ""), pair("c", "1"));
   }
 
   @Test
   void theLastDuplicateKeyOfABatchPutWins() {
-    var answer =
+    var response =
         client.rawBatchPut(
             RawBatchPutRequest.newBuilder()
                 .setContext(context())
@@ -165,7 +165,7 @@ final class RawCommandsTest {
                 .addPairs(pair("g", "last"))
                 .addTtls(0)
                 .build());
-    assertThat(answer.getError()).isEmpty();
+    assertThat(response.getError()).isEmpty();
     assertThat(get("g").getValue()).isEqualTo(bytes("last"));
     assertThat(get("h").getValue()).isEqualTo(bytes("other"));
   }
@@ -204,9 +204,9 @@ final class RawCommandsTest {
   }
 
   private List<KvPair> scan(RawScanRequest.Builder request) {
-    var answer = client.rawScan(request.setContext(context()).build());
-    assertThat(answer.hasRegionError()).isFalse();
-    return answer.getKvsList();
+    var response = client.rawScan(request.setContext(context()).build());
+    assertThat(response.hasRegionError()).isFalse();
+    return response.getKvsList();
   }
 
   @Test
@@ -285,7 +285,7 @@ final class RawCommandsTest {
 
   @Test
   void aBatchScanLimitsEachRangeAndEndsItWhereTheNextBegins() {
-    var answer =
+    var response =
         client.rawBatchScan(
             RawBatchScanRequest.newBuilder()
                 .setContext(context())
@@ -293,7 +293,8 @@ final class RawCommandsTest {
                 .addRanges(range("d", ""))
                 .setEachLimit(2)
                 .build());
-    assertThat(answer.getKvsList()).containsExactly(pair("c", "1"), pair("d", "2"), pair("e", ""));
+    assertThat(response.getKvsList())
+        .containsExactly(pair("c", "1"), pair("d", "2"), pair("e", ""));
     var reverse =
         client.rawBatchScan(
             RawBatchScanRequest.newBuilder()
@@ -309,14 +310,14 @@ final class RawCommandsTest {
 
   @Test
   void rangesOfABatchScanThatRunBackwardsAreRefused() {
-    var answer =
+    var response =
         client.rawBatchScan(
             RawBatchScanRequest.newBuilder()
                 .setContext(context())
                 .addRanges(range("d", "c"))
                 .setEachLimit(2)
                 .build());
-    assertThat(answer.getKvs(0).getError().getAbort()).isEqualTo("Invalid KeyRanges");
+    assertThat(response.getKvs(0).getError().getAbort()).isEqualTo("Invalid KeyRanges");
   }
 
   @Test
@@ -416,9 +417,9 @@ final class RawCommandsTest {
 
   @Test
   void getKeyTtlFailsWithoutTtl() {
-    var answer =
+    var response =
         client.rawGetKeyTTL(
             RawGetKeyTTLRequest.newBuilder().setContext(context()).setKey(bytes("c")).build());
-    assertThat(answer.getError()).isEqualTo("get ttl on non-ttl store");
+    assertThat(response.getError()).isEqualTo("get ttl on non-ttl store");
   }
 }

@@ -70,10 +70,10 @@ final class RawRejectionsTest {
   @Test
   void anotherApiVersionGetsAnErrorMessage() {
     var v2 = contextBuilder().setApiVersion(APIVersion.V2).setRegionId(99).build();
-    String told =
+    String reported =
         "Api version in request does not match with TiKV storage, cmd: raw_put, storage: V1,"
             + " request: V2";
-    assertThat(client.rawPut(put(v2).setKey(LONG_KEY).build()).getError()).isEqualTo(told);
+    assertThat(client.rawPut(put(v2).setKey(LONG_KEY).build()).getError()).isEqualTo(reported);
     assertThat(client.rawGet(get(v2).build()).getError()).contains("cmd: raw_get");
     var unknown = contextBuilder().setApiVersionValue(9).build();
     assertThat(client.rawGet(get(unknown).build()).getError()).endsWith("request: 9");
@@ -83,15 +83,15 @@ final class RawRejectionsTest {
 
   @Test
   void keysAboveEightKibibytesAreNotWritten() {
-    String told = "max key size exceeded, size: 8193, limit: 8192";
+    String reported = "max key size exceeded, size: 8193, limit: 8192";
     var context = context();
-    assertThat(client.rawPut(put(context).setKey(LONG_KEY).build()).getError()).isEqualTo(told);
+    assertThat(client.rawPut(put(context).setKey(LONG_KEY).build()).getError()).isEqualTo(reported);
     assertThat(
             client
                 .rawDelete(
                     RawDeleteRequest.newBuilder().setContext(context).setKey(LONG_KEY).build())
                 .getError())
-        .isEqualTo(told);
+        .isEqualTo(reported);
     assertThat(
             client
                 .rawBatchPut(
@@ -100,7 +100,7 @@ final class RawRejectionsTest {
                         .addPairs(KvPair.newBuilder().setKey(LONG_KEY))
                         .build())
                 .getError())
-        .isEqualTo(told);
+        .isEqualTo(reported);
     assertThat(
             client
                 .rawDeleteRange(
@@ -109,41 +109,41 @@ final class RawRejectionsTest {
                         .setEndKey(LONG_KEY)
                         .build())
                 .getError())
-        .isEqualTo(told);
+        .isEqualTo(reported);
     assertThat(
             client
                 .rawCompareAndSwap(
                     RawCASRequest.newBuilder().setContext(context).setKey(LONG_KEY).build())
                 .getError())
-        .isEqualTo(told);
+        .isEqualTo(reported);
     var atTheLimit = ByteString.copyFromUtf8("k" + "x".repeat((8 << 10) - 1));
     assertThat(client.rawPut(put(context).setKey(atTheLimit).build()).getError()).isEmpty();
   }
 
   @Test
   void unknownColumnFamiliesAreReported() {
-    String told = "invalid cf name: nope";
-    assertThat(client.rawPut(put(context()).setCf("nope").build()).getError()).isEqualTo(told);
-    assertThat(client.rawGet(get(context()).setCf("nope").build()).getError()).isEqualTo(told);
+    String reported = "invalid cf name: nope";
+    assertThat(client.rawPut(put(context()).setCf("nope").build()).getError()).isEqualTo(reported);
+    assertThat(client.rawGet(get(context()).setCf("nope").build()).getError()).isEqualTo(reported);
     assertThat(client.rawGet(get(context()).setCf("raft").build()).getError())
         .isEqualTo("invalid cf name: raft");
     var scan =
         client.rawScan(RawScanRequest.newBuilder().setContext(context()).setCf("nope").build());
-    assertThat(scan.getKvs(0).getError().getAbort()).isEqualTo(told);
+    assertThat(scan.getKvs(0).getError().getAbort()).isEqualTo(reported);
     var batchScan =
         client.rawBatchScan(
             RawBatchScanRequest.newBuilder().setContext(context()).setCf("nope").build());
-    assertThat(batchScan.getKvs(0).getError().getAbort()).isEqualTo(told);
+    assertThat(batchScan.getKvs(0).getError().getAbort()).isEqualTo(reported);
   }
 
   @Test
   void aTimeToLiveIsRefused() {
-    String told = "ttl is not enabled, but get put request with ttl";
-    assertThat(client.rawPut(put(context()).setTtl(5).build()).getError()).isEqualTo(told);
+    String reported = "ttl is not enabled, but get put request with ttl";
+    assertThat(client.rawPut(put(context()).setTtl(5).build()).getError()).isEqualTo(reported);
     var batch = RawBatchPutRequest.newBuilder().setContext(context());
     batch.addPairs(GrpcTestServer.pair("k", "v")).addPairs(GrpcTestServer.pair("l", "w"));
-    assertThat(client.rawBatchPut(batch.clone().addTtls(5).build()).getError()).isEqualTo(told);
-    assertThat(client.rawBatchPut(batch.clone().setTtl(5).build()).getError()).isEqualTo(told);
+    assertThat(client.rawBatchPut(batch.clone().addTtls(5).build()).getError()).isEqualTo(reported);
+    assertThat(client.rawBatchPut(batch.clone().setTtl(5).build()).getError()).isEqualTo(reported);
     assertThat(
             client.rawBatchPut(batch.clone().addTtls(0).addTtls(0).addTtls(0).build()).getError())
         .isEqualTo("The length of ttls does not equal to the length of pairs");
@@ -156,7 +156,7 @@ final class RawRejectionsTest {
                         .setTtl(1)
                         .build())
                 .getError())
-        .isEqualTo(told);
+        .isEqualTo(reported);
   }
 
   @Test
@@ -176,18 +176,18 @@ final class RawRejectionsTest {
     outside.getContextBuilder().getPeerBuilder().setId(ScriptedKv.LEADER.id());
     assertThat(client.rawPut(outside.build()).getRegionError().hasEpochNotMatch()).isTrue();
     outside.setContext(context());
-    var answer = client.rawPut(outside.build());
-    assertThat(answer.getRegionError().hasKeyNotInRegion()).isTrue();
-    assertThat(answer.getError()).isEmpty();
+    var response = client.rawPut(outside.build());
+    assertThat(response.getRegionError().hasKeyNotInRegion()).isTrue();
+    assertThat(response.getError()).isEmpty();
     assertThat(client.rawPut(outside.setCf("nope").build()).hasRegionError()).isFalse();
   }
 
   @Test
   void readsOutsideTheRegionGetKeyNotInRegion() {
-    var told = client.rawGet(get(context()).setKey(bytes("a")).build()).getRegionError();
-    assertThat(told.getKeyNotInRegion().getKey()).isEqualTo(bytes("a"));
-    assertThat(told.getKeyNotInRegion().getStartKey()).isEqualTo(bytes("b"));
-    assertThat(told.getKeyNotInRegion().getEndKey()).isEqualTo(bytes("y"));
+    var reported = client.rawGet(get(context()).setKey(bytes("a")).build()).getRegionError();
+    assertThat(reported.getKeyNotInRegion().getKey()).isEqualTo(bytes("a"));
+    assertThat(reported.getKeyNotInRegion().getStartKey()).isEqualTo(bytes("b"));
+    assertThat(reported.getKeyNotInRegion().getEndKey()).isEqualTo(bytes("y"));
     assertThat(
             client
                 .rawBatchGet(
@@ -215,9 +215,9 @@ final class RawRejectionsTest {
   @Test
   void aRegionChangeDuringAReadReturnsAnErrorInsteadOfData() {
     store.kv.failConfirmWith(new RegionError.RegionNotFound(2));
-    var answer = client.rawGet(get(context()).build());
-    assertThat(answer.getRegionError().hasRegionNotFound()).isTrue();
-    assertThat(answer.getNotFound()).isFalse();
+    var response = client.rawGet(get(context()).build());
+    assertThat(response.getRegionError().hasRegionNotFound()).isTrue();
+    assertThat(response.getNotFound()).isFalse();
     assertThat(
             client
                 .rawChecksum(RawChecksumRequest.newBuilder().setContext(context()).build())
@@ -240,10 +240,10 @@ final class RawRejectionsTest {
   @Test
   void valuesAboveTheLimitOfALogEntryAreRefusedByName() {
     var value = ByteString.copyFrom(new byte[(8 << 20) + 1]);
-    var told = client.rawPut(put(context()).setValue(value).build()).getRegionError();
-    assertThat(told.getRaftEntryTooLarge().getRegionId()).isEqualTo(2);
-    assertThat(told.getRaftEntryTooLarge().getEntrySize()).isGreaterThan(8 << 20);
-    assertThat(told.getMessage()).contains("raft entry is too large");
+    var reported = client.rawPut(put(context()).setValue(value).build()).getRegionError();
+    assertThat(reported.getRaftEntryTooLarge().getRegionId()).isEqualTo(2);
+    assertThat(reported.getRaftEntryTooLarge().getEntrySize()).isGreaterThan(8 << 20);
+    assertThat(reported.getMessage()).contains("raft entry is too large");
   }
 
   @Test

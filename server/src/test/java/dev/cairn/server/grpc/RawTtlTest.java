@@ -41,7 +41,7 @@ final class RawTtlTest {
   }
 
   private void put(String key, String value, long ttl) {
-    var answer =
+    var response =
         client.rawPut(
             RawPutRequest.newBuilder()
                 .setContext(context())
@@ -49,7 +49,7 @@ final class RawTtlTest {
                 .setValue(bytes(value))
                 .setTtl(ttl)
                 .build());
-    assertThat(answer).isEqualTo(RawPutResponse.getDefaultInstance());
+    assertThat(response).isEqualTo(RawPutResponse.getDefaultInstance());
   }
 
   private RawGetResponse get(String key) {

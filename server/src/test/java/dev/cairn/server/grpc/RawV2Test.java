@@ -56,7 +56,7 @@ final class RawV2Test {
   }
 
   private String put(ByteString key, String value, long ttl) {
-    var answer =
+    var response =
         client.rawPut(
             RawPutRequest.newBuilder()
                 .setContext(CONTEXT)
@@ -64,8 +64,8 @@ final class RawV2Test {
                 .setValue(GrpcTestServer.bytes(value))
                 .setTtl(ttl)
                 .build());
-    assertThat(answer.getRegionError().getMessage()).isEmpty();
-    return answer.getError();
+    assertThat(response.getRegionError().getMessage()).isEmpty();
+    return response.getError();
   }
 
   private List<KvPair> scan(ByteString start, ByteString end, boolean reverse) {

@@ -109,10 +109,10 @@ final class ReplicaReadsTest {
   @Test
   void aStaleReadAboveTheSafeTsIsARegionError() {
     store.kv.refuseWith(new RegionError.DataNotReady(2, 3, 25));
-    var refusal = stale.get("k", 30).getRegionError().getDataIsNotReady();
-    assertThat(refusal.getRegionId()).isEqualTo(2);
-    assertThat(refusal.getPeerId()).isEqualTo(3);
-    assertThat(refusal.getSafeTs()).isEqualTo(25);
+    var rejection = stale.get("k", 30).getRegionError().getDataIsNotReady();
+    assertThat(rejection.getRegionId()).isEqualTo(2);
+    assertThat(rejection.getPeerId()).isEqualTo(3);
+    assertThat(rejection.getSafeTs()).isEqualTo(25);
   }
 
   @Test
@@ -138,9 +138,9 @@ final class ReplicaReadsTest {
         .map(TxnRequestSender::text)
         .containsExactly("c=v", "d=v");
     client.prewrite(20, "w", "k", "d");
-    var answer = batchGet(context, NEWEST, "c", "d");
-    assertThat(answer.getError().getLocked().getLockVersion()).isEqualTo(20);
-    assertThat(answer.getPairsList()).map(TxnRequestSender::text).containsExactly("d!");
+    var response = batchGet(context, NEWEST, "c", "d");
+    assertThat(response.getError().getLocked().getLockVersion()).isEqualTo(20);
+    assertThat(response.getPairsList()).map(TxnRequestSender::text).containsExactly("d!");
     var scan = calls.kvScan(client.scan("c", NEWEST).build());
     assertThat(scan.getError().getLocked().getLockVersion()).isEqualTo(20);
     assertThat(scan.getPairsList()).map(TxnRequestSender::text).containsExactly("d!");

@@ -49,7 +49,7 @@ final class ScriptedKv implements ReplicatedKv {
   private final List<String> counted = new CopyOnWriteArrayList<>();
   private final Engine engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.UNWALLED);
   private final Queue<Runnable> held = new ArrayDeque<>();
-  private volatile @Nullable RegionError refusal;
+  private volatile @Nullable RegionError rejection;
   private volatile @Nullable RegionError changed;
   private volatile @Nullable RuntimeException bug;
   private volatile boolean holding;
@@ -66,7 +66,7 @@ final class ScriptedKv implements ReplicatedKv {
   private volatile @Nullable RegionContext lastAsked;
 
   void refuseWith(@Nullable RegionError error) {
-    refusal = error;
+    rejection = error;
   }
 
   void failConfirmWith(@Nullable RegionError error) {
@@ -142,8 +142,8 @@ final class ScriptedKv implements ReplicatedKv {
     if (thrown != null) {
       throw thrown;
     }
-    if (refusal != null) {
-      return refusal;
+    if (rejection != null) {
+      return rejection;
     }
     if (context.from() instanceof ReadFrom.Past(var moment) && moment > past) {
       return new RegionError.DataNotReady(REGION.id(), LEADER.id(), past);

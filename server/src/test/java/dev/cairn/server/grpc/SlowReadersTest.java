@@ -68,8 +68,8 @@ final class SlowReadersTest {
     }
 
     @Override
-    public void onNext(R answer) {
-      answers.add(answer);
+    public void onNext(R response) {
+      answers.add(response);
     }
 
     @Override
@@ -89,7 +89,7 @@ final class SlowReadersTest {
     }
     await()
         .atMost(Duration.ofSeconds(30))
-        .until(() -> store.answers.inFlightBytes() >= (long) FIT * VALUE_BYTES);
+        .until(() -> store.responses.inFlightBytes() >= (long) FIT * VALUE_BYTES);
     var busy = store.client().rawGet(get()).getRegionError().getServerIsBusy();
     assertThat(busy.getReason()).contains("answers");
     assertThat(busy.getBackoffMs()).isPositive();
@@ -105,16 +105,16 @@ final class SlowReadersTest {
     var unread = new UnreadCall<BatchCommandsRequest, BatchCommandsResponse>();
     var stream = TikvGrpc.newStub(store.channel).batchCommands(unread);
     var message = BatchCommandsRequest.newBuilder();
-    int asked = 3 * FIT;
-    for (int i = 0; i < asked; i++) {
+    int requested = 3 * FIT;
+    for (int i = 0; i < requested; i++) {
       message.addRequestIds(i);
       message.addRequests(BatchCommandsRequest.Request.newBuilder().setRawGet(get()));
     }
     stream.onNext(message.build());
     await()
         .atMost(Duration.ofSeconds(30))
-        .until(() -> store.answers.inFlightBytes() >= (long) (FIT - 1) * VALUE_BYTES);
-    assertThat(store.answers.inFlightBytes())
+        .until(() -> store.responses.inFlightBytes() >= (long) (FIT - 1) * VALUE_BYTES);
+    assertThat(store.responses.inFlightBytes())
         .isLessThanOrEqualTo(GrpcTestServer.OUTGOING_BYTES_MAX);
 
     unread.call.request(Integer.MAX_VALUE);
@@ -122,14 +122,14 @@ final class SlowReadersTest {
         .atMost(Duration.ofSeconds(30))
         .until(() ->
             unread.answers.stream().mapToInt(BatchCommandsResponse::getRequestIdsCount).sum()
-                == asked);
+                == requested);
     var gets =
         unread.answers.stream()
-            .flatMap(answer -> answer.getResponsesList().stream())
+            .flatMap(response -> response.getResponsesList().stream())
             .map(BatchCommandsResponse.Response::getRawGet)
             .toList();
     assertThat(gets.stream().filter(one -> one.getRegionError().hasServerIsBusy()).count())
-        .isBetween(1L, (long) asked - FIT);
+        .isBetween(1L, (long) requested - FIT);
     assertThat(gets.stream().filter(one -> one.getValue().size() == VALUE_BYTES).count())
         .isGreaterThanOrEqualTo(FIT - 1);
     stream.onCompleted();

@@ -62,12 +62,12 @@ final class SplitRegionTest {
     var left = region(8, "", "m");
     var right = region(9, "m", "");
     served.splitting.outcome = new SplitOutcome.Done(List.of(left, right));
-    var answer = send(request().setIsRawKv(true).addSplitKeys(GrpcTestServer.bytes("m")));
-    assertThat(answer.getRegionsList())
+    var response = send(request().setIsRawKv(true).addSplitKeys(GrpcTestServer.bytes("m")));
+    assertThat(response.getRegionsList())
         .containsExactly(RegionCodec.toProto(left), RegionCodec.toProto(right));
-    assertThat(answer.getLeft()).isEqualTo(RegionCodec.toProto(left));
-    assertThat(answer.getRight()).isEqualTo(RegionCodec.toProto(right));
-    assertThat(answer.hasRegionError()).isFalse();
+    assertThat(response.getLeft()).isEqualTo(RegionCodec.toProto(left));
+    assertThat(response.getRight()).isEqualTo(RegionCodec.toProto(right));
+    assertThat(response.hasRegionError()).isFalse();
   }
 
   private static Region region(long id, String start, String end) {
@@ -79,8 +79,8 @@ final class SplitRegionTest {
   void invalidSplitKeysAreReported() {
     served.splitting.outcome =
         new SplitOutcome.Refused(new RegionError.BadSplit("split keys must ascend"));
-    var answer = send(request().setIsRawKv(true).addSplitKeys(GrpcTestServer.bytes("m")));
-    assertThat(answer.getRegionError().getMessage()).isEqualTo("split keys must ascend");
-    assertThat(answer.getRegionsList()).isEmpty();
+    var response = send(request().setIsRawKv(true).addSplitKeys(GrpcTestServer.bytes("m")));
+    assertThat(response.getRegionError().getMessage()).isEqualTo("split keys must ascend");
+    assertThat(response.getRegionsList()).isEmpty();
   }
 }

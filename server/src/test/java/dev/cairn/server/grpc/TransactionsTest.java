@@ -102,7 +102,7 @@ final class TransactionsTest {
   void aBatchGetKeepsTheRequestOrder() {
     client.put(10, "v", "c", "d", "e");
     client.prewrite(20, "w", "d");
-    var answer =
+    var response =
         calls.kvBatchGet(
             BatchGetRequest.newBuilder()
                 .setContext(CONTEXT)
@@ -113,10 +113,10 @@ final class TransactionsTest {
                 .addKeys(bytes("d"))
                 .addKeys(bytes("c"))
                 .build());
-    assertThat(answer.getPairsList())
+    assertThat(response.getPairsList())
         .map(TxnRequestSender::text)
         .containsExactly("e=v", "d!", "c=v");
-    assertThat(answer.getPairs(0).getCommitTs()).isEqualTo(11);
+    assertThat(response.getPairs(0).getCommitTs()).isEqualTo(11);
   }
 
   @Test

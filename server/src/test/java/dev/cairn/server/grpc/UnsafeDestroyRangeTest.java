@@ -60,9 +60,9 @@ final class UnsafeDestroyRangeTest {
   @Test
   void aFailureIsReported() {
     served.destroyer.error = new RegionError.ServerBusy("too much", 50);
-    var answer = send("a", "b");
-    assertThat(answer.getError()).contains("too much");
-    assertThat(answer.getRegionError().getServerIsBusy().getReason()).isEqualTo("too much");
+    var response = send("a", "b");
+    assertThat(response.getError()).contains("too much");
+    assertThat(response.getRegionError().getServerIsBusy().getReason()).isEqualTo("too much");
   }
 
   @ParameterizedTest

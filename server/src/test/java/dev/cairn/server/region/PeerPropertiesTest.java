@@ -37,11 +37,11 @@ final class PeerPropertiesTest {
   @Test
   void unknownPropertiesAreIgnoredAndMalformedOnesRejected() {
     var other = Property.newBuilder().setName("mvcc.num_rows").setValue("12");
-    var answer = GetRegionPropertiesResponse.newBuilder().addProps(other);
-    assertThat(PeerProperties.fromProto(answer.build()).peer()).isZero();
-    answer.addProps(Property.newBuilder().setName("checksum.5").setValue("1 2 3"));
+    var response = GetRegionPropertiesResponse.newBuilder().addProps(other);
+    assertThat(PeerProperties.fromProto(response.build()).peer()).isZero();
+    response.addProps(Property.newBuilder().setName("checksum.5").setValue("1 2 3"));
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> PeerProperties.fromProto(answer.build()))
+        .isThrownBy(() -> PeerProperties.fromProto(response.build()))
         .withMessageContaining("3 fields");
   }
 }

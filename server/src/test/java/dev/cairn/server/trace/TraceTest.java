@@ -80,15 +80,15 @@ final class TraceTest {
                 TraceContext.newBuilder()
                     .addRemoteParentSpans(RemoteParentSpan.newBuilder().setSpanId(0xb7ad)))
             .build();
-    var told = exportedSpans(Duration.ofSeconds(1), 0, write(context));
+    var reported = exportedSpans(Duration.ofSeconds(1), 0, write(context));
 
-    assertThat(told).containsOnlyKeys("raw_put", "prepare", "commit", "apply");
-    var whole = Objects.requireNonNull(told.get("raw_put"));
+    assertThat(reported).containsOnlyKeys("raw_put", "prepare", "commit", "apply");
+    var whole = Objects.requireNonNull(reported.get("raw_put"));
     assertThat(whole.getTraceId()).isEqualTo(TRACE);
     assertThat(whole.getParentSpanId()).isEqualTo("000000000000b7ad");
     assertThat(whole.getKind()).isEqualTo(SpanKind.SERVER);
     assertThat(nanos(whole)).isEqualTo(8 * MILLI);
-    var commit = Objects.requireNonNull(told.get("commit"));
+    var commit = Objects.requireNonNull(reported.get("commit"));
     assertThat(commit.getParentSpanId()).isEqualTo(whole.getSpanId());
     assertThat(nanos(commit)).isEqualTo(5 * MILLI);
   }

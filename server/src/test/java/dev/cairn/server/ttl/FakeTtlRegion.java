@@ -31,7 +31,7 @@ final class FakeTtlRegion implements RegionView, ReplicatedKv, AutoCloseable {
   private final Region region;
   private final RawFormat format;
   private final List<WriteCommand.DeleteExpired> commands = new ArrayList<>();
-  private @Nullable RegionError refusal;
+  private @Nullable RegionError rejection;
   private @Nullable RegionError gone;
   private Runnable beforeApplying = () -> {};
 
@@ -62,7 +62,7 @@ final class FakeTtlRegion implements RegionView, ReplicatedKv, AutoCloseable {
   }
 
   void refuseWith(@Nullable RegionError error) {
-    refusal = error;
+    rejection = error;
   }
 
   void remove() {
@@ -80,8 +80,8 @@ final class FakeTtlRegion implements RegionView, ReplicatedKv, AutoCloseable {
 
   @Override
   public void write(RegionContext context, WriteCommand command, WriteListener done) {
-    if (refusal != null) {
-      done.accept(new WriteOutcome.Refused(refusal));
+    if (rejection != null) {
+      done.accept(new WriteOutcome.Refused(rejection));
       return;
     }
     if (context.region() != region.id() || !context.epoch().equals(region.epoch())) {

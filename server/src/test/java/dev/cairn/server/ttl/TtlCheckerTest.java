@@ -48,12 +48,12 @@ final class TtlCheckerTest {
   /// Runs one whole round and returns how often it paused.
   private int runRound() {
     assertThat(loop.runScheduledTask()).isEqualTo(INTERVAL);
-    int rests = 0;
+    int pauses = 0;
     while (loop.hasScheduledTask() && !nextIsARound()) {
       loop.runScheduledTask();
-      rests++;
+      pauses++;
     }
-    return rests;
+    return pauses;
   }
 
   private boolean nextIsARound() {
@@ -135,8 +135,8 @@ final class TtlCheckerTest {
           live.add(key);
         }
       }
-      int rests = runRound();
-      assertThat(rests).isBetween(4, 10);
+      int pauses = runRound();
+      assertThat(pauses).isBetween(4, 10);
       assertThat(region.keys(DEFAULT)).isEqualTo(live);
       assertThat(sweep.reclaimed()).isEqualTo(2_500);
       assertThat(region.commands())

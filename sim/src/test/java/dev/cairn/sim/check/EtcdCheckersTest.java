@@ -83,12 +83,12 @@ final class EtcdCheckersTest {
             .map(one -> new Change(one.revision(), "k/" + one.key(), one.value()))
             .map(one -> one.key().equals("k/other") ? put(one.revision(), "other") : one)
             .toList();
-    var told =
+    var reported =
         List.of(received).stream()
             .map(one -> new Change(one.revision(), "k/" + one.key(), one.value()))
             .toList();
     return violatedInvariant(
-        EtcdWatchChecker.findAnomaly(List.of(new WatchHistory(1, "k/", 3, 4, told)), ofBoth));
+        EtcdWatchChecker.findAnomaly(List.of(new WatchHistory(1, "k/", 3, 4, reported)), ofBoth));
   }
 
   @Test

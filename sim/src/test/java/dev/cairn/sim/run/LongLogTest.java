@@ -67,9 +67,9 @@ final class LongLogTest {
   }
 
   private void write(SimRawClient client, SimProcess process, RegisterCall call) {
-    var answer = new AtomicReference<RegisterOutcome>();
-    process.spawn("client", () -> answer.set(client.run(call, false)));
-    world.runUntil(() -> answer.get() != null, world.now() + 60 * SECOND);
-    assertThat(answer.get()).isEqualTo(new RegisterOutcome.Done());
+    var response = new AtomicReference<RegisterOutcome>();
+    process.spawn("client", () -> response.set(client.run(call, false)));
+    world.runUntil(() -> response.get() != null, world.now() + 60 * SECOND);
+    assertThat(response.get()).isEqualTo(new RegisterOutcome.Done());
   }
 }

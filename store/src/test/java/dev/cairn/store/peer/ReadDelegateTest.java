@@ -62,7 +62,7 @@ final class ReadDelegateTest {
     var epochNotMatch = new RegionError.EpochNotMatch(List.of(REGION));
     var order = List.of(notLeader, peerNotMatch, notInitialized, stale, epochNotMatch);
     for (int wrong = 0; wrong < 1 << order.size(); wrong++) {
-      var serving = serving((wrong & 1) == 0, (wrong & 4) == 0);
+      var delegate = serving((wrong & 1) == 0, (wrong & 4) == 0);
       var context =
           context(
               (wrong & 2) == 0 ? SELF.id() : 7,
@@ -70,7 +70,7 @@ final class ReadDelegateTest {
               (wrong & 16) == 0 ? REGION.epoch() : new Epoch(4, 4),
               false);
       var expected = wrong == 0 ? null : order.get(Integer.numberOfTrailingZeros(wrong));
-      assertThat(serving.validate(context)).as("wrong: " + wrong).isEqualTo(expected);
+      assertThat(delegate.validate(context)).as("wrong: " + wrong).isEqualTo(expected);
     }
   }
 
@@ -93,9 +93,9 @@ final class ReadDelegateTest {
 
   @Test
   void notLeaderHasNoHintWhenTheLeaderIsUnknown() {
-    var serving =
+    var delegate =
         new ReadDelegate(REGION, new ReadDelegate.PeerRole(SELF, TERM, null, true, 0), data);
-    assertThat(serving.validate(context(2, 0, REGION.epoch(), false)))
+    assertThat(delegate.validate(context(2, 0, REGION.epoch(), false)))
         .isEqualTo(new RegionError.NotLeader(1, null));
   }
 
@@ -115,66 +115,66 @@ final class ReadDelegateTest {
 
   @Test
   void onlyTheVersionOfTheEpochCountsInBothDirections() {
-    var serving = serving(true, true);
-    assertThat(serving.validate(context(2, TERM, new Epoch(1, 5), false))).isNull();
-    assertThat(serving.validate(context(2, TERM, new Epoch(99, 5), false))).isNull();
-    assertThat(serving.validate(context(2, TERM, new Epoch(4, 6), false)))
+    var delegate = serving(true, true);
+    assertThat(delegate.validate(context(2, TERM, new Epoch(1, 5), false))).isNull();
+    assertThat(delegate.validate(context(2, TERM, new Epoch(99, 5), false))).isNull();
+    assertThat(delegate.validate(context(2, TERM, new Epoch(4, 6), false)))
         .isEqualTo(new RegionError.EpochNotMatch(List.of(REGION)));
   }
 
   @Test
   void aFlashbackAllowsOnlyReadsAtEarlierTimestamps() {
     var standing = new ReadDelegate.PeerRole(SELF, TERM, SELF, true, 0);
-    var serving = new ReadDelegate(REGION.inFlashback(20), standing, data);
+    var delegate = new ReadDelegate(REGION.inFlashback(20), standing, data);
     var context = context(2, TERM, REGION.epoch(), false);
-    var refusal = new RegionError.FlashbackInProgress(1, 20);
-    assertThat(serving.validate(context)).isEqualTo(refusal);
-    assertThat(serving.validate(context.at(19))).isNull();
-    assertThat(serving.validate(context.at(20))).isEqualTo(refusal);
-    assertThat(serving.validate(context.at(-1))).isEqualTo(refusal);
+    var rejection = new RegionError.FlashbackInProgress(1, 20);
+    assertThat(delegate.validate(context)).isEqualTo(rejection);
+    assertThat(delegate.validate(context.at(19))).isNull();
+    assertThat(delegate.validate(context.at(20))).isEqualTo(rejection);
+    assertThat(delegate.validate(context.at(-1))).isEqualTo(rejection);
   }
 
   @Test
   void aKeyOutsideTheRegionIsReported() {
-    var serving = serving(true, true);
-    assertThat(serving.checkKey("b".getBytes(UTF_8))).isNull();
-    assertThat(serving.checkKey("c\u00ff".getBytes(UTF_8))).isNull();
-    assertThat(serving.checkKey("d".getBytes(UTF_8)))
+    var delegate = serving(true, true);
+    assertThat(delegate.checkKey("b".getBytes(UTF_8))).isNull();
+    assertThat(delegate.checkKey("c\u00ff".getBytes(UTF_8))).isNull();
+    assertThat(delegate.checkKey("d".getBytes(UTF_8)))
         .isEqualTo(new RegionError.KeyNotInRegion(Key.of("d"), REGION));
-    assertThat(serving.checkKey("a".getBytes(UTF_8)))
+    assertThat(delegate.checkKey("a".getBytes(UTF_8)))
         .isEqualTo(new RegionError.KeyNotInRegion(Key.of("a"), REGION));
   }
 
   @Test
   void aHeldDelegateFailsConfirmationOnceItsDataIsInvalidated() {
-    var serving = serving(true, true);
-    assertThat(serving.confirm()).isNull();
+    var delegate = serving(true, true);
+    assertThat(delegate.confirm()).isNull();
     data.invalidate();
-    assertThat(serving.confirm()).isEqualTo(new RegionError.RegionNotFound(1));
+    assertThat(delegate.confirm()).isEqualTo(new RegionError.RegionNotFound(1));
     assertThat(new ReadDelegate.DataHandle(engine, lease, () -> applied, () -> GcSafePoints.NONE))
         .isNotSameAs(data);
   }
 
   @Test
   void theLeaseIsCheckedOnEveryCall() {
-    var serving = serving(true, true);
-    assertThat(serving.hasValidLease(50)).isFalse();
+    var delegate = serving(true, true);
+    assertThat(delegate.hasValidLease(50)).isFalse();
     lease.renew(10);
-    assertThat(serving.hasValidLease(50)).isTrue();
+    assertThat(delegate.hasValidLease(50)).isTrue();
     lease.expire();
-    assertThat(serving.hasValidLease(50)).isFalse();
+    assertThat(delegate.hasValidLease(50)).isFalse();
   }
 
   @Test
   void aSnapshotIsStableWhileDirectReadsSeeNewWrites() {
-    var serving = serving(true, true);
+    var delegate = serving(true, true);
     byte[] key = "c".getBytes(UTF_8);
-    try (var snapshot = serving.snapshot();
+    try (var snapshot = delegate.snapshot();
         var batch = engine.batch()) {
       batch.put(ColumnFamily.DEFAULT, DataKeys.encode(key), key);
       engine.write(batch);
       assertThat(snapshot.get(ColumnFamily.DEFAULT, key)).isNull();
-      assertThat(serving.reads().get(ColumnFamily.DEFAULT, key)).isEqualTo(key);
+      assertThat(delegate.reads().get(ColumnFamily.DEFAULT, key)).isEqualTo(key);
     }
   }
 }

@@ -61,9 +61,9 @@ final class ReplicaReadsTest {
     try (var engine = new MemoryEngine(env.disk(), MemoryOptions.UNWALLED)) {
       var regions = new RegionMap();
       var data = new ReadDelegate.DataHandle(engine, lease, () -> APPLIED, () -> GcSafePoints.NONE);
-      var serving =
+      var delegate =
           new ReadDelegate(region, new ReadDelegate.PeerRole(leader, 9, leader, true, 0), data);
-      regions.put(serving);
+      regions.put(delegate);
       var reads =
           new ReplicaReads(
               leader.store(),
@@ -73,8 +73,8 @@ final class ReplicaReadsTest {
               env.clock(),
               new ReplicaReads.RaftState(_ -> false, _ -> COMMITTED));
       // The first call only confirms leadership.
-      reads.publishResolvedTs(Map.<RegionView, Long>of(serving, 100L));
-      reads.publishResolvedTs(Map.<RegionView, Long>of(serving, 200L));
+      reads.publishResolvedTs(Map.<RegionView, Long>of(delegate, 100L));
+      reads.publishResolvedTs(Map.<RegionView, Long>of(delegate, 200L));
     }
     assertThat(sent)
         .singleElement()

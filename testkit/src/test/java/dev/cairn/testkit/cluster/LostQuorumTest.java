@@ -70,15 +70,15 @@ final class LostQuorumTest {
   }
 
   private String errorFrom(int number) {
-    var refusal = new ArrayList<String>();
+    var rejection = new ArrayList<String>();
     until(() -> {
       boolean named =
           cluster.put(number, "k", "v") instanceof WriteOutcome.Refused(var error)
               && error instanceof RegionError.NoQuorum
-              && refusal.add(error.message());
+              && rejection.add(error.message());
       return named;
     });
-    return refusal.getFirst();
+    return rejection.getFirst();
   }
 
   @Test

@@ -104,20 +104,20 @@ final class PlannedChangesTest {
                     .setOp(Op.PessimisticLock)
                     .setKey(ByteString.copyFromUtf8(key)))
             .build();
-    var answer = new AtomicReference<@Nullable PessimisticLockResponse>();
+    var response = new AtomicReference<@Nullable PessimisticLockResponse>();
     until(() -> {
       for (var store : transactions.entrySet()) {
         for (var view : cluster.store(store.getKey()).leaderRegions()) {
           if (view.region()
               .range()
               .contains(TxnProtoConverter.toStored(ByteString.copyFromUtf8(key)))) {
-            sendLockRequest(store.getValue(), view.region(), request, answer);
+            sendLockRequest(store.getValue(), view.region(), request, response);
           }
         }
       }
-      return answer.get() != null;
+      return response.get() != null;
     });
-    return Objects.requireNonNull(answer.get());
+    return Objects.requireNonNull(response.get());
   }
 
   private static void sendLockRequest(

@@ -74,8 +74,8 @@ final class RegionMetadataCheckTest {
   @Test
   void aStoreMayBeNewerThanPd() {
     putOnAllStores(ClusterViewBuilder.region(2, "p", "", new Epoch(3, 6)));
-    var born = ClusterViewBuilder.region(3, "m", "p", new Epoch(3, 6));
-    putOnAllStores(born);
+    var child = ClusterViewBuilder.region(3, "m", "p", new Epoch(3, 6));
+    putOnAllStores(child);
     assertThat(views.found())
         .containsExactly(
             "pd-behind 2/1",

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /// The etcd services on a member that is not the leader.
 final class LeaderGuardTest {
   private final LeaderGuard nobody = new LeaderGuard(() -> null);
-  private final FakeMembershipAdmin council =
+  private final FakeMembershipAdmin admin =
       FakeMembershipAdmin.of(
           new Member(1, "pd1", List.of()).withClientUrls(List.of("http://127.0.0.1:2379")));
 
@@ -28,8 +28,8 @@ final class LeaderGuardTest {
     private Status end = Status.UNKNOWN;
 
     @Override
-    public void onNext(T answer) {
-      responses.add(answer);
+    public void onNext(T response) {
+      responses.add(response);
     }
 
     @Override
@@ -54,7 +54,7 @@ final class LeaderGuardTest {
   @Test
   void statusReportsNoLeader() {
     var observer = new RecordingObserver<StatusResponse>();
-    new EtcdMaintenanceService(nobody, council.membership(), council.membershipService())
+    new EtcdMaintenanceService(nobody, admin.membership(), admin.membershipService())
         .status(StatusRequest.getDefaultInstance(), observer);
     assertThat(observer.responses.getFirst().getErrorsList())
         .containsExactly("etcdserver: no leader");
@@ -65,7 +65,7 @@ final class LeaderGuardTest {
   void memberListIsStillServed() {
     var observer = new RecordingObserver<MemberListResponse>();
     new EtcdClusterService(
-            council.membership(), council.membershipService(), FakeMembershipAdmin.AT_ONCE)
+            admin.membership(), admin.membershipService(), FakeMembershipAdmin.AT_ONCE)
         .memberList(MemberListRequest.getDefaultInstance(), observer);
     var member = observer.responses.getFirst().getMembers(0);
     assertThat(member.getName()).isEqualTo("pd1");
