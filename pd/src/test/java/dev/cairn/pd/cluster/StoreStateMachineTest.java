@@ -27,11 +27,11 @@ final class StoreStateMachineTest {
     assertThat(table.toString())
         .isEqualTo(
             """
-            SETTLED: UP, -, -, -, -
+            PREPARED: UP, -, -, -, -
             DELETED: OFFLINE, OFFLINE, -, refused, removed
             DESTROYED: OFFLINE destroyed, OFFLINE destroyed, OFFLINE destroyed, -, removed
-            KEPT: -, -, UP, refused, removed
-            EMPTIED: refused, refused, TOMBSTONE, TOMBSTONE destroyed, -
+            DELETE_CANCELLED: -, -, UP, refused, removed
+            DRAINED: refused, refused, TOMBSTONE, TOMBSTONE destroyed, -
             REPLACED: TOMBSTONE destroyed, TOMBSTONE destroyed, TOMBSTONE destroyed, TOMBSTONE destroyed, -
             LOST: TOMBSTONE destroyed, TOMBSTONE destroyed, TOMBSTONE destroyed, TOMBSTONE destroyed, -
             """);

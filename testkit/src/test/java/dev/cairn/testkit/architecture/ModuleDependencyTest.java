@@ -139,6 +139,7 @@ final class ModuleDependencyTest {
                 "engine",
                 "net",
                 "multiraft",
+                "mvcc",
                 "store",
                 "pd",
                 "server",
