@@ -23,7 +23,7 @@ final class DebugRoutesTest {
   @Test
   void theThreadDumpHasStackTraces() {
     assertThat(get("/debug/threads", "").text())
-        .contains(Thread.currentThread().getName(), "threadsAreShownWithWhatTheyDo");
+        .contains(Thread.currentThread().getName(), "theThreadDumpHasStackTraces");
   }
 
   @Test

@@ -200,7 +200,7 @@ final class TransactionsTest {
     var flashback = FlashbackToVersionRequest.newBuilder().setContext(CONTEXT);
     flashback.setStartKey(bytes("c")).setVersion(15).setStartTs(30);
     assertThat(calls.kvFlashbackToVersion(flashback.setCommitTs(30).build()).getError())
-        .contains("end at 30");
+        .contains("commit_ts (30)");
     assertThat(calls.kvFlashbackToVersion(flashback.setCommitTs(31).build()).getError()).isEmpty();
     assertThat(client.texts(client.scan("c", 40))).containsExactly("c=old");
     store.kv.refuseWith(new RegionError.FlashbackInProgress(ScriptedKv.REGION.id(), 30));

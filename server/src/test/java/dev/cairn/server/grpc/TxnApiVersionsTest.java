@@ -45,11 +45,13 @@ final class TxnApiVersionsTest {
       client.put(10, "v", "x\0\0\0k", "x\0\0\0l", "x\0\0\1k");
       assertThat(client.texts(client.scan("x\0\0\0", 20)))
           .containsExactly("x\0\0\0k=v", "x\0\0\0l=v");
-      assertThat(client.get("r\0\0\0k", 20).getError().getAbort()).contains("'x' and a three-byte");
-      assertThat(client.get("x\0\0", 20).getError().getAbort()).contains("'x' and a three-byte");
+      assertThat(client.get("r\0\0\0k", 20).getError().getAbort())
+          .contains("'x' followed by a three-byte");
+      assertThat(client.get("x\0\0", 20).getError().getAbort())
+          .contains("'x' followed by a three-byte");
       var across = client.scan("x\0\0\0", 20).setEndKey(TxnRequestSender.bytes("x\0\0\2"));
       assertThat(client.stub().kvScan(across.build()).getError().getAbort())
-          .contains("'x' and a three-byte");
+          .contains("'x' followed by a three-byte");
     }
   }
 
