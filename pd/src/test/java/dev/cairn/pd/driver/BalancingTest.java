@@ -26,7 +26,7 @@ final class BalancingTest {
     var cluster = new MultiRegionCluster(3, 60, 10);
     cluster.run(A_WHILE);
     assertThat(spread(cluster.leaders())).isLessThanOrEqualTo(10);
-    assertThat(cluster.orders).containsOnlyKeys("Transfer");
+    assertThat(cluster.orders).containsOnlyKeys("TransferLeader");
     assertThat(cluster.commandCount()).as("none moves twice").isLessThanOrEqualTo(40);
     cluster.assertConverged();
   }
@@ -161,7 +161,7 @@ final class BalancingTest {
     cluster.regions().forEach(info -> cluster.write(info, 60_000_000));
     cluster.run(Duration.ofMinutes(30));
     assertThat(cluster.leaders()).containsExactly(2, 2, 2);
-    assertThat(cluster.orders).containsOnlyKeys("Transfer");
+    assertThat(cluster.orders).containsOnlyKeys("TransferLeader");
     cluster.assertConverged();
   }
 
