@@ -30,6 +30,7 @@ import dev.cairn.store.inspect.RegionChecksumCache;
 import dev.cairn.store.lifecycle.PeerLoader;
 import dev.cairn.store.liveness.StoreLiveness;
 import dev.cairn.store.maintenance.EngineMaintenance;
+import dev.cairn.store.message.ApplyObserver;
 import dev.cairn.store.message.ApplyResult;
 import dev.cairn.store.message.PeerMessage;
 import dev.cairn.store.message.SplitOutcome;
@@ -290,6 +291,13 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   /// entry is applied here or has failed.
   public void computeChecksum(long region, WriteListener callback) {
     kv.computeChecksum(region, callback);
+  }
+
+  /// Attaches `observer` to this store's peer of a Region, whatever its role.
+  public void observe(long region, ApplyObserver observer) {
+    if (failure.get() != null || !multiRaft.send(region, new PeerMessage.Observe(observer))) {
+      observer.onRejected();
+    }
   }
 
   /// The GC safe points, below which transactional requests are refused.

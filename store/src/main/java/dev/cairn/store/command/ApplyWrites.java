@@ -1,11 +1,14 @@
 package dev.cairn.store.command;
 
 import dev.cairn.base.error.Invariant;
+import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.multiraft.apply.ApplyContext;
 import dev.cairn.store.command.WriteCodec.ConditionalWrite;
+import dev.cairn.store.region.DataKeys;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 
 /// Applies clients' writes.
 public final class ApplyWrites {
@@ -24,6 +27,19 @@ public final class ApplyWrites {
       case ConditionalWrite.Swap swap -> compareAndSwap(swap, context);
       case ConditionalWrite.Expire expire -> expire(expire, context);
     };
+  }
+
+  /// What an applied write changed, with client keys. The deletion of expired pairs is left out,
+  /// since it changes nothing that a client can see.
+  public static List<Mutation> changes(ByteBuffer write, WriteOutcome outcome) {
+    if (!WriteCodec.isConditional(write)) {
+      return WriteCodec.decodeMutations(write);
+    }
+    return outcome instanceof WriteOutcome.Swapped(var swapped, _)
+            && swapped
+            && WriteCodec.decodeConditional(write) instanceof ConditionalWrite.Swap swap
+        ? List.of(new Mutation.Put(swap.family(), DataKeys.decode(swap.key()), swap.value()))
+        : List.of();
   }
 
   private static WriteOutcome compareAndSwap(ConditionalWrite.Swap swap, ApplyContext context) {

@@ -314,8 +314,8 @@ public final class WriteCodec {
     return new ConditionalWrite.Expire(family, keys, format, nowSeconds);
   }
 
-  /// Puts the mutations of an encoded write into a batch.
-  static void applyMutations(ByteBuffer write, WriteBatch batch) {
+  /// A buffer positioned at the mutation count of an unconditional write.
+  private static ByteBuffer skipHeader(ByteBuffer write) {
     var buffer = write.duplicate();
     byte header = buffer.get();
     if (header == COLLECT_GARBAGE) {
@@ -325,6 +325,38 @@ public final class WriteCodec {
     if (header == MUTATE_IN_FLASHBACK) {
       buffer.getLong();
     }
+    return buffer;
+  }
+
+  /// Decodes the mutations of an unconditional write, with client keys. Empty ranges are left out.
+  static List<Mutation> decodeMutations(ByteBuffer write) {
+    var buffer = skipHeader(write);
+    int count = buffer.getInt();
+    var mutations = new ArrayList<Mutation>(count);
+    for (int i = 0; i < count; i++) {
+      byte kind = buffer.get();
+      var family = FAMILIES[buffer.get()];
+      byte[] key = bytes(buffer);
+      switch (kind) {
+        case PUT -> mutations.add(new Mutation.Put(family, DataKeys.decode(key), bytes(buffer)));
+        case DELETE -> mutations.add(new Mutation.Delete(family, DataKeys.decode(key)));
+        case DELETE_RANGE -> {
+          byte[] end = bytes(buffer);
+          if (Key.of(key).compareTo(Key.of(end)) < 0) {
+            // The engine key after all data decodes to the empty, unbounded end.
+            mutations.add(
+                new Mutation.DeleteRange(family, DataKeys.decode(key), DataKeys.decode(end)));
+          }
+        }
+        default -> throw new UnknownFormatException("mutation of unknown kind " + kind);
+      }
+    }
+    return mutations;
+  }
+
+  /// Puts the mutations of an encoded write into a batch.
+  static void applyMutations(ByteBuffer write, WriteBatch batch) {
+    var buffer = skipHeader(write);
     int count = buffer.getInt();
     for (int i = 0; i < count; i++) {
       byte kind = buffer.get();

@@ -55,7 +55,6 @@ import org.slf4j.LoggerFactory;
 /// Dispatches a peer's messages, ticks and Raft events to the handlers of its operations.
 ///
 /// Thread: the peer's poller.
-
 final class RegionPeer implements PeerRegistry.OpenPeer {
   private static final Logger log = LoggerFactory.getLogger(RegionPeer.class);
 
@@ -139,6 +138,7 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
       case PeerMessage.SendHeartbeat _ -> heartbeat.send();
       case PeerMessage.EnterForceLeader(var stores) -> forceLeader.enter(stores);
       case PeerMessage.YieldToSnapshot _ -> snapshot.yieldToSnapshot();
+      case PeerMessage.Observe(var observer) -> writes.observe(observer);
     }
   }
 

@@ -4,7 +4,6 @@ import dev.cairn.store.pd.RegionScheduleCommand;
 import java.util.Set;
 
 /// A message for a peer, other than a Raft message.
-
 public sealed interface PeerMessage
     permits WriteMessage,
         ReadMessage,
@@ -16,7 +15,8 @@ public sealed interface PeerMessage
         PeerMessage.Schedule,
         PeerMessage.SendHeartbeat,
         PeerMessage.EnterForceLeader,
-        PeerMessage.YieldToSnapshot {
+        PeerMessage.YieldToSnapshot,
+        PeerMessage.Observe {
   /// An operator step from PD, for the leader.
   record Schedule(RegionScheduleCommand command) implements PeerMessage {}
 
@@ -32,4 +32,7 @@ public sealed interface PeerMessage
 
   /// A snapshot of the Region that this one was merged into will replace this peer's data.
   record YieldToSnapshot() implements PeerMessage {}
+
+  /// Attaches an observer of applied writes.
+  record Observe(ApplyObserver observer) implements PeerMessage {}
 }

@@ -6,12 +6,14 @@ import dev.cairn.multiraft.apply.ApplyContext;
 import dev.cairn.multiraft.group.Group;
 import dev.cairn.multiraft.group.GroupInbox;
 import dev.cairn.raft.log.Entry;
+import dev.cairn.store.message.ApplyObserver;
 import dev.cairn.store.message.ApplyResult;
 import dev.cairn.store.message.PeerMessage;
 import dev.cairn.store.region.ApplyState;
 import dev.cairn.store.region.LocalPeerState;
 import dev.cairn.store.region.LocalStateStorage;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 /// the poller has published the change and calls [LocalPeer#resumeApply].
 ///
 /// Thread: the peer's apply worker, except where a method says otherwise.
-
 public final class RegionApplier {
   private final Group group;
   private final GroupInbox<PeerMessage, ApplyResult> inbox;
@@ -29,6 +30,7 @@ public final class RegionApplier {
   private final ArrayDeque<List<Work>> pending = new ArrayDeque<>();
   private LocalPeerState state;
   private boolean paused;
+  private final List<ApplyObserver> observers = new ArrayList<>();
 
   /// The entry before the current one, if it belongs to the same task.
   private @Nullable Entry previous;
@@ -62,6 +64,9 @@ public final class RegionApplier {
 
   /// Changes the peer's state and adds it to the write batch.
   public void stageState(LocalPeerState changed, ApplyContext context) {
+    if (changed.region().epoch().version() != region().epoch().version()) {
+      observers.clear();
+    }
     state = changed;
     LocalStateStorage.putPeer(context.batch(), changed);
   }
@@ -69,6 +74,21 @@ public final class RegionApplier {
   /// Takes the state that a snapshot has already written.
   public void reset(LocalPeerState installed) {
     state = installed;
+    observers.clear();
+  }
+
+  /// Passes later writes to `observer`, until the Region's epoch version changes.
+  public void addObserver(ApplyObserver observer) {
+    observers.removeIf(old -> !old.isActive());
+    observers.add(observer);
+  }
+
+  /// The observers that are still active; normally none.
+  public List<ApplyObserver> observers() {
+    if (!observers.isEmpty()) {
+      observers.removeIf(observer -> !observer.isActive());
+    }
+    return observers;
   }
 
   void apply(List<Work> works, ApplyContext context) {

@@ -1,16 +1,18 @@
 package dev.cairn.store.write;
 
+import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.WriteCommand;
-import dev.cairn.engine.replicated.WriteListener;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.multiraft.apply.ApplyContext;
 import dev.cairn.store.command.ApplyWrites;
 import dev.cairn.store.command.LogEntryCodec;
 import dev.cairn.store.command.WriteCodec;
+import dev.cairn.store.message.ApplyObserver;
 import dev.cairn.store.message.WriteMessage;
 import dev.cairn.store.peer.PeerServices;
 import dev.cairn.store.peer.RegionApplier;
+import dev.cairn.store.region.DataReads;
 import dev.cairn.store.region.LocalPeerState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -20,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 /// Applies the log entries that hold clients' writes. All writes of an entry are of one kind.
 ///
 /// Thread: any apply worker.
-
 public final class WriteApplier {
   private final PeerServices services;
 
@@ -49,7 +50,7 @@ public final class WriteApplier {
       if (safePoints != null) {
         services.safePoints().persist(safePoints);
       }
-      applyWrites(entry.writes(), work.callbacks(), context);
+      applyWrites(entry.writes(), work, applier.observers(), context);
     }
   }
 
@@ -88,13 +89,25 @@ public final class WriteApplier {
   }
 
   private static void applyWrites(
-      List<ByteBuffer> writes, List<WriteListener> callbacks, ApplyContext context) {
+      List<ByteBuffer> writes,
+      RegionApplier.Work work,
+      List<ApplyObserver> observers,
+      ApplyContext context) {
+    var callbacks = work.callbacks();
+    var changes = observers.isEmpty() ? null : new ArrayList<List<Mutation>>(writes.size());
     var outcomes = new ArrayList<WriteOutcome>(callbacks.isEmpty() ? 0 : writes.size());
     for (var write : writes) {
       var outcome = ApplyWrites.apply(write, context);
       if (!callbacks.isEmpty()) {
         outcomes.add(outcome);
       }
+      if (changes != null) {
+        changes.add(ApplyWrites.changes(write, outcome));
+      }
+    }
+    if (changes != null) {
+      var reads = new DataReads(context.engine());
+      observers.forEach(observer -> observer.onEntry(work.entry().index(), changes, reads));
     }
     if (!callbacks.isEmpty()) {
       context.afterWrite(() -> {

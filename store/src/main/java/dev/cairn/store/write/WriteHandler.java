@@ -2,14 +2,16 @@ package dev.cairn.store.write;
 
 import dev.cairn.engine.replicated.WriteListener;
 import dev.cairn.engine.replicated.WriteOutcome;
+import dev.cairn.store.message.ApplyObserver;
 import dev.cairn.store.message.WriteMessage;
 import dev.cairn.store.message.WriteRequest;
 import dev.cairn.store.peer.LocalPeer;
+import dev.cairn.store.peer.PeerLifecycle;
+import dev.cairn.store.region.LocalStateStorage;
 
 /// Handles a peer's write messages.
 ///
 /// Thread: the peer's poller.
-
 public final class WriteHandler {
   private final LocalPeer peer;
   private final WriteQueue queue;
@@ -25,6 +27,28 @@ public final class WriteHandler {
       case WriteMessage.ComputeChecksum(var callback) -> onComputeChecksum(callback);
       case WriteMessage.FlashbackApplied applied -> onFlashbackApplied(applied);
     }
+  }
+
+  /// Attaches `observer` on the apply worker, so that each write is either in the snapshot that it
+  /// starts from or passed to it.
+  public void observe(ApplyObserver observer) {
+    if (!peer.isInitialized() || !(peer.lifecycle() instanceof PeerLifecycle.Running)) {
+      observer.onRejected();
+      return;
+    }
+    var view = peer.delegate();
+    peer.group()
+        .submitApply(context -> {
+          var applier = peer.applier();
+          if (applier.region().epoch().version() != view.region().epoch().version()) {
+            observer.onRejected();
+            return;
+          }
+          context.writeBatch();
+          long index = LocalStateStorage.applied(context.engine(), view.region().id()).index();
+          observer.onStart(view, index, view.snapshot());
+          applier.addObserver(observer);
+        });
   }
 
   private void onWrite(WriteRequest request) {
