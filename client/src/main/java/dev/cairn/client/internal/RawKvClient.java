@@ -21,6 +21,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import kvproto.errorpb.Error;
 import kvproto.kvrpcpb.KvPair;
+import kvproto.kvrpcpb.RawBatchPutRequest;
+import kvproto.kvrpcpb.RawBatchPutResponse;
 import kvproto.kvrpcpb.RawDeleteRequest;
 import kvproto.kvrpcpb.RawDeleteResponse;
 import kvproto.kvrpcpb.RawGetRequest;
@@ -103,6 +105,31 @@ public final class RawKvClient {
             RawPutResponse::getError,
             true),
         key);
+  }
+
+  /// Writes the pairs with one request for each Region. Not atomic across Regions.
+  public void batchPut(List<KvPair> pairs) {
+    var left = pairs;
+    while (!left.isEmpty()) {
+      var written = putInFirstRegion(left);
+      left = left.stream().filter(pair -> !written.contains(pair.getKey())).toList();
+    }
+  }
+
+  private RegionRoute putInFirstRegion(List<KvPair> pairs) {
+    var rpc =
+        new RawRpc<>(
+            "batch put",
+            TikvGrpc.getRawBatchPutMethod(),
+            to ->
+                RawBatchPutRequest.newBuilder()
+                    .setContext(to.context())
+                    .addAllPairs(pairs.stream().filter(pair -> to.contains(pair.getKey())).toList())
+                    .build(),
+            r -> r.hasRegionError() ? r.getRegionError() : null,
+            RawBatchPutResponse::getError,
+            true);
+    return call(rpc, pairs.getFirst().getKey()).from();
   }
 
   /// Deletes `key` if it exists.

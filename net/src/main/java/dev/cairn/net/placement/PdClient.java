@@ -465,6 +465,11 @@ public final class PdClient implements AutoCloseable {
     return timestamps.next();
   }
 
+  /// The calls for the log backup task.
+  public LogTaskClient logTask() {
+    return new LogTaskClient(caller);
+  }
+
   /// Opens the stream of Region heartbeats; it lives as long as the client.
   public RegionHeartbeats regionHeartbeats(RegionHeartbeats.Listener listener) {
     var heartbeats = new RegionHeartbeats(loop, discovery, listener);

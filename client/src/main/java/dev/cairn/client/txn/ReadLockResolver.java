@@ -1,0 +1,34 @@
+package dev.cairn.client.txn;
+
+import dev.cairn.base.env.Clock;
+import dev.cairn.base.env.Dice;
+import io.opentelemetry.api.trace.TracerProvider;
+import java.time.Duration;
+import java.util.OptionalLong;
+import kvproto.kvrpcpb.LockInfo;
+
+/// Resolves locks for readers that do not use a [Snapshot], such as a backup. Thread-safe.
+public final class ReadLockResolver {
+  private final RegionRequestSender sender;
+  private final LockResolver resolver;
+
+  /// Creates a resolver for the locks of `cluster`.
+  public ReadLockResolver(TxnCluster cluster, Clock clock, Dice random) {
+    this.sender = new RegionRequestSender(cluster, clock, random, TracerProvider.noop().get(""));
+    this.resolver = new LockResolver(sender);
+  }
+
+  /// Checks the lock's transaction, and removes the lock in the background if it has finished.
+  /// Throws `CairnException` after `timeout`.
+  ///
+  /// @return the commit ts if it committed at or before `readTs`; 0 if it commits later or never;
+  ///   empty if the reader must wait for it
+  public OptionalLong resolve(LockInfo lock, long readTs, Duration timeout) {
+    return switch (resolver.resolve(lock, readTs, sender.deadlineIn(timeout))) {
+      case LockResolver.TxnStatus.Decided(var commitTs) ->
+          OptionalLong.of(Long.compareUnsigned(commitTs, readTs) <= 0 ? commitTs : 0);
+      case LockResolver.TxnStatus.Bypassable _ -> OptionalLong.of(0);
+      case LockResolver.TxnStatus.Alive _ -> OptionalLong.empty();
+    };
+  }
+}

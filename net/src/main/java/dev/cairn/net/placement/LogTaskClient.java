@@ -1,0 +1,75 @@
+package dev.cairn.net.placement;
+
+import io.grpc.Status;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import kvproto.cairnpb.ChangeLogTaskRequest;
+import kvproto.cairnpb.GetLogTaskStatusRequest;
+import kvproto.cairnpb.LogBackupTaskGrpc;
+import kvproto.cairnpb.LogTaskHeartbeatRequest;
+import kvproto.cairnpb.LogTaskHeartbeatResponse;
+import kvproto.cairnpb.LogTaskInfo;
+import kvproto.cairnpb.LogTaskStatusResponse;
+import kvproto.cairnpb.StartLogTaskRequest;
+
+/// The calls of a [PdClient] for the log backup task. It fills in the request headers. Thread-safe.
+public final class LogTaskClient {
+  private final PdCaller caller;
+
+  LogTaskClient(PdCaller caller) {
+    this.caller = caller;
+  }
+
+  /// Whether a call failed because PD is of a release without log backup.
+  public static boolean isUnsupported(Throwable failure) {
+    return Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED;
+  }
+
+  /// Starts the task.
+  public CompletableFuture<LogTaskStatusResponse> start(StartLogTaskRequest request) {
+    return caller.call(
+        new PdCall<>(
+            LogBackupTaskGrpc.getStartLogTaskMethod(),
+            header -> request.toBuilder().setHeader(header).build(),
+            LogTaskStatusResponse::getHeader));
+  }
+
+  /// Pauses, resumes or stops the task that started at `startTs`.
+  public CompletableFuture<LogTaskStatusResponse> change(
+      long startTs, ChangeLogTaskRequest.Change change) {
+    return caller.call(
+        new PdCall<>(
+            LogBackupTaskGrpc.getChangeLogTaskMethod(),
+            header ->
+                ChangeLogTaskRequest.newBuilder()
+                    .setHeader(header)
+                    .setStartTs(startTs)
+                    .setChange(change)
+                    .build(),
+            LogTaskStatusResponse::getHeader));
+  }
+
+  /// The task, if there is one, and what the stores have reported. It has no credentials.
+  public CompletableFuture<LogTaskStatusResponse> status() {
+    return caller.call(
+        new PdCall<>(
+            LogBackupTaskGrpc.getGetLogTaskStatusMethod(),
+            header -> GetLogTaskStatusRequest.newBuilder().setHeader(header).build(),
+            LogTaskStatusResponse::getHeader));
+  }
+
+  /// Sends a store's report and returns the task. A PD without log backup has no task.
+  public CompletableFuture<Optional<LogTaskInfo>> heartbeat(LogTaskHeartbeatRequest request) {
+    return caller
+        .call(
+            new PdCall<>(
+                LogBackupTaskGrpc.getLogTaskHeartbeatMethod(),
+                header -> request.toBuilder().setHeader(header).build(),
+                LogTaskHeartbeatResponse::getHeader))
+        .thenApply(response -> Optional.of(response.getTask()).filter(_ -> response.hasTask()))
+        .exceptionallyCompose(failure ->
+            isUnsupported(failure)
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : CompletableFuture.failedFuture(failure));
+  }
+}
