@@ -88,3 +88,17 @@ groups:
         annotations:
           summary: "The GC safe point of {{ $labels.scope }} has not advanced for about 12 hours, so old versions accumulate"
           action: "`cairn ctl gc` shows the owner and the barriers. If the client that ran GC is gone, hand GC back with `cairn ctl gc owner pd` (for a keyspace, add --keyspace)."
+      - alert: LogBackupFailed
+        expr: cairn_log_backup_failed == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "An error has paused the log backup task, so new changes are not backed up and GC is held"
+          action: "`cairn log status` shows the error. Fix its cause and run `cairn log resume`."
+      - alert: LogBackupLagging
+        expr: cairn_log_backup_checkpoint_lag_seconds > cairn_log_backup_flush_interval_seconds + 300 unless cairn_log_backup_failed == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The log backup's checkpoint is {{ $value | humanizeDuration }} old; later changes cannot be restored and GC is held"
+          action: "`cairn log status` shows whether the task is paused and which store lags. A long transaction or a Region without a leader also holds the checkpoint."

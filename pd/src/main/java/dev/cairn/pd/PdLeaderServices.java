@@ -10,9 +10,11 @@ import dev.cairn.pd.driver.PlacementDriver;
 import dev.cairn.pd.format.ClusterNode;
 import dev.cairn.pd.format.FormatCoordinator;
 import dev.cairn.pd.format.StoredFormatLevels;
+import dev.cairn.pd.gc.ExpiredLockResolver;
 import dev.cairn.pd.gc.GcWorker;
 import dev.cairn.pd.grpc.ClientPort;
 import dev.cairn.pd.grpc.KeyspaceService;
+import dev.cairn.pd.grpc.LogBackupTaskService;
 import dev.cairn.pd.grpc.MemberInfoFetcher;
 import dev.cairn.pd.grpc.PdService;
 import dev.cairn.pd.grpc.StoreHealthProber;
@@ -20,6 +22,7 @@ import dev.cairn.pd.grpc.etcd.EtcdServices;
 import dev.cairn.pd.http.ApiJson;
 import dev.cairn.pd.http.HttpApi;
 import dev.cairn.pd.keyspace.KeyspaceManager;
+import dev.cairn.pd.logbackup.LogBackupTasks;
 import dev.cairn.pd.member.Member;
 import dev.cairn.pd.member.Membership;
 import dev.cairn.pd.membership.MembershipService;
@@ -60,6 +63,7 @@ final class PdLeaderServices implements LeadershipListener {
   private volatile @Nullable PlacementDriver currentDriver;
 
   private volatile @Nullable GcStateManager gcStates;
+  private volatile @Nullable LogBackupTasks logBackupTasks;
 
   /// The objects that outlive a term.
   ///
@@ -82,7 +86,11 @@ final class PdLeaderServices implements LeadershipListener {
       Consumer<Throwable> onFatal) {}
 
   private record RunningServices(
-      PdService service, EtcdRuntime etcd, GcWorker gcController, List<Loop> loops) {}
+      PdService service,
+      EtcdRuntime etcd,
+      GcWorker gcController,
+      ExpiredLockResolver lockResolver,
+      List<Loop> loops) {}
 
   PdLeaderServices(Dependencies dependencies) {
     this.dependencies = dependencies;
@@ -114,6 +122,11 @@ final class PdLeaderServices implements LeadershipListener {
     return current == null ? List.of() : current.recentStates();
   }
 
+  /// The log backup task's manager, or null unless this member is the leader. Any thread.
+  @Nullable LogBackupTasks logBackupTasks() {
+    return logBackupTasks;
+  }
+
   private RunningServices startServices(LeaderTerm leaderTerm) {
     var env = dependencies.env();
     var config = dependencies.config();
@@ -135,6 +148,8 @@ final class PdLeaderServices implements LeadershipListener {
     var keyspaces = new KeyspaceManager(leaderTerm, env.clock());
     var etcd = EtcdRuntime.open(env, leaderTerm, membership, this::onFailure);
     var gc = openGc(leaderTerm, keyspaces, etcd);
+    var logTasks = new LogBackupTasks(leaderTerm, env.clock(), gc, () -> oracle.next(1).value());
+    logBackupTasks = logTasks;
 
     var jobLoop = env.loops().open("pd-region-jobs", this::onFailure);
     var components =
@@ -149,16 +164,7 @@ final class PdLeaderServices implements LeadershipListener {
             formats,
             PdServer.VERSION);
     var service = new PdService(components, threads, jobLoop, dependencies.onFatal());
-    var json = new ApiJson(membership, driver, env.clock(), PdServer.VERSION);
-    var http =
-        new HttpApi(
-            membershipService,
-            formats,
-            driver,
-            json,
-            dependencies.commitPool(),
-            dependencies.slowQueryPool(),
-            service.heartbeats()::send);
+    var http = openHttpApi(membershipService, formats, driver, service);
     var extraServices =
         new ArrayList<>(
             EtcdServices.of(etcd::store, membership, membershipService, dependencies.commitPool())
@@ -166,6 +172,9 @@ final class PdLeaderServices implements LeadershipListener {
     extraServices.add(
         new KeyspaceService(
             keyspaces, service, components, threads, jobLoop, dependencies.onFatal()));
+    extraServices.add(
+        new LogBackupTaskService(
+            logTasks, membership.clusterId(), threads, dependencies.onFatal()));
     var limits = new MethodLimitRegistry(leaderTerm, env.clock(), ClientPort.methods());
     var port = dependencies.port();
     port.serveAsLeader(
@@ -183,8 +192,41 @@ final class PdLeaderServices implements LeadershipListener {
     scheduleRepeating(timer, TSO_TICK, oracle::updateBoundIfNeeded);
     var gcController = openGcController(driver, gc, oracle);
     scheduleRepeating(timer, TICK, gcController::tick);
+    var lockResolver = scheduleLogBackup(timer, logTasks, driver, oracle);
     logReady(leaderTerm);
-    return new RunningServices(service, etcd, gcController, List.of(jobLoop, timer));
+    return new RunningServices(service, etcd, gcController, lockResolver, List.of(jobLoop, timer));
+  }
+
+  private HttpApi openHttpApi(
+      MembershipService membershipService,
+      FormatCoordinator formats,
+      PlacementDriver driver,
+      PdService service) {
+    var json =
+        new ApiJson(
+            dependencies.membership(), driver, dependencies.env().clock(), PdServer.VERSION);
+    return new HttpApi(
+        membershipService,
+        formats,
+        driver,
+        json,
+        dependencies.commitPool(),
+        dependencies.slowQueryPool(),
+        service.heartbeats()::send);
+  }
+
+  private ExpiredLockResolver scheduleLogBackup(
+      Loop timer, LogBackupTasks tasks, PlacementDriver driver, TsoAllocator oracle) {
+    var lockResolver =
+        new ExpiredLockResolver(
+            dependencies.env().loops(),
+            dependencies.probes().lockResolverClient(driver),
+            tasks::task,
+            () -> oracle.next(1).value(),
+            this::onFailure);
+    scheduleRepeating(timer, TICK, tasks::tick);
+    scheduleRepeating(timer, TICK, lockResolver::tick);
+    return lockResolver;
   }
 
   /// The first leader chooses the cluster id; every leader records it in its data directory.
@@ -311,10 +353,12 @@ final class PdLeaderServices implements LeadershipListener {
     dependencies.port().serveAsFollower();
     currentDriver = null;
     gcStates = null;
+    logBackupTasks = null;
     var stopping = running;
     running = null;
     if (stopping != null) {
       stopping.gcController().close();
+      stopping.lockResolver().close();
       stopping.service().heartbeats().close();
       stopping.etcd().close();
       stopping.loops().forEach(Loop::close);

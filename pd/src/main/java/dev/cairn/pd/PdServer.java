@@ -32,12 +32,14 @@ import dev.cairn.pd.grpc.PeerConnections;
 import dev.cairn.pd.grpc.RpcLatencyMetrics;
 import dev.cairn.pd.grpc.StoreHealthProber;
 import dev.cairn.pd.http.JoinClient;
+import dev.cairn.pd.logbackup.LogBackupTasks;
 import dev.cairn.pd.member.Member;
 import dev.cairn.pd.member.Membership;
 import dev.cairn.pd.meta.EngineView;
 import dev.cairn.pd.meta.MetaKeys;
 import dev.cairn.pd.meta.MetaNumberCodec;
 import dev.cairn.pd.metrics.GcMetrics;
+import dev.cairn.pd.metrics.LogBackupMetrics;
 import dev.cairn.pd.metrics.PdMetrics;
 import dev.cairn.pd.raft.MemberIdentity;
 import dev.cairn.pd.raft.MetaReplica;
@@ -151,7 +153,7 @@ public final class PdServer implements AutoCloseable {
         new LocalStatusRoutes.Dependencies(slowQueryPool, env.loops(), tls.tls());
     var metrics = new PrometheusRegistry();
     var routes =
-        statusRoutes(failure, readiness, leaderServicesRef::get, routeDependencies, metrics)
+        statusRoutes(failure, readiness, leaderServicesRef::get, routeDependencies, metrics, env)
             .withSlowRoutes(extraRoutes);
     var times = new RpcLatencyMetrics(metrics, env.clock());
     var port = ClientPort.open(listenAddress, membership, routes, tls, VERSION, times, env.clock());
@@ -253,6 +255,11 @@ public final class PdServer implements AutoCloseable {
     return leaderServices == null ? List.of() : leaderServices.gcStates();
   }
 
+  private static @Nullable LogBackupTasks logBackupTasks(
+      @Nullable PdLeaderServices leaderServices) {
+    return leaderServices == null ? null : leaderServices.logBackupTasks();
+  }
+
   private static @Nullable PlacementDriver driver(@Nullable PdLeaderServices leaderServices) {
     return leaderServices == null ? null : leaderServices.driver();
   }
@@ -270,11 +277,13 @@ public final class PdServer implements AutoCloseable {
       Readiness readiness,
       Supplier<@Nullable PdLeaderServices> leaderServices,
       LocalStatusRoutes.Dependencies routeDependencies,
-      PrometheusRegistry metrics) {
+      PrometheusRegistry metrics,
+      Env env) {
     RuntimeMetrics.register(metrics);
     ReadyMetrics.register(metrics, readiness);
     GcMetrics.register(
         metrics, () -> gcStates(leaderServices.get()), () -> driver(leaderServices.get()));
+    LogBackupMetrics.register(metrics, env.clock(), () -> logBackupTasks(leaderServices.get()));
     PdMetrics.register(metrics, () -> driver(leaderServices.get()));
     var cheapRoutes = new ArrayList<>(ReadyRoutes.of(readiness));
     cheapRoutes.add(StatusRoutes.live(() -> livenessProblems(failureCause(failure))));

@@ -37,6 +37,7 @@ import java.util.HexFormat;
 /// rule-group/<name>       JSON
 /// keyspace/<id>           keyspacepb.KeyspaceMeta
 /// region-label/<id>       JSON      a Region label rule
+/// log-backup/task         cairnpb.LogTaskInfo   with its checkpoint and storage credentials
 /// rescue/finished         number   when unsafe recovery finished, Unix ms
 /// rescue/store/<id>       number   when a store was declared failed, Unix ms
 /// rescue/region/<id>      text     the recovery action for a Region that lost its quorum
@@ -97,6 +98,9 @@ public final class MetaKeys {
 
   /// The state of each scheduler.
   public static final KeyRange SCHEDULERS = prefixRange("scheduler");
+
+  /// The log backup task; absent if there is none.
+  public static final Key LOG_BACKUP_TASK = Key.of("log-backup/task");
 
   /// When the last unsafe recovery finished; absent before the first and while one is running.
   public static final Key RECOVERY_FINISHED = Key.of("rescue/finished");

@@ -3,8 +3,6 @@ package dev.cairn.pd.gc;
 import static dev.cairn.pd.gc.FakeLockResolverClient.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.base.env.Loop;
-import dev.cairn.base.env.Loops;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.pd.keyspace.KeyspaceManager;
 import dev.cairn.pd.meta.MapMetaStore;
@@ -16,7 +14,6 @@ import dev.cairn.pd.safepoint.MapGcEtcd;
 import dev.cairn.pd.safepoint.SafePoints;
 import java.time.Duration;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 final class GcWorkerTest {
@@ -42,24 +39,6 @@ final class GcWorkerTest {
               thrown -> {
                 throw new AssertionError(thrown);
               }));
-
-  /// Runs spawned tasks on the calling thread.
-  private static final class InlineLoops implements Loops {
-    @Override
-    public Loop open(String name, Consumer<Throwable> onFatal) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Pool pool(String name, int threads, int queue, Consumer<Throwable> onFatal) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void spawn(String name, Runnable task) {
-      task.run();
-    }
-  }
 
   private GcScope createKeyspace() {
     var config = Map.of("gc_management_type", "keyspace_level");

@@ -1,0 +1,98 @@
+package dev.cairn.pd.gc;
+
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.env.Loops;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.pd.tso.Timestamp;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import kvproto.cairnpb.LogTaskInfo;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Resolves expired locks while the log backup's checkpoint lags.
+///
+/// A lock that a dead client left holds the checkpoint, and the checkpoint holds GC, which would
+/// otherwise resolve the lock. Live transactions are left alone. This runs whoever owns GC.
+///
+/// One thread calls [#tick] and [#close]; the scans run on a separate thread.
+public final class ExpiredLockResolver implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(ExpiredLockResolver.class);
+  private static final int REGIONS_PER_BATCH = 256;
+
+  /// The tolerated lag beyond the flush interval, the minimum age of a resolved lock, and the pause
+  /// between scans, as a difference of timestamps.
+  private static final long GRACE = Duration.ofSeconds(30).toMillis() << Timestamp.LOGICAL_BITS;
+
+  private final Loops loops;
+  private final LockResolverClient client;
+  private final Supplier<Optional<LogTaskInfo>> task;
+  private final LongSupplier timestamps;
+  private final Consumer<Throwable> onFailure;
+  private final AtomicBoolean busy = new AtomicBoolean();
+  private volatile boolean closed;
+  private @Nullable ResolveLocksTask scan;
+  private long lastScanEndTs;
+
+  /// Creates a resolver that is idle while there is no running task.
+  ///
+  /// @param task the log backup task; must not block
+  /// @param timestamps allocates fresh timestamps
+  /// @param onFailure called when no timestamp can be allocated
+  public ExpiredLockResolver(
+      Loops loops,
+      LockResolverClient client,
+      Supplier<Optional<LogTaskInfo>> task,
+      LongSupplier timestamps,
+      Consumer<Throwable> onFailure) {
+    this.loops = loops;
+    this.client = client;
+    this.task = task;
+    this.timestamps = timestamps;
+    this.onFailure = onFailure;
+  }
+
+  /// Starts a batch of work unless one is running. Call once a second.
+  public void tick() {
+    var running = task.get().filter(found -> !found.getPaused());
+    if (running.isPresent() && !closed && busy.compareAndSet(false, true)) {
+      loops.spawn("pd-lock-resolver", () -> runBatch(running.get()));
+    }
+  }
+
+  private void runBatch(LogTaskInfo running) {
+    try {
+      long now = timestamps.getAsLong();
+      long interval = running.getFlushIntervalMs() << Timestamp.LOGICAL_BITS;
+      if (now - running.getCheckpoint() <= interval + GRACE) {
+        scan = null;
+      } else if (scan == null && now - lastScanEndTs >= GRACE) {
+        scan = new ResolveLocksTask(client, timestamps, now - GRACE, KeyRange.ALL, _ -> true);
+      }
+      if (scan != null && scan.run(REGIONS_PER_BATCH, () -> !closed)) {
+        scan = null;
+        lastScanEndTs = timestamps.getAsLong();
+      }
+    } catch (IOException e) {
+      log.atDebug()
+          .addKeyValue("reason", e.getMessage())
+          .log("cannot resolve expired locks for the log backup; retrying");
+    } catch (CairnException e) {
+      onFailure.accept(e);
+    } finally {
+      busy.set(false);
+    }
+  }
+
+  /// Starts no more batches, and ends the running one after its current Region.
+  @Override
+  public void close() {
+    closed = true;
+  }
+}

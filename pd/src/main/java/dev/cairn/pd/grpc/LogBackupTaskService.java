@@ -1,0 +1,89 @@
+package dev.cairn.pd.grpc;
+
+import dev.cairn.pd.logbackup.LogBackupTasks;
+import io.grpc.stub.StreamObserver;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import kvproto.cairnpb.ChangeLogTaskRequest;
+import kvproto.cairnpb.GetLogTaskStatusRequest;
+import kvproto.cairnpb.LogBackupTaskGrpc;
+import kvproto.cairnpb.LogTaskHeartbeatRequest;
+import kvproto.cairnpb.LogTaskHeartbeatResponse;
+import kvproto.cairnpb.LogTaskStatusResponse;
+import kvproto.cairnpb.StartLogTaskRequest;
+import kvproto.pdpb.ErrorType;
+
+/// The `cairnpb.LogBackupTask` service. Refusals are returned in the response header. Thread-safe.
+public final class LogBackupTaskService extends LogBackupTaskGrpc.LogBackupTaskImplBase {
+  private final RpcDispatcher dispatcher;
+  private final LogBackupTasks tasks;
+
+  /// `onFatal` receives failures that must stop PD.
+  public LogBackupTaskService(
+      LogBackupTasks tasks,
+      long clusterId,
+      PdService.Threads threads,
+      Consumer<Throwable> onFatal) {
+    this.dispatcher = new RpcDispatcher(clusterId, () -> true, threads, onFatal);
+    this.tasks = tasks;
+  }
+
+  @Override
+  public void startLogTask(StartLogTaskRequest request, StreamObserver<LogTaskStatusResponse> out) {
+    dispatcher.respondOnCommitPool(
+        request.getHeader(), out, () -> statusAfter(() -> tasks.start(request)));
+  }
+
+  @Override
+  public void changeLogTask(
+      ChangeLogTaskRequest request, StreamObserver<LogTaskStatusResponse> out) {
+    dispatcher.respondOnCommitPool(
+        request.getHeader(), out, () -> statusAfter(() -> change(request)));
+  }
+
+  @Override
+  public void getLogTaskStatus(
+      GetLogTaskStatusRequest request, StreamObserver<LogTaskStatusResponse> out) {
+    dispatcher.respond(request.getHeader(), out, this::status);
+  }
+
+  @Override
+  public void logTaskHeartbeat(
+      LogTaskHeartbeatRequest request, StreamObserver<LogTaskHeartbeatResponse> out) {
+    Supplier<LogTaskHeartbeatResponse> work =
+        () -> {
+          var response = LogTaskHeartbeatResponse.newBuilder().setHeader(dispatcher.okHeader());
+          tasks.heartbeat(request).ifPresent(response::setTask);
+          return response.build();
+        };
+    if (LogBackupTasks.mayBlock(request)) {
+      dispatcher.respondOnCommitPool(request.getHeader(), out, work);
+    } else {
+      dispatcher.respond(request.getHeader(), out, work);
+    }
+  }
+
+  private void change(ChangeLogTaskRequest request) {
+    switch (request.getChange()) {
+      case PAUSE -> tasks.pause(request.getStartTs());
+      case RESUME -> tasks.resume(request.getStartTs());
+      case STOP -> tasks.stop(request.getStartTs());
+      case UNSPECIFIED, UNRECOGNIZED ->
+          throw new IllegalArgumentException("unknown change " + request.getChangeValue());
+    }
+  }
+
+  private LogTaskStatusResponse statusAfter(Runnable change) {
+    try {
+      change.run();
+      return status();
+    } catch (IllegalArgumentException e) {
+      var header = dispatcher.errorHeader(ErrorType.INVALID_VALUE, String.valueOf(e.getMessage()));
+      return LogTaskStatusResponse.newBuilder().setHeader(header).build();
+    }
+  }
+
+  private LogTaskStatusResponse status() {
+    return tasks.status().toBuilder().setHeader(dispatcher.okHeader()).build();
+  }
+}

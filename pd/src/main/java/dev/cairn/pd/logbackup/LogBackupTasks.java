@@ -1,0 +1,232 @@
+package dev.cairn.pd.logbackup;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.cairn.base.env.Clock;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.pd.meta.MetaBatch;
+import dev.cairn.pd.meta.MetaKeys;
+import dev.cairn.pd.meta.MetaStore;
+import dev.cairn.pd.safepoint.GcBarrier;
+import dev.cairn.pd.safepoint.GcStateManager;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import kvproto.cairnpb.LogTaskHeartbeatRequest;
+import kvproto.cairnpb.LogTaskInfo;
+import kvproto.cairnpb.LogTaskStatusResponse;
+import kvproto.cairnpb.StartLogTaskRequest;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps the cluster's log backup task, of which there is at most one, during a PD leader's term.
+///
+/// The task holds a global GC barrier at its checkpoint. The two are separate writes, ordered so
+/// that the barrier is never ahead of the stored task; [#tick] completes what a leader change
+/// interrupted.
+///
+/// Thread-safe. The synchronized methods may block on PD's Raft log. Every change is safe to
+/// repeat. A refused request throws [IllegalArgumentException] and changes nothing.
+public final class LogBackupTasks {
+  /// The id of the task's global GC barrier.
+  public static final String BARRIER = "cairn-log-backup";
+
+  private static final Logger log = LoggerFactory.getLogger(LogBackupTasks.class);
+
+  private final MetaStore meta;
+  private final Clock clock;
+  private final GcStateManager gc;
+  private final LongSupplier timestamps;
+  private volatile @Nullable Current current;
+
+  /// `task` is always durable.
+  private record Current(LogTaskInfo task, TaskProgress progress) {}
+
+  /// Loads the task from `meta`. `timestamps` allocates fresh timestamps.
+  public LogBackupTasks(MetaStore meta, Clock clock, GcStateManager gc, LongSupplier timestamps) {
+    this.meta = meta;
+    this.clock = clock;
+    this.gc = gc;
+    this.timestamps = timestamps;
+    byte[] stored = meta.get(MetaKeys.LOG_BACKUP_TASK);
+    if (stored != null) {
+      var task = decode(stored);
+      current = new Current(task, new TaskProgress(clock, task.getCheckpoint()));
+    }
+  }
+
+  /// Starts a task. GC is held at its start ts when this returns.
+  public synchronized void start(StartLogTaskRequest request) {
+    var wanted = TaskDefinitions.validate(request, timestamps.getAsLong());
+    var existing = current;
+    if (existing != null) {
+      if (TaskDefinitions.isRepeat(request, existing.task())) {
+        return;
+      }
+      throw new IllegalArgumentException(
+          "the cluster already has the log backup task '%s'; stop it first"
+              .formatted(existing.task().getName()));
+    }
+    var refusal = holdGc(wanted.getStartTs());
+    if (refusal.isPresent()) {
+      throw new IllegalArgumentException("GC has passed the start ts: " + refusal.get());
+    }
+    save(wanted, new TaskProgress(clock, wanted.getStartTs()));
+    logChange(wanted, "log backup task started");
+  }
+
+  /// Pauses the task that started at `startTs`. It keeps holding GC.
+  public synchronized void pause(long startTs) {
+    var found = require(startTs);
+    if (!found.task().getPaused()) {
+      save(found.task().toBuilder().setPaused(true).build(), found.progress());
+      logChange(found.task(), "log backup task paused");
+    }
+  }
+
+  /// Resumes the task from its checkpoint, and clears its error.
+  public synchronized void resume(long startTs) {
+    var found = require(startTs);
+    if (found.task().getPaused()) {
+      var refusal = holdGc(found.task().getCheckpoint());
+      if (refusal.isPresent()) {
+        throw new IllegalArgumentException(gcPassedCheckpoint(refusal.get()));
+      }
+      found.progress().clearErrors();
+      save(found.task().toBuilder().setPaused(false).clearError().build(), found.progress());
+      logChange(found.task(), "log backup task resumed");
+    }
+  }
+
+  /// Removes the task and releases GC. Does nothing if there is no task.
+  public synchronized void stop(long startTs) {
+    if (current != null) {
+      var task = require(startTs).task();
+      meta.apply(new MetaBatch().delete(MetaKeys.LOG_BACKUP_TASK));
+      current = null;
+      logChange(task, "log backup task stopped");
+    }
+    gc.deleteGlobalBarrier(BARRIER);
+  }
+
+  /// The task without credentials, if there is one. Never blocks.
+  public Optional<LogTaskInfo> task() {
+    return Optional.ofNullable(current).map(found -> TaskDefinitions.redact(found.task()));
+  }
+
+  /// The task without credentials and the stores' reports; no header. Never blocks.
+  public LogTaskStatusResponse status() {
+    var found = current;
+    return found == null
+        ? LogTaskStatusResponse.getDefaultInstance()
+        : LogTaskStatusResponse.newBuilder()
+            .setTask(TaskDefinitions.redact(found.task()))
+            .addAllStores(found.progress().stores())
+            .build();
+  }
+
+  /// Whether [#heartbeat] may block for this report.
+  public static boolean mayBlock(LogTaskHeartbeatRequest report) {
+    return report.getFatal() || report.getCheckpointsCount() > 0;
+  }
+
+  /// Records a store's report, unless it is about another task. Returns the task with its
+  /// credentials.
+  public Optional<LogTaskInfo> heartbeat(LogTaskHeartbeatRequest report) {
+    var found = current;
+    if (found != null && found.task().getStartTs() == report.getTaskStartTs()) {
+      if (mayBlock(report)) {
+        apply(report);
+      }
+      found.progress().recordStore(report);
+    }
+    return Optional.ofNullable(current).map(Current::task);
+  }
+
+  /// Brings the GC barrier in line with the task. Call it periodically.
+  public synchronized void tick() {
+    var found = current;
+    if (found == null) {
+      gc.deleteGlobalBarrier(BARRIER);
+    } else {
+      holdGc(found.task().getCheckpoint()).ifPresent(reason -> fail(gcPassedCheckpoint(reason)));
+    }
+  }
+
+  private synchronized void apply(LogTaskHeartbeatRequest report) {
+    var found = current;
+    if (found == null || found.task().getStartTs() != report.getTaskStartTs()) {
+      return;
+    }
+    long checkpoint = found.progress().advance(report.getCheckpointsList());
+    if (checkpoint > found.task().getCheckpoint()) {
+      save(found.task().toBuilder().setCheckpoint(checkpoint).build(), found.progress());
+      tick();
+    }
+    if (report.getFatal()) {
+      var store = "store " + report.getStoreId();
+      var error = TaskProgress.errorOf(report);
+      fail(error.startsWith(store + " ") ? error : store + ": " + error);
+    }
+  }
+
+  /// Pauses the task. The first error is kept.
+  private void fail(String error) {
+    var found = current;
+    if (found != null && found.task().getError().isEmpty()) {
+      save(found.task().toBuilder().setPaused(true).setError(error).build(), found.progress());
+      log.atError()
+          .addKeyValue("task", found.task().getName())
+          .addKeyValue("reason", error)
+          .log("log backup task failed and is paused; fix the cause and run `cairn log resume`");
+    }
+  }
+
+  /// Puts the barrier at `timestamp`. Returns the reason if GC has passed it.
+  private Optional<String> holdGc(long timestamp) {
+    if (!gc.globalBarriers().contains(new GcBarrier(BARRIER, GcBarrier.FOREVER, timestamp))) {
+      try {
+        gc.setGlobalBarrier(BARRIER, timestamp, GcBarrier.FOREVER);
+      } catch (IllegalArgumentException e) {
+        return Optional.of(String.valueOf(e.getMessage()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static String gcPassedCheckpoint(String reason) {
+    return "the task's GC barrier was removed and GC has passed its checkpoint ("
+        + reason
+        + "); stop the task, start a new one and take a full backup";
+  }
+
+  private Current require(long startTs) {
+    var found = current;
+    if (found == null || found.task().getStartTs() != startTs) {
+      throw new IllegalArgumentException(
+          "there is no log backup task with the start ts " + Long.toUnsignedString(startTs));
+    }
+    return found;
+  }
+
+  private void save(LogTaskInfo task, TaskProgress progress) {
+    meta.apply(new MetaBatch().put(MetaKeys.LOG_BACKUP_TASK, task.toByteArray()));
+    current = new Current(task, progress);
+  }
+
+  private static LogTaskInfo decode(byte[] stored) {
+    try {
+      return LogTaskInfo.parseFrom(stored);
+    } catch (InvalidProtocolBufferException e) {
+      throw new CairnException(ErrorCode.FILE_CORRUPT, "corrupt log backup task in PD metadata", e);
+    }
+  }
+
+  private static void logChange(LogTaskInfo task, String message) {
+    log.atInfo()
+        .addKeyValue("task", task.getName())
+        .addKeyValue("storage", TaskDefinitions.redact(task).getStorageUrl())
+        .addKeyValue("checkpoint", task.getCheckpoint())
+        .log(message);
+  }
+}

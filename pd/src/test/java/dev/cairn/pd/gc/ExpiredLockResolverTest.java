@@ -1,0 +1,71 @@
+package dev.cairn.pd.gc;
+
+import static dev.cairn.pd.gc.FakeLockResolverClient.lock;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.pd.meta.TestClock;
+import java.time.Duration;
+import java.util.Optional;
+import kvproto.cairnpb.LogTaskInfo;
+import org.junit.jupiter.api.Test;
+
+final class ExpiredLockResolverTest {
+  private final TestClock clock = new TestClock();
+  private final FakeLockResolverClient cluster = new FakeLockResolverClient("m");
+  private final LogTaskInfo.Builder task =
+      LogTaskInfo.newBuilder().setCheckpoint(now()).setFlushIntervalMs(30_000);
+  private final ExpiredLockResolver resolver =
+      new ExpiredLockResolver(
+          new InlineLoops(),
+          cluster,
+          () -> Optional.of(task.build()),
+          this::now,
+          thrown -> {
+            throw new AssertionError(thrown);
+          });
+
+  private long now() {
+    return clock.wallMillis() << 18;
+  }
+
+  private void advanceSeconds(int seconds) {
+    clock.advance(Duration.ofSeconds(seconds));
+    resolver.tick();
+  }
+
+  @Test
+  void aLaggingCheckpointResolvesTheLocksOfDeadClientsOnly() {
+    cluster.put("a", lock("a", now() + 1, 3_000));
+    cluster.put("x", lock("a", now() + 1, 3_000));
+    // Only the primary lock of a live transaction gets a longer TTL.
+    cluster.put("b", lock("y", now() + 2, 3_000));
+    cluster.put("y", lock("y", now() + 2, 600_000));
+    advanceSeconds(60);
+    assertThat(cluster.scans()).isZero();
+    advanceSeconds(1);
+    assertThat(cluster.locked()).containsExactly("b", "y");
+  }
+
+  @Test
+  void scansAreSpacedAndStopWhileTheTaskIsPaused() {
+    advanceSeconds(61);
+    advanceSeconds(29);
+    assertThat(cluster.scans()).isEqualTo(2);
+    advanceSeconds(1);
+    assertThat(cluster.scans()).isEqualTo(4);
+    task.setPaused(true);
+    advanceSeconds(60);
+    assertThat(cluster.scans()).isEqualTo(4);
+  }
+
+  @Test
+  void anUnresponsiveRegionIsRetried() {
+    cluster.put("x", lock("x", now() + 1, 3_000));
+    cluster.makeUnresponsive("x");
+    advanceSeconds(61);
+    assertThat(cluster.locked()).containsExactly("x");
+    cluster.makeUnresponsive("");
+    advanceSeconds(1);
+    assertThat(cluster.locked()).isEmpty();
+  }
+}
