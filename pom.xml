@@ -18,6 +18,7 @@
     <module>client</module>
     <module>store</module>
     <module>pd</module>
+    <module>backup</module>
     <module>server</module>
     <module>sim</module>
     <module>tools</module>
@@ -35,6 +36,9 @@
     <it.tags>smoke &amp; !(full | soak)</it.tags>
     <it.remaining.phase>none</it.remaining.phase>
     <test.seed>1</test.seed>
+    <!-- The S3 server of the tests. The module backup fetches it, except in the default and soak tiers. -->
+    <s3proxy.phase>none</s3proxy.phase>
+    <s3proxy.directory>${maven.multiModuleProjectDirectory}/backup/target/s3proxy</s3proxy.directory>
     <errorprone.plugin>-Xplugin:ErrorProne @${maven.multiModuleProjectDirectory}/.mvn/errorprone.config</errorprone.plugin>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -58,8 +62,11 @@
     <armeria.version>1.36.0</armeria.version>
     <tomlj.version>2.2.0</tomlj.version>
     <prometheus.version>1.9.0</prometheus.version>
+    <zstd.version>1.5.7-28</zstd.version>
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.22.4</jackson.version>
+    <awssdk.version>2.59.7</awssdk.version>
+    <s3proxy.version>3.0.0</s3proxy.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <async-profiler.version>4.6</async-profiler.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
@@ -91,6 +98,10 @@
         <groupId>io.opentelemetry</groupId><artifactId>opentelemetry-bom</artifactId><version>${opentelemetry.version}</version>
         <type>pom</type><scope>import</scope>
       </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId><artifactId>bom</artifactId><version>${awssdk.version}</version>
+        <type>pom</type><scope>import</scope>
+      </dependency>
       <dependency><groupId>tools.profiler</groupId><artifactId>async-profiler</artifactId><version>${async-profiler.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit.version}</version></dependency>
@@ -105,6 +116,8 @@
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-store</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-pd</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.cairn</groupId><artifactId>cairn-backup</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.cairn</groupId><artifactId>cairn-backup</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-sim</artifactId><version>${project.version}</version></dependency>
@@ -118,6 +131,7 @@
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-core</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-instrumentation-jvm</artifactId><version>${prometheus.version}</version></dependency>
+      <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
@@ -136,6 +150,7 @@
         <plugin><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
+        <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.9.0</version></plugin>
         <plugin><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
@@ -144,7 +159,10 @@
             <!-- -ea is surefire's default; the rest keeps JDK 25 quiet about JNI (RocksDB) and Unsafe (Netty). -->
             <argLine>${test.jvm.args} -XX:+UseParallelGC</argLine>
             <groups>${unit.tags}</groups>
-            <systemPropertyVariables><cairn.seed>${test.seed}</cairn.seed></systemPropertyVariables>
+            <systemPropertyVariables>
+              <cairn.seed>${test.seed}</cairn.seed>
+              <cairn.s3proxy>${s3proxy.directory}/s3proxy.jar</cairn.s3proxy>
+            </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -154,7 +172,10 @@
           <configuration>
             <argLine>${test.jvm.args} -XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
             <groups>${it.tags}</groups>
-            <systemPropertyVariables><it.seed>${test.seed}</it.seed></systemPropertyVariables>
+            <systemPropertyVariables>
+              <it.seed>${test.seed}</it.seed>
+              <cairn.s3proxy>${s3proxy.directory}/s3proxy.jar</cairn.s3proxy>
+            </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
           <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
@@ -194,6 +215,7 @@
       <properties>
         <unit.tags>!soak</unit.tags>
         <it.remaining.phase>verify</it.remaining.phase>
+        <s3proxy.phase>process-test-resources</s3proxy.phase>
       </properties>
     </profile>
     <profile>
@@ -209,12 +231,12 @@
     <profile>
       <id>named-unit-tests</id>
       <activation><property><name>test</name></property></activation>
-      <properties><unit.tags/></properties>
+      <properties><unit.tags/><s3proxy.phase>process-test-resources</s3proxy.phase></properties>
     </profile>
     <profile>
       <id>named-integration-tests</id>
       <activation><property><name>it.test</name></property></activation>
-      <properties><it.tags/><it.remaining.phase>none</it.remaining.phase></properties>
+      <properties><it.tags/><it.remaining.phase>none</it.remaining.phase><s3proxy.phase>process-test-resources</s3proxy.phase></properties>
     </profile>
 
     <!-- The launcher's build: no lint and no tests. It has its own directory, so that a later build with lint does not

@@ -48,6 +48,14 @@ final class EnvironmentAccessTest {
           public boolean test(JavaAccess<?> access) {
             String owner = access.getTargetOwner().getName();
             String name = access.getTarget().getName();
+            // Nonces must not repeat, so they cannot come from a source that may be seeded.
+            if (owner.equals("java.security.SecureRandom")
+                && access
+                    .getOriginOwner()
+                    .getName()
+                    .equals(root + ".backup.storage.BackupCipher")) {
+              return false;
+            }
             return TYPES.contains(owner)
                 || access.getTarget().getFullName().equals("java.util.Random.<init>()")
                 || CALLS.getOrDefault(owner, Set.of()).contains(name)
@@ -61,6 +69,8 @@ final class EnvironmentAccessTest {
         .resideOutsideOfPackages(
             root + ".base.env..",
             root + ".cli..",
+            // The command line side of backup and restore, which never runs in the simulator.
+            root + ".backup.cluster..",
             // These talk to real clusters and never run in the simulator.
             root + ".tools..",
             root + ".client.internal..",

@@ -25,6 +25,7 @@ final class LibraryBoundaryTest {
                 "multiraft.transport.grpc..",
                 "server.grpc..",
                 "pd.grpc..",
+                "backup.cluster..",
                 "client..",
                 "tools..",
                 "cli.."))

@@ -39,7 +39,7 @@ final class ModuleDependencyTest {
     table.put("coprocessor", Set.of("mvcc", "engine", "base"));
     table.put("client", Set.of("net", "base"));
     table.put("cdc", Set.of("store", "mvcc", "engine", "base"));
-    table.put("backup", Set.of("cdc", "store", "mvcc", "engine", "base"));
+    table.put("backup", Set.of("store", "mvcc", "client", "engine", "net", "base"));
     table.put("server", Set.of(SERVER));
     var all = new ArrayList<>(table.keySet());
     table.put("sim", Set.copyOf(all));
@@ -140,6 +140,7 @@ final class ModuleDependencyTest {
                 "net",
                 "multiraft",
                 "mvcc",
+                "backup",
                 "store",
                 "pd",
                 "server",

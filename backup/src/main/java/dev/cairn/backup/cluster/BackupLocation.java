@@ -1,0 +1,108 @@
+package dev.cairn.backup.cluster;
+
+import dev.cairn.backup.format.FullManifest;
+import dev.cairn.backup.format.FullManifest.Segment;
+import dev.cairn.backup.format.JsonFile;
+import dev.cairn.backup.full.ProgressFile;
+import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.StorageException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The storage location of a full backup, as the command that writes it sees it.
+final class BackupLocation {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupLocation.class);
+  private static final String DATA = "data/";
+  private static final String LOG_BACKUP = "log/";
+
+  private final ExternalStorage storage;
+  private int savedSegments;
+
+  BackupLocation(ExternalStorage storage) {
+    this.storage = storage;
+  }
+
+  /// Returns the unfinished backup, or null if the location is unused. Throws [StorageException] if
+  /// it holds a finished backup or foreign files.
+  @Nullable ProgressFile inspect() {
+    var names = storage.list("");
+    if (names.contains(FullManifest.NAME)) {
+      throw new StorageException(
+          storage.location() + " already holds a finished backup; use another location");
+    }
+    boolean unfinished = names.contains(ProgressFile.NAME);
+    for (var name : names) {
+      boolean own = unfinished && (name.equals(ProgressFile.NAME) || isDataFile(name));
+      if (!own && !name.startsWith(LOG_BACKUP)) {
+        throw new StorageException(
+            storage.location() + " is not empty: it holds " + name + "; use an empty location");
+      }
+    }
+    return ProgressFile.read(storage);
+  }
+
+  private static boolean isDataFile(String name) {
+    return name.matches(DATA + "\\d+/\\d+-\\p{XDigit}{16}-\\d+");
+  }
+
+  /// The segments whose files all exist.
+  List<Segment> intactSegments(List<Segment> segments) {
+    var present = new HashSet<>(storage.list(DATA));
+    return segments.stream()
+        .filter(segment -> segment.files().stream().allMatch(file -> present.contains(file.name())))
+        .toList();
+  }
+
+  /// Makes `start`'s run the owner. A command that still runs here fails at its next write.
+  void claim(ProgressFile start) {
+    JsonFile.write(storage, ProgressFile.NAME, start);
+    savedSegments = start.segments().size();
+  }
+
+  void save(ProgressFile reached) {
+    if (reached.segments().size() != savedSegments) {
+      checkOwner(reached.run());
+      claim(reached);
+    }
+  }
+
+  private void checkOwner(long run) {
+    var found = ProgressFile.read(storage);
+    if (found == null || found.run() != run) {
+      throw new StorageException(
+          "another backup command has taken over "
+              + storage.location()
+              + ", or its "
+              + ProgressFile.NAME
+              + " was deleted");
+    }
+  }
+
+  /// Writes the manifest, then deletes the progress file and the files of abandoned attempts.
+  void finish(long run, FullManifest manifest) {
+    var unlisted = new TreeSet<>(storage.list(DATA));
+    for (var segment : manifest.segments()) {
+      for (var file : segment.files()) {
+        if (!unlisted.remove(file.name())) {
+          throw new StorageException(
+              "a store wrote %s, but it is not in %s; all stores and the backup command must share the storage"
+                  .formatted(file.name(), storage.location()));
+        }
+      }
+    }
+    checkOwner(run);
+    JsonFile.write(storage, FullManifest.NAME, manifest);
+    try {
+      storage.delete(ProgressFile.NAME);
+      unlisted.stream().filter(BackupLocation::isDataFile).forEach(storage::delete);
+    } catch (StorageException e) {
+      LOG.atWarn()
+          .addKeyValue("reason", e.getMessage())
+          .log("the backup is complete, but unused files remain");
+    }
+  }
+}

@@ -1,0 +1,146 @@
+package dev.cairn.backup.cluster;
+
+import dev.cairn.backup.format.FileRef;
+import dev.cairn.backup.format.FullManifest.Segment;
+import dev.cairn.backup.format.Position;
+import dev.cairn.backup.full.Coverage;
+import dev.cairn.backup.full.ProgressFile;
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.env.Clock;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.engine.replicated.RawFormat;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import kvproto.backup.BackupResponse;
+import kvproto.kvrpcpb.APIVersion;
+import kvproto.kvrpcpb.LockInfo;
+
+/// Collects the responses of the stores to a full backup. Thread-safe.
+final class BackupState {
+  private static final int LOCKS_MAX = 1024;
+
+  private final ProgressFile start;
+  private final Progress progress;
+  private final Clock clock;
+  private final Coverage coverage = new Coverage();
+  private final Map<Long, LockInfo> locks = new LinkedHashMap<>();
+  private RawFormat format;
+  private long progressNanos;
+  private String retryReason = "";
+
+  BackupState(ProgressFile start, Progress progress, Clock clock) {
+    this.start = start;
+    this.progress = progress;
+    this.clock = clock;
+    this.format = start.rawFormat();
+    this.progressNanos = clock.monotonicNanos();
+    start.segments().forEach(coverage::add);
+  }
+
+  /// Throws [CairnException] if the response has an error that a retry will not fix.
+  ///
+  /// @param store names the sender in errors
+  synchronized void accept(String store, BackupResponse response) {
+    var error = response.getError();
+    if (error.hasRegionError()) {
+      retryBecause(store + ": " + error.getMsg());
+    } else if (error.getKvError().hasLocked()) {
+      format = rawFormat(response.getApiVersion());
+      for (var lock : response.getCairnLocksList()) {
+        if (locks.size() < LOCKS_MAX) {
+          locks.putIfAbsent(lock.getLockVersion(), lock);
+        }
+      }
+    } else if (response.hasError()) {
+      throw new CairnException(ErrorCode.REQUEST_FAILED, store + ": " + error.getMsg());
+    } else if (!response.hasCairnSegment()) {
+      markProgress();
+      progress.advance(0, response.getCairnReadBytes());
+    } else if (coverage.add(segment(response))) {
+      format = rawFormat(response.getApiVersion());
+      markProgress();
+      progress.advance(1, 0);
+    }
+  }
+
+  private static Segment segment(BackupResponse response) {
+    var range =
+        new KeyRange(
+            Key.of(response.getStartKey().toByteArray()),
+            Key.of(response.getEndKey().toByteArray()));
+    var snapshot = response.getCairnSegment();
+    var files =
+        response.getFilesList().stream()
+            .map(file ->
+                new FileRef(
+                    file.getName(),
+                    file.getSize(),
+                    file.getCairnChecksum(),
+                    file.getTotalKvs(),
+                    file.getTotalBytes(),
+                    false))
+            .toList();
+    return new Segment(
+        range,
+        Position.ofSnapshot(snapshot.getEpochVersion(), snapshot.getAppliedIndex()),
+        snapshot.getRawPairs(),
+        files);
+  }
+
+  private static RawFormat rawFormat(APIVersion version) {
+    return switch (version) {
+      case V1 -> RawFormat.V1;
+      case V1TTL -> RawFormat.V1TTL;
+      case V2 -> RawFormat.V2;
+      default ->
+          throw new CairnException(ErrorCode.REQUEST_FAILED, "a store has an unknown API version");
+    };
+  }
+
+  synchronized ProgressFile snapshot() {
+    return new ProgressFile(
+        start.clusterId(), start.run(), start.backupTs(), format, coverage.segments());
+  }
+
+  /// The format that the stores last reported.
+  synchronized RawFormat format() {
+    return format;
+  }
+
+  List<KeyRange> gaps() {
+    return coverage.gaps();
+  }
+
+  /// Removes and returns one lock of each transaction that blocked a store.
+  synchronized List<LockInfo> takeLocks() {
+    var taken = List.copyOf(locks.values());
+    locks.clear();
+    return taken;
+  }
+
+  synchronized void markProgress() {
+    progressNanos = clock.monotonicNanos();
+  }
+
+  /// The time since the last progress.
+  synchronized Duration idleTime() {
+    return Duration.ofNanos(clock.monotonicNanos() - progressNanos);
+  }
+
+  synchronized void retryBecause(String reason) {
+    retryReason = reason;
+  }
+
+  synchronized void clearRetryReason() {
+    retryReason = "";
+  }
+
+  /// The latest reason why a range was left uncovered.
+  synchronized String retryReason() {
+    return retryReason.isEmpty() ? "no store leads it" : retryReason;
+  }
+}

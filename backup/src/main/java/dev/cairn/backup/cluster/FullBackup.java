@@ -1,0 +1,222 @@
+package dev.cairn.backup.cluster;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.backup.format.FullManifest;
+import dev.cairn.backup.format.FullManifest.Keyspace;
+import dev.cairn.backup.format.FullManifest.Segment;
+import dev.cairn.backup.full.ProgressFile;
+import dev.cairn.backup.storage.StorageConfig;
+import dev.cairn.backup.storage.StorageException;
+import dev.cairn.backup.storage.Storages;
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.bytes.RangeMax;
+import dev.cairn.base.env.Env;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.net.channel.Backoff;
+import dev.cairn.net.channel.Deadline;
+import dev.cairn.net.placement.PdClient;
+import java.time.Duration;
+import java.util.List;
+import kvproto.backup.BackupRequest;
+import kvproto.backup.CairnBackupOptions;
+
+/// Takes or resumes a full backup of a cluster.
+///
+/// Each round asks all stores for the ranges that are still uncovered, and each store backs up what
+/// it leads. Splits, merges, leader changes, locks and dead stores only leave gaps for the next
+/// round. The manifest is written when there are none.
+public final class FullBackup {
+  private static final Duration SAVE_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration BACKOFF_FIRST = Duration.ofMillis(20);
+  private static final Duration BACKOFF_MAX = Duration.ofSeconds(1);
+  private static final int GAPS_PER_ROUND = 1024;
+
+  /// How to take the backup.
+  ///
+  /// @param bytesPerSecond the limit on the keys and values that each store reads; 0 for none
+  /// @param concurrency the Regions that each store reads at once
+  /// @param retryTimeout how long to retry without any progress
+  public record Options(
+      StorageConfig storage, long bytesPerSecond, int concurrency, Duration retryTimeout) {}
+
+  /// A finished backup.
+  ///
+  /// @param resumed whether an earlier command had written a part of it
+  public record Result(FullManifest manifest, boolean resumed) {}
+
+  private final ClusterConnection cluster;
+  private final Env env;
+  private final Options options;
+  private final Progress progress;
+  private final BackupLocation location;
+  private final GcHold gcHold;
+  private final BackupState state;
+  private Deadline nextSave;
+
+  private FullBackup(
+      ClusterConnection cluster,
+      Env env,
+      Options options,
+      Progress progress,
+      BackupLocation location,
+      GcHold gcHold,
+      BackupState state) {
+    this.cluster = cluster;
+    this.env = env;
+    this.options = options;
+    this.progress = progress;
+    this.location = location;
+    this.gcHold = gcHold;
+    this.state = state;
+    this.nextSave = Deadline.in(SAVE_INTERVAL, env.clock());
+  }
+
+  /// Blocks until the backup is complete. Throws [CairnException] if it fails; it can then be
+  /// resumed, unless nothing was backed up.
+  public static Result run(ClusterConnection cluster, Env env, Options options, Progress progress) {
+    try (var storage = Storages.open(options.storage(), env)) {
+      var location = new BackupLocation(storage);
+      var earlier = location.inspect();
+      long clusterId = PdClient.await(cluster.pd().clusterId());
+      if (earlier != null && earlier.clusterId() != clusterId) {
+        throw new StorageException(
+            "%s holds an unfinished backup of cluster %s, not of this cluster, %s; use another location"
+                .formatted(
+                    storage.location(),
+                    Long.toUnsignedString(earlier.clusterId()),
+                    Long.toUnsignedString(clusterId)));
+      }
+      // A timestamp is unique, so it also identifies this run.
+      long run = PdClient.await(cluster.pd().timestamp());
+      var kept = earlier == null ? List.<Segment>of() : location.intactSegments(earlier.segments());
+      var start =
+          earlier == null || kept.isEmpty()
+              ? new ProgressFile(clusterId, run, run, RawFormat.V1, kept)
+              : new ProgressFile(clusterId, run, earlier.backupTs(), earlier.rawFormat(), kept);
+      var pd = new PdLeaderCalls(cluster, env);
+      var gcHold = new GcHold(pd, env.clock(), run, start.backupTs());
+      gcHold.acquire(storage.location());
+      if (earlier != null) {
+        gcHold.releaseOf(earlier.run());
+      }
+      var state = new BackupState(start, progress, env.clock());
+      var backup = new FullBackup(cluster, env, options, progress, location, gcHold, state);
+      return new Result(backup.complete(pd), !kept.isEmpty());
+    }
+  }
+
+  private FullManifest complete(PdLeaderCalls pd) {
+    try {
+      location.claim(state.snapshot());
+      progress.begin("backup", uncoveredRegions());
+      coverKeySpace();
+      var done = state.snapshot();
+      var keyspaces = done.rawFormat() == RawFormat.V2 ? pd.keyspaces() : List.<Keyspace>of();
+      long finishedTs = PdClient.await(cluster.pd().timestamp());
+      var manifest =
+          new FullManifest(
+              done.clusterId(),
+              done.rawFormat(),
+              done.backupTs(),
+              finishedTs,
+              keyspaces,
+              done.segments());
+      location.finish(done.run(), manifest);
+      gcHold.release();
+      return manifest;
+    } catch (CairnException e) {
+      throw abandon(e);
+    }
+  }
+
+  /// Saves the progress and lets the GC barrier expire by itself, so that the backup can resume.
+  /// The progress file stays in any case, since it marks the data files as this backup's.
+  private CairnException abandon(CairnException failure) {
+    var reached = state.snapshot();
+    if (reached.segments().isEmpty()) {
+      gcHold.release();
+      return failure;
+    }
+    try {
+      location.save(reached);
+    } catch (StorageException e) {
+      failure.addSuppressed(e);
+      return failure;
+    }
+    return new CairnException(
+        failure.code(),
+        failure.getMessage() + ". Run the same command again to resume the backup",
+        failure);
+  }
+
+  private long uncoveredRegions() {
+    var covered = new RangeMax<>(false);
+    state.snapshot().segments().forEach(segment -> covered.raise(segment.range(), true));
+    return PdClient.await(cluster.pd().scanRegions(ByteString.EMPTY, ByteString.EMPTY, 0)).stream()
+        .filter(found -> !covered.get(Key.of(found.getRegion().getStartKey().toByteArray())))
+        .count();
+  }
+
+  private void coverKeySpace() {
+    var backoff = new Backoff(BACKOFF_FIRST, BACKOFF_MAX, env.dice());
+    try (var locks = new BackupLocks(cluster, env, state.snapshot().backupTs())) {
+      for (var gaps = state.gaps(); !gaps.isEmpty(); gaps = state.gaps()) {
+        state.clearRetryReason();
+        try (var round = new BackupRound(cluster, env, state)) {
+          round.run(request(gaps, locks), this::maintain);
+        }
+        for (var lock : state.takeLocks()) {
+          locks.resolve(lock, state);
+          maintain();
+        }
+        var left = state.gaps();
+        if (left.equals(gaps)) {
+          if (state.idleTime().compareTo(options.retryTimeout()) > 0) {
+            throw new CairnException(
+                ErrorCode.REQUEST_FAILED,
+                "no progress for %s s, and %s is not backed up: %s"
+                    .formatted(
+                        options.retryTimeout().toSeconds(), left.getFirst(), state.retryReason()));
+          }
+          BackupRound.sleep(backoff.next());
+        }
+      }
+    }
+  }
+
+  private BackupRequest request(List<KeyRange> gaps, BackupLocks locks) {
+    var current = state.snapshot();
+    var request =
+        BackupRequest.newBuilder()
+            .setClusterId(current.clusterId())
+            .setEndVersion(current.backupTs())
+            .setRateLimit(options.bytesPerSecond())
+            .setConcurrency(options.concurrency())
+            .setCairn(
+                CairnBackupOptions.newBuilder()
+                    .setStorageUrl(options.storage().url())
+                    .setKeyFile(options.storage().keyFile())
+                    .setRun(current.run())
+                    .putAllCommittedLocks(locks.committed()));
+    request.getContextBuilder().addAllResolvedLocks(locks.invisible());
+    for (var gap : gaps.subList(0, Math.min(gaps.size(), GAPS_PER_ROUND))) {
+      request
+          .addSubRangesBuilder()
+          .setStartKey(ByteString.copyFrom(gap.start().bytes()))
+          .setEndKey(ByteString.copyFrom(gap.end().bytes()));
+    }
+    return request.build();
+  }
+
+  private void maintain() {
+    gcHold.renewIfDue();
+    if (nextSave.expired()) {
+      location.save(state.snapshot());
+      nextSave = Deadline.in(SAVE_INTERVAL, env.clock());
+    }
+  }
+}

@@ -1,0 +1,55 @@
+package dev.cairn.backup.cluster;
+
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.net.placement.LogTaskClient;
+import dev.cairn.net.placement.PdClient;
+import dev.cairn.net.placement.PdRefusedException;
+import java.util.concurrent.CompletableFuture;
+import kvproto.cairnpb.ChangeLogTaskRequest;
+import kvproto.cairnpb.LogTaskInfo;
+import kvproto.cairnpb.LogTaskStatusResponse;
+
+/// Reads and changes the log backup task in PD. Calls block and throw [CairnException].
+public final class LogTaskAdmin {
+  private final PdClient pd;
+
+  public LogTaskAdmin(PdClient pd) {
+    this.pd = pd;
+  }
+
+  /// The task, if there is one, and the stores' reports.
+  public LogTaskStatusResponse status() {
+    return await(pd.logTask().status());
+  }
+
+  /// The task; throws if there is none.
+  public LogTaskInfo task() {
+    var status = status();
+    if (!status.hasTask()) {
+      throw new CairnException(
+          ErrorCode.REQUEST_FAILED,
+          "the cluster has no log backup task; start one with `cairn log start`");
+    }
+    return status.getTask();
+  }
+
+  /// Pauses, resumes or stops the task that started at `startTs`, and returns the new status.
+  public LogTaskStatusResponse change(long startTs, ChangeLogTaskRequest.Change change) {
+    return await(pd.logTask().change(startTs, change));
+  }
+
+  private static LogTaskStatusResponse await(CompletableFuture<LogTaskStatusResponse> call) {
+    try {
+      return PdClient.await(call);
+    } catch (PdRefusedException e) {
+      throw new CairnException(ErrorCode.REQUEST_FAILED, e.reason(), e);
+    } catch (CairnException e) {
+      if (LogTaskClient.isUnsupported(e)) {
+        throw new CairnException(
+            ErrorCode.REQUEST_FAILED, "the PD leader has no log backup; upgrade PD first", e);
+      }
+      throw e;
+    }
+  }
+}

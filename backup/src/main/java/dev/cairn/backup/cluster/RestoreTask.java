@@ -1,0 +1,30 @@
+package dev.cairn.backup.cluster;
+
+import dev.cairn.base.bytes.Printable;
+import java.util.HexFormat;
+
+/// The identity of a restore, which PD keeps until it has finished. The component names are the
+/// keys of its JSON form, so they must not change.
+///
+/// @param clusterId the cluster that the backup was taken from
+/// @param backupTs the timestamp of the full backup
+/// @param restoredTs the point in time that is restored
+/// @param prefix in hexadecimal; empty for none
+/// @param commitTs the timestamp at which transactional keys are written
+public record RestoreTask(
+    long clusterId, long backupTs, long restoredTs, String prefix, long commitTs) {
+  /// Whether `other` writes the same keys and values.
+  boolean isSameRestore(RestoreTask other) {
+    return equals(
+        new RestoreTask(other.clusterId, other.backupTs, other.restoredTs, other.prefix, commitTs));
+  }
+
+  /// Names the restore in messages.
+  public String describe() {
+    var backup = "backup " + backupTs + " of cluster " + Long.toUnsignedString(clusterId);
+    return (restoredTs == backupTs ? backup : backup + " to TSO " + restoredTs)
+        + (prefix.isEmpty()
+            ? ""
+            : " under prefix \"" + Printable.of(HexFormat.of().parseHex(prefix)) + "\"");
+  }
+}

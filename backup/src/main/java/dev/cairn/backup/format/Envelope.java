@@ -1,0 +1,110 @@
+package dev.cairn.backup.format;
+
+import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdException;
+import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.StorageException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.zip.CRC32C;
+
+/// Frames, compresses and checksums every file of a backup.
+///
+/// ```
+/// file = "CAIRNBAK" version(1) kind(1) length(4) zstd(payload) crc32c(4)
+/// ```
+///
+/// `length` is that of the uncompressed payload, and the checksum covers all bytes before it.
+/// Numbers are big-endian.
+final class Envelope {
+  private static final byte[] MAGIC = "CAIRNBAK".getBytes(StandardCharsets.US_ASCII);
+  private static final byte VERSION = 1;
+  private static final int HEADER_BYTES = MAGIC.length + 2 + Integer.BYTES;
+  private static final int ZSTD_LEVEL = 1;
+
+  /// The kinds of payload.
+  enum Kind {
+    DATA('D'),
+    JSON('J');
+
+    private final byte code;
+
+    Kind(char code) {
+      this.code = (byte) code;
+    }
+  }
+
+  private Envelope() {}
+
+  static byte[] seal(Kind kind, byte[] payload, int length) {
+    if (length > ExternalStorage.OBJECT_BYTES_MAX) {
+      throw new StorageException(
+          "a backup file of "
+              + length
+              + " bytes exceeds the limit of "
+              + ExternalStorage.OBJECT_BYTES_MAX);
+    }
+    int bound = (int) Zstd.compressBound(length);
+    var file = ByteBuffer.allocate(HEADER_BYTES + bound + Integer.BYTES);
+    file.put(MAGIC).put(VERSION).put(kind.code).putInt(length);
+    int end =
+        HEADER_BYTES
+            + (int)
+                Zstd.compressByteArray(
+                    file.array(), HEADER_BYTES, bound, payload, 0, length, ZSTD_LEVEL);
+    file.putInt(end, crc(file.array(), end));
+    return Arrays.copyOf(file.array(), end + Integer.BYTES);
+  }
+
+  /// The checksum that a sealed file carries.
+  static int checksum(byte[] file) {
+    return ByteBuffer.wrap(file).getInt(file.length - Integer.BYTES);
+  }
+
+  /// Verifies a file and returns its payload. `where` names the file in errors.
+  static byte[] open(Kind kind, byte[] file, String where) {
+    int prefix = Math.min(file.length, MAGIC.length);
+    if (!Arrays.equals(file, 0, prefix, MAGIC, 0, prefix)) {
+      throw new StorageException(where + " is not a Cairn backup file");
+    }
+    int end = file.length - Integer.BYTES;
+    if (end < HEADER_BYTES) {
+      throw new StorageException(where + " is truncated: it has only " + file.length + " bytes");
+    }
+    if (crc(file, end) != checksum(file)) {
+      throw new StorageException(where + " is truncated or corrupt: checksum mismatch");
+    }
+    var header = ByteBuffer.wrap(file, MAGIC.length, HEADER_BYTES - MAGIC.length);
+    int version = Byte.toUnsignedInt(header.get());
+    if (version != VERSION) {
+      throw new StorageException(
+          where
+              + " has backup format version "
+              + version
+              + ", but this release reads version "
+              + VERSION);
+    }
+    byte code = header.get();
+    int length = header.getInt();
+    if (code != kind.code || length < 0 || length > ExternalStorage.OBJECT_BYTES_MAX) {
+      throw new StorageException(where + " is corrupt: it has the wrong kind or length");
+    }
+    byte[] payload = new byte[length];
+    try {
+      if (Zstd.decompressByteArray(payload, 0, length, file, HEADER_BYTES, end - HEADER_BYTES)
+          != length) {
+        throw new StorageException(where + " is corrupt: its payload is too short");
+      }
+    } catch (ZstdException e) {
+      throw new StorageException(where + " is corrupt: " + e.getMessage(), e);
+    }
+    return payload;
+  }
+
+  private static int crc(byte[] bytes, int length) {
+    var crc = new CRC32C();
+    crc.update(bytes, 0, length);
+    return (int) crc.getValue();
+  }
+}

@@ -1,0 +1,31 @@
+package dev.cairn.backup.format;
+
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.engine.replicated.RawFormat;
+import java.util.List;
+import java.util.Map;
+
+/// The contents of a full backup.
+///
+/// @param backupTs the timestamp at which transactional data was read
+/// @param finishedTs a timestamp allocated after the last segment was read
+/// @param segments in key order; together they cover the key space exactly once
+public record FullManifest(
+    long clusterId,
+    RawFormat rawFormat,
+    long backupTs,
+    long finishedTs,
+    List<Keyspace> keyspaces,
+    List<Segment> segments) {
+  /// The name of the manifest in its storage.
+  public static final String NAME = "backup.meta";
+
+  /// A range that was read from one snapshot of one Region.
+  ///
+  /// @param position that of the snapshot
+  /// @param rawPairs how many of the records are raw
+  public record Segment(KeyRange range, Position position, long rawPairs, List<FileRef> files) {}
+
+  /// A keyspace definition of API V2.
+  public record Keyspace(int id, String name, String state, Map<String, String> config) {}
+}

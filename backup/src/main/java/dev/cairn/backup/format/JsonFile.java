@@ -1,0 +1,85 @@
+package dev.cairn.backup.format;
+
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.StorageException;
+import dev.cairn.base.bytes.Key;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
+
+/// Writes and reads manifests: records as JSON in an [Envelope], with keys in hexadecimal.
+public final class JsonFile {
+  private static final ObjectMapper MAPPER =
+      new ObjectMapper()
+          .enable(
+              DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
+              DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES,
+              DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
+              DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .setDefaultSetterInfo(JsonSetter.Value.forContentNulls(Nulls.FAIL))
+          .registerModule(
+              new SimpleModule()
+                  .addSerializer(Key.class, new KeyWriter())
+                  .addDeserializer(Key.class, new KeyReader()));
+
+  private JsonFile() {}
+
+  public static void write(ExternalStorage storage, String name, Record manifest) {
+    try {
+      byte[] json = MAPPER.writeValueAsBytes(manifest);
+      storage.write(name, Envelope.seal(Envelope.Kind.JSON, json, json.length));
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot encode " + name, e);
+    }
+  }
+
+  /// Returns null if there is no such file. Throws [StorageException] if it is invalid.
+  public static <T extends Record> @Nullable T read(
+      ExternalStorage storage, String name, Class<T> type) {
+    byte[] file = storage.read(name);
+    if (file == null) {
+      return null;
+    }
+    var where = name + " in " + storage.location();
+    try {
+      T manifest = MAPPER.readValue(Envelope.open(Envelope.Kind.JSON, file, where), type);
+      if (manifest == null) {
+        throw new StorageException(where + " is empty");
+      }
+      return manifest;
+    } catch (IOException e) {
+      throw new StorageException(where + " is not a valid " + type.getSimpleName(), e);
+    }
+  }
+
+  private static final class KeyWriter extends JsonSerializer<Key> {
+    @Override
+    public void serialize(Key key, JsonGenerator out, SerializerProvider provider)
+        throws IOException {
+      out.writeString(HexFormat.of().formatHex(key.bytes()));
+    }
+  }
+
+  private static final class KeyReader extends JsonDeserializer<Key> {
+    @Override
+    public Key deserialize(JsonParser in, DeserializationContext context) throws IOException {
+      try {
+        return Key.of(HexFormat.of().parseHex(in.getText()));
+      } catch (IllegalArgumentException e) {
+        throw new IOException("a key is not hexadecimal", e);
+      }
+    }
+  }
+}

@@ -1,0 +1,80 @@
+package dev.cairn.backup.full;
+
+import dev.cairn.backup.format.FullManifest;
+import dev.cairn.backup.format.JsonFile;
+import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.StorageException;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/// Finds the full backups in a storage location and up to two directories below it.
+public final class BackupCatalog {
+  private static final int DEPTH_MAX = 2;
+
+  /// The state of a backup.
+  public enum State {
+    COMPLETE,
+    UNFINISHED,
+    /// The manifest is damaged, or needs another key.
+    UNREADABLE
+  }
+
+  /// One backup. The numbers are 0 if it is unreadable.
+  ///
+  /// @param path its directory, relative to the location; empty for the location itself
+  /// @param error why it is unreadable, otherwise empty
+  public record Entry(
+      String path, State state, long clusterId, long backupTs, BackupTotals totals, String error) {}
+
+  private BackupCatalog() {}
+
+  /// Returns the backups by path.
+  ///
+  /// @param opener opens the storage at a relative path
+  public static List<Entry> list(Function<String, ExternalStorage> opener) {
+    var paths = new TreeSet<String>();
+    try (var root = opener.apply("")) {
+      for (var name : root.list("")) {
+        int slash = name.lastIndexOf('/');
+        var file = name.substring(slash + 1);
+        if ((file.equals(FullManifest.NAME) || file.equals(ProgressFile.NAME))
+            && name.chars().filter(c -> c == '/').count() <= DEPTH_MAX) {
+          paths.add(name.substring(0, Math.max(0, slash)));
+        }
+      }
+    }
+    return paths.stream().map(path -> describe(path, opener)).toList();
+  }
+
+  private static Entry describe(String path, Function<String, ExternalStorage> opener) {
+    try (var storage = opener.apply(path)) {
+      var manifest = JsonFile.read(storage, FullManifest.NAME, FullManifest.class);
+      if (manifest != null) {
+        return new Entry(
+            path,
+            State.COMPLETE,
+            manifest.clusterId(),
+            manifest.backupTs(),
+            BackupTotals.of(manifest.segments()),
+            "");
+      }
+      var progress = ProgressFile.read(storage);
+      return progress == null
+          ? unreadable(path, "it changed while it was being read")
+          : new Entry(
+              path,
+              State.UNFINISHED,
+              progress.clusterId(),
+              progress.backupTs(),
+              BackupTotals.of(progress.segments()),
+              "");
+    } catch (StorageException e) {
+      return unreadable(path, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static Entry unreadable(String path, String error) {
+    return new Entry(path, State.UNREADABLE, 0, 0, BackupTotals.of(List.of()), error);
+  }
+}

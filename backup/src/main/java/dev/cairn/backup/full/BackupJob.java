@@ -1,0 +1,220 @@
+package dev.cairn.backup.full;
+
+import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.StorageException;
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.env.Loop;
+import dev.cairn.base.env.Loops;
+import dev.cairn.engine.replicated.Region;
+import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.mvcc.record.RecordException;
+import dev.cairn.store.Store;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Runs one [BackupSpec], Region by Region. Its state belongs to the worker's loop.
+final class BackupJob {
+  private static final long BUSY_BACKOFF_MILLIS = 200;
+
+  private record Part(Region region, KeyRange range) {}
+
+  private final FullBackupWorker.Dependencies dependencies;
+  private final Loop loop;
+  private final Loops.Pool pool;
+  private final Store store;
+  private final BackupSpec spec;
+  private final BackupListener listener;
+  private final Throttle throttle;
+  private final AtomicReference<@Nullable ExternalStorage> openStorage = new AtomicReference<>();
+  private final Deque<Part> waiting = new ArrayDeque<>();
+  private int running;
+  private volatile boolean finished;
+
+  BackupJob(
+      FullBackupWorker.Dependencies dependencies,
+      Loop loop,
+      Loops.Pool pool,
+      Store store,
+      BackupSpec spec,
+      BackupListener listener) {
+    this.dependencies = dependencies;
+    this.loop = loop;
+    this.pool = pool;
+    this.store = store;
+    this.spec = spec;
+    this.listener = listener;
+    this.throttle =
+        new Throttle(spec.bytesPerSecond(), dependencies.env().clock(), loop, listener::onProgress);
+  }
+
+  /// Checks the timestamp first, because one that is ahead of PD must not raise max_ts.
+  void start(Supplier<ExternalStorage> opener) {
+    var limit = dependencies.maxTsLimit();
+    if (!spec.content().transactional() || limit.allows(spec.backupTs())) {
+      open(opener);
+      return;
+    }
+    var _ =
+        limit
+            .refresh()
+            .whenComplete((_, failure) ->
+                loop.execute(() -> {
+                  if (failure != null) {
+                    finishWith(
+                        busy(KeyRange.ALL, "PD is unavailable to validate the backup timestamp"));
+                  } else if (limit.allows(spec.backupTs())) {
+                    open(opener);
+                  } else {
+                    finishWith(
+                        new RangeOutcome.Failed(
+                            "backup timestamp "
+                                + Long.toUnsignedString(spec.backupTs())
+                                + " is ahead of PD; use a timestamp from PD"));
+                  }
+                }));
+  }
+
+  private void open(Supplier<ExternalStorage> opener) {
+    Runnable task =
+        () -> {
+          try {
+            var storage = opener.get();
+            openStorage.set(storage);
+            loop.execute(() -> plan(storage));
+          } catch (RuntimeException e) {
+            var outcome = failed(e);
+            loop.execute(() -> finishWith(outcome));
+          }
+        };
+    if (!pool.tryExecute(task)) {
+      finishWith(busy(KeyRange.ALL, "the backup queue is full"));
+    }
+  }
+
+  private void plan(ExternalStorage storage) {
+    for (var view : store.leaderRegions()) {
+      var region = view.region();
+      for (var range : spec.ranges()) {
+        if (range.overlaps(region.range())) {
+          waiting.add(new Part(region, intersection(range, region.range())));
+        }
+      }
+    }
+    startParts(storage);
+  }
+
+  private static KeyRange intersection(KeyRange one, KeyRange other) {
+    return new KeyRange(
+        one.contains(other.start()) ? other.start() : one.start(),
+        !one.end().isEmpty() && other.contains(one.end()) ? one.end() : other.end());
+  }
+
+  private void startParts(ExternalStorage storage) {
+    int limit = Math.clamp(spec.concurrency(), 1, FullBackupWorker.THREADS);
+    while (running < limit && !waiting.isEmpty() && !throttle.isCancelled()) {
+      running++;
+      startPart(waiting.remove(), storage);
+    }
+    if (running == 0) {
+      finish();
+    }
+  }
+
+  private void startPart(Part part, ExternalStorage storage) {
+    Consumer<RangeOutcome> done =
+        outcome ->
+            loop.execute(() -> {
+              running--;
+              report(outcome);
+              startParts(storage);
+            });
+    var request =
+        new SnapshotRequest(
+            store,
+            dependencies.locks(),
+            loop,
+            spec,
+            part.range(),
+            snapshot -> {
+              if (!pool.tryExecute(() -> done.accept(write(snapshot, storage)))) {
+                snapshot.close();
+                done.accept(busy(part.range(), "the backup queue is full"));
+              }
+            },
+            error -> done.accept(new RangeOutcome.Unavailable(part.range(), error)));
+    request.send(part.region());
+  }
+
+  /// Runs on the pool.
+  private RangeOutcome write(RegionSnapshot snapshot, ExternalStorage storage) {
+    try (snapshot) {
+      var prefix =
+          "data/%d/%d-%016x"
+              .formatted(
+                  store.id(), snapshot.view().region().id(), dependencies.env().dice().nextLong());
+      return new SegmentWriter(snapshot, spec, dependencies.format(), throttle)
+          .write(storage, prefix);
+    } catch (CancellationException _) {
+      return busy(snapshot.range(), "the backup was cancelled");
+    } catch (RuntimeException e) {
+      // The removal of a replica deletes data under its snapshots, which looks like corruption.
+      var removed = snapshot.view().confirm();
+      return removed == null ? failed(e) : new RangeOutcome.Unavailable(snapshot.range(), removed);
+    }
+  }
+
+  private RangeOutcome failed(RuntimeException e) {
+    if (!(e instanceof StorageException || e instanceof RecordException)) {
+      dependencies.onFailure().accept(e);
+    }
+    return new RangeOutcome.Failed(e.getMessage() == null ? e.toString() : e.getMessage());
+  }
+
+  private static RangeOutcome busy(KeyRange range, String reason) {
+    return new RangeOutcome.Unavailable(
+        range, new RegionError.ServerBusy(reason, BUSY_BACKOFF_MILLIS));
+  }
+
+  private void report(RangeOutcome outcome) {
+    if (!throttle.isCancelled()) {
+      listener.onOutcome(outcome);
+    }
+    if (outcome instanceof RangeOutcome.Failed) {
+      cancel();
+    }
+  }
+
+  private void finishWith(RangeOutcome outcome) {
+    report(outcome);
+    finish();
+  }
+
+  private void finish() {
+    closeStorage();
+    finished = true;
+    listener.onFinished();
+  }
+
+  /// Any thread.
+  void cancel() {
+    throttle.cancel();
+  }
+
+  /// Any thread.
+  boolean isFinished() {
+    return finished;
+  }
+
+  /// Any thread; idempotent.
+  void closeStorage() {
+    var storage = openStorage.getAndSet(null);
+    if (storage != null) {
+      storage.close();
+    }
+  }
+}

@@ -1,0 +1,83 @@
+package dev.cairn.backup.full;
+
+import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.base.env.Env;
+import dev.cairn.base.env.Loop;
+import dev.cairn.base.env.Loops;
+import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.mvcc.concurrency.MaxTsLimit;
+import dev.cairn.mvcc.read.ConcurrencyManager;
+import dev.cairn.store.Store;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Backs up the Regions that a store leads. Thread-safe.
+///
+/// A loop coordinates the jobs, and a small pool reads and writes. A pool thread holds one data
+/// file at a time, so memory does not depend on the size of a Region. Without a rate limit nothing
+/// waits for another thread.
+public final class FullBackupWorker implements AutoCloseable {
+  /// The most Regions that a store reads at once, over all jobs.
+  public static final int THREADS = 4;
+
+  private static final int JOBS_MAX = 8;
+
+  /// What the worker uses from its store.
+  ///
+  /// @param onFailure receives unexpected exceptions, such as those of a corrupt engine
+  public record Dependencies(
+      ConcurrencyManager locks,
+      MaxTsLimit maxTsLimit,
+      RawFormat format,
+      Env env,
+      Consumer<RuntimeException> onFailure,
+      Consumer<Throwable> onFatal) {}
+
+  private final Dependencies dependencies;
+  private final Loop loop;
+  private final Loops.Pool pool;
+  private final Set<BackupJob> jobs = new HashSet<>();
+  private boolean closed;
+
+  public FullBackupWorker(Dependencies dependencies) {
+    this.dependencies = dependencies;
+    var loops = dependencies.env().loops();
+    this.loop = loops.open("backup", dependencies.onFatal());
+    this.pool = loops.pool("backup-scan", THREADS, JOBS_MAX * THREADS, dependencies.onFatal());
+  }
+
+  /// Starts a job for the parts of `spec`'s ranges that `store` leads now. Other parts get no
+  /// outcome.
+  ///
+  /// @param storage opens the storage, on the pool; the job closes it
+  /// @return an action that cancels the job, or null if the worker is busy or closed
+  public synchronized @Nullable Runnable start(
+      Store store, BackupSpec spec, Supplier<ExternalStorage> storage, BackupListener listener) {
+    jobs.removeIf(BackupJob::isFinished);
+    if (closed || jobs.size() >= JOBS_MAX) {
+      return null;
+    }
+    var job = new BackupJob(dependencies, loop, pool, store, spec, listener);
+    jobs.add(job);
+    loop.execute(() -> job.start(storage));
+    return job::cancel;
+  }
+
+  /// Cancels all jobs and waits until they have released their snapshots.
+  @Override
+  public void close() {
+    List<BackupJob> running;
+    synchronized (this) {
+      closed = true;
+      running = List.copyOf(jobs);
+    }
+    running.forEach(BackupJob::cancel);
+    pool.close();
+    loop.close();
+    running.forEach(BackupJob::closeStorage);
+  }
+}

@@ -1,0 +1,85 @@
+package dev.cairn.backup.log;
+
+import dev.cairn.backup.format.BackupRecord;
+import dev.cairn.backup.scan.PairClassifier;
+import dev.cairn.backup.scan.Versions;
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.Reads;
+import dev.cairn.engine.replicated.Mutation;
+import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.mvcc.record.WriteRecord;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+
+/// Turns the mutations of applied writes into backup records. Locks, rollbacks and the deletions of
+/// GC are left out.
+final class ChangeDecoder {
+  private final PairClassifier classifier;
+
+  ChangeDecoder(RawFormat format) {
+    this.classifier = new PairClassifier(format);
+  }
+
+  /// Adds the records of one write to `out`. Throws `RecordException` if it cannot be decoded.
+  ///
+  /// @param reads has the long values that earlier prewrites stored
+  void decode(List<Mutation> write, Reads reads, List<BackupRecord> out) {
+    // A transaction never changes `default` without a lock or a write record in the same write.
+    boolean isTxn =
+        classifier.format() != RawFormat.V1 || write.stream().anyMatch(this::isLockOrWriteRecord);
+    var longValues = new HashMap<Key, byte[]>();
+    var versions = new ArrayList<Mutation.Put>();
+    for (var mutation : write) {
+      switch (mutation) {
+        case Mutation.Put put -> {
+          if (!isTxn || !classifier.hasTxnShape(put.family(), put.key())) {
+            out.add(new BackupRecord.Raw(put.family(), Key.of(put.key()), put.value()));
+          } else if (put.family() == ColumnFamily.DEFAULT) {
+            longValues.put(Key.of(put.key()), put.value());
+          } else if (put.family() == ColumnFamily.WRITE) {
+            versions.add(put);
+          }
+        }
+        case Mutation.Delete(var family, var key) -> {
+          if (!isTxn || !classifier.hasTxnShape(family, key)) {
+            out.add(new BackupRecord.Raw(family, Key.of(key), null));
+          }
+        }
+        case Mutation.DeleteRange(var family, var start, var end) -> {
+          var range = new KeyRange(Key.of(start), Key.of(end));
+          out.add(new BackupRecord.RawDeleted(family, range));
+          if (family == ColumnFamily.WRITE) {
+            out.add(new BackupRecord.VersionsDeleted(range));
+          }
+        }
+      }
+    }
+    for (var put : versions) {
+      var record = WriteRecord.decode(put.key(), put.value());
+      // A GC fence marks an old commit that a rollback has rewritten; its value may be gone.
+      if (record.kind().isChange() && record.gcFence() == null) {
+        out.add(
+            Versions.of(
+                put.key(),
+                record,
+                key -> {
+                  byte[] inWrite = longValues.get(Key.of(key));
+                  return inWrite != null ? inWrite : reads.get(ColumnFamily.DEFAULT, key);
+                }));
+      }
+    }
+  }
+
+  private boolean isLockOrWriteRecord(Mutation mutation) {
+    return switch (mutation) {
+      case Mutation.Put(var family, var key, _) ->
+          family != ColumnFamily.DEFAULT && classifier.hasTxnShape(family, key);
+      case Mutation.Delete(var family, var key) ->
+          family != ColumnFamily.DEFAULT && classifier.hasTxnShape(family, key);
+      case Mutation.DeleteRange _ -> false;
+    };
+  }
+}

@@ -1,0 +1,106 @@
+package dev.cairn.backup.log;
+
+import dev.cairn.backup.scan.PairClassifier;
+import dev.cairn.base.bytes.Key;
+import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.engine.replicated.ReadOutcome;
+import dev.cairn.engine.replicated.RegionContext;
+import dev.cairn.engine.replicated.RegionView;
+import dev.cairn.mvcc.read.ConcurrencyManager;
+import dev.cairn.mvcc.record.Lock;
+import dev.cairn.mvcc.record.Timestamps;
+import dev.cairn.store.Store;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/// Computes the resolved ts of subscribed Regions for a flush.
+///
+/// This is a transactional read at a new timestamp: update max_ts, confirm leadership, then check
+/// the in-memory locks and the engine's. Every transaction without a lock by then has either been
+/// applied, and so buffered, or will commit after that timestamp.
+///
+/// Thread-safe.
+final class CheckpointResolver {
+  /// Limits the read index requests that wait at a time.
+  private static final int REGIONS_AT_ONCE = 256;
+
+  private final Store store;
+  private final ConcurrencyManager locks;
+  private final PairClassifier classifier;
+  private final Executor pool;
+
+  /// @param pool reads the engine
+  CheckpointResolver(Store store, ConcurrencyManager locks, RawFormat format, Executor pool) {
+    this.store = store;
+    this.locks = locks;
+    this.classifier = new PairClassifier(format);
+    this.pool = pool;
+  }
+
+  /// Leaves out the Regions that this store cannot read as their leader now.
+  ///
+  /// @param now a new timestamp from PD
+  CompletableFuture<List<RegionCheckpoint>> resolve(List<Subscription> subscriptions, long now) {
+    locks.updateMaxTs(now);
+    var checkpoints = new ArrayList<RegionCheckpoint>();
+    var done = CompletableFuture.<List<RegionCheckpoint>>completedFuture(checkpoints);
+    for (int from = 0; from < subscriptions.size(); from += REGIONS_AT_ONCE) {
+      var some =
+          subscriptions.subList(from, Math.min(subscriptions.size(), from + REGIONS_AT_ONCE));
+      done = done.thenCompose(_ -> resolveInto(checkpoints, some, now));
+    }
+    return done;
+  }
+
+  private CompletableFuture<List<RegionCheckpoint>> resolveInto(
+      List<RegionCheckpoint> checkpoints, List<Subscription> some, long now) {
+    var reads = some.stream().map(this::readAsLeader).toList();
+    return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new))
+        .thenApplyAsync(
+            _ -> {
+              for (int i = 0; i < some.size(); i++) {
+                if (reads.get(i).resultNow() instanceof ReadOutcome.Granted(var view)) {
+                  long ts = oldestLockOr(now, view);
+                  if (view.confirm() == null && some.get(i).isComplete(view.region())) {
+                    checkpoints.add(new RegionCheckpoint(view.region(), ts));
+                  }
+                }
+              }
+              return checkpoints;
+            },
+            pool);
+  }
+
+  private CompletableFuture<ReadOutcome> readAsLeader(Subscription subscription) {
+    var region = subscription.region();
+    var outcome = new CompletableFuture<ReadOutcome>();
+    store.read(
+        new RegionContext(region.id(), store.id(), 0, region.epoch(), 0, false), outcome::complete);
+    return outcome;
+  }
+
+  private long oldestLockOr(long now, RegionView view) {
+    var range = view.region().range();
+    long ts = now;
+    for (var lock : locks.scanLocks(range).values()) {
+      ts = limit(ts, lock);
+    }
+    try (var cursor = view.reads().cursor(ColumnFamily.LOCK, range)) {
+      for (boolean more = cursor.seekToFirst(); more; more = cursor.next()) {
+        if (classifier.hasTxnShape(ColumnFamily.LOCK, cursor.key())) {
+          ts = limit(ts, Lock.decode(Key.of(cursor.key()), cursor.value()));
+        }
+      }
+    }
+    return ts;
+  }
+
+  /// A transaction commits after its start ts. A pessimistic lock does not count, since the commit
+  /// ts is chosen after prewrite has replaced it.
+  private static long limit(long ts, Lock lock) {
+    return lock.isPessimistic() || Timestamps.isAfter(lock.startTs(), ts) ? ts : lock.startTs();
+  }
+}

@@ -1,0 +1,122 @@
+package dev.cairn.backup.log;
+
+import dev.cairn.backup.format.BackupRecord;
+import dev.cairn.backup.format.DataFile;
+import dev.cairn.backup.format.FileRef;
+import dev.cairn.backup.format.FlushManifest;
+import dev.cairn.backup.format.JsonFile;
+import dev.cairn.backup.format.LogHeader;
+import dev.cairn.backup.format.RecordBatch;
+import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.base.bytes.RangeMax;
+import dev.cairn.mvcc.record.Timestamps;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Writes the flushes of one session to external storage: data files first, the manifest last.
+///
+/// Thread: the flush thread.
+final class FlushWriter {
+  private final ExternalStorage storage;
+  private final LogTask task;
+  private final long store;
+  private String previous = "";
+
+  /// What one flush writes.
+  record Content(
+      List<Subscription.Change> changes,
+      List<InitialScan.Result> scans,
+      List<RegionCheckpoint> checkpoints) {}
+
+  FlushWriter(ExternalStorage storage, LogTask task, long store) {
+    this.storage = storage;
+    this.task = task;
+    this.store = store;
+  }
+
+  /// Throws [FatalTaskException] unless the storage is the one in which the task was started.
+  void checkHeader() {
+    var header = JsonFile.read(storage, LogHeader.NAME, LogHeader.class);
+    if (header == null) {
+      throw new FatalTaskException(
+          "store %d cannot find %s in %s; all stores must share the storage, and it must not be deleted"
+              .formatted(store, LogHeader.NAME, storage.location()));
+    }
+    if (header.startTs() != task.startTs()) {
+      throw new FatalTaskException(
+          "%s holds the log of another task".formatted(storage.location()));
+    }
+  }
+
+  /// Returns the bytes written.
+  ///
+  /// @param flushTs a timestamp that no other flush of this store has; at least every stamp
+  long write(Content content, long flushTs) {
+    checkHeader();
+    var files = writeChanges(content.changes(), flushTs);
+    var images = new ArrayList<FlushManifest.Image>();
+    long maxTs = Timestamps.max(flushTs, maxCommitTs(content.changes()));
+    long scannedFromTs = 0;
+    for (var scan : content.scans()) {
+      scannedFromTs = Timestamps.max(scannedFromTs, scan.fromTs());
+      files.addAll(scan.files());
+      images.add(scan.image());
+      maxTs = Timestamps.max(maxTs, scan.maxTs());
+    }
+    var manifest =
+        new FlushManifest(
+            task.startTs(),
+            store,
+            flushTs,
+            maxTs,
+            files,
+            images,
+            byRange(content.checkpoints()),
+            previous,
+            scannedFromTs);
+    JsonFile.write(storage, manifest.objectName(), manifest);
+    previous = manifest.objectName();
+    return files.stream().mapToLong(FileRef::size).sum();
+  }
+
+  private List<FileRef> writeChanges(List<Subscription.Change> changes, long flushTs) {
+    var files = new ArrayList<FileRef>();
+    var batches = new ArrayList<RecordBatch>();
+    long bytes = 0;
+    for (int i = 0; i < changes.size(); i++) {
+      var change = changes.get(i);
+      batches.add(new RecordBatch(change.position(), change.stamp().value(), change.records()));
+      bytes += change.bytes();
+      if (bytes >= DataFile.TARGET_BYTES || i == changes.size() - 1) {
+        files.add(
+            DataFile.write(
+                storage, "log/data/%d/%016x-%d".formatted(store, flushTs, files.size()), batches));
+        batches.clear();
+        bytes = 0;
+      }
+    }
+    return files;
+  }
+
+  private static long maxCommitTs(List<Subscription.Change> changes) {
+    long max = 0;
+    for (var change : changes) {
+      for (var record : change.records()) {
+        if (record instanceof BackupRecord.Version version) {
+          max = Timestamps.max(max, version.commitTs());
+        }
+      }
+    }
+    return max;
+  }
+
+  /// Joins adjacent Regions with the same checkpoint, as all without locks have.
+  static List<FlushManifest.Checkpoint> byRange(List<RegionCheckpoint> checkpoints) {
+    var joined = new RangeMax<>(0L);
+    checkpoints.forEach(checkpoint -> joined.raise(checkpoint.region().range(), checkpoint.ts()));
+    return joined.spans().stream()
+        .filter(span -> span.value() != 0)
+        .map(span -> new FlushManifest.Checkpoint(span.range(), span.value()))
+        .toList();
+  }
+}

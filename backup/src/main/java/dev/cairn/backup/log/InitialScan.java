@@ -1,0 +1,137 @@
+package dev.cairn.backup.log;
+
+import dev.cairn.backup.format.FileRef;
+import dev.cairn.backup.format.FlushManifest;
+import dev.cairn.backup.scan.PairClassifier;
+import dev.cairn.backup.scan.RawScanner;
+import dev.cairn.backup.scan.SnapshotWriter;
+import dev.cairn.backup.scan.Versions;
+import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.Reads;
+import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.mvcc.command.SafePointCheck;
+import dev.cairn.mvcc.record.RecordException;
+import dev.cairn.mvcc.record.StoredKeys;
+import dev.cairn.mvcc.record.Timestamps;
+import dev.cairn.mvcc.record.WriteRecord;
+import java.util.List;
+import java.util.Optional;
+
+/// Copies what a new subscription cannot know to be in external storage: the versions after the
+/// task's checkpoint, and all data that no timestamp dates, which is raw pairs and imports.
+///
+/// Thread: the scan pool.
+final class InitialScan {
+  private final ExternalStorage storage;
+  private final RawFormat format;
+  private final LogTask task;
+  private final long store;
+  private long maxTs;
+
+  /// The files of a finished scan, which no manifest lists yet.
+  ///
+  /// @param maxTs at least every stamp and commit ts in them
+  /// @param fromTs the checkpoint that the scan started from
+  record Result(FlushManifest.Image image, List<FileRef> files, long maxTs, long fromTs) {}
+
+  /// Unwinds a scan whose subscription has ended.
+  private static final class Aborted extends RuntimeException {
+    private static final long serialVersionUID = 1;
+  }
+
+  InitialScan(ExternalStorage storage, RawFormat format, LogTask task, long store) {
+    this.storage = storage;
+    this.format = format;
+    this.task = task;
+    this.store = store;
+  }
+
+  /// Returns empty if the subscription ended or its data was removed meanwhile.
+  Optional<Result> run(Subscription subscription, Subscription.Start start) {
+    var view = start.view();
+    var range = view.region().range();
+    long stamp = start.stamp().value();
+    maxTs = stamp;
+    var name =
+        "log/data/%d/%016x-scan-%d-%d"
+            .formatted(store, stamp, view.region().id(), start.position().index());
+    var writer = new SnapshotWriter(storage, name, start.position(), stamp);
+    Runnable checkActive =
+        () -> {
+          if (!subscription.isActive()) {
+            throw new Aborted();
+          }
+        };
+    try (var snapshot = subscription.takeSnapshot()) {
+      if (snapshot == null) {
+        return Optional.empty();
+      }
+      RawScanner.scan(
+          snapshot,
+          range,
+          format,
+          record -> {
+            checkActive.run();
+            writer.accept(record);
+          });
+      scanVersions(snapshot, range, writer, checkActive);
+    } catch (Aborted _) {
+      return Optional.empty();
+    } catch (RecordException e) {
+      // A replica that is being removed loses data under its snapshot.
+      if (view.confirm() != null) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+    if (view.confirm() != null) {
+      return Optional.empty();
+    }
+    if (format != RawFormat.V1TTL && SafePointCheck.range(view, range, task.checkpoint()) != null) {
+      // Not fatal at once: PD may have a newer checkpoint than the one that this scan started from.
+      throw new CairnException(
+          ErrorCode.REQUEST_FAILED,
+          "the GC safe point has passed the log backup checkpoint " + task.checkpoint());
+    }
+    var image = new FlushManifest.Image(range, start.position(), stamp);
+    return Optional.of(new Result(image, writer.finish(), maxTs, task.checkpoint()));
+  }
+
+  private void scanVersions(
+      Reads reads, KeyRange range, SnapshotWriter writer, Runnable checkActive) {
+    var classifier = new PairClassifier(format);
+    Key finished = null;
+    try (var cursor = reads.cursor(ColumnFamily.WRITE, range)) {
+      for (boolean more = cursor.seekToFirst(); more; more = cursor.next()) {
+        checkActive.run();
+        byte[] key = cursor.key();
+        if (!classifier.hasTxnShape(ColumnFamily.WRITE, key)
+            || (finished != null && StoredKeys.isVersionOf(key, finished))) {
+          continue;
+        }
+        var record = WriteRecord.decode(key, cursor.value());
+        if (!record.kind().isChange()) {
+          continue;
+        }
+        long commitTs = StoredKeys.timestamp(key);
+        boolean isNew = Timestamps.isAfter(commitTs, task.checkpoint());
+        // An import can arrive after the checkpoint has passed its commit ts.
+        boolean isImport =
+            record.startTs() == commitTs && Timestamps.isAfter(commitTs, task.startTs());
+        if (isNew || (isImport && record.isValidAt(task.checkpoint()))) {
+          writer.accept(
+              Versions.of(key, record, valueKey -> reads.get(ColumnFamily.DEFAULT, valueKey)));
+          maxTs = Timestamps.max(maxTs, commitTs);
+        }
+        if (!isNew) {
+          finished = StoredKeys.key(key);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,340 @@
+package dev.cairn.backup.log;
+
+import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.base.env.Loop;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One uninterrupted run of a task on a store: decides when to flush, and takes each flush through
+/// its steps. At most one flush runs at a time.
+///
+/// Thread: the worker's loop.
+final class LogSession implements Subscriptions.Scanner {
+  private static final Logger log = LoggerFactory.getLogger(LogSession.class);
+
+  /// The interval of stamps, which is the precision of a point in time for raw data.
+  private static final Duration TICK = Duration.ofMillis(250);
+
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
+
+  /// The task is paused once storage has failed for this long without a successful flush.
+  private static final Duration FAILING_MAX = Duration.ofMinutes(5);
+
+  private final LogBackupWorker.Dependencies deps;
+  private final Threads threads;
+  private final Listener listener;
+  private final LogBackupStats stats;
+  private final ExternalStorage storage;
+  private final StampClock stamps;
+  private final BufferQuota quota;
+  private final Subscriptions subscriptions;
+  private final CheckpointResolver resolver;
+  private final FlushWriter writer;
+  private final FlushWaiters waiters;
+  private LogTask task;
+  private State state = State.STARTING;
+  private int unreadyRegions;
+  private long nextFlushNanos;
+  private long retryNanos;
+  private long failingSinceNanos;
+  private String error = "";
+
+  private enum State {
+    STARTING("checking the storage"),
+    IDLE("waiting to flush"),
+    RESOLVING("computing checkpoints"),
+    UPLOADING("writing to the storage"),
+    CLOSED("stopped");
+
+    private final String description;
+
+    State(String description) {
+      this.description = description;
+    }
+  }
+
+  /// The worker's threads.
+  record Threads(Loop loop, Executor flush, Executor scan) {}
+
+  /// Receives the session's results, on the loop.
+  interface Listener {
+    /// A flush is durable. The future completes once PD was told, or could not be.
+    CompletableFuture<?> onFlushed(FlushWriter.Content content);
+
+    /// The task must be paused; the listener closes the session.
+    void onFatal(String error);
+  }
+
+  /// A flush's content, frozen when every Region that the store led was ready or not.
+  private record Frozen(FlushWriter.Content content, boolean isComplete) {}
+
+  /// @param storage is closed with the session
+  LogSession(
+      LogBackupWorker.Dependencies deps,
+      Threads threads,
+      LogTask task,
+      ExternalStorage storage,
+      LogBackupStats stats,
+      Listener listener) {
+    this.deps = deps;
+    this.threads = threads;
+    this.task = task;
+    this.storage = storage;
+    this.stats = stats;
+    this.listener = listener;
+    this.stamps = new StampClock(threads.loop(), deps.pd());
+    this.quota = new BufferQuota(() -> deps.limits().get().memoryBytes());
+    var context =
+        new Subscription.Context(
+            new ChangeDecoder(deps.format()), stamps, quota, LogSession::onDropped);
+    this.subscriptions = new Subscriptions(deps.store(), context, this);
+    this.resolver =
+        new CheckpointResolver(deps.store(), deps.locks(), deps.format(), threads.flush());
+    this.writer = new FlushWriter(storage, task, deps.store().id());
+    this.waiters = new FlushWaiters(task.name());
+    this.retryNanos = now();
+    this.nextFlushNanos = now() + task.flushInterval().toNanos();
+  }
+
+  void start() {
+    var _ =
+        CompletableFuture.runAsync(writer::checkHeader, threads.flush())
+            .whenCompleteAsync(
+                (_, failure) -> {
+                  if (state == State.STARTING) {
+                    state = State.IDLE;
+                    if (failure != null) {
+                      onFailure(failure);
+                    }
+                    tick();
+                  }
+                },
+                threads.loop()::execute);
+  }
+
+  /// Takes PD's newer view of the same task.
+  void update(LogTask newer) {
+    task = newer;
+  }
+
+  LogTask task() {
+    return task;
+  }
+
+  /// The last failure since the last successful flush, or empty.
+  String error() {
+    return error;
+  }
+
+  FlushWaiters waiters() {
+    return waiters;
+  }
+
+  boolean isFlushing() {
+    return state == State.RESOLVING || state == State.UPLOADING;
+  }
+
+  /// How far a pending force flush has come.
+  String describeProgress() {
+    return "%s; %d regions wait for their initial scan, %d bytes are buffered%s"
+        .formatted(
+            state.description,
+            unreadyRegions,
+            quota.used(),
+            error.isEmpty() ? "" : "; last error: " + error);
+  }
+
+  private void tick() {
+    if (state == State.CLOSED) {
+      return;
+    }
+    // After a failure, the next successful tick dates the changes.
+    var _ = stamps.tick();
+    advance();
+    stats.bufferedBytes.set(quota.used());
+    stats.waiters.set(waiters.size());
+    threads.loop().schedule(TICK, this::tick);
+  }
+
+  /// Subscribes to new Regions and starts a flush if one is due.
+  void advance() {
+    if (state == State.STARTING || state == State.CLOSED) {
+      return;
+    }
+    unreadyRegions = subscriptions.refresh();
+    if (now() - retryNanos >= 0) {
+      subscriptions.subscribe();
+    }
+    flushIfDue();
+  }
+
+  private void flushIfDue() {
+    boolean isDue =
+        now() - retryNanos >= 0
+            && (now() - nextFlushNanos >= 0 || quota.needsFlush(subscriptions.scanningBytes()));
+    if (state == State.IDLE && (isDue || (waiters.needFlush() && unreadyRegions == 0))) {
+      flush();
+    }
+  }
+
+  private void flush() {
+    state = State.RESOLVING;
+    waiters.onFlushStarted();
+    nextFlushNanos = now() + task.flushInterval().toNanos();
+    Executor onLoop = threads.loop()::execute;
+    var _ =
+        stamps
+            .tick()
+            .thenCompose(now -> resolver.resolve(subscriptions.ready(), now))
+            .thenComposeAsync(this::freezeAndUpload, onLoop)
+            .thenComposeAsync(this::onDurable, onLoop)
+            .whenCompleteAsync(this::onFlushEnded, onLoop);
+  }
+
+  /// The buffers are taken after the checkpoints are computed, so they hold all that those cover.
+  private CompletableFuture<Frozen> freezeAndUpload(List<RegionCheckpoint> checkpoints) {
+    if (state == State.CLOSED) {
+      return CompletableFuture.failedFuture(new CancellationException());
+    }
+    state = State.UPLOADING;
+    unreadyRegions = subscriptions.refresh();
+    var frozen = new Frozen(subscriptions.freeze(checkpoints), unreadyRegions == 0);
+    return stamps
+        .tick()
+        .thenApplyAsync(
+            flushTs -> {
+              stats.flushedBytes.addAndGet(writer.write(frozen.content(), flushTs));
+              return frozen;
+            },
+            threads.flush());
+  }
+
+  private CompletableFuture<Frozen> onDurable(Frozen frozen) {
+    if (state == State.CLOSED) {
+      return CompletableFuture.completedFuture(frozen);
+    }
+    subscriptions.onFlushed(frozen.content());
+    stats.flushes.incrementAndGet();
+    // Flushes can succeed while a scan keeps failing.
+    if (frozen.isComplete()) {
+      error = "";
+    }
+    return listener.onFlushed(frozen.content()).handle((_, _) -> frozen);
+  }
+
+  private void onFlushEnded(Frozen frozen, @Nullable Throwable failure) {
+    if (state == State.CLOSED) {
+      return;
+    }
+    state = State.IDLE;
+    if (failure == null) {
+      // A Region may have had no leader when the content was frozen, as just after a split.
+      waiters.onFlushed(frozen.isComplete() && subscriptions.allScansAreDurable());
+    } else {
+      waiters.onFlushFailed(describe(failure));
+      nextFlushNanos = now();
+      onFailure(failure);
+    }
+    advance();
+  }
+
+  @Override
+  public CompletableFuture<Optional<InitialScan.Result>> scan(Subscription subscription) {
+    Executor onLoop = threads.loop()::execute;
+    return subscription
+        .started()
+        .thenComposeAsync(
+            start ->
+                start.isEmpty()
+                    ? CompletableFuture.completedFuture(Optional.<InitialScan.Result>empty())
+                    : scan(subscription, start.get()),
+            onLoop)
+        .handleAsync(
+            (result, failure) -> {
+              if (failure != null) {
+                onFailure(failure);
+                return Optional.empty();
+              }
+              result.ifPresent(_ -> stats.scans.incrementAndGet());
+              return result;
+            },
+            onLoop);
+  }
+
+  private CompletableFuture<Optional<InitialScan.Result>> scan(
+      Subscription subscription, Subscription.Start start) {
+    var scan = new InitialScan(storage, deps.format(), task, deps.store().id());
+    return stamps.tick().thenApplyAsync(_ -> scan.run(subscription, start), threads.scan());
+  }
+
+  @Override
+  public void onAbandoned(long region) {
+    waiters.failAll(
+        "region %d left this store before its changes were recorded; flush its new leader"
+            .formatted(region));
+  }
+
+  @Override
+  public void onIdle() {
+    unreadyRegions = subscriptions.refresh();
+    flushIfDue();
+  }
+
+  private static void onDropped(String reason) {
+    log.atWarn()
+        .addKeyValue("reason", reason)
+        .log("log backup cannot buffer a change; the region will be scanned again");
+  }
+
+  private void onFailure(Throwable failure) {
+    if (state == State.CLOSED) {
+      return;
+    }
+    var cause = unwrap(failure);
+    stats.failures.incrementAndGet();
+    retryNanos = now() + RETRY_DELAY.toNanos();
+    if (error.isEmpty()) {
+      failingSinceNanos = now();
+      log.atWarn()
+          .addKeyValue("task", task.name())
+          .addKeyValue("reason", describe(cause))
+          .log("log backup failed; retrying");
+    }
+    error = describe(cause);
+    if (cause instanceof FatalTaskException || now() - failingSinceNanos > FAILING_MAX.toNanos()) {
+      listener.onFatal(error);
+    }
+  }
+
+  private static Throwable unwrap(Throwable failure) {
+    var cause = failure.getCause();
+    return failure instanceof CompletionException && cause != null ? cause : failure;
+  }
+
+  static String describe(Throwable failure) {
+    var cause = unwrap(failure);
+    return cause.getMessage() == null ? cause.toString() : cause.getMessage();
+  }
+
+  private long now() {
+    return deps.env().clock().monotonicNanos();
+  }
+
+  /// Drops the buffers and fails all force flushes with `reason`.
+  void close(String reason) {
+    state = State.CLOSED;
+    subscriptions.close();
+    waiters.failAll(reason);
+    stats.bufferedBytes.set(0);
+    stats.waiters.set(0);
+    var _ = CompletableFuture.runAsync(storage::close, threads.flush());
+  }
+}

@@ -1,0 +1,201 @@
+package dev.cairn.backup.restore;
+
+import dev.cairn.backup.format.BackupRecord;
+import dev.cairn.backup.format.DataFile;
+import dev.cairn.backup.format.FileRef;
+import dev.cairn.backup.format.FullManifest.Segment;
+import dev.cairn.backup.format.Position;
+import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.engine.Engine;
+import dev.cairn.mvcc.record.Timestamps;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+
+/// A full backup with a log backup folded over it. Thread-safe once built.
+///
+/// The log's winners are in a [WinnerTable]. Most segments stay in external storage and are merged
+/// with the table when they are read. A segment is *absorbed* into the table instead if it becomes
+/// several parts, each of which would have to read all its files, or if the log has an imported
+/// version that may be older than the segment's.
+final class LogFold {
+  private final FullBackupReader full;
+  private final FoldRules rules;
+  private final WinnerTable winners;
+  private final List<RestoreSource.Part> parts = new ArrayList<>();
+
+  /// The start keys of the segments that are absorbed.
+  private final Set<Key> absorbed = new HashSet<>();
+
+  /// The start keys of the segments for which the log has records that count.
+  private final Set<Key> changed = new HashSet<>();
+
+  private final List<String> warnings = new ArrayList<>();
+  private boolean hasRaw;
+
+  private interface RecordVisitor {
+    void visit(BackupRecord record, Position position, long stamp);
+  }
+
+  private LogFold(FullBackupReader full, long ts, Engine scratch) {
+    this.full = full;
+    this.rules = new FoldRules(full, ts);
+    this.winners = new WinnerTable(scratch);
+    this.hasRaw = full.manifest().segments().stream().anyMatch(segment -> segment.rawPairs() > 0);
+  }
+
+  static LogFold of(
+      FullBackupReader full, ExternalStorage log, long ts, Engine scratch, long partBytes) {
+    var index = LogIndex.read(log);
+    var manifest = full.manifest();
+    var window = RestoreWindow.of(manifest, index);
+    window.require(ts);
+    var fold = new LogFold(full, ts, scratch);
+    var files = new LinkedHashMap<String, FileRef>();
+    // Flushes after `ts` count too: they may have late commits, imports and a former leader's tail.
+    for (var flush : index.flushes()) {
+      if (Timestamps.isAfter(flush.maxTs(), manifest.backupTs())) {
+        flush.images().forEach(fold.rules::addImage);
+        flush.files().forEach(file -> files.put(file.name(), file));
+      }
+    }
+    for (var file : files.values()) {
+      if (file.hasRangeDeletions()) {
+        visit(log, file, fold.rules::addRangeDeletion);
+      }
+    }
+    var afterBackup = new RestoreWindow(manifest.finishedTs(), window.to(), window.lostManifest());
+    for (var file : files.values()) {
+      visit(
+          log,
+          file,
+          (record, position, stamp) -> {
+            if (fold.rules.isIrreversible(record, position, stamp)) {
+              afterBackup.require(ts);
+            }
+            fold.add(record, position, stamp);
+          });
+    }
+    fold.winners.flush();
+    manifest.segments().forEach(segment -> fold.plan(segment, partBytes));
+    index.rawGapStart(ts).ifPresent(start -> fold.warnOfRawGap(start, ts));
+    return fold;
+  }
+
+  private void warnOfRawGap(long start, long ts) {
+    long since = Timestamps.max(start, full.manifest().backupTs());
+    if (hasRaw && Timestamps.isBefore(since, ts)) {
+      warnings.add(
+          "some raw keys may have their values from as early as %s, because the log was paused or their Region changed its leader or range at about the requested time"
+              .formatted(RestoreWindow.describe(since)));
+    }
+  }
+
+  List<String> warnings() {
+    return List.copyOf(warnings);
+  }
+
+  private static void visit(ExternalStorage log, FileRef file, RecordVisitor visitor) {
+    for (var batch : DataFile.read(log, file)) {
+      for (int i = 0; i < batch.records().size(); i++) {
+        visitor.visit(batch.records().get(i), batch.position().plus(i), batch.stamp());
+      }
+    }
+  }
+
+  private void add(BackupRecord record, Position position, long stamp) {
+    hasRaw |= record instanceof BackupRecord.Raw;
+    if (rules.counts(record, position, stamp)) {
+      winners.offer(record, position);
+      var segment = full.segmentOf(WinnerTable.keyOf(record)).range().start();
+      changed.add(segment);
+      if (record instanceof BackupRecord.Version version
+          && version.imported()
+          && !replacesBackup(version)) {
+        absorbed.add(segment);
+      }
+    }
+  }
+
+  /// Whether a winner of the log is certainly newer than what the full backup has for its key.
+  private boolean replacesBackup(BackupRecord winner) {
+    return !(winner instanceof BackupRecord.Version version)
+        || Timestamps.isAfter(version.commitTs(), full.manifest().backupTs());
+  }
+
+  private void plan(Segment segment, long partBytes) {
+    var range = segment.range();
+    long logBytes = liveBytes(range);
+    long bytes = logBytes + RestoreSource.dataBytes(segment);
+    if (logBytes > partBytes / 2 && bytes > partBytes + partBytes / 2) {
+      absorbed.add(range.start());
+    }
+    if (!absorbed.contains(range.start())) {
+      parts.add(new RestoreSource.Part(range, bytes));
+      return;
+    }
+    full.read(
+        segment,
+        record -> {
+          if (rules.survives(record, segment.position())) {
+            winners.offer(record, segment.position());
+          }
+        });
+    winners.flush();
+    var splitter = new PartSplitter(partBytes);
+    scanLive(range, splitter);
+    splitter.split(range).forEach(part -> parts.add(new RestoreSource.Part(part, liveBytes(part))));
+  }
+
+  private long liveBytes(KeyRange range) {
+    var bytes = new LongAdder();
+    scanLive(range, record -> bytes.add(record.size()));
+    return bytes.sum();
+  }
+
+  private void scanLive(KeyRange range, Consumer<BackupRecord> sink) {
+    winners.scan(
+        range,
+        record -> {
+          if (WinnerTable.valueOf(record) != null) {
+            sink.accept(record);
+          }
+        });
+  }
+
+  List<RestoreSource.Part> parts() {
+    return List.copyOf(parts);
+  }
+
+  /// Passes the live records in the range of a part to `sink`.
+  void read(KeyRange part, Consumer<BackupRecord> sink) {
+    var segment = full.segmentOf(part.start());
+    if (absorbed.contains(segment.range().start())) {
+      scanLive(part, sink);
+      return;
+    }
+    boolean hasRivals = changed.contains(segment.range().start());
+    full.read(
+        segment,
+        record -> {
+          var rival = hasRivals ? winners.rivalOf(record) : null;
+          if ((rival == null || !replacesBackup(rival))
+              && rules.survives(record, segment.position())) {
+            sink.accept(record);
+          }
+        });
+    scanLive(
+        part,
+        record -> {
+          if (replacesBackup(record)) {
+            sink.accept(record);
+          }
+        });
+  }
+}

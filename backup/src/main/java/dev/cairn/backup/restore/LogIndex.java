@@ -1,0 +1,193 @@
+package dev.cairn.backup.restore;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.cairn.backup.format.FlushManifest;
+import dev.cairn.backup.format.JsonFile;
+import dev.cairn.backup.format.LogHeader;
+import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.StorageException;
+import dev.cairn.base.bytes.Printable;
+import dev.cairn.base.bytes.RangeMax;
+import dev.cairn.mvcc.record.Timestamps;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/// The header and the flush manifests of a log backup, as of one moment. Immutable.
+public final class LogIndex {
+  static final String DATA_DIRECTORY = "log/data/";
+
+  private static final Pattern MANIFEST_NAME =
+      Pattern.compile(FlushManifest.DIRECTORY + "([0-9a-f]{16})-[0-9]+");
+
+  private final LogHeader header;
+  private final List<FlushManifest> flushes;
+  private final List<Gap> gaps;
+
+  /// A flush manifest that is missing although the log was not truncated that far.
+  ///
+  /// @param successor the flush that names it as its previous one
+  public record Gap(String name, long flushTs, FlushManifest successor) {}
+
+  private LogIndex(LogHeader header, NavigableMap<String, FlushManifest> byName) {
+    this.header = header;
+    this.flushes = List.copyOf(byName.values());
+    this.gaps =
+        flushes.stream()
+            .filter(flush -> !flush.previous().isEmpty() && !byName.containsKey(flush.previous()))
+            .map(flush -> new Gap(flush.previous(), flushTs(flush.previous()), flush))
+            .filter(gap -> Timestamps.isAfter(gap.flushTs(), header.truncatedTs()))
+            .sorted(Comparator.comparing(Gap::name))
+            .toList();
+  }
+
+  /// Reads the index, also while stores flush. Throws [StorageException] if there is no log backup
+  /// or a manifest is invalid. A lost manifest is not an error here; see [#gaps].
+  public static LogIndex read(ExternalStorage log) {
+    long taskStartTs = readHeader(log).startTs();
+    var byName = new TreeMap<String, FlushManifest>();
+    var pending = new ArrayDeque<>(log.list(FlushManifest.DIRECTORY));
+    var seen = new HashSet<>(pending);
+    while (!pending.isEmpty()) {
+      var name = pending.remove();
+      var flush = JsonFile.read(log, name, FlushManifest.class);
+      if (flush != null) {
+        validate(flush, name, taskStartTs, log);
+        byName.put(name, flush);
+        // A listing is not atomic, so it may have a flush without the previous one.
+        if (!flush.previous().isEmpty() && seen.add(flush.previous())) {
+          pending.add(flush.previous());
+        }
+      }
+    }
+    // A truncation writes the header first, so this one accounts for all that it has deleted.
+    return new LogIndex(readHeader(log), byName);
+  }
+
+  private static LogHeader readHeader(ExternalStorage log) {
+    var header = JsonFile.read(log, LogHeader.NAME, LogHeader.class);
+    if (header == null) {
+      throw new StorageException(
+          "there is no log backup in " + log.location() + ": " + LogHeader.NAME + " is missing");
+    }
+    return header;
+  }
+
+  private static void validate(
+      FlushManifest flush, String name, long taskStartTs, ExternalStorage log) {
+    var where = "flush manifest " + name + " in " + log.location();
+    if (flush.taskStartTs() != taskStartTs) {
+      throw new StorageException(
+          where
+              + " belongs to another log backup task, which started at "
+              + RestoreWindow.describe(flush.taskStartTs())
+              + "; this one started at "
+              + RestoreWindow.describe(taskStartTs));
+    }
+    if (!flush.objectName().equals(name)) {
+      throw new StorageException(where + " was written as " + flush.objectName());
+    }
+    var previous = flush.previous();
+    if (!previous.isEmpty()
+        && (!MANIFEST_NAME.matcher(previous).matches() || previous.compareTo(name) >= 0)) {
+      throw new StorageException(where + " does not name an earlier flush as its previous one");
+    }
+    for (var file : flush.files()) {
+      if (!file.name().startsWith(DATA_DIRECTORY) || file.name().contains("/../")) {
+        throw new StorageException(
+            where
+                + " lists a file outside "
+                + DATA_DIRECTORY
+                + ": "
+                + Printable.of(file.name().getBytes(UTF_8)));
+      }
+    }
+  }
+
+  private static long flushTs(String manifestName) {
+    int start = FlushManifest.DIRECTORY.length();
+    return Long.parseUnsignedLong(manifestName, start, manifestName.indexOf('-', start), 16);
+  }
+
+  /// Whether a flush and everything in it date from `ts` or earlier.
+  static boolean endsBy(FlushManifest flush, long ts) {
+    return !Timestamps.isAfter(Timestamps.max(flush.maxTs(), flush.flushTs()), ts);
+  }
+
+  public LogHeader header() {
+    return header;
+  }
+
+  /// The flushes in the order of their flush ts.
+  public List<FlushManifest> flushes() {
+    return flushes;
+  }
+
+  /// The manifests that are known to be lost, oldest first. The loss of the last manifest of a
+  /// store's session shows only in [#firstUnsupportedScan].
+  public List<Gap> gaps() {
+    return gaps;
+  }
+
+  /// The timestamp up to which the whole key space was flushed, regardless of [#gaps].
+  public long checkpoint() {
+    return checkpointBefore(Timestamps.MAX);
+  }
+
+  /// The checkpoint according to the flushes before `flushTs`.
+  long checkpointBefore(long flushTs) {
+    var checkpoints = initialCheckpoints();
+    for (var flush : flushes) {
+      if (Timestamps.isBefore(flush.flushTs(), flushTs)) {
+        flush.checkpoints().forEach(reached -> checkpoints.raise(reached.range(), reached.ts()));
+      }
+    }
+    return checkpoints.min();
+  }
+
+  /// The first flush with a scan that started from a checkpoint after `ts` which the flushes before
+  /// it do not reach. Such a scan left out versions that were in a manifest that is now lost.
+  Optional<FlushManifest> firstUnsupportedScan(long ts) {
+    var checkpoints = initialCheckpoints();
+    for (var flush : flushes) {
+      long from = flush.scannedFromTs();
+      if (Timestamps.isAfter(from, ts) && Timestamps.isAfter(from, checkpoints.min())) {
+        return Optional.of(flush);
+      }
+      flush.checkpoints().forEach(reached -> checkpoints.raise(reached.range(), reached.ts()));
+    }
+    return Optional.empty();
+  }
+
+  /// Whether the raw writes just before `ts` may be missing for some keys, because an image follows
+  /// `ts` before their checkpoint has reached it. If so, the oldest such checkpoint.
+  OptionalLong rawGapStart(long ts) {
+    var checkpoints = initialCheckpoints();
+    long start = ts;
+    for (var flush : flushes) {
+      for (var image : flush.images()) {
+        if (Timestamps.isAfter(image.stamp(), ts) && Timestamps.isBefore(checkpoints.min(), ts)) {
+          for (var span : checkpoints.spans()) {
+            if (span.range().overlaps(image.range()) && Timestamps.isBefore(span.value(), start)) {
+              start = span.value();
+            }
+          }
+        }
+      }
+      flush.checkpoints().forEach(reached -> checkpoints.raise(reached.range(), reached.ts()));
+    }
+    return start == ts ? OptionalLong.empty() : OptionalLong.of(start);
+  }
+
+  /// A truncation never passes the checkpoint, so its timestamp stands in for what it deleted.
+  private RangeMax<Long> initialCheckpoints() {
+    return new RangeMax<>(Timestamps.max(header.startTs(), header.truncatedTs()));
+  }
+}

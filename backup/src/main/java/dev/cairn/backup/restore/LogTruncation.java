@@ -1,0 +1,135 @@
+package dev.cairn.backup.restore;
+
+import dev.cairn.backup.format.FlushManifest;
+import dev.cairn.backup.format.JsonFile;
+import dev.cairn.backup.format.LogHeader;
+import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.StorageException;
+import dev.cairn.mvcc.record.Timestamps;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// Deletes the old part of a log backup. It may run while stores flush, but only once at a time.
+///
+/// The order of its steps makes it repeatable after a crash: it writes the header, then a journal
+/// of the data files to delete, and then deletes manifests, data files and the journal.
+public final class LogTruncation {
+  static final String JOURNAL_NAME = "log/truncation.meta";
+
+  private static final Pattern DATA_NAME =
+      Pattern.compile(LogIndex.DATA_DIRECTORY + "([0-9]+)/([0-9a-f]{16})-.*");
+
+  /// What a truncation deleted, or would delete in a dry run.
+  ///
+  /// @param truncatedTs the log's truncation point afterwards
+  /// @param files the data files of the deleted flushes
+  /// @param bytes the size of `files`
+  /// @param leftovers the deleted data files that no manifest listed
+  public record Result(long truncatedTs, int flushes, int files, long bytes, int leftovers) {}
+
+  /// The data files that an unfinished truncation is deleting.
+  record Journal(List<String> files) {}
+
+  private LogTruncation() {}
+
+  /// Deletes the flushes whose flush ts and contents date from `untilTs` or earlier. Afterwards the
+  /// log continues only full backups from `untilTs` on. Throws [StorageException], with nothing
+  /// changed, if `untilTs` is after the log's checkpoint.
+  public static Result truncate(ExternalStorage log, long untilTs, boolean dryRun) {
+    var index = LogIndex.read(log);
+    long checkpoint = index.checkpoint();
+    if (Timestamps.isAfter(untilTs, checkpoint)) {
+      throw new StorageException(
+          "cannot truncate the log backup up to %s: that is after its checkpoint, %s"
+              .formatted(RestoreWindow.describe(untilTs), RestoreWindow.describe(checkpoint)));
+    }
+    var old = obsoleteFlushes(index, untilTs);
+    var oldNames = old.stream().map(FlushManifest::objectName).collect(Collectors.toSet());
+    var sizes = new TreeMap<String, Long>();
+    old.forEach(flush -> flush.files().forEach(file -> sizes.put(file.name(), file.size())));
+    // A flush that is retried may list the files of an earlier attempt.
+    index.flushes().stream()
+        .filter(flush -> !oldNames.contains(flush.objectName()))
+        .forEach(flush -> flush.files().forEach(file -> sizes.remove(file.name())));
+    var leftovers = leftovers(log, index, untilTs);
+    long truncatedTs = Timestamps.max(untilTs, index.header().truncatedTs());
+    if (!dryRun) {
+      var files = new ArrayList<>(sizes.keySet());
+      files.addAll(leftovers);
+      writeHeader(log, index.header(), truncatedTs);
+      JsonFile.write(log, JOURNAL_NAME, new Journal(files));
+      old.forEach(flush -> log.delete(flush.objectName()));
+      files.forEach(log::delete);
+      log.delete(JOURNAL_NAME);
+    }
+    long bytes = sizes.values().stream().mapToLong(Long::longValue).sum();
+    return new Result(truncatedTs, old.size(), sizes.size(), bytes, leftovers.size());
+  }
+
+  /// Spares a store's newest flush if it has a scan. The store may take that flush for failed, and
+  /// list the files of the scan again in its next one.
+  private static List<FlushManifest> obsoleteFlushes(LogIndex index, long untilTs) {
+    var newest = new HashMap<Long, Long>();
+    index.flushes().forEach(flush -> newest.put(flush.store(), flush.flushTs()));
+    return index.flushes().stream()
+        .filter(flush -> LogIndex.endsBy(flush, untilTs))
+        .filter(flush ->
+            flush.images().isEmpty() || newest.getOrDefault(flush.store(), 0L) != flush.flushTs())
+        .toList();
+  }
+
+  private static void writeHeader(ExternalStorage log, LogHeader old, long truncatedTs) {
+    var header =
+        new LogHeader(old.clusterId(), old.rawFormat(), old.task(), old.startTs(), truncatedTs);
+    JsonFile.write(log, LogHeader.NAME, header);
+  }
+
+  /// The unlisted files that no manifest will ever list: those of an interrupted truncation, and
+  /// old ones of a session that has ended. Age alone proves nothing, as a scan can take any time.
+  private static List<String> leftovers(ExternalStorage log, LogIndex index, long untilTs) {
+    var journal = JsonFile.read(log, JOURNAL_NAME, Journal.class);
+    var interrupted = new HashSet<>(journal == null ? List.of() : journal.files());
+    var listed = new HashSet<String>();
+    index.flushes().forEach(flush -> flush.files().forEach(file -> listed.add(file.name())));
+    var ended = endedSessions(index);
+    return log.list(LogIndex.DATA_DIRECTORY).stream()
+        .filter(name -> !listed.contains(name))
+        .filter(name -> interrupted.contains(name) || isAbandoned(name, ended, untilTs))
+        .toList();
+  }
+
+  private static boolean isAbandoned(String name, Map<String, Long> ended, long untilTs) {
+    var parts = DATA_NAME.matcher(name);
+    if (!parts.matches()) {
+      return false;
+    }
+    long ts = Long.parseUnsignedLong(parts.group(2), 16);
+    return Timestamps.isBefore(ts, untilTs)
+        && Timestamps.isBefore(ts, ended.getOrDefault(parts.group(1), 0L));
+  }
+
+  /// For each store, a timestamp before which all its files are from sessions that have ended.
+  ///
+  /// A flush without a previous one starts a new session only if it follows a flush that has one.
+  /// Otherwise it may be the retry of a first flush. The new session may have written files long
+  /// before its first flush, so the bound is a flush of the old one.
+  private static Map<String, Long> endedSessions(LogIndex index) {
+    var continued = new HashMap<String, Long>();
+    var ended = new HashMap<String, Long>();
+    for (var flush : index.flushes()) {
+      var store = Long.toString(flush.store());
+      if (flush.previous().isEmpty()) {
+        ended.put(store, continued.getOrDefault(store, 0L));
+      } else {
+        continued.put(store, flush.flushTs());
+      }
+    }
+    return ended;
+  }
+}

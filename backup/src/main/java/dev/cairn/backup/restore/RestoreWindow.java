@@ -1,0 +1,85 @@
+package dev.cairn.backup.restore;
+
+import dev.cairn.backup.format.FlushManifest;
+import dev.cairn.backup.format.FullManifest;
+import dev.cairn.backup.format.LogHeader;
+import dev.cairn.backup.storage.StorageException;
+import dev.cairn.mvcc.record.Timestamps;
+import java.time.Instant;
+
+/// The timestamps that a full backup and a log backup can restore together.
+///
+/// @param from the first one
+/// @param to the last one; before `from` if there is none
+/// @param lostManifest the missing flush manifest that ends the window early, or empty
+public record RestoreWindow(long from, long to, String lostManifest) {
+  /// Throws [StorageException] if the log does not continue the full backup.
+  public static RestoreWindow of(FullManifest full, LogIndex log) {
+    requireContinuation(full, log.header());
+    boolean hasRaw = full.segments().stream().anyMatch(segment -> segment.rawPairs() > 0);
+    long from = hasRaw ? full.finishedTs() : full.backupTs();
+    var scan = log.firstUnsupportedScan(full.backupTs());
+    long scanTs = scan.map(FlushManifest::flushTs).orElse(Timestamps.MAX);
+    for (var gap : log.gaps()) {
+      if (!LogIndex.endsBy(gap.successor(), full.backupTs())
+          && Timestamps.isBefore(gap.flushTs(), scanTs)) {
+        // The later checkpoints of every store may rely on the lost flush.
+        return new RestoreWindow(from, log.checkpointBefore(gap.flushTs()), gap.name());
+      }
+    }
+    var lost = scan.map(flush -> "that precedes " + flush.objectName()).orElse("");
+    return new RestoreWindow(from, log.checkpointBefore(scanTs), lost);
+  }
+
+  private static void requireContinuation(FullManifest full, LogHeader log) {
+    if (full.clusterId() != log.clusterId()) {
+      throw new StorageException(
+          "the full backup is of cluster %s, but the log backup is of cluster %s"
+              .formatted(
+                  Long.toUnsignedString(full.clusterId()), Long.toUnsignedString(log.clusterId())));
+    }
+    if (full.rawFormat() != log.rawFormat()) {
+      throw new StorageException(
+          "the full backup has raw format %s, but the log backup has %s"
+              .formatted(full.rawFormat(), log.rawFormat()));
+    }
+    long logStart = Timestamps.max(log.startTs(), log.truncatedTs());
+    if (Timestamps.isBefore(full.backupTs(), logStart)) {
+      throw new StorageException(
+          "the full backup was taken at %s, but the log backup %s %s; use a later full backup"
+              .formatted(
+                  describe(full.backupTs()),
+                  logStart == log.startTs() ? "starts at" : "is truncated up to",
+                  describe(logStart)));
+    }
+  }
+
+  /// Throws a [StorageException] that names the window unless `ts` is in it.
+  public void require(long ts) {
+    if (!Timestamps.isBefore(ts, from) && !Timestamps.isAfter(ts, to)) {
+      return;
+    }
+    var problem =
+        Timestamps.isAfter(from, to)
+            ? "the recoverable window is empty: it would start at %s, but the log is complete only up to %s"
+            : "it is outside the recoverable window, from %s to %s";
+    throw new StorageException(
+        "cannot restore to "
+            + describe(ts)
+            + ": "
+            + problem.formatted(describe(from), describe(to))
+            + (lostManifest.isEmpty()
+                ? ""
+                : "; the window ends there because the flush manifest "
+                    + lostManifest
+                    + " is missing"));
+  }
+
+  /// A timestamp for messages: in RFC 3339 UTC and as a TSO.
+  static String describe(long ts) {
+    return Instant.ofEpochMilli(Timestamps.physicalMillis(ts))
+        + " (TSO "
+        + Long.toUnsignedString(ts)
+        + ")";
+  }
+}

@@ -1,0 +1,57 @@
+package dev.cairn.backup.scan;
+
+import dev.cairn.backup.format.BackupRecord;
+import dev.cairn.backup.format.DataFile;
+import dev.cairn.backup.format.FileRef;
+import dev.cairn.backup.format.Position;
+import dev.cairn.backup.format.RecordBatch;
+import dev.cairn.backup.storage.ExternalStorage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Writes the records of one snapshot into data files of bounded size. Not thread-safe.
+public final class SnapshotWriter implements Consumer<BackupRecord> {
+  /// The heap that a record takes besides its key and value.
+  public static final int RECORD_OVERHEAD_BYTES = 96;
+
+  private final ExternalStorage storage;
+  private final String namePrefix;
+  private final Position position;
+  private final long stamp;
+  private final List<FileRef> files = new ArrayList<>();
+  private List<BackupRecord> records = new ArrayList<>();
+  private long bytes;
+
+  /// @param namePrefix unique to this snapshot; a file's number is appended
+  public SnapshotWriter(ExternalStorage storage, String namePrefix, Position position, long stamp) {
+    this.storage = storage;
+    this.namePrefix = namePrefix;
+    this.position = position;
+    this.stamp = stamp;
+  }
+
+  @Override
+  public void accept(BackupRecord record) {
+    records.add(record);
+    bytes += record.size() + RECORD_OVERHEAD_BYTES;
+    if (bytes >= DataFile.TARGET_BYTES) {
+      writeFile();
+    }
+  }
+
+  /// Writes the remaining records and returns all files.
+  public List<FileRef> finish() {
+    if (!records.isEmpty()) {
+      writeFile();
+    }
+    return List.copyOf(files);
+  }
+
+  private void writeFile() {
+    var batch = new RecordBatch(position, stamp, records);
+    files.add(DataFile.write(storage, namePrefix + "-" + files.size(), List.of(batch)));
+    records = new ArrayList<>();
+    bytes = 0;
+  }
+}

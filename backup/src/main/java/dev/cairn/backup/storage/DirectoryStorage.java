@@ -1,0 +1,164 @@
+package dev.cairn.backup.storage;
+
+import dev.cairn.base.env.Dice;
+import dev.cairn.base.env.Disk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// External storage in a directory, which several processes may share.
+///
+/// The first write creates the directory. If it disappears after this object has seen it, as an
+/// unmounted file system does, calls fail until it is back.
+///
+/// Writing or deleting an object that is a symbolic link affects only the link. [Disk] cannot
+/// detect links, so reads follow them, and links to directories are always followed.
+final class DirectoryStorage implements ExternalStorage {
+  /// Bounds the native buffer that the JDK copies through and keeps for each thread.
+  private static final int TRANSFER_BYTES = 1 << 20;
+
+  /// Ends a listing that runs into a cycle of symbolic links.
+  private static final int DEPTH_MAX = 16;
+
+  private final Path root;
+  private final Disk disk;
+  private final Dice dice;
+  private volatile boolean rootSeen;
+
+  DirectoryStorage(Path root, Disk disk, Dice dice) {
+    this.root = root;
+    this.disk = disk;
+    this.dice = dice;
+  }
+
+  @Override
+  public void write(String name, byte[] data) {
+    ObjectRules.checkName(name);
+    ObjectRules.checkSize(name, data.length, location());
+    checkRoot();
+    Path target = root.resolve(name);
+    Path directory = Objects.requireNonNull(target.getParent());
+    // This is not a valid object name, so it is never listed or read.
+    Path temporary = directory.resolve("~%016x.tmp".formatted(dice.nextLong()));
+    try {
+      disk.createDirectories(directory);
+      rootSeen = true;
+      writeFile(temporary, data);
+      disk.rename(temporary, target);
+      disk.syncDirectory(directory);
+    } catch (IOException e) {
+      try {
+        disk.delete(temporary);
+      } catch (IOException cleanup) {
+        e.addSuppressed(cleanup);
+      }
+      throw failure("write " + name + " to", e);
+    }
+  }
+
+  private void writeFile(Path path, byte[] data) throws IOException {
+    try (var file = disk.openForWrite(path)) {
+      for (int at = 0; at < data.length; at += TRANSFER_BYTES) {
+        file.write(ByteBuffer.wrap(data, at, Math.min(TRANSFER_BYTES, data.length - at)), at);
+      }
+      file.sync();
+    }
+  }
+
+  @Override
+  public byte @Nullable [] read(String name) {
+    ObjectRules.checkName(name);
+    checkRoot();
+    try (var file = disk.openForRead(root.resolve(name))) {
+      long size = file.size();
+      ObjectRules.checkSize(name, size, location());
+      byte[] data = new byte[(int) size];
+      for (int at = 0; at < data.length; at += TRANSFER_BYTES) {
+        int length = Math.min(TRANSFER_BYTES, data.length - at);
+        if (file.read(ByteBuffer.wrap(data, at, length), at) != length) {
+          throw new IOException("the file was truncated during the read");
+        }
+      }
+      return data;
+    } catch (NoSuchFileException _) {
+      return null;
+    } catch (IOException e) {
+      throw failure("read " + name + " from", e);
+    }
+  }
+
+  @Override
+  public List<String> list(String directory) {
+    ObjectRules.checkDirectory(directory);
+    checkRoot();
+    var names = new ArrayList<String>();
+    try {
+      collect(directory, disk.list(root.resolve(directory)), 0, names);
+    } catch (IOException e) {
+      throw failure("list", e);
+    }
+    return names.stream().sorted().toList();
+  }
+
+  private void collect(String directory, List<String> entries, int depth, List<String> names)
+      throws IOException {
+    if (depth > DEPTH_MAX) {
+      throw new IOException(directory + " is nested too deeply; check for symbolic links");
+    }
+    for (var entry : entries) {
+      var name = directory + entry;
+      if (ObjectRules.isName(name)) {
+        try {
+          collect(name + "/", disk.list(root.resolve(name)), depth + 1, names);
+        } catch (NotDirectoryException _) {
+          names.add(name);
+        } catch (NoSuchFileException _) {
+          // Deleted since its directory was listed.
+        }
+      }
+    }
+  }
+
+  @Override
+  public void delete(String name) {
+    ObjectRules.checkName(name);
+    checkRoot();
+    Path target = root.resolve(name);
+    try {
+      if (disk.exists(target)) {
+        disk.delete(target);
+        disk.syncDirectory(Objects.requireNonNull(target.getParent()));
+      }
+    } catch (IOException e) {
+      throw failure("delete " + name + " from", e);
+    }
+  }
+
+  private void checkRoot() {
+    boolean seen = rootSeen;
+    if (disk.exists(root)) {
+      rootSeen = true;
+    } else if (seen) {
+      throw new StorageException("the backup directory " + root + " no longer exists");
+    }
+  }
+
+  private StorageException failure(String action, IOException cause) {
+    return new StorageException(
+        "cannot " + action + " " + root + ": " + FileErrors.reason(cause), cause);
+  }
+
+  @Override
+  public String location() {
+    return root.toString();
+  }
+
+  @Override
+  public void close() {}
+}

@@ -1,0 +1,50 @@
+package dev.cairn.backup.storage;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Encrypts the contents of objects, but not their names. Without a cipher, it passes them through
+/// and refuses to read encrypted ones.
+record EncryptionLayer(ExternalStorage storage, @Nullable BackupCipher cipher)
+    implements ExternalStorage {
+  @Override
+  public void write(String name, byte[] data) {
+    storage.write(name, cipher == null ? data : cipher.encrypt(name, data));
+  }
+
+  @Override
+  public byte @Nullable [] read(String name) {
+    byte[] object = storage.read(name);
+    if (object == null) {
+      return null;
+    }
+    var where = name + " in " + location();
+    if (cipher != null) {
+      return cipher.decrypt(name, object, where);
+    }
+    if (BackupCipher.isEncrypted(object)) {
+      throw new StorageException(where + " is encrypted; --key-file is needed to read it");
+    }
+    return object;
+  }
+
+  @Override
+  public List<String> list(String directory) {
+    return storage.list(directory);
+  }
+
+  @Override
+  public void delete(String name) {
+    storage.delete(name);
+  }
+
+  @Override
+  public String location() {
+    return storage.location();
+  }
+
+  @Override
+  public void close() {
+    storage.close();
+  }
+}

@@ -1,0 +1,32 @@
+package dev.cairn.backup.storage;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A set of named objects that are written and read whole.
+///
+/// A name is a relative path of non-empty segments of `[A-Za-z0-9._-]`, separated by `/`; `.` and
+/// `..` are not segments. Any other name, or one of more than 255 characters, is rejected. All
+/// methods block, are thread-safe, and throw [StorageException] on failure.
+public interface ExternalStorage extends AutoCloseable {
+  /// The size limit of an object. Larger ones are rejected, on reads before memory is allocated.
+  int OBJECT_BYTES_MAX = 256 << 20;
+
+  /// Creates or replaces an object atomically. It is durable when this returns.
+  void write(String name, byte[] data);
+
+  /// Returns an object, or null if there is none.
+  byte @Nullable [] read(String name);
+
+  /// The sorted names of all objects below `directory`, which is empty or ends with `/`.
+  List<String> list(String directory);
+
+  /// Deletes an object if it exists.
+  void delete(String name);
+
+  /// The location, without secrets, for messages.
+  String location();
+
+  @Override
+  void close();
+}

@@ -1,0 +1,195 @@
+package dev.cairn.backup.storage;
+
+import java.io.ByteArrayInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.exception.RetryableException;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.AbortableInputStream;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.UploadPartRequest;
+
+/// External storage below a prefix of an S3 bucket, which must exist.
+final class S3Storage implements ExternalStorage {
+  /// Larger objects are uploaded in parts of this size. S3 requires at least 5 MiB.
+  static final int PART_BYTES = 8 << 20;
+
+  private final S3Url url;
+  private final int pageSize;
+  private final S3Client client;
+
+  S3Storage(S3Url url, S3Limits limits) {
+    this.url = url;
+    pageSize = limits.pageSize();
+    client = S3Clients.create(url, limits);
+  }
+
+  @Override
+  public void write(String name, byte[] data) {
+    var key = key(name);
+    ObjectRules.checkSize(name, data.length, location());
+    try {
+      if (data.length > PART_BYTES) {
+        putInParts(key, data);
+      } else {
+        client.putObject(
+            put -> put.bucket(url.bucket()).key(key).contentMD5(md5(data, 0, data.length)),
+            body(data, 0, data.length));
+      }
+    } catch (SdkException | UncheckedIOException e) {
+      throw failure("write " + name + " to", e);
+    }
+  }
+
+  private void putInParts(String key, byte[] data) {
+    var id = client.createMultipartUpload(start -> start.bucket(url.bucket()).key(key)).uploadId();
+    try {
+      var parts = new ArrayList<CompletedPart>();
+      var request = UploadPartRequest.builder().bucket(url.bucket()).key(key).uploadId(id);
+      for (int at = 0; at < data.length; at += PART_BYTES) {
+        int length = Math.min(PART_BYTES, data.length - at);
+        int number = parts.size() + 1;
+        request.partNumber(number).contentMD5(md5(data, at, length));
+        var tag = client.uploadPart(request.build(), body(data, at, length)).eTag();
+        parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
+      }
+      client.completeMultipartUpload(end ->
+          end.bucket(url.bucket())
+              .key(key)
+              .uploadId(id)
+              .multipartUpload(upload -> upload.parts(parts)));
+    } catch (SdkException | UncheckedIOException e) {
+      try {
+        client.abortMultipartUpload(abort -> abort.bucket(url.bucket()).key(key).uploadId(id));
+      } catch (SdkException | UncheckedIOException cleanup) {
+        e.addSuppressed(cleanup);
+      }
+      throw e;
+    }
+  }
+
+  private static RequestBody body(byte[] data, int at, int length) {
+    return RequestBody.fromContentProvider(
+        () -> new ByteArrayInputStream(data, at, length), length, "application/octet-stream");
+  }
+
+  private static String md5(byte[] data, int at, int length) {
+    try {
+      var digest = MessageDigest.getInstance("MD5");
+      digest.update(data, at, length);
+      return Base64.getEncoder().encodeToString(digest.digest());
+    } catch (NoSuchAlgorithmException e) {
+      throw new StorageException("S3 uploads need MD5, which this Java runtime lacks", e);
+    }
+  }
+
+  @Override
+  public byte @Nullable [] read(String name) {
+    var key = key(name);
+    try {
+      return client.getObject(
+          get -> get.bucket(url.bucket()).key(key),
+          (response, body) -> download(name, response, body));
+    } catch (NoSuchKeyException _) {
+      return null;
+    } catch (SdkException | UncheckedIOException e) {
+      throw e.getCause() instanceof StorageException tooLarge
+          ? tooLarge
+          : failure("read " + name + " from", e);
+    }
+  }
+
+  /// Runs inside the request, so that its timeout and retries also cover the body.
+  private byte[] download(String name, GetObjectResponse response, AbortableInputStream body) {
+    long declared = Objects.requireNonNullElse(response.contentLength(), 0L);
+    try {
+      ObjectRules.checkSize(name, declared, location());
+      byte[] data = body.readNBytes(OBJECT_BYTES_MAX + 1);
+      ObjectRules.checkSize(name, data.length, location());
+      if (data.length < declared) {
+        throw new EOFException("received " + data.length + " of " + declared + " bytes");
+      }
+      return data;
+    } catch (StorageException e) {
+      body.abort();
+      throw e;
+    } catch (IOException e) {
+      throw RetryableException.create("the download failed: " + e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public List<String> list(String directory) {
+    ObjectRules.checkDirectory(directory);
+    var prefix = url.prefix() + directory;
+    var pages =
+        client.listObjectsV2Paginator(
+            list -> list.bucket(url.bucket()).prefix(prefix).maxKeys(pageSize));
+    try {
+      return pages.contents().stream()
+          .filter(object -> object.key().startsWith(prefix))
+          .map(object -> object.key().substring(url.prefix().length()))
+          .filter(ObjectRules::isName)
+          .sorted()
+          .toList();
+    } catch (SdkException | UncheckedIOException e) {
+      throw failure("list", e);
+    }
+  }
+
+  @Override
+  public void delete(String name) {
+    var key = key(name);
+    try {
+      client.deleteObject(delete -> delete.bucket(url.bucket()).key(key));
+    } catch (NoSuchKeyException _) {
+      // AWS reports success for a missing object, but not every server does.
+    } catch (SdkException | UncheckedIOException e) {
+      throw failure("delete " + name + " from", e);
+    }
+  }
+
+  private String key(String name) {
+    ObjectRules.checkName(name);
+    return url.prefix() + name;
+  }
+
+  private StorageException failure(String action, RuntimeException cause) {
+    var code =
+        cause instanceof AwsServiceException refused && refused.awsErrorDetails() != null
+            ? refused.awsErrorDetails().errorCode()
+            : null;
+    return new StorageException(
+        "cannot %s %s%s: %s%s"
+            .formatted(
+                action,
+                location(),
+                url.endpoint() == null ? "" : " at " + url.endpoint(),
+                code == null ? "" : code + ": ",
+                cause.getMessage()),
+        cause);
+  }
+
+  @Override
+  public String location() {
+    return url.location();
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}

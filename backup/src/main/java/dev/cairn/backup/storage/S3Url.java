@@ -1,0 +1,151 @@
+package dev.cairn.backup.storage;
+
+import java.net.URI;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// A parsed `s3://bucket/prefix?name=value&...` URL. Errors never quote the URL, because a typing
+/// mistake can put a secret in any part of it.
+///
+/// @param prefix empty, or ends with `/`
+/// @param credentials null to use the SDK's default chain
+record S3Url(
+    String bucket,
+    String prefix,
+    @Nullable URI endpoint,
+    @Nullable String region,
+    @Nullable Credentials credentials,
+    boolean pathStyle) {
+  static final String SCHEME = "s3://";
+
+  private static final List<String> PARAMETERS =
+      List.of(
+          "endpoint",
+          "region",
+          "access-key",
+          "secret-access-key",
+          "session-token",
+          "force-path-style");
+  private static final Pattern BUCKET = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{2,254}");
+  private static final Pattern ENDPOINT =
+      Pattern.compile("https?://([A-Za-z0-9.-]+|\\[[0-9A-Fa-f:.]+])(:\\d{1,5})?(/[\\w./-]*)?");
+
+  /// Credentials that the URL contains.
+  record Credentials(String accessKey, String secretKey, @Nullable String sessionToken) {
+    @Override
+    public String toString() {
+      return "(redacted)";
+    }
+  }
+
+  static S3Url parse(String url) {
+    String[] pathAndQuery = url.substring(SCHEME.length()).split("\\?", 2);
+    String[] bucketAndPrefix = pathAndQuery[0].split("/", 2);
+    if (!BUCKET.matcher(bucketAndPrefix[0]).matches()) {
+      throw invalid("expected a bucket name, as in s3://BUCKET/PREFIX");
+    }
+    var query = parameters(pathAndQuery.length == 1 ? "" : pathAndQuery[1]);
+    var endpoint = endpoint(query.get("endpoint"));
+    var region = query.get("region");
+    if (region != null && !region.matches("[A-Za-z0-9-]+")) {
+      throw invalid("region may contain only letters, digits and hyphens");
+    }
+    // Servers other than AWS seldom have a DNS name for each bucket.
+    var pathStyle = query.getOrDefault("force-path-style", String.valueOf(endpoint != null));
+    if (!pathStyle.equals("true") && !pathStyle.equals("false")) {
+      throw invalid("force-path-style must be true or false");
+    }
+    return new S3Url(
+        bucketAndPrefix[0],
+        prefix(bucketAndPrefix.length == 1 ? "" : bucketAndPrefix[1]),
+        endpoint,
+        region == null && endpoint != null ? "us-east-1" : region,
+        credentials(query),
+        pathStyle.equals("true"));
+  }
+
+  private static String prefix(String path) {
+    var trimmed = path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
+    if (!path.isEmpty() && !ObjectRules.isName(trimmed)) {
+      throw invalid(
+          "the prefix must be a path of letters, digits, '.', '_' and '-', and parameters must"
+              + " follow a '?'");
+    }
+    return path.isEmpty() ? "" : trimmed + "/";
+  }
+
+  private static Map<String, String> parameters(String query) {
+    var parameters = new HashMap<String, String>();
+    String[] pairs = query.isEmpty() ? new String[0] : query.split("&", -1);
+    for (int i = 0; i < pairs.length; i++) {
+      String[] pair = pairs[i].split("=", 2);
+      if (!PARAMETERS.contains(pair[0])) {
+        throw invalid(
+            "parameter %d is unknown; the parameters are %s"
+                .formatted(i + 1, String.join(", ", PARAMETERS)));
+      }
+      if (parameters.put(pair[0], decode(pair[0], pair.length == 1 ? "" : pair[1])) != null) {
+        throw invalid(pair[0] + " is given twice");
+      }
+    }
+    return parameters;
+  }
+
+  private static String decode(String name, String encoded) {
+    if (Pattern.compile("%(?!\\p{XDigit}{2})").matcher(encoded).find()) {
+      throw invalid(name + " has an invalid percent escape");
+    }
+    // Secret keys often contain '+', and never a space.
+    var value = URLDecoder.decode(encoded.replace("+", "%2B"), StandardCharsets.UTF_8);
+    if (!value.matches("\\p{Graph}+")) {
+      throw invalid(name + " needs a value of printable ASCII characters without spaces");
+    }
+    return value;
+  }
+
+  private static @Nullable URI endpoint(@Nullable String text) {
+    if (text == null) {
+      return null;
+    }
+    var expected = "endpoint must be http://HOST[:PORT] or https://HOST[:PORT]";
+    if (!ENDPOINT.matcher(text).matches()) {
+      throw invalid(expected);
+    }
+    try {
+      var endpoint = URI.create(text);
+      if (endpoint.getHost() == null || endpoint.getPort() > 65_535) {
+        throw invalid(expected);
+      }
+      return endpoint;
+    } catch (IllegalArgumentException e) {
+      throw new StorageException("invalid S3 URL: " + expected, e);
+    }
+  }
+
+  private static @Nullable Credentials credentials(Map<String, String> query) {
+    var accessKey = query.get("access-key");
+    var secretKey = query.get("secret-access-key");
+    var sessionToken = query.get("session-token");
+    if (accessKey != null && secretKey != null) {
+      return new Credentials(accessKey, secretKey, sessionToken);
+    }
+    if (accessKey != null || secretKey != null || sessionToken != null) {
+      throw invalid("credentials need both access-key and secret-access-key");
+    }
+    return null;
+  }
+
+  private static StorageException invalid(String reason) {
+    return new StorageException("invalid S3 URL: " + reason);
+  }
+
+  /// The bucket and prefix, for messages.
+  String location() {
+    return SCHEME + (bucket + "/" + prefix).replaceFirst("/$", "");
+  }
+}

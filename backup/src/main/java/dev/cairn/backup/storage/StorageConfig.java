@@ -1,0 +1,43 @@
+package dev.cairn.backup.storage;
+
+import java.nio.file.Path;
+
+/// Where a backup is stored and how it is encrypted.
+///
+/// @param url a directory or an `s3://` URL, whose query may hold credentials
+/// @param keyFile the path of the encryption key, or empty for no encryption
+public record StorageConfig(String url, String keyFile) {
+  private static final String LOCAL = "local://";
+
+  /// The URL without its query and user information, for logs and status.
+  public String redactedUrl() {
+    return isLocal() ? url : url.replaceFirst("(?s)[?&#=].*", "").replaceFirst("(?s)://.*@", "://");
+  }
+
+  /// A copy whose paths do not depend on the working directory.
+  public StorageConfig toAbsolute() {
+    var path = localPath();
+    return new StorageConfig(
+        isLocal() && !path.isEmpty() ? LOCAL + absolute(path) : url,
+        keyFile.isEmpty() ? "" : absolute(keyFile));
+  }
+
+  String localPath() {
+    return url.startsWith(LOCAL) ? url.substring(LOCAL.length()) : url;
+  }
+
+  /// A mistyped S3 URL must not become a directory whose name has the credentials.
+  boolean isLocal() {
+    return url.startsWith(LOCAL)
+        || !(url.contains("://") || url.contains("?") || url.startsWith("s3:"));
+  }
+
+  private static String absolute(String path) {
+    return Path.of(path).toAbsolutePath().normalize().toString();
+  }
+
+  @Override
+  public String toString() {
+    return redactedUrl();
+  }
+}

@@ -1,0 +1,39 @@
+package dev.cairn.backup.storage;
+
+import dev.cairn.base.env.Env;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+
+/// Opens the [ExternalStorage] that a [StorageConfig] describes.
+public final class Storages {
+  private Storages() {}
+
+  /// Throws [StorageException] if the URL or the key file is invalid. It does not access the
+  /// storage itself.
+  public static ExternalStorage open(StorageConfig config, Env env) {
+    var cipher =
+        config.keyFile().isEmpty() ? null : BackupCipher.load(path(config.keyFile()), env.disk());
+    return new EncryptionLayer(backend(config, env), cipher);
+  }
+
+  private static ExternalStorage backend(StorageConfig config, Env env) {
+    if (config.url().startsWith(S3Url.SCHEME)) {
+      return new S3Storage(S3Url.parse(config.url()), S3Limits.DEFAULT);
+    }
+    if (config.isLocal() && !config.localPath().isEmpty()) {
+      return new DirectoryStorage(path(config.localPath()), env.disk(), env.dice());
+    }
+    throw new StorageException(
+        "unsupported storage '"
+            + config.redactedUrl()
+            + "': use a directory, local://DIRECTORY or s3://BUCKET/PREFIX");
+  }
+
+  private static Path path(String path) {
+    try {
+      return Path.of(path).toAbsolutePath();
+    } catch (InvalidPathException e) {
+      throw new StorageException("invalid path: " + e.getReason(), e);
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package dev.cairn.backup.restore;
+
+import static dev.cairn.backup.restore.BackupFixture.range;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.cairn.backup.format.FileRef;
+import dev.cairn.backup.format.FlushManifest;
+import dev.cairn.backup.format.JsonFile;
+import dev.cairn.backup.storage.MemoryStorage;
+import dev.cairn.backup.storage.StorageException;
+import dev.cairn.base.bytes.KeyRange;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class LogIndexTest {
+  private final BackupFixture backup = new BackupFixture();
+
+  @Test
+  void theCheckpointIsTheLowestOfTheHighestForEachKey() {
+    reach(1, 100, range("", "m"), 90);
+    assertThat(LogIndex.read(backup.log).checkpoint()).isEqualTo(BackupFixture.START_TS);
+
+    reach(2, 110, range("k", ""), 70);
+    reach(1, 120, range("k", ""), 60);
+
+    assertThat(LogIndex.read(backup.log).checkpoint()).isEqualTo(70);
+  }
+
+  @Test
+  void aFlushThatTheListingMissedIsFoundThroughItsSuccessor() {
+    var first = backup.flush(1, 100);
+    var second = backup.flush(1, 200);
+    backup.log.hiddenFromListings.add(first.objectName());
+
+    var index = LogIndex.read(backup.log);
+
+    assertThat(index.flushes()).containsExactly(first, second);
+    assertThat(index.gaps()).isEmpty();
+  }
+
+  @Test
+  void aLocationWithoutAHeaderHasNoLog() {
+    assertThatThrownBy(() -> LogIndex.read(new MemoryStorage()))
+        .hasMessageContaining("there is no log backup");
+  }
+
+  @Test
+  void invalidManifestsAreRejected() {
+    var name = manifest(10, "log/data/1/a", "").objectName();
+    var moved = new FlushManifest(10, 2, 100, 100, List.of(), List.of(), List.of(), "", 0);
+    Map.of(
+            "another log backup task", manifest(11, "log/data/1/a", ""),
+            "outside log/data/: backup.meta", manifest(10, "backup.meta", ""),
+            "outside log/data/: log/data/../task.meta", manifest(10, "log/data/../task.meta", ""),
+            "does not name an earlier flush", manifest(10, "log/data/1/a", name),
+            "as its previous one", manifest(10, "log/data/1/a", "backup.meta"),
+            "was written as", moved)
+        .forEach((message, manifest) -> {
+          JsonFile.write(backup.log, name, manifest);
+
+          assertThatThrownBy(() -> LogIndex.read(backup.log))
+              .isInstanceOf(StorageException.class)
+              .hasMessageContainingAll(name, message);
+        });
+  }
+
+  private static FlushManifest manifest(long task, String file, String previous) {
+    var files = List.of(new FileRef(file, 0, 0, 0, 0, false));
+    return new FlushManifest(task, 1, 100, 100, files, List.of(), List.of(), previous, 0);
+  }
+
+  private void reach(long store, long flushTs, KeyRange range, long ts) {
+    backup.publish(
+        store, flushTs, List.of(), List.of(), List.of(new FlushManifest.Checkpoint(range, ts)));
+  }
+}

@@ -1,0 +1,130 @@
+package dev.cairn.backup.restore;
+
+import static dev.cairn.backup.restore.BackupFixture.entry;
+import static dev.cairn.backup.restore.BackupFixture.raw;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.cairn.backup.format.FlushManifest;
+import dev.cairn.backup.format.LogHeader;
+import dev.cairn.backup.format.Position;
+import dev.cairn.base.bytes.KeyRange;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class LogTruncationTest {
+  private final BackupFixture backup = new BackupFixture();
+
+  @Test
+  void aDryRunReportsWhatATruncationThenDeletes() {
+    var old = backup.flush(1, 100, entry(1, 90, raw("a", "1")));
+    var kept = backup.flush(1, 101);
+    var before = backup.log.list("");
+    var expected = new LogTruncation.Result(100, 1, 1, old.files().getFirst().size(), 0);
+
+    assertThat(LogTruncation.truncate(backup.log, 100, true)).isEqualTo(expected);
+    assertThat(backup.log.list("")).isEqualTo(before);
+    assertThat(LogIndex.read(backup.log).header().truncatedTs()).isZero();
+
+    assertThat(LogTruncation.truncate(backup.log, 100, false)).isEqualTo(expected);
+    assertThat(backup.log.list(""))
+        .containsExactly(kept.files().getFirst().name(), kept.objectName(), LogHeader.NAME);
+    assertThat(LogIndex.read(backup.log).gaps()).isEmpty();
+  }
+
+  @Test
+  void aTimeAfterTheCheckpointIsRefused() {
+    backup.flush(1, 100);
+    backup.log.failAfter(0);
+
+    assertThatThrownBy(() -> LogTruncation.truncate(backup.log, 101, false))
+        .hasMessageContainingAll("after its checkpoint", "TSO 100");
+  }
+
+  @Test
+  void neitherTheCheckpointNorTheTruncationPointGoesBack() {
+    backup.flush(1, 100);
+
+    LogTruncation.truncate(backup.log, 100, false);
+    LogTruncation.truncate(backup.log, 50, false);
+
+    var index = LogIndex.read(backup.log);
+    assertThat(index.flushes()).isEmpty();
+    assertThat(index.checkpoint()).isEqualTo(100);
+    assertThat(index.header().truncatedTs()).isEqualTo(100);
+  }
+
+  @Test
+  void afterAFailureAtAnyStepTheLogIsUsableAndARepeatLeavesNothingBehind() {
+    for (int step = 0; step < 7; step++) {
+      var crashed = new BackupFixture();
+      crashed.flush(1, 50);
+      crashed.flush(1, 60);
+      crashed.fullBackup();
+      var kept = crashed.flush(1, 200, entry(101, 150, raw("a", "1")));
+      crashed.log.failAfter(step);
+      assertThatThrownBy(() -> LogTruncation.truncate(crashed.log, 100, false))
+          .hasMessage("injected failure");
+      crashed.log.failAfter(Integer.MAX_VALUE);
+
+      assertThat(crashed.restore(200)).containsExactly("a/default=1");
+      var index = LogIndex.read(crashed.log);
+      assertThat(index.gaps()).isEmpty();
+      index
+          .flushes()
+          .forEach(
+              flush -> assertThat(crashed.log.list("")).contains(flush.files().getFirst().name()));
+      LogTruncation.truncate(crashed.log, 100, false);
+      assertThat(crashed.log.list(""))
+          .containsExactly(kept.files().getFirst().name(), kept.objectName(), LogHeader.NAME);
+    }
+  }
+
+  @Test
+  void theFilesOfAScanSurviveWhileARetriedFlushMayListThem() {
+    var files = List.of(backup.dataFile(1, 40, List.of()));
+    var images = List.of(new FlushManifest.Image(KeyRange.ALL, Position.ZERO, 40));
+    backup.publish(1, 50, files, images, List.of());
+    backup.flush(2, 200);
+    assertThat(LogTruncation.truncate(backup.log, 100, false).flushes()).isZero();
+
+    backup.publish(1, 210, files, images, List.of());
+
+    assertThat(LogTruncation.truncate(backup.log, 100, false).flushes()).isOne();
+    assertThat(backup.log.list("")).contains(files.getFirst().name());
+  }
+
+  @Test
+  void anUnlistedFileIsDeletedOnlyIfItIsOldAndItsSessionHasEnded() {
+    var abandoned = unlisted(1, 25);
+    var recent = unlisted(1, 110);
+    backup.flush(1, 20);
+    backup.flush(1, 120);
+    backup.restart(1);
+    backup.flush(1, 200);
+    var ofRunningSession = unlisted(2, 25);
+    backup.flush(2, 30);
+    backup.flush(2, 40);
+    var beforeRetriedFirstFlush = unlisted(3, 25);
+    backup.flush(3, 30);
+    backup.restart(3);
+    backup.flush(3, 40);
+    backup.flush(4, 20);
+    backup.flush(4, 30);
+    backup.restart(4);
+    var ofNewSession = unlisted(4, 35);
+    backup.flush(4, 40);
+    backup.log.write("log/data/1/notes", new byte[1]);
+
+    assertThat(LogTruncation.truncate(backup.log, 100, false).leftovers()).isOne();
+
+    assertThat(backup.log.list(""))
+        .doesNotContain(abandoned)
+        .contains(
+            recent, ofRunningSession, beforeRetriedFirstFlush, ofNewSession, "log/data/1/notes");
+  }
+
+  private String unlisted(long store, long ts) {
+    return backup.dataFile(store, ts, List.of()).name();
+  }
+}

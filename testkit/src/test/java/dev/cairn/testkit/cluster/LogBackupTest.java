@@ -1,0 +1,351 @@
+package dev.cairn.testkit.cluster;
+
+import static dev.cairn.testkit.cluster.ClusterSetup.growToThree;
+import static dev.cairn.testkit.cluster.ClusterSetup.until;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.backup.format.FileRef;
+import dev.cairn.backup.format.FlushManifest;
+import dev.cairn.backup.format.LogHeader;
+import dev.cairn.backup.log.FlushResult;
+import dev.cairn.backup.log.LogBackupLimits;
+import dev.cairn.backup.log.LogReport;
+import dev.cairn.backup.log.RangeDeletionGuard;
+import dev.cairn.backup.log.RegionCheckpoint;
+import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.replicated.Mutation;
+import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.engine.replicated.WriteCommand;
+import dev.cairn.engine.replicated.WriteOutcome;
+import dev.cairn.mvcc.record.Lock;
+import dev.cairn.mvcc.record.StoredKeys;
+import dev.cairn.store.message.SplitOutcome;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests the log backup worker, and above all its force flush, on a real store.
+final class LogBackupTest {
+  private static final List<FlushResult> SUCCESS = List.of(new FlushResult("task", true, ""));
+
+  @TempDir Path root;
+  private StoreCluster cluster;
+  private LogBackupFixture backup;
+
+  @BeforeEach
+  void start() throws IOException {
+    cluster = new StoreCluster(root);
+    cluster.start(1);
+    until(() -> cluster.leaderStore().isPresent());
+    put("before", "0");
+    backup = new LogBackupFixture(cluster.store(1));
+  }
+
+  @AfterEach
+  void stop() {
+    backup.gate.complete(null);
+    backup.scanGate.complete(null);
+    backup.worker.close();
+    cluster.close();
+    assertThat(cluster.failures()).isEmpty();
+    assertThat(backup.failures).isEmpty();
+  }
+
+  private void put(String key, String value) {
+    until(() -> cluster.put(1, key, value) instanceof WriteOutcome.Applied);
+  }
+
+  private List<FlushResult> flush() {
+    return backup.worker.forceFlush().join();
+  }
+
+  private static String errorOf(List<FlushResult> results) {
+    assertThat(results).singleElement().matches(result -> !result.success());
+    return results.getFirst().error();
+  }
+
+  /// Starts a flush and holds it just before its manifest is written.
+  private CompletableFuture<List<FlushResult>> holdFlush() {
+    int writes = backup.manifestWrites.get();
+    backup.gate = new CompletableFuture<>();
+    var held = backup.worker.forceFlush();
+    until(() -> backup.manifestWrites.get() > writes);
+    return held;
+  }
+
+  @Test
+  void aFlushHasTheDataFromBeforeTheTaskAndEveryLaterChangeOnce() {
+    assertThat(flush()).isEqualTo(SUCCESS);
+    put("a", "1");
+    cluster.write(
+        1,
+        new WriteCommand.CompareAndSwap(ColumnFamily.DEFAULT, bytes("a"), bytes("1"), bytes("2")));
+    cluster.write(
+        1,
+        new WriteCommand.CompareAndSwap(ColumnFamily.DEFAULT, bytes("a"), bytes("1"), bytes("no")));
+    cluster.write(
+        1,
+        new WriteCommand.Mutate(
+            List.of(new Mutation.Delete(ColumnFamily.DEFAULT, bytes("before")))));
+    long beforeFlush = backup.tso.get();
+
+    assertThat(flush()).isEqualTo(SUCCESS);
+
+    assertThat(backup.rawRecords()).containsExactly("before=0", "a=1", "a=2", "before=deleted");
+    assertThat(backup.reports.getLast().checkpoints())
+        .singleElement()
+        .matches(checkpoint -> checkpoint.ts() > beforeFlush);
+  }
+
+  @Test
+  void callersDuringAFlushShareOneMoreFlushThatHasTheirWrites() {
+    var first = holdFlush();
+    put("late", "1");
+    var callers = Stream.generate(backup.worker::forceFlush).limit(50).toList();
+    until(() -> backup.worker.stats().waiters() == 51);
+    assertThat(callers).noneMatch(CompletableFuture::isDone);
+
+    backup.gate.complete(null);
+
+    assertThat(first.join()).isEqualTo(SUCCESS);
+    assertThat(callers).allSatisfy(caller -> assertThat(caller.join()).isEqualTo(SUCCESS));
+    assertThat(backup.rawRecords()).contains("late=1");
+    assertThat(backup.flushes()).hasSize(2);
+  }
+
+  @Test
+  void aStorageErrorIsReportedAndTheRetryHasTheDataOnce() {
+    assertThat(flush()).isEqualTo(SUCCESS);
+    put("a", "1");
+    backup.storageFails = true;
+    assertThat(errorOf(flush())).contains("the storage is full");
+    assertThat(backup.flushes()).hasSize(1);
+
+    backup.storageFails = false;
+
+    assertThat(flush()).isEqualTo(SUCCESS);
+    assertThat(backup.rawRecords()).containsExactly("before=0", "a=1");
+  }
+
+  @Test
+  void withoutTimestampsAFlushFailsAndLosesNothing() {
+    assertThat(flush()).isEqualTo(SUCCESS);
+    backup.tsoFails = true;
+    put("a", "1");
+    assertThat(errorOf(flush())).contains("PD is down");
+    put("b", "2");
+
+    backup.tsoFails = false;
+
+    assertThat(flush()).isEqualTo(SUCCESS);
+    assertThat(backup.rawRecords()).containsExactly("before=0", "a=1", "b=2");
+  }
+
+  @Test
+  void aTimeoutSaysHowFarTheFlushCameAndDoesNotCancelIt() {
+    var held = holdFlush();
+    backup.limits = new LogBackupLimits(1 << 20, Duration.ofMillis(100), true);
+
+    assertThat(errorOf(flush())).contains("timed out after 100ms", "writing to the storage");
+
+    backup.gate.complete(null);
+    assertThat(held.join()).isEqualTo(SUCCESS);
+  }
+
+  @Test
+  void aCancelledCallerIsForgottenAndCausesNoFlush() {
+    var held = holdFlush();
+    var cancelled = backup.worker.forceFlush();
+    until(() -> backup.worker.stats().waiters() == 2);
+
+    cancelled.cancel(false);
+
+    until(() -> backup.worker.stats().waiters() == 1);
+    backup.gate.complete(null);
+    assertThat(held.join()).isEqualTo(SUCCESS);
+    until(() -> backup.worker.stats().waiters() == 0);
+    assertThat(backup.manifestWrites).hasValue(1);
+  }
+
+  @Test
+  void theNonBlockingSettingFailsOnlyDuringAFlush() {
+    backup.limits = new LogBackupLimits(1 << 20, Duration.ofMinutes(1), false);
+    var held = holdFlush();
+
+    assertThat(errorOf(flush())).isEqualTo("task is flushing");
+
+    backup.gate.complete(null);
+    assertThat(held.join()).isEqualTo(SUCCESS);
+  }
+
+  @Test
+  void stoppingTheTaskAnswersAllCallers() {
+    backup.worker.start();
+    var held = holdFlush();
+    var queued = backup.worker.forceFlush();
+    until(() -> backup.worker.stats().waiters() == 2);
+
+    backup.task = Optional.empty();
+
+    assertThat(errorOf(held.join())).contains("stopped");
+    assertThat(errorOf(queued.join())).contains("stopped");
+    assertThat(flush()).isEmpty();
+  }
+
+  @Test
+  void aStorageWithoutTheHeaderPausesTheTaskUntilItIsResumed() {
+    byte[] header = backup.objects.read(LogHeader.NAME);
+    backup.objects.delete(LogHeader.NAME);
+
+    assertThat(errorOf(flush())).containsAnyOf("all stores must share the storage", "paused");
+
+    until(() -> backup.task.orElseThrow().paused());
+    assertThat(backup.reports)
+        .filteredOn(LogReport::fatal)
+        .singleElement()
+        .matches(report -> report.error().contains("all stores must share the storage"));
+    assertThat(backup.objects.list("")).isEmpty();
+    backup.objects.write(LogHeader.NAME, header);
+    backup.task = Optional.of(LogBackupFixture.task(false));
+    assertThat(flush()).isEqualTo(SUCCESS);
+  }
+
+  @Test
+  void aChangeBeyondTheQuotaIsCopiedByANewScan() {
+    backup.limits = new LogBackupLimits(1000, Duration.ofMinutes(1), true);
+    assertThat(flush()).isEqualTo(SUCCESS);
+    var large = "x".repeat(2000);
+    put("large", large);
+
+    assertThat(flush()).isEqualTo(SUCCESS);
+
+    assertThat(backup.rawRecords()).contains("large=" + large);
+    assertThat(backup.flushes()).flatMap(FlushManifest::images).hasSize(2);
+  }
+
+  @Test
+  void aLockHoldsBackTheCheckpointOfItsRegionOnly() {
+    var key = StoredKeys.of(bytes("z"));
+    var lock = Lock.of(Lock.Kind.DELETE, key, 500).build();
+    cluster.write(
+        1,
+        new WriteCommand.Mutate(
+            List.of(new Mutation.Put(ColumnFamily.LOCK, key.bytes(), lock.encode()))));
+    assertThat(flush()).isEqualTo(SUCCESS);
+    var parts = ((SplitOutcome.Done) cluster.split(1, "m")).regions();
+
+    until(() -> flush().equals(SUCCESS) && backup.worker.checkpoints().size() == 2);
+
+    assertThat(backup.worker.checkpoints())
+        .extracting(RegionCheckpoint::region)
+        .containsExactlyInAnyOrderElementsOf(parts);
+    assertThat(backup.flushes().getLast().checkpoints())
+        .satisfiesExactly(
+            left -> assertThat(left.ts()).isGreaterThan(1000),
+            right -> assertThat(right.ts()).isEqualTo(500));
+  }
+
+  private CompletableFuture<WriteOutcome> deleteVersions() {
+    var guard = new RangeDeletionGuard(cluster.store(1));
+    guard.attach(backup.worker);
+    var deletion = new Mutation.DeleteRange(ColumnFamily.WRITE, bytes("a"), bytes("b"));
+    var outcome = new CompletableFuture<WriteOutcome>();
+    guard.write(
+        cluster.context(1, false), new WriteCommand.Mutate(List.of(deletion)), outcome::complete);
+    return outcome;
+  }
+
+  @Test
+  void aDeletionOfVersionsIsAcknowledgedOnlyOnceItIsFlushed() {
+    assertThat(flush()).isEqualTo(SUCCESS);
+    var beforeDeletion = new CompletableFuture<Void>();
+    backup.gate = beforeDeletion;
+    var outcome = deleteVersions();
+    until(() -> backup.manifestWrites.get() == 2);
+    backup.gate = new CompletableFuture<>();
+
+    beforeDeletion.complete(null);
+
+    until(() -> backup.manifestWrites.get() == 3 || outcome.isDone());
+    assertThat(outcome).isNotDone();
+    backup.gate.complete(null);
+    assertThat(outcome.join()).isInstanceOf(WriteOutcome.Applied.class);
+    assertThat(backup.flushes().getLast().files()).anyMatch(FileRef::hasRangeDeletions);
+  }
+
+  @Test
+  void versionsAreNotDeletedWhileTheTaskIsPaused() {
+    backup.task = Optional.of(LogBackupFixture.task(true));
+
+    assertThat(deleteVersions().join())
+        .isInstanceOfSatisfying(
+            WriteOutcome.Refused.class,
+            refused -> assertThat(refused.error().toString()).contains("ServerBusy", "paused"));
+
+    backup.task = Optional.empty();
+    assertThat(deleteVersions().join()).isInstanceOf(WriteOutcome.Applied.class);
+  }
+
+  /// Starts a force flush and holds the initial scan that it waits for.
+  private CompletableFuture<List<FlushResult>> holdScan() {
+    backup.scanGate = new CompletableFuture<>();
+    var held = backup.worker.forceFlush();
+    until(() -> backup.scanWrites.get() == 1);
+    return held;
+  }
+
+  @Test
+  void aFlushFailsIfARegionLeavesBeforeItsScanHasFinished() throws IOException {
+    growToThree(cluster);
+    var held = holdScan();
+
+    until(() -> {
+      cluster.requestLeaderTransfer(2);
+      return cluster.leaderStore().orElse(0) == 2;
+    });
+
+    assertThat(errorOf(held.join())).contains("its new leader");
+  }
+
+  @Test
+  void changesThatWaitForAScanCauseNoFlush() {
+    backup.limits = new LogBackupLimits(4000, Duration.ofMinutes(1), true);
+    var held = holdScan();
+    put("a", "x".repeat(2000));
+    long ticks = backup.tso.get();
+    until(() -> backup.tso.get() >= ticks + 4);
+
+    assertThat(backup.manifestWrites).hasValue(0);
+
+    backup.scanGate.complete(null);
+    assertThat(held.join()).isEqualTo(SUCCESS);
+  }
+
+  @Test
+  void aDeletionOfVersionsThatWasNotRecordedMustBeSentAgain() {
+    assertThat(flush()).isEqualTo(SUCCESS);
+    var usual = backup.limits;
+    backup.limits = new LogBackupLimits(1, Duration.ofMinutes(1), true);
+
+    assertThat(deleteVersions().join())
+        .isInstanceOfSatisfying(
+            WriteOutcome.Refused.class,
+            refused -> assertThat(refused.error()).isInstanceOf(RegionError.Undetermined.class));
+
+    backup.limits = usual;
+    assertThat(deleteVersions().join()).isInstanceOf(WriteOutcome.Applied.class);
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(UTF_8);
+  }
+}
