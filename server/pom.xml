@@ -5,6 +5,7 @@
   <parent><groupId>dev.cairn</groupId><artifactId>cairn</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>cairn-server</artifactId>
   <dependencies>
+    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-backup</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-store</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-mvcc</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-multiraft</artifactId></dependency>

@@ -1,15 +1,20 @@
 package dev.cairn.server;
 
+import dev.cairn.backup.full.FullBackupWorker;
+import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.env.QueueLoad;
 import dev.cairn.engine.replicated.DiskUsage;
+import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.config.ComponentConfigs;
+import dev.cairn.server.grpc.BackupService;
 import dev.cairn.server.grpc.DeadlockService;
 import dev.cairn.server.grpc.DebugService;
+import dev.cairn.server.grpc.ExtraServices;
 import dev.cairn.server.grpc.ForwardingProxy;
 import dev.cairn.server.grpc.GrpcMetrics;
 import dev.cairn.server.grpc.GrpcServer;
@@ -48,6 +53,7 @@ final class GrpcComponent implements AutoCloseable {
   /// @param quota limits the memory of requests in flight
   /// @param diskPool runs point reads that miss the block cache
   /// @param safeTimestamp the store-wide safe ts for stale reads
+  /// @param extraServices the services that other components own
   record Dependencies(
       long clusterId,
       ForwardingProxy relay,
@@ -55,7 +61,9 @@ final class GrpcComponent implements AutoCloseable {
       MemoryQuota quota,
       Loops.Pool diskPool,
       InFlightRequests inFlight,
-      LongSupplier safeTimestamp) {}
+      LongSupplier safeTimestamp,
+      ReplicatedKv kv,
+      ExtraServices extraServices) {}
 
   GrpcComponent(ServerContext context, EventLoops eventLoops, Tls tls, Dependencies dependencies)
       throws IOException {
@@ -82,6 +90,7 @@ final class GrpcComponent implements AutoCloseable {
               context.onRequestFailure());
       var deadlock = new DeadlockService(txn.detector(), txn.transactions()::lockWaits);
       var importer = openImportService(context, readPool, dependencies.quota(), opened);
+      var backup = openBackupService(context, dependencies, opened);
       var inbound = new MemoryQuota("partly received requests", memory.arriving(), env.clock());
       var limits =
           new GrpcServer.Limits(
@@ -96,7 +105,10 @@ final class GrpcComponent implements AutoCloseable {
               eventLoops,
               listen,
               limits,
-              List.of(dependencies.relay().wrap(tikv), debug, deadlock, importer));
+              dependencies
+                  .extraServices()
+                  .after(
+                      List.of(dependencies.relay().wrap(tikv), debug, deadlock, importer, backup)));
       opened.push("gRPC port", server::close);
       teardown = opened.transfer();
     }
@@ -113,7 +125,9 @@ final class GrpcComponent implements AutoCloseable {
     var gate = context.gate();
     var quota = dependencies.quota();
     var readLoad = new QueueLoad(clock, config.readpool().maxThreadCount());
-    var reads = new ReadExecutor(gate, dependencies.diskPool(), readPool, readLoad, quota, clock);
+    var reads =
+        new ReadExecutor(
+            dependencies.kv(), dependencies.diskPool(), readPool, readLoad, quota, clock);
     var responses =
         new MemoryQuota("responses that clients have not read", memory.answers(), clock);
     var feedback = new HealthFeedbackSource(() -> storeIdOrZero(gate), () -> slowScore(gate));
@@ -156,6 +170,29 @@ final class GrpcComponent implements AutoCloseable {
             new TxnImportFormat(ComponentConfigs.txnRules(config, context.memory())),
             new RawImportFormat(ComponentConfigs.rawRules(config, context.memory(), env.clock())));
     return new ImportService(importer, formats, context.onRequestFailure());
+  }
+
+  private static BackupService openBackupService(
+      ServerContext context, Dependencies dependencies, Teardown opened) {
+    var env = context.env();
+    var format = context.config().storage().rawFormat();
+    var txn = dependencies.txn();
+    var worker =
+        new FullBackupWorker(
+            new FullBackupWorker.Dependencies(
+                txn.locks(),
+                txn.maxTsLimit(),
+                format,
+                env,
+                context.onRequestFailure(),
+                context.onFatal()));
+    opened.push("backup worker", worker::close);
+    return new BackupService(
+        context.gate(),
+        dependencies.clusterId(),
+        format,
+        worker,
+        config -> Storages.open(config, env));
   }
 
   /// Returns the listener that feeds the slow log and, if configured, the trace collector.

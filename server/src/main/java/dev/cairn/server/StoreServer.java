@@ -1,5 +1,6 @@
 package dev.cairn.server;
 
+import dev.cairn.backup.log.RangeDeletionGuard;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.env.SystemMemory;
@@ -10,15 +11,20 @@ import dev.cairn.base.format.ActiveFormatLevel;
 import dev.cairn.base.format.FormatGate;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.rocks.RocksEngine;
+import dev.cairn.net.channel.Deadline;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.status.RuntimeMetrics;
+import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.config.ComponentConfigs;
 import dev.cairn.server.config.LiveSettings;
 import dev.cairn.server.config.StoreServerConfig;
+import dev.cairn.server.grpc.ExtraServices;
 import dev.cairn.server.grpc.ForwardingProxy;
 import dev.cairn.server.grpc.InFlightRequests;
+import dev.cairn.server.grpc.LogBackupService;
+import dev.cairn.server.grpc.RestoreService;
 import dev.cairn.server.grpc.StartupGate;
 import dev.cairn.server.memory.MemoryPlan;
 import dev.cairn.server.pd.PdHeartbeatStatus;
@@ -67,7 +73,11 @@ public final class StoreServer implements AutoCloseable {
   private volatile @Nullable Running running;
 
   private record Running(
-      Store store, EngineProbe probe, GrpcComponent grpc, HostPort statusAddress) {}
+      Store store,
+      EngineProbe probe,
+      GrpcComponent grpc,
+      LogBackupComponent logBackup,
+      HostPort statusAddress) {}
 
   /// What the first phase of the start opens and finds out.
   private record ClusterHandles(
@@ -196,13 +206,27 @@ public final class StoreServer implements AutoCloseable {
     var inFlight = new InFlightRequests();
     var addresses = new StoreAddressCache(pd);
     var relay = new ForwardingProxy(cluster.channels(), addresses::contains, quota);
+    var logBackupService = new LogBackupService();
+    var deletionGuard = new RangeDeletionGuard(context.gate());
+    var rules =
+        ComponentConfigs.rawRules(context.config(), context.memory(), context.env().clock());
+    var restore =
+        new RestoreService(context.gate(), quota, diskPool, rules, context.onRequestFailure());
     var grpc =
         new GrpcComponent(
             context,
             eventLoops,
             cluster.tls(),
             new GrpcComponent.Dependencies(
-                handles.clusterId, relay, txn, quota, diskPool, inFlight, this::safeTimestamp));
+                handles.clusterId,
+                relay,
+                txn,
+                quota,
+                diskPool,
+                inFlight,
+                this::safeTimestamp,
+                deletionGuard,
+                ExtraServices.NONE.with(logBackupService).with(restore)));
     teardown.push("gRPC", grpc::close);
 
     var self = StoreRegistration.describe(context.config(), grpc.address(), handles.statusAddress);
@@ -221,19 +245,28 @@ public final class StoreServer implements AutoCloseable {
             new BackgroundWorkers.Dependencies(store, storage.engine(), pd, txn, formatLevel));
     teardown.push("background workers", background::close);
     workers = background;
+    var logBackup =
+        new LogBackupComponent(context, store, txn, pd, logBackupService, deletionGuard);
+    teardown.push("log backup", logBackup::close);
 
+    registerMetrics(store, storage, txn, quota);
+    if (context.config().storage().rawFormat() == RawFormat.V2) {
+      StoreRegistration.splitAtKeyspaces(pd);
+    }
+    addresses.refresh();
+    markRunning(
+        new Running(store, storage.probe(), grpc, logBackup, handles.statusAddress),
+        handles.clusterId);
+  }
+
+  private void registerMetrics(
+      Store store, StorageComponent storage, TransactionComponent txn, MemoryQuota quota) {
     var metrics = context.metrics();
     RuntimeMetrics.register(metrics);
     store.metrics().register(metrics);
     StoreMetrics.register(metrics, store, storage.engine(), storage.raftLog(), quota);
     StoreMetrics.register(metrics, context.env().disk());
     StoreMetrics.register(metrics, txn.transactions());
-    if (context.config().storage().rawFormat() == RawFormat.V2) {
-      StoreRegistration.splitAtKeyspaces(pd);
-    }
-    addresses.refresh();
-    markRunning(
-        new Running(store, storage.probe(), grpc, handles.statusAddress), handles.clusterId);
   }
 
   /// Bootstraps the store if it is new, registers it with PD and returns its id.
@@ -377,13 +410,21 @@ public final class StoreServer implements AutoCloseable {
     started.grpc.setServing(false);
     recheckReadiness();
     if (!fatal.isDone()) {
+      // Only a leader can advance checkpoints. The second flush takes what was applied meanwhile.
+      var flushTimeout = context.settings().get().logBackup().forceFlushTimeout();
+      var deadline = Deadline.in(flushTimeout, context.env().clock());
+      boolean flushed = started.logBackup.flushBeforeShutdown(deadline);
       var timeout = context.settings().get().server().shutdownWait();
       int left = ShutdownLeaderTransfer.run(started.store, context.env(), timeout);
+      if (flushed) {
+        started.logBackup.flushBeforeShutdown(deadline);
+      }
       LOG.atInfo()
           .addKeyValue("store", started.store.id())
           .addKeyValue("leaders_left", left)
           .log("store is stopping");
     }
+    started.logBackup.endSubscriptions();
     started.grpc.closePort(CALLS_GRACE);
     teardown.close();
   }

@@ -49,6 +49,7 @@ public final class LiveSettings {
           "disk.slow-threshold",
           "disk.hang-threshold",
           "disk.evict-leaders",
+          "log-backup.",
           "replication.max-bandwidth",
           "replication.mode",
           "replication.semi-sync-timeout");

@@ -49,7 +49,8 @@ final class StoreDefaults {
         /* security= */ Security.DEFAULT,
         /* tracing= */ Tracing.DEFAULT,
         /* disk= */ DiskSettings.DEFAULT,
-        /* replication= */ ReplicationSettings.DEFAULT);
+        /* replication= */ ReplicationSettings.DEFAULT,
+        /* logBackup= */ LogBackupSettings.DEFAULT);
   }
 
   static Server server() {
@@ -192,6 +193,13 @@ final class StoreDefaults {
         /* hangThreshold= */ DiskThresholds.DEFAULT.hang(),
         /* evictLeaders= */ true,
         /* readThreads= */ 48);
+  }
+
+  static LogBackupSettings logBackup() {
+    return new LogBackupSettings(
+        /* memoryQuota= */ ByteSize.ofBytes(0),
+        /* forceFlushTimeout= */ Duration.ofSeconds(60),
+        /* forceFlushWaits= */ true);
   }
 
   static ReplicationSettings replication() {

@@ -36,12 +36,13 @@ public record StoreServerConfig(
     Security security,
     Tracing tracing,
     DiskSettings disk,
-    ReplicationSettings replication) {
+    ReplicationSettings replication,
+    LogBackupSettings logBackup) {
 
   /// A store on 127.0.0.1:20160 with its data in `data` and its PD on 127.0.0.1:2379.
   public static final StoreServerConfig DEFAULT = StoreDefaults.store();
 
-  /// Uses the default `[disk]` and `[replication]` sections.
+  /// Uses the default `[disk]`, `[replication]` and `[log-backup]` sections.
   public StoreServerConfig(
       ByteSize memoryUsageLimit,
       Duration slowLogThreshold,
@@ -75,7 +76,8 @@ public record StoreServerConfig(
         security,
         tracing,
         DiskSettings.DEFAULT,
-        ReplicationSettings.DEFAULT);
+        ReplicationSettings.DEFAULT,
+        LogBackupSettings.DEFAULT);
   }
 
   public StoreServerConfig withServer(Server other) {
@@ -112,7 +114,8 @@ public record StoreServerConfig(
         security,
         tracing,
         disk,
-        replication);
+        replication,
+        logBackup);
   }
 
   /// The `[server]` section: addresses, labels and network limits.

@@ -1,0 +1,82 @@
+package dev.cairn.server.grpc;
+
+import dev.cairn.base.env.Loops;
+import dev.cairn.base.env.QueueLoad;
+import dev.cairn.engine.replicated.ReplicatedKv;
+import dev.cairn.server.admission.MemoryQuota;
+import dev.cairn.server.handler.ReadExecutor;
+import dev.cairn.server.handler.ResponseCallback;
+import dev.cairn.server.importer.RestoreChecksum;
+import dev.cairn.server.importer.RestoreWrite;
+import dev.cairn.server.raw.RawRules;
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.function.Consumer;
+import kvproto.cairnpb.RestoreChecksumRequest;
+import kvproto.cairnpb.RestoreChecksumResponse;
+import kvproto.cairnpb.RestoreDescribeRequest;
+import kvproto.cairnpb.RestoreDescribeResponse;
+import kvproto.cairnpb.RestoreGrpc;
+import kvproto.cairnpb.RestoreWriteRequest;
+import kvproto.cairnpb.RestoreWriteResponse;
+
+/// Implements `cairnpb.Restore`, through which `cairn restore` writes and verifies data.
+public final class RestoreService extends RestoreGrpc.RestoreImplBase {
+  private final RestoreWrite write;
+  private final RestoreChecksum checksum;
+  private final Consumer<RuntimeException> onUnexpected;
+
+  /// @param pool runs checksum scans
+  /// @param onUnexpected receives exceptions that a call threw; the call fails with INTERNAL
+  public RestoreService(
+      ReplicatedKv kv,
+      MemoryQuota quota,
+      Loops.Pool pool,
+      RawRules rules,
+      Consumer<RuntimeException> onUnexpected) {
+    var clock = rules.clock();
+    var reads = new ReadExecutor(kv, pool, pool, new QueueLoad(clock, 1), quota, clock);
+    this.write = new RestoreWrite(kv, quota, rules.format(), rules.keyBytesMax());
+    this.checksum = new RestoreChecksum(reads, rules.format());
+    this.onUnexpected = onUnexpected;
+  }
+
+  @Override
+  public void describe(
+      RestoreDescribeRequest request, StreamObserver<RestoreDescribeResponse> observer) {
+    var response =
+        RestoreDescribeResponse.newBuilder()
+            .setRawFormat(write.format().name())
+            .setMaxKeySize(write.keyBytesMax());
+    serve(observer, callback -> callback.send(response.build()));
+  }
+
+  @Override
+  public void write(RestoreWriteRequest request, StreamObserver<RestoreWriteResponse> observer) {
+    serve(observer, callback -> write.handle(request, callback));
+  }
+
+  @Override
+  public void checksum(
+      RestoreChecksumRequest request, StreamObserver<RestoreChecksumResponse> observer) {
+    serve(observer, callback -> checksum.handle(request, callback));
+  }
+
+  private <R> void serve(StreamObserver<R> observer, Consumer<ResponseCallback<R>> handler) {
+    // With a cancel handler set, responding to a disconnected client does not throw.
+    ((ServerCallStreamObserver<R>) observer).setOnCancelHandler(() -> {});
+    try {
+      handler.accept(response -> {
+        var _ =
+            NetworkMemory.trySend(() -> {
+              observer.onNext(response);
+              observer.onCompleted();
+            });
+      });
+    } catch (RuntimeException bug) {
+      onUnexpected.accept(bug);
+      observer.onError(Status.INTERNAL.withDescription(bug.toString()).asRuntimeException());
+    }
+  }
+}

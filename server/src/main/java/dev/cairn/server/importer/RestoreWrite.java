@@ -1,0 +1,125 @@
+package dev.cairn.server.importer;
+
+import dev.cairn.backup.cluster.RestoredPairs;
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.MemComparable;
+import dev.cairn.base.bytes.Printable;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.replicated.Mutation;
+import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.engine.replicated.ReplicatedKv;
+import dev.cairn.engine.replicated.WriteCommand;
+import dev.cairn.engine.replicated.WriteOutcome;
+import dev.cairn.server.admission.MemoryQuota;
+import dev.cairn.server.error.ErrorMapper;
+import dev.cairn.server.handler.RegionRequests;
+import dev.cairn.server.handler.ResponseCallback;
+import dev.cairn.server.handler.WireBytes;
+import java.util.ArrayList;
+import java.util.List;
+import kvproto.cairnpb.RestoreWriteRequest;
+import kvproto.cairnpb.RestoreWriteResponse;
+
+/// Writes a batch of restored records to one Region, as one Raft entry. Locks and existing versions
+/// are not checked.
+///
+/// @param keyBytesMax the longest key that can be written, before encoding
+public record RestoreWrite(ReplicatedKv kv, MemoryQuota quota, RawFormat format, int keyBytesMax) {
+  /// `callback` may be called on a store thread.
+  public void handle(RestoreWriteRequest request, ResponseCallback<RestoreWriteResponse> callback) {
+    List<Mutation> mutations;
+    try {
+      mutations = mutations(request);
+    } catch (CairnException invalid) {
+      var reason = String.valueOf(invalid.getMessage());
+      callback.send(RestoreWriteResponse.newBuilder().setError(reason).build());
+      return;
+    }
+    long bytes = request.getSerializedSize();
+    if (!quota.tryAcquireWrite(bytes)) {
+      var redirect = kv.redirect(request.getContext().getRegionId());
+      callback.send(refusal(redirect == null ? quota.busyError() : redirect));
+      return;
+    }
+    kv.write(
+        RegionRequests.leaderContext(request.getContext()),
+        new WriteCommand.Mutate(mutations),
+        outcome -> {
+          quota.releaseWrite(bytes);
+          callback.send(
+              outcome instanceof WriteOutcome.Refused(var error)
+                  ? refusal(error)
+                  : RestoreWriteResponse.getDefaultInstance());
+        });
+  }
+
+  private static RestoreWriteResponse refusal(RegionError error) {
+    return RestoreWriteResponse.newBuilder().setRegionError(ErrorMapper.regionError(error)).build();
+  }
+
+  private List<Mutation> mutations(RestoreWriteRequest request) {
+    if (!request.getRawFormat().equals(format.name())) {
+      throw invalid("the store has raw format " + format + ", which the request does not name");
+    }
+    if (request.getRecordsCount() == 0 || request.getCommitTs() <= 0) {
+      throw invalid("a restore request needs records and a valid commit_ts");
+    }
+    var mutations = new ArrayList<Mutation>(request.getRecordsCount());
+    for (var record : request.getRecordsList()) {
+      byte[] key = WireBytes.of(record.getKey());
+      byte[] value = WireBytes.of(record.getValue());
+      checkKey(key, !record.getRawCf().isEmpty());
+      if (record.getRawCf().isEmpty()) {
+        mutations.addAll(RestoredPairs.ofVersion(Key.of(key), value, request.getCommitTs()));
+      } else {
+        mutations.add(rawPut(record.getRawCf(), key, value));
+      }
+    }
+    return mutations;
+  }
+
+  private Mutation rawPut(String familyName, byte[] key, byte[] value) {
+    var family = ColumnFamily.ofData(familyName);
+    if (family == null || (format == RawFormat.V2 && family != ColumnFamily.DEFAULT)) {
+      throw invalid("invalid cf name: " + familyName);
+    }
+    try {
+      var _ = format.expiry(value);
+    } catch (CairnException malformed) {
+      throw new CairnException(
+          ErrorCode.REQUEST_FAILED,
+          "the value of key " + Printable.marked(key) + " is not in raw format " + format,
+          malformed);
+    }
+    return new Mutation.Put(family, key, value);
+  }
+
+  private void checkKey(byte[] key, boolean isRaw) {
+    boolean isEncoded = !isRaw || format == RawFormat.V2;
+    boolean fitsFormat =
+        (!isEncoded || MemComparable.isEncoded(key))
+            && switch (format) {
+              case V1 -> true;
+              case V1TTL -> isRaw;
+              case V2 -> isRaw == (key[0] == 'r');
+            };
+    if (!fitsFormat) {
+      throw invalid(
+          "%s is not a valid %s key in raw format %s"
+              .formatted(Printable.marked(key), isRaw ? "raw" : "transactional", format));
+    }
+    // Encoding only lengthens a key, so most keys need no decoding.
+    int size =
+        isEncoded && key.length > keyBytesMax ? MemComparable.decode(key).length : key.length;
+    if (size > keyBytesMax) {
+      throw invalid("max key size exceeded, size: " + size + ", limit: " + keyBytesMax);
+    }
+  }
+
+  private static CairnException invalid(String reason) {
+    return new CairnException(ErrorCode.REQUEST_FAILED, reason);
+  }
+}

@@ -1,0 +1,65 @@
+package dev.cairn.server.pd;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.backup.log.LogReport;
+import dev.cairn.backup.log.LogTask;
+import dev.cairn.backup.log.LogTaskGateway;
+import dev.cairn.backup.storage.StorageConfig;
+import dev.cairn.net.placement.PdClient;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import kvproto.cairnpb.LogRangeCheckpoint;
+import kvproto.cairnpb.LogTaskHeartbeatRequest;
+import kvproto.cairnpb.LogTaskInfo;
+
+/// Connects a store's log backup to PD. Thread-safe.
+public final class PdLogTaskGateway implements LogTaskGateway {
+  private final PdClient pd;
+
+  /// The caller owns `pd`.
+  public PdLogTaskGateway(PdClient pd) {
+    this.pd = pd;
+  }
+
+  @Override
+  public CompletableFuture<Optional<LogTask>> heartbeat(LogReport report) {
+    return pd.logTask()
+        .heartbeat(encode(report))
+        .thenApply(task -> task.map(PdLogTaskGateway::decode));
+  }
+
+  @Override
+  public CompletableFuture<Long> timestamp() {
+    return pd.timestamp();
+  }
+
+  /// The request for a report, without a header.
+  public static LogTaskHeartbeatRequest encode(LogReport report) {
+    var request =
+        LogTaskHeartbeatRequest.newBuilder()
+            .setStoreId(report.store())
+            .setTaskStartTs(report.taskStartTs())
+            .setError(report.error())
+            .setFatal(report.fatal());
+    for (var checkpoint : report.checkpoints()) {
+      request.addCheckpoints(
+          LogRangeCheckpoint.newBuilder()
+              .setStartKey(ByteString.copyFrom(checkpoint.range().start().bytes()))
+              .setEndKey(ByteString.copyFrom(checkpoint.range().end().bytes()))
+              .setTs(checkpoint.ts()));
+    }
+    return request.build();
+  }
+
+  /// The task of a heartbeat response.
+  public static LogTask decode(LogTaskInfo task) {
+    return new LogTask(
+        task.getName(),
+        new StorageConfig(task.getStorageUrl(), task.getKeyFile()),
+        task.getStartTs(),
+        task.getCheckpoint(),
+        task.getPaused(),
+        Duration.ofMillis(task.getFlushIntervalMs()));
+  }
+}
