@@ -8,6 +8,7 @@
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-server</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-client</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-pd</artifactId></dependency>
+    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-backup</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-store</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-multiraft</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-raft</artifactId></dependency>

@@ -47,7 +47,10 @@ public enum Mutant {
   /// Undetermined writes get StaleCommand.
   UNDETERMINED_AS_STALE("a commit that may still take effect is reported as failed", true),
   /// A leader sends no TimeoutNow until it has itself applied the last configuration change.
-  TRANSFER_WAITS_FOR_LEADER("a leader with a pending configuration change refuses to transfer");
+  TRANSFER_WAITS_FOR_LEADER("a leader with a pending configuration change refuses to transfer"),
+  FLUSH_ANSWERS_EARLY("a force flush succeeds with the flush that was already running"),
+  CHECKPOINT_AHEAD_OF_DATA("a flush takes its own timestamp for its checkpoint, ignoring locks"),
+  NO_INITIAL_SCAN("a new leader's log backup omits what was written before it subscribed");
 
   private final String description;
   private final boolean needsTransactions;
@@ -64,6 +67,13 @@ public enum Mutant {
   /// Whether only the transactional workload can detect it.
   public boolean needsTransactions() {
     return needsTransactions;
+  }
+
+  /// Whether only the backup workload can detect it.
+  public boolean needsBackup() {
+    return this == FLUSH_ANSWERS_EARLY
+        || this == CHECKPOINT_AHEAD_OF_DATA
+        || this == NO_INITIAL_SCAN;
   }
 
   /// The description that `cairn sim --list` prints.

@@ -37,6 +37,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -231,13 +232,18 @@ public final class PdNode implements RaftEndpoint {
               ids,
               topology.merges().toScheduleConfig(topology.storeDownTime()),
               ReplicationConfig.DEFAULT.withMaxReplicas(topology.replicas()));
+      var logTasks =
+          cluster.hasBackup()
+              ? Optional.of(new SimLogTasks(cluster, leaderTerm, env.clock(), oracle))
+              : Optional.<SimLogTasks>empty();
       incarnation.etcd =
           SimEtcdService.open(env, leaderTerm, membership, cluster.mutant(), this::onLeaderError);
       var serving = env.loops().open("pd", this::onLeaderError);
       var membershipService = new MembershipService(leaderTerm, membership, env.dice());
       int term = Math.toIntExact(leaderTerm.term());
       var services =
-          new SimPdServices(term, membership, membershipService, driver, oracle, ids, this::send);
+          new SimPdServices(
+              term, membership, membershipService, driver, oracle, ids, this::send, logTasks);
       serving.execute(() -> tick(services, serving));
       incarnation.serving = serving;
       incarnation.services = services;
@@ -249,6 +255,7 @@ public final class PdNode implements RaftEndpoint {
       services.driver().save();
       services.oracle().updateBoundIfNeeded();
       services.membershipService().tick();
+      services.backup().ifPresent(SimLogTasks::tick);
       var _ = serving.schedule(TICK, () -> tick(services, serving));
     }
 

@@ -66,10 +66,16 @@ final class SimPdClient implements PdGateway {
 
   /// Requests a timestamp; fails if PD does not respond in time.
   CompletableFuture<Long> timestamp() {
-    var future = new CompletableFuture<Long>();
-    callAsync(
-        services -> services.oracle().next(1),
-        last -> future.complete((last.physical() << LOGICAL_BITS) + last.logical()));
+    return request(services -> {
+      var last = services.oracle().next(1);
+      return (last.physical() << LOGICAL_BITS) + last.logical();
+    });
+  }
+
+  /// Sends any request; fails if PD does not respond in time.
+  <T> CompletableFuture<T> request(Function<SimPdServices, T> request) {
+    var future = new CompletableFuture<T>();
+    callAsync(request, future::complete);
     process.after(
         TIMEOUT_NANOS,
         () ->

@@ -12,12 +12,14 @@ import dev.cairn.pd.operator.ScheduleCommand;
 import dev.cairn.pd.operator.SplitPolicy;
 import dev.cairn.pd.tso.TsoAllocator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /// The components that a PD leader's gRPC services would use, for one term.
 ///
 /// @param term the leader's Raft term
 /// @param commandSender sends commands to Region leaders
+/// @param backup present in a run with backups
 public record SimPdServices(
     int term,
     Membership membership,
@@ -25,8 +27,14 @@ public record SimPdServices(
     PlacementDriver driver,
     TsoAllocator oracle,
     IdAllocator ids,
-    Consumer<List<ScheduleCommand>> commandSender) {
+    Consumer<List<ScheduleCommand>> commandSender,
+    Optional<SimLogTasks> backup) {
   private static final String SCATTER_GROUP = "g";
+
+  /// Needs a run with backups.
+  public SimLogTasks logTasks() {
+    return backup.orElseThrow();
+  }
 
   /// Handles a Region heartbeat and sends the resulting command, if any.
   void regionHeartbeat(RegionInfo info) {

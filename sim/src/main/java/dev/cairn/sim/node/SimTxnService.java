@@ -60,6 +60,8 @@ public final class SimTxnService {
 
   private final Mutant mutant;
 
+  private final ConcurrencyManager memory;
+  private final MaxTsLimit maxTsLimit;
   private final TxnScheduler transactions;
   private final TxnHandlers operations;
 
@@ -80,7 +82,7 @@ public final class SimTxnService {
     var clock = env.clock();
     var pool = env.loops().pool("txn", THREADS, QUEUE_MAX, onFatal);
     var locked = indexes.locked();
-    var memory = new ConcurrencyManager(locked);
+    this.memory = new ConcurrencyManager(locked);
     var readerLocks = mutant == Mutant.READS_UNKNOWN ? new ConcurrencyManager(locked) : memory;
     Supplier<CompletionStage<Long>> timestamps =
         mutant == Mutant.PAST_FORGOTTEN
@@ -99,7 +101,7 @@ public final class SimTxnService {
                 LOCKS_IN_MEMORY,
                 WaiterManager.DeadlockListener.NONE,
                 timestamps));
-    var maxTsLimit = new MaxTsLimit(clock, pd::timestamp);
+    this.maxTsLimit = new MaxTsLimit(clock, pd::timestamp);
     var admission = new MemoryQuota("requests under way", IN_FLIGHT_BYTES_MAX, clock);
     this.operations =
         TxnHandlers.create(
@@ -127,6 +129,14 @@ public final class SimTxnService {
       resolved.replaceAll((_, _) -> maxTs + RESOLVED_TS_LEAD);
     }
     store.publishResolvedTs(resolved);
+  }
+
+  ConcurrencyManager concurrencyManager() {
+    return memory;
+  }
+
+  MaxTsLimit maxTsLimit() {
+    return maxTsLimit;
   }
 
   /// Called before a planned change of a Region.

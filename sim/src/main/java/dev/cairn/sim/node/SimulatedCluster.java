@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -59,6 +60,7 @@ public final class SimulatedCluster {
   private final MultiRaftConfig multiRaft;
   private final boolean semiSync;
   private @Nullable Violation violation;
+  private @Nullable SimBackup backup;
   private GcSafePoints gcSafePoints = GcSafePoints.NONE;
 
   /// Creates the machines without starting any process.
@@ -207,6 +209,20 @@ public final class SimulatedCluster {
 
   public InvariantMonitor monitor() {
     return monitor;
+  }
+
+  /// Makes PD and the stores run backups. Call it before [#start].
+  public void enableBackup(SeededRandom backupRandom) {
+    backup = new SimBackup(backupRandom, trace);
+  }
+
+  public boolean hasBackup() {
+    return backup != null;
+  }
+
+  /// Needs [#enableBackup].
+  public SimBackup backup() {
+    return Objects.requireNonNull(backup, "backup is not enabled");
   }
 
   /// The node that hosts or hosted this store id, or null. Callable from any fiber.

@@ -64,6 +64,7 @@ public final class StoreNode implements RaftEndpoint {
     private @Nullable RaftLog log;
     private @Nullable ReplicatedKv kv;
     private @Nullable SimTxnService txnService;
+    private @Nullable StoreBackup backup;
 
     Incarnation(SimProcess process, KeyIndexes indexes) {
       this.process = process;
@@ -173,6 +174,13 @@ public final class StoreNode implements RaftEndpoint {
       started.store = store;
       started.kv = withMutant(store, started.process);
       cluster.trace().event(machine.name(), Kind.SERVES, 0, id, "");
+      if (cluster.hasBackup()) {
+        serveTxn(service -> {
+          started.backup =
+              new StoreBackup(cluster, started.process, store, service, pdClient, this::onFatal);
+          started.backup.start();
+        });
+      }
     } catch (IOException e) {
       throw new UncheckedIOException("cannot start " + machine.name(), e);
     }
@@ -213,7 +221,10 @@ public final class StoreNode implements RaftEndpoint {
           LOCKS_LEFT_BEHIND,
           PAST_FORGOTTEN,
           RECORDS_MISSED,
-          LOCKS_MISSED ->
+          LOCKS_MISSED,
+          FLUSH_ANSWERS_EARLY,
+          CHECKPOINT_AHEAD_OF_DATA,
+          NO_INITIAL_SCAN ->
           store;
     };
   }
@@ -262,6 +273,15 @@ public final class StoreNode implements RaftEndpoint {
       work.accept(current.txnService);
     });
     return true;
+  }
+
+  /// Runs `work` on a new thread of the store, if its backup workers are running.
+  public void serveBackup(Consumer<StoreBackup> work) {
+    var current = incarnation;
+    var backup = current == null ? null : current.backup;
+    if (current != null && backup != null) {
+      current.process.spawn("backup-request", () -> work.accept(backup));
+    }
   }
 
   /// Each store polls at its own interval, so followers often learn a safe point from the log
@@ -431,6 +451,10 @@ public final class StoreNode implements RaftEndpoint {
         () -> {
           store.transferAllLeaders();
           machine.world().fiber().await(() -> store.leaderCount() == 0, LEADER_TRANSFER_NANOS);
+          var backup = current.backup;
+          if (backup != null) {
+            backup.close();
+          }
           store.close();
           memory.flush();
           log.close();

@@ -13,6 +13,8 @@ import dev.cairn.sim.runtime.SeededRandom;
 import dev.cairn.sim.runtime.World;
 import dev.cairn.sim.trace.Trace;
 import dev.cairn.sim.trace.TraceEvent;
+import dev.cairn.sim.workload.BackupScenario;
+import dev.cairn.sim.workload.WorkloadKind;
 import dev.cairn.sim.workload.WorkloadRunner;
 import java.time.Duration;
 import java.util.Collections;
@@ -69,6 +71,9 @@ public final class Simulation implements AutoCloseable {
         new SimulatedCluster(world, trace, random.fork(), topology, settings.mutant(), clients);
     this.nemesisRandom = random.fork();
     this.workloads = new WorkloadRunner(cluster, random.fork());
+    if (settings.workload() == WorkloadKind.BACKUP) {
+      cluster.enableBackup(random.fork());
+    }
   }
 
   /// Runs a simulation. `listener`, if not null, receives every trace event.
@@ -167,6 +172,7 @@ public final class Simulation implements AutoCloseable {
             + " requests are still in flight after "
             + LIVENESS_NANOS / SECOND
             + " s");
+    workloads.backup().ifPresent(this::finishBackup);
     boolean converged = runUntil(cluster.monitor()::isConverged, CONVERGENCE_NANOS);
     checkInvariant(
         converged,
@@ -176,6 +182,12 @@ public final class Simulation implements AutoCloseable {
     awaitOperators();
     compareChecksums();
     workloads.checkHistories(plan.isGraceful() && settings.crashIn().isEmpty());
+  }
+
+  private void finishBackup(BackupScenario backup) {
+    backup.finish();
+    boolean done = runUntil(backup::isDone, CONVERGENCE_NANOS);
+    checkInvariant(done, "once faults stop, the backup catches up", backup.progress());
   }
 
   /// Waits for the short operators to end; the monitor reports any that overruns meanwhile.
@@ -224,6 +236,7 @@ public final class Simulation implements AutoCloseable {
             history.size(),
             unknown,
             workloads.transactions(),
+            workloads.backup().map(BackupScenario::restores).orElse(0),
             cluster.monitor().elections(),
             faults),
         trace.lastEvents(),

@@ -59,6 +59,9 @@ public final class SimulationReport {
               stats.operations(),
               stats.unknown());
       case TXN -> String.format(Locale.ROOT, "%,d transactions", stats.transactions());
+      case BACKUP ->
+          String.format(
+              Locale.ROOT, "%,d transactions, %d restores", stats.transactions(), stats.restores());
     };
   }
 

@@ -32,6 +32,7 @@ public record SimulationResult(
   /// @param operations the number of register operations
   /// @param unknown how many of those have an unknown outcome
   /// @param transactions the number of transactions recorded for the checkers
+  /// @param restores the number of restores that were compared with the history
   public record Stats(
       long virtualNanos,
       long events,
@@ -39,6 +40,7 @@ public record SimulationResult(
       int operations,
       int unknown,
       int transactions,
+      int restores,
       int elections,
       int faults) {}
 }

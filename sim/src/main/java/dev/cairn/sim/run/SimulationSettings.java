@@ -48,8 +48,9 @@ public record SimulationSettings(
         seed, length, Optional.of(Set.copyOf(kinds)), mutant, topology, crashIn, workload);
   }
 
-  /// Sets the mutant, and switches to the transactional workload if the mutant needs it.
+  /// Sets the mutant, and switches to the workload that it needs.
   public SimulationSettings with(Mutant other) {
+    var unlessBackup = other.needsTransactions() ? WorkloadKind.TXN : workload;
     return new SimulationSettings(
         seed,
         length,
@@ -57,7 +58,7 @@ public record SimulationSettings(
         other,
         topology,
         crashIn,
-        other.needsTransactions() ? WorkloadKind.TXN : workload);
+        other.needsBackup() ? WorkloadKind.BACKUP : unlessBackup);
   }
 
   public SimulationSettings with(WorkloadKind other) {

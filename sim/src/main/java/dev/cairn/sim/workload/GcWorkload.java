@@ -3,6 +3,7 @@ package dev.cairn.sim.workload;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.client.txn.TxnCluster.Reply;
 import java.time.Duration;
+import java.util.function.LongConsumer;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.Op;
 import kvproto.kvrpcpb.ScanLockRequest;
@@ -15,8 +16,11 @@ final class GcWorkload implements Workload {
   private final Client client;
   private final SimTxnCluster cluster;
   private final long lifeTime;
+  private final LongConsumer onSafePoint;
 
-  GcWorkload(Client client) {
+  /// @param onSafePoint receives each timestamp below which there are no locks
+  GcWorkload(Client client, LongConsumer onSafePoint) {
+    this.onSafePoint = onSafePoint;
     this.client = client;
     this.cluster = new SimTxnCluster(client, false);
     this.lifeTime =
@@ -58,6 +62,6 @@ final class GcWorkload implements Workload {
       }
       next = Key.of(led.region().getEndKey().toByteArray());
     } while (!next.isEmpty());
-    client.cluster().advanceGcSafePoint(safePoint);
+    onSafePoint.accept(safePoint);
   }
 }

@@ -3,6 +3,7 @@ package dev.cairn.sim.workload;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Mutation;
@@ -28,6 +29,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A raw KV client that routes as real ones do: it looks up Regions in PD, follows Region errors,
@@ -45,6 +47,10 @@ public final class SimRawClient {
   private final SimMachine machine;
   private final SeededRandom random;
   private final SimRegionCache cache = new SimRegionCache();
+  private Server lastServer = new Server(0, KeyRange.ALL);
+
+  /// A store, and the range of the Region in which it served a request.
+  record Server(long store, KeyRange range) {}
 
   public SimRawClient(SimulatedCluster cluster, SimMachine machine, SeededRandom random) {
     this.cluster = cluster;
@@ -69,14 +75,28 @@ public final class SimRawClient {
 
   /// Runs one operation to completion. `anyReplica` allows a follower read.
   public RegisterOutcome run(RegisterCall call, boolean anyReplica) {
+    return retry(() -> attempt(call, anyReplica), call instanceof RegisterCall.Get);
+  }
+
+  /// Deletes the part of a bounded range that lies in the Region of its start; see [#lastServer].
+  RegisterOutcome deleteRange(KeyRange range) {
+    return retry(() -> attemptDeleteRange(range), false);
+  }
+
+  /// Who served the last successful operation.
+  Server lastServer() {
+    return lastServer;
+  }
+
+  private RegisterOutcome retry(Supplier<Attempt> attempt, boolean isRead) {
     long deadline = cluster.world().now() + OPERATION_NANOS;
     while (cluster.world().now() < deadline) {
-      switch (attempt(call, anyReplica)) {
+      switch (attempt.get()) {
         case Attempt.Completed(var outcome) -> {
           return outcome;
         }
         case Attempt.Undetermined _ -> {
-          if (!(call instanceof RegisterCall.Get)) {
+          if (!isRead) {
             return new RegisterOutcome.Unknown();
           }
         }
@@ -123,6 +143,20 @@ public final class SimRawClient {
                   expected.map(text -> text.getBytes(UTF_8)).orElse(null),
                   value.getBytes(UTF_8)));
     };
+  }
+
+  private Attempt attemptDeleteRange(KeyRange range) {
+    var cached = cache.find(range.start());
+    if (cached == null) {
+      return lookUp(range.start());
+    }
+    var bounds = cached.region().range();
+    var end = bounds.contains(range) ? range.end() : bounds.end();
+    var deletion =
+        new Mutation.DeleteRange(ColumnFamily.DEFAULT, range.start().bytes(), end.bytes());
+    var peer = target(cached, false);
+    return write(
+        peer, cached, context(cached, peer, false), new WriteCommand.Mutate(List.of(deletion)));
   }
 
   private Attempt lookUp(Key key) {
@@ -263,6 +297,7 @@ public final class SimRawClient {
         if (cached.leader() == null) {
           cache.put(cached.region(), peer);
         }
+        lastServer = new Server(peer.store(), cached.region().range());
         yield new Attempt.Completed(outcome);
       }
       case Reply.NotServing _ -> {

@@ -8,7 +8,9 @@ public enum WorkloadKind {
   /// Raw KV, TSO and etcd requests.
   RAW,
   /// Transactions.
-  TXN;
+  TXN,
+  /// Transactions and raw writes during a log backup, which is restored at the end.
+  BACKUP;
 
   /// The value of `--workload`, such as `txn`.
   public String label() {

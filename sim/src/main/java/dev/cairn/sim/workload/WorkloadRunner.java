@@ -11,6 +11,7 @@ import dev.cairn.sim.runtime.SimProcess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /// Runs the workloads of all clients, performs the final reads and runs the checkers.
 ///
@@ -27,6 +28,8 @@ public final class WorkloadRunner {
 
   private static final long THINK_MAX_TXN_NANOS = 1_000_000_000;
 
+  private static final long THINK_MIN_BACKUP_NANOS = 100_000_000;
+
   /// Longer runs are slowed down to record no more than a run of this length, because the history
   /// stays in memory until it is checked.
   private static final long FULL_SPEED_NANOS = 600_000_000_000L;
@@ -41,6 +44,7 @@ public final class WorkloadRunner {
   private boolean stopped;
   private long pausedUntil;
   private boolean finalReadDone;
+  private Optional<BackupScenario> backup = Optional.empty();
 
   public WorkloadRunner(SimulatedCluster cluster, SeededRandom random) {
     this.cluster = cluster;
@@ -54,14 +58,41 @@ public final class WorkloadRunner {
   }
 
   /// Starts the workloads. With [WorkloadKind#RAW], each client runs the register workload and one
-  /// other; with [WorkloadKind#TXN], the bank and list-append workloads.
+  /// other; with [WorkloadKind#TXN], the bank and list-append workloads. For [WorkloadKind#BACKUP],
+  /// see [BackupScenario].
   public void start(WorkloadKind kind, long lengthNanos) {
     long slowdown = Math.max(1, lengthNanos / FULL_SPEED_NANOS);
     switch (kind) {
       case RAW -> startRaw(random.logUniform(THINK_MIN_NANOS, THINK_MAX_NANOS) * slowdown);
       case TXN ->
           startTransactions(random.logUniform(THINK_MIN_TXN_NANOS, THINK_MAX_TXN_NANOS) * slowdown);
+      case BACKUP ->
+          startBackup(
+              random.logUniform(THINK_MIN_BACKUP_NANOS, THINK_MAX_TXN_NANOS) * slowdown,
+              lengthNanos);
     }
+  }
+
+  private void startBackup(long think, long lengthNanos) {
+    var first = cluster.clients().getFirst();
+    cluster.clients().forEach(machine -> machine.start(cluster::reportException));
+    var scenario = new BackupScenario(client(first, think));
+    backup = Optional.of(scenario);
+    for (var machine : cluster.clients()) {
+      var process = Objects.requireNonNull(machine.process());
+      spawn(process, scenario.newTxnWorkload(client(machine, think)));
+      spawn(process, scenario.newRawWorkload(client(machine, think)));
+    }
+    var process = Objects.requireNonNull(first.process());
+    spawn(process, histories.transactional().newBankWorkload(client(first, think)));
+    spawn(process, scenario.newFlushWorkload(client(first, think)));
+    spawn(process, scenario.newGcWorkload(client(first, think)));
+    scenario.start(lengthNanos);
+  }
+
+  /// The backup of a run of [WorkloadKind#BACKUP].
+  public Optional<BackupScenario> backup() {
+    return backup;
   }
 
   private void startTransactions(long think) {
@@ -72,7 +103,9 @@ public final class WorkloadRunner {
       spawn(process, txnHistory.newListWorkload(client(machine, think), random.nextBoolean(0.5)));
     }
     var first = cluster.clients().getFirst();
-    spawn(Objects.requireNonNull(first.process()), new GcWorkload(client(first, think)));
+    spawn(
+        Objects.requireNonNull(first.process()),
+        new GcWorkload(client(first, think), cluster::advanceGcSafePoint));
   }
 
   private void startRaw(long think) {
@@ -187,7 +220,7 @@ public final class WorkloadRunner {
 
   /// The number of transactions recorded for the checkers.
   public int transactions() {
-    return histories.transactional().size();
+    return histories.transactional().size() + backup.map(BackupScenario::commits).orElse(0);
   }
 
   /// The register history.

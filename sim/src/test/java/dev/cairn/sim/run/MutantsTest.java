@@ -89,6 +89,8 @@ final class MutantsTest {
       case LOCKS_LEFT_BEHIND -> new Bound(30, Set.of(FaultKind.TRANSFER));
       case PAST_FORGOTTEN -> new Bound(30, Set.of(FaultKind.KILL, FaultKind.PAUSE));
       case RECORDS_MISSED, LOCKS_MISSED -> new Bound(30, Set.of());
+      case FLUSH_ANSWERS_EARLY, CHECKPOINT_AHEAD_OF_DATA -> new Bound(20, Set.of());
+      case NO_INITIAL_SCAN -> new Bound(20, Set.of(FaultKind.TRANSFER, FaultKind.KILL));
       case ROLLBACK_LOST -> new Bound(30, Set.of(FaultKind.LOSS, FaultKind.PAUSE));
     };
   }

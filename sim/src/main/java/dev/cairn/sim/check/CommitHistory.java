@@ -1,0 +1,62 @@
+package dev.cairn.sim.check;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// The writes of optimistic transactions as their clients saw them, from which follows the state at
+/// any timestamp. An empty value is a deletion.
+public final class CommitHistory {
+  private final Map<String, TreeMap<Long, Optional<String>>> committed = new TreeMap<>();
+  private final List<Undetermined> undetermined = new ArrayList<>();
+  private final SortedSet<String> keys = new TreeSet<>();
+  private final List<Long> commitTimestamps = new ArrayList<>();
+
+  private record Undetermined(long startTs, Map<String, Optional<String>> writes) {}
+
+  public void addCommitted(long commitTs, Map<String, Optional<String>> writes) {
+    keys.addAll(writes.keySet());
+    commitTimestamps.add(commitTs);
+    writes.forEach(
+        (key, value) -> committed.computeIfAbsent(key, _ -> new TreeMap<>()).put(commitTs, value));
+  }
+
+  /// Adds a transaction that may have committed at any timestamp after `startTs`.
+  public void addUndetermined(long startTs, Map<String, Optional<String>> writes) {
+    keys.addAll(writes.keySet());
+    undetermined.add(new Undetermined(startTs, Map.copyOf(writes)));
+  }
+
+  /// Every key that may have been written.
+  public SortedSet<String> keys() {
+    return keys;
+  }
+
+  /// One for each committed transaction.
+  public List<Long> commitTimestamps() {
+    return commitTimestamps;
+  }
+
+  /// The values that `key` may have at `ts`: one, unless an undetermined transaction wrote it last.
+  public Set<Optional<String>> valuesAt(String key, long ts) {
+    var newest = committed.getOrDefault(key, new TreeMap<>()).floorEntry(ts);
+    var values = new LinkedHashSet<Optional<String>>();
+    values.add(newest == null ? Optional.empty() : newest.getValue());
+    for (var transaction : undetermined) {
+      var value = transaction.writes().get(key);
+      // A transaction that started before a commit cannot overwrite it: that is a write conflict.
+      if (value != null
+          && transaction.startTs() < ts
+          && (newest == null || transaction.startTs() >= newest.getKey())) {
+        values.add(value);
+      }
+    }
+    return values;
+  }
+}

@@ -1,0 +1,160 @@
+package dev.cairn.sim.workload;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.backup.format.FullManifest;
+import dev.cairn.backup.format.JsonFile;
+import dev.cairn.backup.format.LogHeader;
+import dev.cairn.backup.full.BackupListener;
+import dev.cairn.backup.full.BackupSpec;
+import dev.cairn.backup.full.Coverage;
+import dev.cairn.backup.full.RangeOutcome;
+import dev.cairn.backup.log.LogTask;
+import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.mvcc.record.Timestamps;
+import dev.cairn.sim.node.SimBackup;
+import dev.cairn.sim.node.SimLogTasks;
+import dev.cairn.sim.node.SimPdServices;
+import dev.cairn.sim.trace.TraceEvent.Kind;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+
+/// Does what the backup commands do in a real cluster. Each method retries until it succeeds.
+///
+/// Used by one fiber.
+final class BackupOperator {
+  private static final long CLUSTER_ID = 1;
+  private static final long POLL_NANOS = 1_000_000_000L;
+
+  private final Workload.Client client;
+  private final SimBackup backup;
+  private final SimTxnClient txnClient;
+  private boolean locksReported;
+
+  BackupOperator(Workload.Client client) {
+    this.client = client;
+    this.backup = client.cluster().backup();
+    this.txnClient = new SimTxnClient(client);
+  }
+
+  void startTask() {
+    var flushInterval = Duration.ofMillis(client.random().logUniform(1_000, 10_000));
+    while (true) {
+      long startTs = timestamp();
+      var header = new LogHeader(CLUSTER_ID, RawFormat.V1, SimLogTasks.NAME, startTs, 0);
+      JsonFile.write(backup.log().storage(), LogHeader.NAME, header);
+      if (callPd(pd -> pd.logTasks().start(startTs, flushInterval))) {
+        trace("log backup starts at " + startTs + ", flushes every " + flushInterval);
+        return;
+      }
+    }
+  }
+
+  void setPaused(boolean paused) {
+    if (callPd(pd -> pd.logTasks().setPaused(paused))) {
+      trace(paused ? "log backup is paused" : "log backup is resumed");
+    }
+  }
+
+  void stopTask() {
+    var _ = callPd(pd -> pd.logTasks().stop());
+    trace("log backup is stopped");
+  }
+
+  /// Waits until the checkpoint in PD has passed the present. An abandoned lock holds it back until
+  /// it has expired and someone reads its key.
+  void awaitCheckpoint() {
+    long now = timestamp();
+    while (callPd(pd -> pd.logTasks().task().map(LogTask::checkpoint)).orElse(0L) < now) {
+      setPaused(false);
+      tryResolveLocks(timestamp());
+      pause();
+    }
+  }
+
+  /// Asks every store, round after round, for the ranges that are still missing.
+  FullManifest takeFullBackup() {
+    long backupTs = callPd(pd -> pd.logTasks().beginFullBackup(backup.allocateTs(pd.oracle())));
+    var coverage = new Coverage();
+    var listener = new SegmentCollector(coverage);
+    while (!coverage.gaps().isEmpty()) {
+      var spec = BackupSpec.of(coverage.gaps(), backupTs);
+      for (var node : client.cluster().stores()) {
+        node.serveBackup(store -> store.backUp(spec, listener));
+      }
+      pause();
+      if (locksReported) {
+        locksReported = false;
+        tryResolveLocks(backupTs);
+      }
+    }
+    var manifest =
+        new FullManifest(
+            CLUSTER_ID, RawFormat.V1, backupTs, timestamp(), List.of(), coverage.segments());
+    JsonFile.write(backup.fullStorage(), FullManifest.NAME, manifest);
+    var _ = callPd(pd -> pd.logTasks().endFullBackup());
+    trace("full backup at " + backupTs + " has " + manifest.segments().size() + " segments");
+    return manifest;
+  }
+
+  private final class SegmentCollector implements BackupListener {
+    private final Coverage coverage;
+
+    SegmentCollector(Coverage coverage) {
+      this.coverage = coverage;
+    }
+
+    @Override
+    public void onOutcome(RangeOutcome outcome) {
+      switch (outcome) {
+        case RangeOutcome.Done(var segment) -> {
+          var _ = coverage.add(segment);
+        }
+        case RangeOutcome.Locked _ -> locksReported = true;
+        case RangeOutcome.Unavailable _ -> {}
+        case RangeOutcome.Failed(var message) -> trace("full backup fails: " + message);
+      }
+    }
+
+    @Override
+    public void onFinished() {}
+  }
+
+  private void tryResolveLocks(long ts) {
+    if (client.control().isStopped()) {
+      correctPdClocks();
+    }
+    var snapshot = txnClient.transactions().at(ts);
+    var _ =
+        SimTxnClient.attempt(
+            () -> snapshot.scan(ByteString.EMPTY, ByteString.EMPTY, Integer.MAX_VALUE));
+  }
+
+  /// While PD's wall clock is behind its timestamps, they stand still and no lock expires.
+  private void correctPdClocks() {
+    long millis = Timestamps.physicalMillis(timestamp());
+    for (var member : client.cluster().pd().members()) {
+      member.machine().shiftWallClock(Math.max(0, millis - member.machine().wallMillis()));
+    }
+  }
+
+  private long timestamp() {
+    return callPd(pd -> backup.allocateTs(pd.oracle()));
+  }
+
+  private <T> T callPd(Function<SimPdServices, T> request) {
+    var response = client.session().callPd(request);
+    while (response.isEmpty()) {
+      response = client.session().callPd(request);
+    }
+    return response.get();
+  }
+
+  private void pause() {
+    client.cluster().world().fiber().sleep(POLL_NANOS);
+  }
+
+  private void trace(String text) {
+    client.cluster().trace().event(client.machine().name(), Kind.ORDER, 0, 0, text);
+  }
+}
