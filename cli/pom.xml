@@ -10,6 +10,7 @@
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-server</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-pd</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-client</artifactId></dependency>
+    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-backup</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-store</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-net</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-engine</artifactId></dependency>

@@ -1,5 +1,8 @@
 package dev.cairn.cli;
 
+import dev.cairn.cli.backup.BackupCommand;
+import dev.cairn.cli.backup.LogBackupCommand;
+import dev.cairn.cli.backup.RestoreCommand;
 import dev.cairn.cli.bench.BenchCommand;
 import dev.cairn.cli.ctl.CtlCommand;
 import dev.cairn.cli.drill.DrillCommand;
@@ -61,6 +64,9 @@ public final class Main implements Runnable {
           new Subcommand("raw", RawCommand.class),
           new Subcommand("txn", TxnCommand.class),
           new Subcommand("ctl", CtlCommand.class),
+          new Subcommand("backup", BackupCommand.class),
+          new Subcommand("log", LogBackupCommand.class),
+          new Subcommand("restore", RestoreCommand.class),
           new Subcommand("bench", BenchCommand.class),
           new Subcommand("drill", DrillCommand.class),
           new Subcommand("sim", SimCommand.class));

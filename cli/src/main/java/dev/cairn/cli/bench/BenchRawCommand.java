@@ -6,6 +6,7 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.tools.bench.BatchPutFill;
 import dev.cairn.tools.bench.BatchTarget;
 import dev.cairn.tools.bench.BenchmarkTarget;
 import dev.cairn.tools.bench.ClosedLoopDriver;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -131,6 +133,13 @@ public final class BenchRawCommand implements Callable<Integer> {
       description = "Do not load the keys before running gets; they must exist already.")
   private boolean noLoad;
 
+  @Option(
+      names = "--fill",
+      paramLabel = "PAIRS",
+      description =
+          "Only write every key once, with its own random value, in batch puts of this many pairs.")
+  private @Nullable Integer fillBatch;
+
   @Option(names = "--json", description = "Print the results as JSON.")
   private boolean json;
 
@@ -152,6 +161,9 @@ public final class BenchRawCommand implements Callable<Integer> {
       warmUpTime = DurationText.parse(warmUp);
     } catch (IllegalArgumentException e) {
       throw new CairnException(ErrorCode.CONFIG_INVALID, String.valueOf(e.getMessage()), e);
+    }
+    if (fillBatch != null) {
+      return fill(workload, fillBatch);
     }
     var puts = new LatencyRecorder();
     var getRecorder = new LatencyRecorder();
@@ -182,6 +194,18 @@ public final class BenchRawCommand implements Callable<Integer> {
       long done = puts.total().getTotalCount() + getRecorder.total().getTotalCount();
       return done == 0 ? Exit.FAILED : Exit.OK;
     }
+  }
+
+  private int fill(RawWorkloadSpec workload, int batchPairs) {
+    if (batchPairs < 1 || callers < 1 || target != TargetSystem.CAIRN) {
+      throw new CairnException(
+          ErrorCode.CONFIG_INVALID, "--fill needs at least 1 pair, 1 caller and --target cairn");
+    }
+    try (var cluster = ClusterConnection.connect(pd, TIMEOUT, clientThreads)) {
+      var result = BatchPutFill.run(cluster, workload, batchPairs, callers);
+      console.say(json ? result.json().toString() : result.line());
+    }
+    return Exit.OK;
   }
 
   private void show(RawBenchmarkReport report) {

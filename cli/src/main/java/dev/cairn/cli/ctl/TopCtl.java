@@ -60,7 +60,7 @@ final class TopCtl implements Callable<Integer> {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID, "--interval and --rounds must be at least 1");
     }
-    boolean clearsScreen = rounds > 1 && isTerminal();
+    boolean clearsScreen = rounds > 1 && Console.isTerminal();
     var before = scrapes();
     for (int round = 0; round < rounds; round++) {
       pause();
@@ -72,12 +72,6 @@ final class TopCtl implements Callable<Integer> {
       before = now;
     }
     return Exit.OK;
-  }
-
-  @SuppressWarnings("SystemConsoleNull") // since JDK 25 it is null again where there is no terminal
-  private static boolean isTerminal() {
-    var terminal = System.console();
-    return terminal != null && terminal.isTerminal();
   }
 
   private void pause() {

@@ -62,6 +62,7 @@ import picocli.CommandLine.Spec;
       "  cairn sim --hours 24 --stores 5 --regions 10   simulate a day on a larger cluster",
       "  cairn sim --swarm --minutes 10             run seeds on all cores for 10 minutes",
       "  cairn sim --swarm --workload txn           run seeds with transactions",
+      "  cairn sim --swarm --workload backup        run seeds that back up and restore",
       "  cairn sim --swarm --mistake lease-too-long run until a checker catches this mutant",
       "  cairn sim --swarm --crash-in merge --seed 0 --seeds 1500   crash at each step of a merge",
       "  cairn sim --list                           list the faults and mutants",
@@ -115,7 +116,9 @@ public final class SimCommand implements Callable<Integer> {
   @Option(
       names = "--workload",
       paramLabel = "NAME",
-      description = "Client workload: raw or txn (transactions). Default: raw.")
+      description =
+          "Client workload: raw, txn (transactions) or backup (both, with a log backup that is"
+              + " restored). Default: raw.")
   private String workload = WorkloadKind.RAW.label();
 
   @Option(

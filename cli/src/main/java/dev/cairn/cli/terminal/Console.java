@@ -16,6 +16,13 @@ public record Console(PrintWriter out, PrintWriter err) {
         new PrintWriter(System.err, true, StandardCharsets.UTF_8));
   }
 
+  /// Whether the process reads from and writes to a terminal.
+  @SuppressWarnings("SystemConsoleNull") // since JDK 25 it is null again where there is no terminal
+  public static boolean isTerminal() {
+    var terminal = System.console();
+    return terminal != null && terminal.isTerminal();
+  }
+
   /// Prints one line of results.
   public void say(String line) {
     out.println(line);

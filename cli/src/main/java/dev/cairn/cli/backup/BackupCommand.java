@@ -1,0 +1,15 @@
+package dev.cairn.cli.backup;
+
+import dev.cairn.cli.terminal.CommandGroup;
+import picocli.CommandLine.Command;
+
+/// `cairn backup`.
+@Command(
+    name = "backup",
+    mixinStandardHelpOptions = true,
+    synopsisSubcommandLabel = "COMMAND",
+    description = "Takes, lists and verifies full backups.",
+    subcommands = {FullBackupCommand.class, ListBackupsCommand.class, VerifyBackupCommand.class})
+public final class BackupCommand extends CommandGroup {
+  private BackupCommand() {}
+}

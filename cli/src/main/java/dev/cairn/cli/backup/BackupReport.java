@@ -1,0 +1,70 @@
+package dev.cairn.cli.backup;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.cairn.backup.format.FullManifest;
+import dev.cairn.backup.full.BackupTotals;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+
+/// Describes a full backup as text or JSON.
+final class BackupReport {
+  private static final int LOGICAL_BITS = 18;
+  private static final double KIB = 1024;
+  private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB");
+
+  private BackupReport() {}
+
+  static List<String> lines(FullManifest manifest) {
+    var totals = BackupTotals.of(manifest.segments());
+    return List.of(
+        "backup ts:  %s (%s)"
+            .formatted(Long.toUnsignedString(manifest.backupTs()), time(manifest.backupTs())),
+        "contents:   %s transactional keys, %s raw pairs, %s keyspaces"
+            .formatted(totals.transactionalKeys(), totals.rawPairs(), manifest.keyspaces().size()),
+        "size:       %s of data, stored as %s in %s files"
+            .formatted(size(totals.dataBytes()), size(totals.storedBytes()), totals.files()));
+  }
+
+  static ObjectNode json(String location, FullManifest manifest) {
+    return json(
+            location,
+            manifest.clusterId(),
+            manifest.backupTs(),
+            BackupTotals.of(manifest.segments()))
+        .put("finished_ts", manifest.finishedTs())
+        .put("raw_format", manifest.rawFormat().name())
+        .put("keyspaces", manifest.keyspaces().size());
+  }
+
+  static ObjectNode json(String location, long clusterId, long backupTs, BackupTotals totals) {
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("storage", location)
+        .put("cluster_id", Long.toUnsignedString(clusterId))
+        .put("backup_ts", backupTs)
+        .put("backup_time", time(backupTs))
+        .put("segments", totals.segments())
+        .put("files", totals.files())
+        .put("transactional_keys", totals.transactionalKeys())
+        .put("raw_pairs", totals.rawPairs())
+        .put("data_bytes", totals.dataBytes())
+        .put("stored_bytes", totals.storedBytes());
+  }
+
+  /// The physical time of a timestamp, in UTC.
+  static String time(long timestamp) {
+    return Instant.ofEpochMilli(timestamp >>> LOGICAL_BITS).toString();
+  }
+
+  static String size(long bytes) {
+    double amount = bytes / KIB;
+    int unit = 0;
+    while (amount >= KIB && unit < UNITS.size() - 1) {
+      amount /= KIB;
+      unit++;
+    }
+    return String.format(Locale.ROOT, "%.1f %s", amount, UNITS.get(unit));
+  }
+}

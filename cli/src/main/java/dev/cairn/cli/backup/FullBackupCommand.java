@@ -1,0 +1,132 @@
+package dev.cairn.cli.backup;
+
+import dev.cairn.backup.cluster.FullBackup;
+import dev.cairn.backup.full.FullBackupWorker;
+import dev.cairn.base.config.ByteSize;
+import dev.cairn.base.env.SystemEnv;
+import dev.cairn.cli.raw.ClusterFlags;
+import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.Exit;
+import dev.cairn.tools.io.PdHttpClient;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/// `cairn backup full`.
+@SuppressWarnings("FieldCanBeFinal") // picocli sets them
+@Command(
+    name = "full",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Backs up all transactional data at one timestamp, all raw data and the keyspace definitions.",
+      "",
+      "The location must be empty, except for a log backup. If it holds an unfinished backup, the command resumes it.",
+      ""
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  cairn backup full --storage /mnt/backups/monday",
+      "  cairn backup full --storage s3://backups/monday --rate-limit 50MiB"
+    })
+final class FullBackupCommand implements Callable<Integer> {
+  private static final long RATE_MIN = 1 << 10;
+
+  private final Console console;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+  @Mixin private final ClusterFlags cluster = new ClusterFlags();
+  @Mixin private final StorageFlags storage = new StorageFlags();
+
+  @Option(
+      names = "--storage",
+      paramLabel = "URL",
+      required = true,
+      description = StorageFlags.URL_HELP)
+  private String url = "";
+
+  @Option(
+      names = "--rate-limit",
+      paramLabel = "SIZE",
+      description =
+          "Bytes of keys and values that each store reads per second, such as 50MiB. Default: no limit.")
+  private String rateLimit = "0";
+
+  @Option(
+      names = "--concurrency",
+      paramLabel = "N",
+      description =
+          "Regions that each store reads at once, from 1 to "
+              + FullBackupWorker.THREADS
+              + ". Default: 2.")
+  private int concurrency = 2;
+
+  @Option(
+      names = "--retry-timeout",
+      paramLabel = "SECONDS",
+      description = "How long to retry without any progress. Default: 120.")
+  private int retrySeconds = 120;
+
+  @Option(names = "--json", description = "Print the result as JSON.")
+  private boolean json;
+
+  FullBackupCommand(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() {
+    var options = options();
+    FullBackup.Result result;
+    long startNanos = System.nanoTime();
+    try (var connection = cluster.connect(1);
+        var progress = new ProgressBar(console)) {
+      result = FullBackup.run(connection, SystemEnv.create(), options, progress);
+    }
+    var manifest = result.manifest();
+    var location = options.storage().redactedUrl();
+    if (json) {
+      var report =
+          BackupReport.json(location, manifest)
+              .put("resumed", result.resumed())
+              .put("elapsed_ms", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
+      console.say(PdHttpClient.pretty(report));
+    } else {
+      console.say(
+          (result.resumed() ? "resumed and completed the backup in " : "completed the backup in ")
+              + location);
+      BackupReport.lines(manifest).forEach(console::say);
+    }
+    return Exit.OK;
+  }
+
+  private FullBackup.Options options() {
+    long bytesPerSecond;
+    try {
+      bytesPerSecond = ByteSize.parse(rateLimit).bytes();
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(spec.commandLine(), "--rate-limit must be " + e.getMessage(), e);
+    }
+    require(
+        bytesPerSecond == 0 || bytesPerSecond >= RATE_MIN,
+        "--rate-limit must be at least 1KiB, or 0 for no limit; give a unit, as in 50MiB");
+    require(
+        concurrency >= 1 && concurrency <= FullBackupWorker.THREADS,
+        "--concurrency must be from 1 to " + FullBackupWorker.THREADS);
+    require(retrySeconds >= 1, "--retry-timeout must be at least 1");
+    return new FullBackup.Options(
+        storage.config(url), bytesPerSecond, concurrency, Duration.ofSeconds(retrySeconds));
+  }
+
+  private void require(boolean condition, String message) {
+    if (!condition) {
+      throw new ParameterException(spec.commandLine(), message);
+    }
+  }
+}

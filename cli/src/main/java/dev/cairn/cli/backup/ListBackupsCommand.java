@@ -1,0 +1,114 @@
+package dev.cairn.cli.backup;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.cairn.backup.full.BackupCatalog;
+import dev.cairn.backup.storage.StorageConfig;
+import dev.cairn.backup.storage.Storages;
+import dev.cairn.base.env.SystemEnv;
+import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.Exit;
+import dev.cairn.tools.io.PdHttpClient;
+import dev.cairn.tools.io.TextTable;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `cairn backup list`.
+@SuppressWarnings("FieldCanBeFinal") // picocli sets them
+@Command(
+    name = "list",
+    mixinStandardHelpOptions = true,
+    description =
+        "Lists the full backups in a location and up to two directories below it. Needs no cluster.")
+final class ListBackupsCommand implements Callable<Integer> {
+  private final Console console;
+
+  @Mixin private final StorageFlags storage = new StorageFlags();
+
+  @Option(
+      names = "--storage",
+      paramLabel = "URL",
+      required = true,
+      description = StorageFlags.URL_HELP)
+  private String url = "";
+
+  @Option(names = "--json", description = "Print the result as JSON.")
+  private boolean json;
+
+  ListBackupsCommand(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() {
+    var root = storage.config(url);
+    var env = SystemEnv.create();
+    var entries = BackupCatalog.list(path -> Storages.open(below(root, path), env));
+    if (json) {
+      var report = JsonNodeFactory.instance.objectNode();
+      var backups = report.putArray("backups");
+      entries.forEach(entry -> backups.add(json(below(root, entry.path()), entry)));
+      console.say(PdHttpClient.pretty(report));
+    } else if (entries.isEmpty()) {
+      console.say("no full backups in " + root.redactedUrl());
+    } else {
+      print(entries);
+    }
+    return Exit.OK;
+  }
+
+  private static StorageConfig below(StorageConfig root, String path) {
+    if (path.isEmpty()) {
+      return root;
+    }
+    var url = root.url();
+    int end = url.startsWith("s3://") && url.contains("?") ? url.indexOf('?') : url.length();
+    var base = url.substring(0, end);
+    return new StorageConfig(
+        base + (base.endsWith("/") ? "" : "/") + path + url.substring(end), root.keyFile());
+  }
+
+  private static ObjectNode json(StorageConfig location, BackupCatalog.Entry entry) {
+    var node =
+        entry.state() == BackupCatalog.State.UNREADABLE
+            ? JsonNodeFactory.instance
+                .objectNode()
+                .put("storage", location.redactedUrl())
+                .put("error", entry.error())
+            : BackupReport.json(
+                location.redactedUrl(), entry.clusterId(), entry.backupTs(), entry.totals());
+    return node.put("path", path(entry)).put("state", state(entry));
+  }
+
+  private void print(List<BackupCatalog.Entry> entries) {
+    var table = new TextTable("PATH", "STATE", "TIME", "BACKUP TS", "KEYS", "SIZE");
+    for (var entry : entries) {
+      var totals = entry.totals();
+      if (entry.state() == BackupCatalog.State.UNREADABLE) {
+        table.row(path(entry), state(entry), "-", "-", "-", "-");
+        console.note("warning: " + entry.error());
+      } else {
+        table.row(
+            path(entry),
+            state(entry),
+            BackupReport.time(entry.backupTs()),
+            Long.toUnsignedString(entry.backupTs()),
+            totals.transactionalKeys() + totals.rawPairs(),
+            BackupReport.size(totals.storedBytes()));
+      }
+    }
+    table.lines().forEach(console::say);
+  }
+
+  private static String path(BackupCatalog.Entry entry) {
+    return entry.path().isEmpty() ? "." : entry.path();
+  }
+
+  private static String state(BackupCatalog.Entry entry) {
+    return entry.state().name().toLowerCase(Locale.ROOT);
+  }
+}

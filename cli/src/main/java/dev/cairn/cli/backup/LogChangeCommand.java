@@ -1,0 +1,82 @@
+package dev.cairn.cli.backup;
+
+import dev.cairn.backup.cluster.LogTaskAdmin;
+import dev.cairn.cli.raw.ClusterFlags;
+import dev.cairn.cli.terminal.Console;
+import java.util.List;
+import java.util.concurrent.Callable;
+import kvproto.cairnpb.ChangeLogTaskRequest.Change;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/// The commands that change the state of the log backup task.
+abstract class LogChangeCommand implements Callable<Integer> {
+  private final Console console;
+  private final Change change;
+  private final String outcome;
+  @Mixin private final ClusterFlags cluster = new ClusterFlags();
+  @Mixin private final LogOutput output = new LogOutput();
+
+  private LogChangeCommand(Console console, Change change, String outcome) {
+    this.console = console;
+    this.change = change;
+    this.outcome = outcome;
+  }
+
+  @Override
+  public Integer call() {
+    try (var connection = cluster.connect(1)) {
+      var admin = new LogTaskAdmin(connection.pd());
+      var before = admin.task();
+      var status = admin.change(before.getStartTs(), change);
+      var task = change == Change.STOP ? before : status.getTask();
+      var result = LogOutput.toJson(task);
+      if (change == Change.STOP) {
+        result.put("state", "stopped");
+      }
+      return output.show(
+          console,
+          result,
+          List.of(
+              "log backup task '" + task.getName() + "' " + outcome,
+              "checkpoint: " + LogOutput.time(task.getCheckpoint())));
+    }
+  }
+
+  /// `cairn log pause`.
+  @Command(
+      name = "pause",
+      mixinStandardHelpOptions = true,
+      description = "Pauses the task. GC is held at its checkpoint, so old versions accumulate.")
+  static final class Pause extends LogChangeCommand {
+    Pause(Console console) {
+      super(console, Change.PAUSE, "is paused; GC is held until it is resumed or stopped");
+    }
+  }
+
+  /// `cairn log resume`.
+  @Command(
+      name = "resume",
+      mixinStandardHelpOptions = true,
+      description = "Continues a paused or failed task from its checkpoint.")
+  static final class Resume extends LogChangeCommand {
+    Resume(Console console) {
+      super(console, Change.RESUME, "is running");
+    }
+  }
+
+  /// `cairn log stop`.
+  @Command(
+      name = "stop",
+      mixinStandardHelpOptions = true,
+      description =
+          "Ends the task for good and releases GC. Its files stay. Run `cairn log flush` first to include the latest changes.")
+  static final class Stop extends LogChangeCommand {
+    Stop(Console console) {
+      super(
+          console,
+          Change.STOP,
+          "is stopped; its files stay and can be restored up to the checkpoint");
+    }
+  }
+}

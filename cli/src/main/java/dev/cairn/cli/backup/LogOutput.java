@@ -1,0 +1,81 @@
+package dev.cairn.cli.backup;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.cairn.base.config.DurationText;
+import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.Exit;
+import dev.cairn.tools.io.PdHttpClient;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Locale;
+import kvproto.cairnpb.LogTaskInfo;
+import picocli.CommandLine.Option;
+
+/// The `--json` option of the `cairn log` commands, and what their outputs share.
+final class LogOutput {
+  private static final int LOGICAL_BITS = 18;
+
+  @Option(names = "--json", description = "Print the result as JSON.")
+  private boolean json;
+
+  /// Prints `result` or `lines`, and returns the exit code for success.
+  int show(Console console, ObjectNode result, List<String> lines) {
+    if (json) {
+      console.say(PdHttpClient.pretty(result));
+    } else {
+      lines.forEach(console::say);
+    }
+    return Exit.OK;
+  }
+
+  static ObjectNode object() {
+    return JsonNodeFactory.instance.objectNode();
+  }
+
+  static ObjectNode toJson(LogTaskInfo task) {
+    var result =
+        object()
+            .put("state", state(task))
+            .put("name", task.getName())
+            .put("storage", task.getStorageUrl())
+            .put("encrypted", !task.getKeyFile().isEmpty())
+            .put("flush_interval_seconds", task.getFlushIntervalMs() / 1000.0)
+            .put("error", task.getError());
+    putTime(result, "start", task.getStartTs());
+    putTime(result, "checkpoint", task.getCheckpoint());
+    return result;
+  }
+
+  static String state(LogTaskInfo task) {
+    if (!task.getError().isEmpty()) {
+      return "failed";
+    }
+    return task.getPaused() ? "paused" : "running";
+  }
+
+  /// Adds `name_ts` and `name_time`.
+  static void putTime(ObjectNode result, String name, long tso) {
+    result
+        .put(name + "_ts", tso)
+        .put(name + "_time", Instant.ofEpochMilli(tso >>> LOGICAL_BITS).toString());
+  }
+
+  static String time(long tso) {
+    return new TimeArgument(tso, ZoneId.systemDefault()).describe();
+  }
+
+  /// The time from one timestamp to another, at least 0.
+  static long millisBetween(long earlierTs, long laterTs) {
+    return Math.max(0, (laterTs >>> LOGICAL_BITS) - (earlierTs >>> LOGICAL_BITS));
+  }
+
+  /// A duration to a tenth of a second, or to a second from one minute on.
+  static String duration(long millis) {
+    return millis < 60_000
+        ? String.format(Locale.ROOT, "%.1fs", millis / 1000.0)
+        : DurationText.of(Duration.ofSeconds(millis / 1000));
+  }
+}

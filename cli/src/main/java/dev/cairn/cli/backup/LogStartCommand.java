@@ -1,0 +1,74 @@
+package dev.cairn.cli.backup;
+
+import dev.cairn.backup.cluster.LogTaskStarter;
+import dev.cairn.backup.storage.Storages;
+import dev.cairn.base.env.SystemEnv;
+import dev.cairn.cli.raw.ClusterFlags;
+import dev.cairn.cli.terminal.Console;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `cairn log start`.
+@Command(
+    name = "start",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Starts the cluster's log backup task, which copies all changes from now on.",
+      "Take a full backup afterwards: a point-in-time restore needs both."
+    })
+final class LogStartCommand implements Callable<Integer> {
+  private final Console console;
+  @Mixin private final ClusterFlags cluster = new ClusterFlags();
+  @Mixin private final StorageFlags storageFlags = new StorageFlags();
+  @Mixin private final LogOutput output = new LogOutput();
+
+  @Option(
+      names = "--storage",
+      required = true,
+      paramLabel = "URL",
+      description = StorageFlags.URL_HELP)
+  private String url = "";
+
+  @Option(names = "--name", paramLabel = "NAME", description = "The task's name. Default: log.")
+  private String name = "log";
+
+  @Option(
+      names = "--flush-interval",
+      paramLabel = "DURATION",
+      converter = DurationConverter.class,
+      description = "How often each store writes its changes, from 1s to 1h. Default: 30s.")
+  private Duration flushInterval = Duration.ofSeconds(30);
+
+  LogStartCommand(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() {
+    var env = SystemEnv.create();
+    var config = storageFlags.config(url);
+    try (var storage = Storages.open(config, env);
+        var connection = cluster.connect(1)) {
+      var started =
+          new LogTaskStarter(connection, env.clock(), config, storage).start(name, flushInterval);
+      var task = started.task();
+      var result = LogOutput.toJson(task);
+      started.warnings().forEach(result.putArray("warnings")::add);
+      started
+          .warnings()
+          .forEach(warning -> console.note("warning: " + warning + "; see `cairn log status`"));
+      return output.show(
+          console,
+          result,
+          List.of(
+              "log backup task '%s' writes to %s from %s on"
+                  .formatted(
+                      task.getName(), task.getStorageUrl(), LogOutput.time(task.getStartTs())),
+              "take a full backup now: a point-in-time restore needs one from after this time"));
+    }
+  }
+}

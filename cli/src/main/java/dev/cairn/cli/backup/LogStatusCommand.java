@@ -1,0 +1,180 @@
+package dev.cairn.cli.backup;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.cairn.backup.cluster.LogTaskAdmin;
+import dev.cairn.backup.restore.LogIndex;
+import dev.cairn.backup.storage.Storages;
+import dev.cairn.base.config.DurationText;
+import dev.cairn.base.env.SystemEnv;
+import dev.cairn.cli.raw.ClusterFlags;
+import dev.cairn.cli.terminal.Console;
+import dev.cairn.net.placement.PdClient;
+import dev.cairn.tools.io.TextTable;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.concurrent.Callable;
+import kvproto.cairnpb.LogStoreStatus;
+import kvproto.cairnpb.LogTaskStatusResponse;
+import kvproto.metapb.Store;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `cairn log status`.
+@Command(
+    name = "status",
+    mixinStandardHelpOptions = true,
+    description =
+        "Shows the task and each store's progress, or with --storage what a log contains.")
+final class LogStatusCommand implements Callable<Integer> {
+  /// Stores report every 2 seconds.
+  private static final long SILENT_AFTER_MILLIS = 10_000;
+
+  private final Console console;
+  @Mixin private final ClusterFlags cluster = new ClusterFlags();
+  @Mixin private final StorageFlags storageFlags = new StorageFlags();
+  @Mixin private final LogOutput output = new LogOutput();
+
+  @Option(
+      names = "--storage",
+      paramLabel = "URL",
+      description = "Read the log at this location instead of asking the cluster.")
+  private @Nullable String url;
+
+  LogStatusCommand(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() {
+    if (url != null) {
+      try (var storage = Storages.open(storageFlags.config(url), SystemEnv.create())) {
+        return showLog(LogIndex.read(storage), storage.location());
+      }
+    }
+    try (var connection = cluster.connect(1)) {
+      var pd = connection.pd();
+      var status = new LogTaskAdmin(pd).status();
+      return status.hasTask()
+          ? showTask(status, PdClient.await(pd.stores(false)), PdClient.await(pd.timestamp()))
+          : output.show(
+              console,
+              LogOutput.object().put("state", "none"),
+              List.of("the cluster has no log backup task"));
+    }
+  }
+
+  private int showTask(LogTaskStatusResponse status, List<Store> stores, long now) {
+    var task = status.getTask();
+    long lag = LogOutput.millisBetween(task.getCheckpoint(), now);
+    var result = LogOutput.toJson(task).put("lag_seconds", lag / 1000.0);
+    var lines = new ArrayList<String>();
+    lines.add(field("task", task.getName()));
+    lines.add(field("state", LogOutput.state(task)));
+    if (!task.getError().isEmpty()) {
+      lines.add(field("error", task.getError()));
+      lines.add(field("action", "fix the cause, then run `cairn log resume`"));
+    }
+    lines.add(
+        field(
+            "storage", task.getStorageUrl() + (task.getKeyFile().isEmpty() ? "" : " (encrypted)")));
+    lines.add(
+        field("flush interval", DurationText.of(Duration.ofMillis(task.getFlushIntervalMs()))));
+    lines.add(field("start", LogOutput.time(task.getStartTs())));
+    lines.add(field("checkpoint", LogOutput.time(task.getCheckpoint())));
+    lines.add(field("lag", LogOutput.duration(lag)));
+    lines.add("");
+
+    var reports = new HashMap<Long, LogStoreStatus>();
+    status.getStoresList().forEach(report -> reports.put(report.getStoreId(), report));
+    var table = new TextTable("STORE", "ADDRESS", "STATE", "LAG", "LAST REPORT", "ERROR");
+    var rows = result.putArray("stores");
+    stores.stream()
+        .sorted(Comparator.comparingLong(Store::getId))
+        .forEach(store -> rows.add(addStore(table, store, reports.get(store.getId()), now)));
+    lines.addAll(table.lines());
+    return output.show(console, result, lines);
+  }
+
+  /// Adds a store's row to `table` and returns it as JSON.
+  private static ObjectNode addStore(
+      TextTable table, Store store, @Nullable LogStoreStatus report, long now) {
+    var state = state(report);
+    var row =
+        LogOutput.object()
+            .put("id", store.getId())
+            .put("address", store.getAddress())
+            .put("state", state);
+    if (report == null) {
+      table.row(store.getId(), store.getAddress(), state, "-", "-", "");
+      return row;
+    }
+    row.put("last_report_seconds", report.getReportAgeMs() / 1000.0)
+        .put("error", report.getError());
+    var lag = "-";
+    if (report.getCheckpoint() != 0) {
+      LogOutput.putTime(row, "checkpoint", report.getCheckpoint());
+      lag = LogOutput.duration(LogOutput.millisBetween(report.getCheckpoint(), now));
+    }
+    var age = LogOutput.duration(report.getReportAgeMs()) + " ago";
+    table.row(store.getId(), store.getAddress(), state, lag, age, report.getError());
+    return row;
+  }
+
+  private static String state(@Nullable LogStoreStatus report) {
+    if (report == null || report.getReportAgeMs() > SILENT_AFTER_MILLIS) {
+      return "not reporting";
+    }
+    return report.getError().isEmpty() ? "ok" : "error";
+  }
+
+  private int showLog(LogIndex index, String location) {
+    var header = index.header();
+    var sizes = new HashMap<String, Long>();
+    index
+        .flushes()
+        .forEach(flush -> flush.files().forEach(file -> sizes.put(file.name(), file.size())));
+    long bytes = sizes.values().stream().mapToLong(Long::longValue).sum();
+    long checkpoint = index.checkpoint();
+    var result =
+        LogOutput.object()
+            .put("name", header.task())
+            .put("storage", location)
+            .put("cluster_id", header.clusterId())
+            .put("raw_format", header.rawFormat().name())
+            .put("flushes", index.flushes().size())
+            .put("files", sizes.size())
+            .put("bytes", bytes);
+    LogOutput.putTime(result, "start", header.startTs());
+    LogOutput.putTime(result, "checkpoint", checkpoint);
+    var lines = new ArrayList<String>();
+    lines.add(field("task", header.task()));
+    lines.add(field("storage", location));
+    lines.add(field("cluster", header.clusterId() + " (raw format " + header.rawFormat() + ")"));
+    lines.add(field("start", LogOutput.time(header.startTs())));
+    if (header.truncatedTs() != 0) {
+      LogOutput.putTime(result, "truncated", header.truncatedTs());
+      lines.add(field("truncated to", LogOutput.time(header.truncatedTs())));
+    }
+    lines.add(field("checkpoint", LogOutput.time(checkpoint)));
+    lines.add(
+        field(
+            "contents",
+            "%d flushes, %d data files, %d bytes"
+                .formatted(index.flushes().size(), sizes.size(), bytes)));
+    var missing = result.putArray("missing_manifests");
+    for (var gap : index.gaps()) {
+      missing.add(gap.name());
+      lines.add(field("missing", gap.name() + " of " + LogOutput.time(gap.flushTs())));
+    }
+    return output.show(console, result, lines);
+  }
+
+  private static String field(String name, String value) {
+    return "%-16s%s".formatted(name + ":", value);
+  }
+}

@@ -1,0 +1,78 @@
+package dev.cairn.cli.backup;
+
+import dev.cairn.backup.restore.LogTruncation;
+import dev.cairn.backup.storage.Storages;
+import dev.cairn.base.env.SystemEnv;
+import dev.cairn.cli.terminal.Console;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `cairn log truncate`.
+@Command(
+    name = "truncate",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Deletes the log up to a time. Needs no cluster.",
+      "Afterwards a point-in-time restore needs a full backup from that time or later."
+    })
+final class LogTruncateCommand implements Callable<Integer> {
+  private final Console console;
+  @Mixin private final StorageFlags storageFlags = new StorageFlags();
+  @Mixin private final LogOutput output = new LogOutput();
+
+  @Option(
+      names = "--storage",
+      required = true,
+      paramLabel = "URL",
+      description = StorageFlags.URL_HELP)
+  private String url = "";
+
+  @Option(
+      names = "--until",
+      required = true,
+      paramLabel = "TIME",
+      description = "At most the log's checkpoint: " + TimeArgument.FORMS + ".")
+  private String until = "";
+
+  @Option(names = "--dry-run", description = "Show what would be deleted, and delete nothing.")
+  private boolean dryRun;
+
+  LogTruncateCommand(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() {
+    var time = TimeArgument.parse(until, ZoneId.systemDefault());
+    try (var storage = Storages.open(storageFlags.config(url), SystemEnv.create())) {
+      var deleted = LogTruncation.truncate(storage, time.tso(), dryRun);
+      var result =
+          LogOutput.object()
+              .put("dry_run", dryRun)
+              .put("flushes", deleted.flushes())
+              .put("files", deleted.files())
+              .put("bytes", deleted.bytes())
+              .put("leftover_files", deleted.leftovers());
+      LogOutput.putTime(result, "truncated", deleted.truncatedTs());
+      return output.show(
+          console,
+          result,
+          List.of(
+              "%s %d flushes with %d data files (%d bytes) and %d leftover files, up to %s"
+                  .formatted(
+                      dryRun ? "would delete" : "deleted",
+                      deleted.flushes(),
+                      deleted.files(),
+                      deleted.bytes(),
+                      deleted.leftovers(),
+                      time.describe()),
+              "a point-in-time restore %s a full backup from %s or later"
+                  .formatted(
+                      dryRun ? "would need" : "needs", LogOutput.time(deleted.truncatedTs()))));
+    }
+  }
+}

@@ -1,0 +1,171 @@
+package dev.cairn.cli.backup;
+
+import dev.cairn.backup.cluster.RestoreJob;
+import dev.cairn.backup.restore.LogIndex;
+import dev.cairn.backup.restore.RestoreSource;
+import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.base.env.SystemEnv;
+import dev.cairn.cli.raw.ClusterFlags;
+import dev.cairn.cli.terminal.CommandGroup;
+import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.Exit;
+import java.nio.file.Path;
+import java.time.ZoneId;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `cairn restore`.
+@SuppressWarnings("FieldCanBeFinal") // picocli sets them
+@Command(
+    name = "restore",
+    mixinStandardHelpOptions = true,
+    synopsisSubcommandLabel = "COMMAND",
+    description = {
+      "Restores a full backup, or the state at a point in time.",
+      "",
+      "The target must be empty: the whole cluster, or the keys under --prefix. Keep clients away"
+          + " from it until the restore has finished. The backup is checked before anything is"
+          + " written, and the result is verified. Repeat an interrupted command to continue it.",
+      ""
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  cairn restore full --storage /backups/monday",
+      "  cairn restore full --storage /backups/monday --prefix monday/",
+      "  cairn restore point --full /backups/monday --log /backups/log --to '2026-03-01 14:30:00'"
+    },
+    subcommands = {
+      RestoreCommand.Full.class,
+      RestoreCommand.Point.class,
+      RestoreCommand.Abort.class
+    })
+public final class RestoreCommand extends CommandGroup {
+  private static final String URL_FORMS =
+      "a directory (PATH or local://PATH) or s3://BUCKET/PREFIX[?endpoint=URL&region=NAME].";
+
+  private RestoreCommand() {}
+
+  /// `cairn restore full`.
+  @Command(name = "full", mixinStandardHelpOptions = true, description = "Restores a full backup.")
+  static final class Full implements Callable<Integer> {
+    private final Console console;
+
+    @Option(
+        names = "--storage",
+        paramLabel = "URL",
+        required = true,
+        description = "The full backup: " + URL_FORMS)
+    private String url = "";
+
+    @Mixin private final RestoreFlags flags = new RestoreFlags();
+
+    Full(Console console) {
+      this.console = console;
+    }
+
+    @Override
+    public Integer call() {
+      var env = SystemEnv.create();
+      try (var storage = flags.open(url, env)) {
+        var source = RestoreSource.full(storage);
+        return flags.restore(console, env, ZoneId.systemDefault(), _ -> source);
+      }
+    }
+  }
+
+  /// `cairn restore point`.
+  @Command(
+      name = "point",
+      mixinStandardHelpOptions = true,
+      description = "Restores the state at a point in time from a full backup and a log backup.")
+  static final class Point implements Callable<Integer> {
+    private final Console console;
+
+    @Option(
+        names = "--full",
+        paramLabel = "URL",
+        required = true,
+        description = "A full backup from before that time: " + URL_FORMS)
+    private String fullUrl = "";
+
+    @Option(names = "--log", paramLabel = "URL", required = true, description = "The log backup.")
+    private String logUrl = "";
+
+    @Option(
+        names = "--to",
+        paramLabel = "TIME",
+        required = true,
+        description = TimeArgument.FORMS + "; or 'latest' for the log's checkpoint.")
+    private String to = "";
+
+    @Option(
+        names = "--temp-dir",
+        paramLabel = "DIR",
+        description =
+            "Where to keep the log's changes, unencrypted, during the restore. Default: the system's temporary directory.")
+    private Path tempDir = Path.of(System.getProperty("java.io.tmpdir"));
+
+    @Mixin private final RestoreFlags flags = new RestoreFlags();
+
+    Point(Console console) {
+      this.console = console;
+    }
+
+    @Override
+    public Integer call() {
+      var env = SystemEnv.create();
+      var given = to.equals("latest") ? null : TimeArgument.parse(to, ZoneId.systemDefault());
+      var zone = given == null ? ZoneId.systemDefault() : given.zone();
+      try (var full = flags.open(fullUrl, env);
+          var log = flags.open(logUrl, env);
+          var scratch = new ScratchEngine(env, console, tempDir)) {
+        return flags.restore(
+            console,
+            env,
+            zone,
+            job -> {
+              var time = given == null ? new TimeArgument(latest(job, log), zone) : given;
+              console.note("Reading the log up to " + time.describe());
+              return RestoreSource.point(full, log, time.tso(), scratch.engine());
+            });
+      }
+    }
+
+    /// A rerun keeps the time of the first run, although the checkpoint may have advanced since.
+    private static long latest(RestoreJob job, ExternalStorage log) {
+      var unfinished = job.unfinished();
+      return unfinished != null && unfinished.restoredTs() != unfinished.backupTs()
+          ? unfinished.restoredTs()
+          : LogIndex.read(log).checkpoint();
+    }
+  }
+
+  /// `cairn restore abort`.
+  @Command(
+      name = "abort",
+      mixinStandardHelpOptions = true,
+      description =
+          "Gives up an unfinished restore, so that another can start. The keys that it has written stay.")
+  static final class Abort implements Callable<Integer> {
+    private final Console console;
+    @Mixin private final ClusterFlags cluster = new ClusterFlags();
+
+    Abort(Console console) {
+      this.console = console;
+    }
+
+    @Override
+    public Integer call() {
+      try (var connection = cluster.connect(1)) {
+        console.say(
+            RestoreJob.abort(connection, SystemEnv.create(), cluster.timeout())
+                ? "The restore is aborted; the keys that it has written are still in the cluster"
+                : "There is no unfinished restore");
+      }
+      return Exit.OK;
+    }
+  }
+}

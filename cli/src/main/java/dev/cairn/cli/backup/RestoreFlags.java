@@ -1,0 +1,140 @@
+package dev.cairn.cli.backup;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.cairn.backup.cluster.RestoreJob;
+import dev.cairn.backup.restore.RestoreSource;
+import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.Storages;
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.env.Env;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.cli.raw.ClusterFlags;
+import dev.cairn.cli.raw.KeyText;
+import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.Exit;
+import dev.cairn.net.placement.PdClient;
+import dev.cairn.tools.io.JsonHttpClient;
+import dev.cairn.tools.io.PdHttpClient;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// The options and the output that `cairn restore full` and `cairn restore point` share.
+final class RestoreFlags {
+  private static final int CONCURRENCY_MAX = 16;
+
+  /// Long enough for the election of a new leader, and for a write stall to pass.
+  private static final Duration RETRY_TIMEOUT_MIN = Duration.ofMinutes(2);
+
+  @Mixin private final ClusterFlags cluster = new ClusterFlags();
+  @Mixin private final StorageFlags storage = new StorageFlags();
+
+  @Option(
+      names = "--prefix",
+      paramLabel = "PREFIX",
+      description =
+          "Restore every key under this prefix, beside existing data. \\xHH stands for any byte. In API V2 the prefix follows the keyspace id.")
+  private @Nullable String prefix;
+
+  @Option(
+      names = "--concurrency",
+      paramLabel = "N",
+      description = "Parts of the backup to restore at a time, from 1 to 16. Default: 4.")
+  private int concurrency = 4;
+
+  @Option(
+      names = "--force-timestamp",
+      description =
+          "Advance PD's timestamp past the backup even if that is more than a day ahead. This cannot be undone.")
+  private boolean forceTimestamp;
+
+  @Option(names = "--json", description = "Print the result as JSON.")
+  private boolean json;
+
+  ExternalStorage open(String url, Env env) {
+    return Storages.open(storage.config(url), env);
+  }
+
+  /// The prefix; empty for none.
+  Key prefix() {
+    if ("".equals(prefix)) {
+      throw new CairnException(ErrorCode.CONFIG_INVALID, "--prefix must not be empty");
+    }
+    return prefix == null
+        ? Key.EMPTY
+        : Key.of(new KeyText(false).parse(prefix, "--prefix").toByteArray());
+  }
+
+  private RestoreJob.Options options() {
+    if (concurrency < 1 || concurrency > CONCURRENCY_MAX) {
+      throw new CairnException(
+          ErrorCode.CONFIG_INVALID, "--concurrency must be between 1 and " + CONCURRENCY_MAX);
+    }
+    var timeout = cluster.timeout();
+    var retryTimeout = timeout.compareTo(RETRY_TIMEOUT_MIN) > 0 ? timeout : RETRY_TIMEOUT_MIN;
+    return new RestoreJob.Options(prefix(), concurrency, retryTimeout, forceTimestamp);
+  }
+
+  /// Connects, restores the source that `openSource` returns, and prints the result.
+  int restore(
+      Console console, Env env, ZoneId zone, Function<RestoreJob, RestoreSource> openSource) {
+    var options = options();
+    var http = new PdHttpClient(cluster.pd(), new JsonHttpClient(cluster.timeout(), cluster.tls()));
+    long startNanos = env.clock().monotonicNanos();
+    RestoreJob.Result result;
+    try (var connection = cluster.connectForLoad();
+        var progress = new ProgressBar(console)) {
+      // A wrong address fails here, within --timeout, instead of being retried.
+      var _ = PdClient.await(connection.pd().clusterId());
+      var job = new RestoreJob(connection, new HttpPdAdmin(http), env, options, progress);
+      result = job.run(openSource.apply(job));
+    }
+    result.warnings().forEach(warning -> console.note("warning: " + warning));
+    double seconds = (env.clock().monotonicNanos() - startNanos) / 1e9;
+    var time = new TimeArgument(result.task().restoredTs(), zone);
+    console.say(json ? toJson(result, time, seconds) : toText(result, time, seconds));
+    return Exit.OK;
+  }
+
+  private static String toText(RestoreJob.Result result, TimeArgument time, double seconds) {
+    var text =
+        String.format(
+            Locale.ROOT,
+            "Restored and verified %,d keys (%,.1f MiB) as of %s in %.1f s",
+            result.keys(),
+            result.bytes() / (double) (1 << 20),
+            time.describe(),
+            seconds);
+    return result.resumed()
+        ? text
+            + "; an earlier run had written %d of %d parts"
+                .formatted(result.skippedParts(), result.parts())
+        : text;
+  }
+
+  private static String toJson(RestoreJob.Result result, TimeArgument time, double seconds) {
+    var out =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("backup_ts", result.task().backupTs())
+            .put("restored_ts", time.tso())
+            .put("zone", time.zone().getId())
+            .put("commit_ts", result.task().commitTs())
+            .put("keys", result.keys())
+            .put("bytes", result.bytes())
+            .put("checksum", HexFormat.of().toHexDigits(result.checksum()))
+            .put("resumed", result.resumed())
+            .put("parts", result.parts())
+            .put("skipped_parts", result.skippedParts())
+            .put("seconds", seconds);
+    var warnings = out.putArray("warnings");
+    result.warnings().forEach(warnings::add);
+    return PdHttpClient.pretty(out);
+  }
+}

@@ -1,0 +1,77 @@
+package dev.cairn.cli.backup;
+
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// A point in time from the command line.
+///
+/// @param tso the timestamp; for a date and time, the first one of its millisecond
+/// @param zone the zone in which it was read, and in which it is shown
+record TimeArgument(long tso, ZoneId zone) {
+  /// The accepted forms, for help texts and errors.
+  static final String FORMS =
+      "RFC 3339 (2026-03-01T14:30:00Z), a date and time in the local zone ('2026-03-01 14:30:00'), or a TSO";
+
+  private static final int LOGICAL_BITS = 18;
+  private static final long MILLIS_MAX = Long.MAX_VALUE >>> LOGICAL_BITS;
+  private static final Pattern TSO = Pattern.compile("[0-9]+");
+  private static final Pattern DATE_TIME =
+      Pattern.compile("([0-9]{4}-[0-9]{2}-[0-9]{2})[T ]([0-9:.]+) ?(Z|[+-][0-9:]+)?");
+  private static final DateTimeFormatter SHOWN =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS xxx", Locale.ROOT);
+
+  /// Parses one of the [#FORMS]. `zone` applies unless the text has an offset.
+  static TimeArgument parse(String text, ZoneId zone) {
+    var normalized = text.strip().toUpperCase(Locale.ROOT);
+    try {
+      if (TSO.matcher(normalized).matches()) {
+        return new TimeArgument(Long.parseLong(normalized), zone);
+      }
+      var parts = DATE_TIME.matcher(normalized);
+      if (!parts.matches()) {
+        throw invalid(text, "use " + FORMS, null);
+      }
+      var local = LocalDateTime.parse(parts.group(1) + "T" + parts.group(2));
+      return of(text, local, parts.group(3) == null ? zone : ZoneOffset.of(parts.group(3)));
+    } catch (DateTimeException | NumberFormatException e) {
+      throw invalid(text, "a field is malformed or out of range; use " + FORMS, e);
+    }
+  }
+
+  private static TimeArgument of(String text, LocalDateTime local, ZoneId zone) {
+    var offsets = zone.getRules().getValidOffsets(local);
+    if (offsets.size() != 1) {
+      var problem = offsets.isEmpty() ? "does not exist" : "occurs twice";
+      throw invalid(
+          text,
+          "it %s in %s because the clocks change; add an offset such as %s"
+              .formatted(problem, zone, zone.getRules().getOffset(local)),
+          null);
+    }
+    long millis = local.toInstant(offsets.getFirst()).toEpochMilli();
+    if (millis < 0 || millis > MILLIS_MAX) {
+      throw invalid(text, "timestamps cover the years 1970 to 3084", null);
+    }
+    return new TimeArgument(millis << LOGICAL_BITS, zone);
+  }
+
+  private static CairnException invalid(String text, String reason, @Nullable Throwable cause) {
+    return new CairnException(
+        ErrorCode.CONFIG_INVALID, "invalid time \"" + text + "\": " + reason, cause);
+  }
+
+  /// The date, time, zone and TSO, so that the user sees how the argument was understood.
+  String describe() {
+    var time = SHOWN.format(Instant.ofEpochMilli(tso >>> LOGICAL_BITS).atZone(zone));
+    return time + " (" + (zone instanceof ZoneOffset ? "" : zone + ", ") + "TSO " + tso + ")";
+  }
+}

@@ -1,0 +1,69 @@
+package dev.cairn.cli.backup;
+
+import dev.cairn.backup.format.FullManifest;
+import dev.cairn.backup.full.BackupTotals;
+import dev.cairn.backup.full.BackupVerifier;
+import dev.cairn.backup.storage.Storages;
+import dev.cairn.base.env.SystemEnv;
+import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.Exit;
+import dev.cairn.tools.io.PdHttpClient;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `cairn backup verify`.
+@SuppressWarnings("FieldCanBeFinal") // picocli sets them
+@Command(
+    name = "verify",
+    mixinStandardHelpOptions = true,
+    description =
+        "Reads every file of a full backup, and checks it against the manifest. Needs no cluster.")
+final class VerifyBackupCommand implements Callable<Integer> {
+  private final Console console;
+
+  @Mixin private final StorageFlags storage = new StorageFlags();
+
+  @Option(
+      names = "--storage",
+      paramLabel = "URL",
+      required = true,
+      description = StorageFlags.URL_HELP)
+  private String url = "";
+
+  @Option(names = "--json", description = "Print the result as JSON.")
+  private boolean json;
+
+  VerifyBackupCommand(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() {
+    var config = storage.config(url);
+    FullManifest manifest;
+    List<String> problems;
+    try (var opened = Storages.open(config, SystemEnv.create());
+        var progress = new ProgressBar(console)) {
+      var verifier = new BackupVerifier(opened);
+      manifest = verifier.manifest();
+      progress.begin("verify", BackupTotals.of(manifest.segments()).dataBytes());
+      problems = verifier.verify(file -> progress.advance(file.dataBytes(), file.dataBytes()));
+    }
+    if (json) {
+      var report =
+          BackupReport.json(config.redactedUrl(), manifest).put("intact", problems.isEmpty());
+      problems.forEach(report.putArray("problems")::add);
+      console.say(PdHttpClient.pretty(report));
+    } else if (problems.isEmpty()) {
+      console.say("the backup in " + config.redactedUrl() + " is intact");
+      BackupReport.lines(manifest).forEach(console::say);
+    } else {
+      problems.forEach(console::say);
+      console.note("cairn: the backup in " + config.redactedUrl() + " is damaged");
+    }
+    return problems.isEmpty() ? Exit.OK : Exit.FAILED;
+  }
+}

@@ -1,0 +1,133 @@
+package dev.cairn.cli.backup;
+
+import static dev.cairn.cli.backup.FullBackupFixture.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.cairn.backup.format.FileRef;
+import dev.cairn.engine.replicated.RawFormat;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import kvproto.backup.BackupGrpc;
+import kvproto.backup.BackupMode;
+import kvproto.backup.BackupRequest;
+import kvproto.backup.BackupResponse;
+import kvproto.backup.CipherInfo;
+import kvproto.backup.CompressionType;
+import kvproto.backup.Local;
+import kvproto.backup.Noop;
+import kvproto.backup.S3;
+import kvproto.backup.StorageBackend;
+import kvproto.encryptionpb.EncryptionMethod;
+import kvproto.kvrpcpb.APIVersion;
+import kvproto.kvrpcpb.Context;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `backup.Backup/backup` with the fields of TiKV's protocol alone.
+@Tag("full")
+@Timeout(120)
+final class BackupRpcTest {
+  @TempDir private Path dir;
+  private FullBackupFixture cluster;
+
+  @BeforeEach
+  void start() {
+    cluster = new FullBackupFixture(dir, RawFormat.V1);
+    cluster.rawPut("raw", "1");
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  private BackupRequest.Builder request() {
+    var local = Local.newBuilder().setPath(dir.resolve("out").toString());
+    return BackupRequest.newBuilder()
+        .setEndVersion(cluster.now())
+        .setStorageBackend(StorageBackend.newBuilder().setLocal(local));
+  }
+
+  private BackupResponse send(BackupRequest.Builder request) {
+    var channel =
+        cluster.connection().channels().channel(cluster.firstStore().address().toString());
+    var responses = new ArrayList<BackupResponse>();
+    BackupGrpc.newBlockingStub(channel).backup(request.build()).forEachRemaining(responses::add);
+    assertThat(responses).hasSize(1);
+    return responses.getFirst();
+  }
+
+  private List<String> records(BackupResponse response) {
+    var files =
+        response.getFilesList().stream()
+            .map(file ->
+                new FileRef(file.getName(), file.getSize(), file.getCairnChecksum(), 0, 0, false))
+            .toList();
+    return cluster.records(dir.resolve("out"), files);
+  }
+
+  @Test
+  void honoursTheRangeTheTimestampAndTheKindOfData() {
+    cluster.put("a", "1");
+    long commitTs = cluster.put("b", "2");
+    cluster.put("s", "3");
+    var request = request().setStartKey(bytes("b")).setEndKey(bytes("s"));
+    cluster.put("b", "later");
+
+    var response = send(request);
+    assertThat(List.of(response.getStartKey(), response.getEndKey()))
+        .containsExactly(bytes("b"), bytes("s"));
+    assertThat(records(response)).containsExactly("b=2@" + commitTs);
+    assertThat(records(send(request().setEndVersion(0).setIsRawKv(true))))
+        .containsExactly("raw raw=1");
+    assertThat(records(send(request().setEndVersion(0).setIsRawKv(true).setCf("write")))).isEmpty();
+  }
+
+  @Test
+  void reportsLocksAndInvalidTimestampsWithoutWriting() {
+    cluster.prewrite(new FullBackupFixture.Txn("k", cluster.now(), 60_000, true), "k", "1");
+    assertThat(send(request()).getError().getKvError().getLocked().getKey()).isEqualTo(bytes("k"));
+    assertThat(
+            send(request().setEndVersion(cluster.now() + (3_600_000L << 18))).getError().getMsg())
+        .contains("ahead of PD");
+    assertThat(send(request().setClusterId(7)).getError().hasClusterIdError()).isTrue();
+    assertThat(dir.resolve("out")).doesNotExist();
+  }
+
+  @Test
+  void refusesFieldsThatItCannotHonour() {
+    var cipher = CipherInfo.newBuilder().setCipherType(EncryptionMethod.AES256_CTR);
+    var s3 =
+        S3.newBuilder()
+            .setBucket("bucket")
+            .setEndpoint("http://" + cluster.pdAddress())
+            .setAccessKey("test")
+            .setSecretAccessKey("test")
+            .setSse("AES256");
+    Map.of(
+            "start_version", request().setStartVersion(1),
+            "end_version", request().setEndVersion(-1),
+            "cipher_info", request().setCipherInfo(cipher),
+            "compression_type", request().setCompressionType(CompressionType.LZ4),
+            "dst_api_version", request().setDstApiVersion(APIVersion.V2),
+            "mode", request().setMode(BackupMode.FILE),
+            "context.stale_read", request().setContext(Context.newBuilder().setStaleRead(true)),
+            "start_key", request().setStartKey(bytes("b")).setEndKey(bytes("a")),
+            "local or s3",
+                request()
+                    .setStorageBackend(
+                        StorageBackend.newBuilder().setNoop(Noop.getDefaultInstance())),
+            "s3.sse", request().setStorageBackend(StorageBackend.newBuilder().setS3(s3)))
+        .forEach((field, request) ->
+            assertThatThrownBy(() -> send(request))
+                .hasMessageContainingAll("INVALID_ARGUMENT", field));
+    assertThat(dir.resolve("out")).doesNotExist();
+  }
+}

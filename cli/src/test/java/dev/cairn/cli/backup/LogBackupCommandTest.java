@@ -1,0 +1,201 @@
+package dev.cairn.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.cairn.backup.cluster.LogTaskStarter;
+import dev.cairn.backup.format.LogHeader;
+import dev.cairn.backup.restore.LogIndex;
+import dev.cairn.backup.storage.MemoryStorage;
+import dev.cairn.backup.storage.StorageConfig;
+import dev.cairn.backup.storage.Storages;
+import dev.cairn.base.env.Env;
+import dev.cairn.base.env.SystemEnv;
+import dev.cairn.cli.Main;
+import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.Exit;
+import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.net.channel.HostPort;
+import dev.cairn.pd.PdConfig;
+import dev.cairn.pd.PdServer;
+import dev.cairn.server.StoreServer;
+import dev.cairn.server.config.StoreServerConfig;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests `cairn log` on a PD and stores in this process.
+@Tag("full")
+@Timeout(180)
+final class LogBackupCommandTest {
+  private static final HostPort ANY_PORT = new HostPort("127.0.0.1", 0);
+
+  private final Env env = SystemEnv.create();
+  private final List<StoreServer> stores = new ArrayList<>();
+
+  @TempDir private Path dir;
+  private PdServer pd;
+
+  @BeforeEach
+  void start() {
+    pd =
+        PdServer.start(
+            env, PdConfig.of(dir.resolve("pd"), "http://127.0.0.1:0").withMaxReplicas(1));
+    startStore();
+  }
+
+  private void startStore() {
+    stores.add(
+        StoreServer.start(
+            env,
+            StoreServerConfig.DEFAULT
+                .withServer(StoreServerConfig.Server.DEFAULT.at(ANY_PORT, ANY_PORT))
+                .withPdEndpoints(List.of(pd.clientAddress()))
+                .withDataDir(dir.resolve("store-" + stores.size()))));
+  }
+
+  @AfterEach
+  void stop() {
+    stores.forEach(StoreServer::close);
+    pd.close();
+  }
+
+  private String location() {
+    return dir.resolve("backup").toString();
+  }
+
+  /// Returns standard output on success, and otherwise standard error.
+  private String cairn(int code, String group, String... arguments) {
+    var line = new ArrayList<>(List.of(group, "--pd", pd.clientAddress()));
+    line.addAll(List.of(arguments));
+    var out = new StringWriter();
+    var err = new StringWriter();
+    var console = new Console(new PrintWriter(out, true), new PrintWriter(err, true));
+    assertThat(Main.run(console, line.toArray(String[]::new))).as("%s%s", out, err).isEqualTo(code);
+    return (code == Exit.OK ? out : err).toString();
+  }
+
+  private String log(int code, String... arguments) {
+    return cairn(code, "log", arguments);
+  }
+
+  private JsonNode json(String... arguments) throws IOException {
+    var line = new ArrayList<>(List.of(arguments));
+    line.add("--json");
+    return new ObjectMapper().readTree(log(Exit.OK, line.toArray(String[]::new)));
+  }
+
+  private List<String> files() {
+    try (var storage = Storages.open(new StorageConfig(location(), ""), env)) {
+      return storage.list("");
+    }
+  }
+
+  @Test
+  void aTaskIsStartedFlushedPausedResumedStoppedAndTruncated() throws IOException {
+    assertThat(log(Exit.OK, "status")).contains("no log backup task");
+    assertThat(log(Exit.FAILED, "flush")).contains("cairn log start");
+    log(Exit.OK, "start", "--storage", location(), "--name", "daily", "--flush-interval", "1h");
+    assertThat(log(Exit.FAILED, "start", "--storage", location() + "2"))
+        .contains("already has the log backup task 'daily'");
+    cairn(Exit.OK, "raw", "put", "key", "value");
+    long checkpoint = json("flush").path("checkpoint_ts").asLong();
+    try (var storage = Storages.open(new StorageConfig(location(), ""), env)) {
+      assertThat(LogIndex.read(storage).flushes())
+          .anyMatch(flush -> !flush.files().isEmpty())
+          .filteredOn(flush -> !flush.files().isEmpty())
+          .allMatch(flush -> flush.maxTs() <= checkpoint);
+    }
+    assertThat(log(Exit.OK, "status"))
+        .containsPattern("state: +running")
+        .containsPattern("127.0.0.1:\\d+ +ok");
+
+    assertThat(json("pause").path("state").asText()).isEqualTo("paused");
+    assertThat(log(Exit.FAILED, "flush")).contains("paused").contains("cairn log resume");
+    assertThat(json("resume").path("state").asText()).isEqualTo("running");
+    assertThat(log(Exit.OK, "flush", "--timeout", "1m")).contains("the log is complete up to");
+    assertThat(log(Exit.OK, "stop")).contains("is stopped");
+    assertThat(json("status").path("state").asText()).isEqualTo("none");
+    assertThat(log(Exit.FAILED, "start", "--storage", location()))
+        .contains("already holds the log of another task");
+
+    var before = files();
+    var until = Long.toString(checkpoint);
+    assertThat(log(Exit.OK, "truncate", "--storage", location(), "--until", until, "--dry-run"))
+        .startsWith("would delete");
+    assertThat(files()).containsAll(before);
+    assertThat(json("truncate", "--storage", location(), "--until", until).path("files").asInt())
+        .isPositive();
+    assertThat(json("status", "--storage", location()).path("truncated_ts").asLong())
+        .isEqualTo(checkpoint);
+    assertThat(log(Exit.OK, "status", "--storage", location())).contains("daily");
+  }
+
+  @Test
+  void aRefusedStartLeavesTheLocationEmpty() {
+    assertThat(log(Exit.FAILED, "start", "--storage", location(), "--flush-interval", "10ms"))
+        .contains("between 1s and 1h");
+    assertThat(log(Exit.USAGE, "start", "--storage", location(), "--flush-interval", "soon"))
+        .contains("expected a duration");
+    assertThat(files()).isEmpty();
+    assertThat(log(Exit.OK, "status")).contains("no log backup task");
+  }
+
+  @Test
+  void aStartIsUndoneIfTheStoresCannotSeeTheHeader() {
+    var config = new StorageConfig(location(), "");
+    try (var cluster =
+            ClusterConnection.connect(List.of(pd.clientAddress()), Duration.ofSeconds(10), 1);
+        var unshared = new MemoryStorage()) {
+      var starter = new LogTaskStarter(cluster, env.clock(), config, unshared);
+      assertThatThrownBy(() -> starter.start("log", Duration.ofSeconds(30)))
+          .hasMessageContaining("was not started")
+          .hasMessageContaining("all stores must share the storage");
+      assertThat(unshared.list("")).isEmpty();
+    }
+    assertThat(log(Exit.OK, "status")).contains("no log backup task");
+    log(Exit.OK, "start", "--storage", location());
+  }
+
+  @Test
+  void aFailedTaskShowsItsErrorAndCanBeResumed() throws IOException {
+    log(Exit.OK, "start", "--storage", location());
+    var header = Path.of(location(), LogHeader.NAME);
+    var moved = Files.move(header, dir.resolve("header"));
+    assertThat(log(Exit.FAILED, "flush"))
+        .contains("paused after an error")
+        .contains(LogHeader.NAME);
+    assertThat(log(Exit.OK, "status")).containsPattern("state: +failed").contains(LogHeader.NAME);
+    Files.move(moved, header);
+    log(Exit.OK, "resume");
+    log(Exit.OK, "flush");
+  }
+
+  @Test
+  void aStoreThatIsDownFailsAFlushOnlyIfItHoldsTheCheckpoint() throws IOException {
+    startStore();
+    stores.removeLast().close();
+    assertThat(json("start", "--storage", location()).path("warnings").toString())
+        .contains("is unavailable");
+    log(Exit.OK, "flush");
+    assertThat(log(Exit.OK, "status")).containsOnlyOnce("not reporting");
+    stores.removeLast().close();
+    assertThat(log(Exit.FAILED, "flush", "--timeout", "2s"))
+        .contains("timed out after 2s")
+        .contains("short of its target")
+        .contains("is unavailable");
+  }
+}

@@ -1,0 +1,177 @@
+package dev.cairn.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.util.concurrent.Futures;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import dev.cairn.backup.cluster.Progress;
+import dev.cairn.backup.cluster.RestoreJob;
+import dev.cairn.backup.restore.RestoreSource;
+import dev.cairn.backup.storage.StorageConfig;
+import dev.cairn.backup.storage.Storages;
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.MemComparable;
+import dev.cairn.base.env.Env;
+import dev.cairn.base.env.SystemEnv;
+import dev.cairn.cli.Main;
+import dev.cairn.cli.terminal.Console;
+import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.placement.PdClient;
+import dev.cairn.net.tls.Tls;
+import dev.cairn.pd.PdConfig;
+import dev.cairn.pd.PdServer;
+import dev.cairn.server.StoreServer;
+import dev.cairn.server.config.StoreServerConfig;
+import dev.cairn.tools.io.JsonHttpClient;
+import dev.cairn.tools.io.PdHttpClient;
+import io.grpc.MethodDescriptor;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import kvproto.kvrpcpb.APIVersion;
+import kvproto.kvrpcpb.Context;
+import kvproto.kvrpcpb.GetRequest;
+import kvproto.kvrpcpb.RawGetKeyTTLRequest;
+import kvproto.kvrpcpb.RawGetRequest;
+import kvproto.kvrpcpb.RawPutRequest;
+import kvproto.tikvpb.TikvGrpc;
+
+/// A PD and a store in this process, with access to single keys in every raw format.
+final class RestoreCluster implements AutoCloseable {
+  private static final HostPort ANY_PORT = new HostPort("127.0.0.1", 0);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  private final Env env = SystemEnv.create();
+  private final RawFormat format;
+  private final PdServer pd;
+  private final StoreServer store;
+  private final ClusterConnection connection;
+
+  RestoreCluster(Path dir, RawFormat format) {
+    this.format = format;
+    pd = PdServer.start(env, PdConfig.of(dir.resolve("pd"), "http://127.0.0.1:0"));
+    var defaults = StoreServerConfig.DEFAULT;
+    store =
+        StoreServer.start(
+            env,
+            defaults
+                .withServer(StoreServerConfig.Server.DEFAULT.at(ANY_PORT, ANY_PORT))
+                .withPdEndpoints(List.of(pd.clientAddress()))
+                .withStorage(defaults.storage().withRawFormat(format))
+                .withDataDir(dir.resolve("store")));
+    connection = ClusterConnection.connect(List.of(pd.clientAddress()), TIMEOUT, 1);
+  }
+
+  /// Runs a command, checks its exit code, and returns its output followed by its errors.
+  String run(int code, String... arguments) {
+    var line = new ArrayList<>(List.of(arguments));
+    line.addAll(List.of("--pd", pd.clientAddress()));
+    var out = new StringWriter();
+    var err = new StringWriter();
+    var console = new Console(new PrintWriter(out, true), new PrintWriter(err, true));
+    assertThat(Main.run(console, line.toArray(String[]::new))).as("%s%s", out, err).isEqualTo(code);
+    return out + err.toString();
+  }
+
+  /// Restores one part at a time, and runs `action` when `phase` begins.
+  RestoreJob.Result restore(Path backup, String phase, Runnable action) {
+    var progress =
+        new Progress() {
+          @Override
+          public void begin(String name, long totalUnits) {
+            if (name.equals(phase)) {
+              action.run();
+            }
+          }
+
+          @Override
+          public void advance(long units, long movedBytes) {}
+        };
+    var http = new PdHttpClient(List.of(pd.clientAddress()), new JsonHttpClient(TIMEOUT, Tls.NONE));
+    var options = new RestoreJob.Options(Key.EMPTY, 1, TIMEOUT, false);
+    try (var storage = Storages.open(new StorageConfig(backup.toString(), ""), env)) {
+      return new RestoreJob(connection, new HttpPdAdmin(http), env, options, progress)
+          .run(RestoreSource.full(storage));
+    }
+  }
+
+  long timestamp() {
+    return PdClient.await(connection.pd().timestamp());
+  }
+
+  /// The start keys of all Regions but the first.
+  List<Key> bounds() {
+    return PdClient.await(connection.pd().scanRegions(ByteString.EMPTY, ByteString.EMPTY, 0))
+        .stream()
+        .map(region -> Key.of(region.getRegion().getStartKey().toByteArray()))
+        .filter(key -> !key.isEmpty())
+        .toList();
+  }
+
+  void rawPut(String key, String value, long ttl) {
+    var request = RawPutRequest.newBuilder().setKey(wire(key)).setValue(wire(value)).setTtl(ttl);
+    assertThat(
+            call(key, TikvGrpc.getRawPutMethod(), to -> request.setContext(to).build()).getError())
+        .isEmpty();
+  }
+
+  /// The value, or the empty string.
+  String rawGet(String key) {
+    var request = RawGetRequest.newBuilder().setKey(wire(key));
+    var response = call(key, TikvGrpc.getRawGetMethod(), to -> request.setContext(to).build());
+    assertThat(response.getError()).isEmpty();
+    return response.getValue().toStringUtf8();
+  }
+
+  long rawTtl(String key) {
+    var request = RawGetKeyTTLRequest.newBuilder().setKey(wire(key));
+    return call(key, TikvGrpc.getRawGetKeyTTLMethod(), to -> request.setContext(to).build())
+        .getTtl();
+  }
+
+  /// The newest value, or the empty string.
+  String txnGet(String key) {
+    var request = GetRequest.newBuilder().setKey(wire(key)).setVersion(timestamp());
+    var response = call(key, TikvGrpc.getKvGetMethod(), to -> request.setContext(to).build());
+    assertThat(response.hasError()).as("%s", response).isFalse();
+    return response.getValue().toStringUtf8();
+  }
+
+  private <Q, R extends Message> R call(
+      String key, MethodDescriptor<Q, R> method, Function<Context, Q> request) {
+    boolean isEncoded = format == RawFormat.V2 || method.equals(TikvGrpc.getKvGetMethod());
+    var stored =
+        isEncoded ? ByteString.copyFrom(MemComparable.encode(wire(key).toByteArray())) : wire(key);
+    while (true) {
+      var route = PdClient.await(connection.regions().locate(stored));
+      var context =
+          route.context().toBuilder()
+              .setApiVersion(format == RawFormat.V2 ? APIVersion.V2 : APIVersion.V1);
+      var response =
+          Futures.getUnchecked(
+              connection.call(route.address(), method, request.apply(context.build()), TIMEOUT));
+      if (!response.hasField(response.getDescriptorForType().findFieldByName("region_error"))) {
+        return response;
+      }
+      connection.regions().invalidate(route, null);
+    }
+  }
+
+  private static ByteString wire(String text) {
+    return ByteString.copyFromUtf8(text);
+  }
+
+  @Override
+  public void close() {
+    connection.close();
+    store.close();
+    pd.close();
+  }
+}

@@ -1,0 +1,372 @@
+package dev.cairn.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.cairn.backup.format.BackupRecord;
+import dev.cairn.backup.format.DataFile;
+import dev.cairn.backup.format.FlushManifest;
+import dev.cairn.backup.format.FullManifest;
+import dev.cairn.backup.format.FullManifest.Keyspace;
+import dev.cairn.backup.format.FullManifest.Segment;
+import dev.cairn.backup.format.JsonFile;
+import dev.cairn.backup.format.LogHeader;
+import dev.cairn.backup.format.Position;
+import dev.cairn.backup.format.RecordBatch;
+import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.StorageConfig;
+import dev.cairn.backup.storage.Storages;
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.bytes.MemComparable;
+import dev.cairn.base.bytes.RegionBounds;
+import dev.cairn.base.env.SystemEnv;
+import dev.cairn.cli.terminal.Exit;
+import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.replicated.RawFormat;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Restores hand-built backups into a PD and a store in this process.
+@Tag("full")
+@Timeout(180)
+final class RestoreCommandTest {
+  private static final long BACKUP_TS = 1_700_000_000_000L << 18;
+  private static final String LONG_VALUE = "v".repeat(1000);
+  private static final Position POSITION = Position.ofSnapshot(1, 10);
+
+  /// The bound between the two segments of every backup.
+  private static final Key MIDDLE = encoded("m");
+
+  @TempDir private Path dir;
+
+  private static Key encoded(String key) {
+    return Key.of(MemComparable.encode(bytes(key)));
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static BackupRecord version(String key, String value) {
+    return new BackupRecord.Version(encoded(key), BACKUP_TS - 1, bytes(value), false);
+  }
+
+  private static BackupRecord raw(RawFormat format, String key, String value, long expiry) {
+    var stored = format == RawFormat.V2 ? encoded(key) : Key.of(key);
+    return new BackupRecord.Raw(ColumnFamily.DEFAULT, stored, format.encode(bytes(value), expiry));
+  }
+
+  private static BackupRecord raw(String key, String value) {
+    return raw(RawFormat.V1, key, value, RawFormat.NEVER);
+  }
+
+  private static Key key(BackupRecord record) {
+    return record instanceof BackupRecord.Raw raw
+        ? raw.key()
+        : ((BackupRecord.Version) record).key();
+  }
+
+  private static ExternalStorage open(String path) {
+    return Storages.open(new StorageConfig(path, ""), SystemEnv.create());
+  }
+
+  private String backup(BackupRecord... records) {
+    return backup("full", RawFormat.V1, BACKUP_TS, List.of(), List.of(records));
+  }
+
+  /// Writes a backup with the files `data/0` and `data/1`.
+  private String backup(
+      String name,
+      RawFormat format,
+      long ts,
+      List<Keyspace> keyspaces,
+      List<BackupRecord> records) {
+    var path = dir.resolve(name).toString();
+    try (var storage = open(path)) {
+      var segments = new ArrayList<Segment>();
+      for (var range : List.of(new KeyRange(Key.EMPTY, MIDDLE), new KeyRange(MIDDLE, Key.EMPTY))) {
+        var inside = records.stream().filter(record -> range.contains(key(record))).toList();
+        var batch = new RecordBatch(POSITION, ts, inside);
+        var file = DataFile.write(storage, "data/" + segments.size(), List.of(batch));
+        long rawPairs = inside.stream().filter(BackupRecord.Raw.class::isInstance).count();
+        segments.add(new Segment(range, POSITION, rawPairs, List.of(file)));
+      }
+      JsonFile.write(
+          storage, FullManifest.NAME, new FullManifest(7, format, ts, ts + 1, keyspaces, segments));
+    }
+    return path;
+  }
+
+  private static String restore(RestoreCluster cluster, int code, String backup, String... flags) {
+    var line = new ArrayList<>(List.of("restore", "full", "--storage", backup));
+    line.addAll(List.of(flags));
+    return cluster.run(code, line.toArray(String[]::new));
+  }
+
+  private static void move(Path from, Path to) {
+    try {
+      Files.move(from, to);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Test
+  void keysAreRestoredIntoAnEmptyClusterAndThenOnlyUnderAnUnusedPrefix() throws IOException {
+    var backup = backup(version("a", "short"), raw("b", "raw"), version("x", LONG_VALUE));
+    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+      var result = new ObjectMapper().readTree(restore(cluster, Exit.OK, backup, "--json"));
+      assertThat(result.path("keys").asInt()).isEqualTo(3);
+      assertThat(result.path("restored_ts").asLong()).isEqualTo(BACKUP_TS);
+      assertThat(cluster.txnGet("a")).isEqualTo("short");
+      assertThat(cluster.txnGet("x")).isEqualTo(LONG_VALUE);
+      assertThat(cluster.rawGet("b")).isEqualTo("raw");
+
+      cluster.rawPut("b", "live", 0);
+      cluster.rawPut("old0", "just after the prefix", 0);
+      assertThat(restore(cluster, Exit.FAILED, backup)).contains("not empty", "--prefix");
+      for (var prefix : List.of("old/", "exactly8", "a/longer/prefix/")) {
+        restore(cluster, Exit.OK, backup, "--prefix", prefix);
+        assertThat(cluster.txnGet(prefix + "x")).isEqualTo(LONG_VALUE);
+        assertThat(cluster.rawGet(prefix + "b")).isEqualTo("raw");
+        assertThat(restore(cluster, Exit.FAILED, backup, "--prefix", prefix)).contains("not empty");
+      }
+      cluster.run(Exit.OK, "txn", "put", "only/transactional/k", "v");
+      assertThat(restore(cluster, Exit.FAILED, backup, "--prefix", "only/transactional/"))
+          .contains("not empty", "column family write");
+      assertThat(cluster.rawGet("b")).isEqualTo("live");
+    }
+  }
+
+  @Test
+  void rawPairsKeepTheirExpiryTimeAndExpiredOnesAreSkipped() {
+    long now = SystemEnv.create().clock().wallMillis() / 1000;
+    var format = RawFormat.V1TTL;
+    var records =
+        List.of(
+            raw(format, "expired", "v", now - 1),
+            raw(format, "forever", "v", RawFormat.NEVER),
+            raw(format, "soon", "v", now + 200),
+            raw(format, "tomorrow", "v", now + 86_400));
+    var backup = backup("full", format, BACKUP_TS, List.of(), records);
+    try (var cluster = new RestoreCluster(dir, format)) {
+      assertThat(restore(cluster, Exit.OK, backup)).contains("verified 3 keys");
+      assertThat(cluster.rawGet("expired")).isEmpty();
+      assertThat(cluster.rawGet("forever")).isEqualTo("v");
+      assertThat(cluster.rawTtl("soon")).isBetween(1L, 200L);
+      assertThat(cluster.rawTtl("tomorrow")).isBetween(86_000L, 86_400L);
+    }
+  }
+
+  @Test
+  void keyspacesKeepTheirIdsAndAPrefixStaysInsideThem() {
+    var shop = new Keyspace(1, "shop", "ENABLED", Map.of("owner", "ann"));
+    var keyspaces = List.of(shop, new Keyspace(2, "old", "ARCHIVED", Map.of()));
+    var records =
+        List.of(
+            raw(RawFormat.V2, "r\0\0\1k", "raw", RawFormat.NEVER),
+            version("tidb", "row"),
+            version("x\0\0\1k", LONG_VALUE),
+            version("x\0\0\5k", "v"));
+    var backup = backup("full", RawFormat.V2, BACKUP_TS, keyspaces, records);
+    var clash = List.of(new Keyspace(1, "other", "ENABLED", Map.of()));
+    var clashing = backup("clashing", RawFormat.V2, BACKUP_TS, clash, records);
+    try (var cluster = new RestoreCluster(dir, RawFormat.V2)) {
+      assertThat(restore(cluster, Exit.OK, backup)).contains("warning: keys of keyspace id 5");
+      assertThat(cluster.run(Exit.OK, "ctl", "keyspace"))
+          .containsPattern("1 +shop +enabled")
+          .containsPattern("2 +old +archived");
+      assertThat(cluster.run(Exit.OK, "ctl", "keyspace", "--json")).contains("ann");
+      assertThat(cluster.rawGet("r\0\0\1k")).isEqualTo("raw");
+
+      restore(cluster, Exit.OK, backup, "--prefix", "copy/");
+      assertThat(cluster.rawGet("r\0\0\1copy/k")).isEqualTo("raw");
+      assertThat(cluster.txnGet("x\0\0\1copy/k")).isEqualTo(LONG_VALUE);
+      assertThat(restore(cluster, Exit.FAILED, backup, "--prefix", "copy/")).contains("not empty");
+      assertThat(restore(cluster, Exit.FAILED, clashing, "--prefix", "p"))
+          .contains("keyspace other with id 1", "has keyspace shop");
+      assertThat(cluster.rawGet("r\0\0\1pk")).isEmpty();
+    }
+  }
+
+  @Test
+  void badInputLeavesTheClusterUntouched() throws IOException {
+    var backup = backup(raw("a", "1"), raw("z", "2"));
+    var foreign = backup("foreign", RawFormat.V2, BACKUP_TS, List.of(), List.of());
+    var lastFile = Path.of(backup, "data", "1");
+    byte[] intact = Files.readAllBytes(lastFile);
+    var keyFile = Files.writeString(dir.resolve("key"), "ab".repeat(32)).toString();
+    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+      assertThat(restore(cluster, Exit.FAILED, foreign)).contains("raw format V2", "has V1");
+      assertThat(restore(cluster, Exit.FAILED, dir.resolve("none").toString())).contains("none");
+      assertThat(restore(cluster, Exit.FAILED, backup, "--key-file", keyFile))
+          .contains("encrypted");
+      assertThat(restore(cluster, Exit.FAILED, backup, "--concurrency", "0")).contains("between");
+      assertThat(restore(cluster, Exit.FAILED, backup, "--prefix", "")).contains("not be empty");
+      assertThat(restore(cluster, Exit.FAILED, backup, "--prefix", "p".repeat(9000)))
+          .contains("9001 bytes", "max-key-size");
+      Files.write(lastFile, Arrays.copyOf(intact, intact.length - 1));
+      assertThat(restore(cluster, Exit.FAILED, backup)).contains("data/1", "truncated");
+      Files.delete(lastFile);
+      assertThat(restore(cluster, Exit.FAILED, backup)).contains("data/1", "missing");
+
+      // This needs an empty target without an unfinished restore.
+      Files.write(lastFile, intact);
+      assertThat(restore(cluster, Exit.OK, backup)).doesNotContain("earlier run");
+    }
+  }
+
+  @Test
+  void theTimestampPassesTheBackupButJumpsDaysOnlyWhenForced() {
+    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+      long inAnHour = cluster.timestamp() + (Duration.ofHours(1).toMillis() << 18);
+      long inAWeek = inAnHour + (Duration.ofDays(7).toMillis() << 18);
+      var near = backup("near", RawFormat.V1, inAnHour, List.of(), List.of(version("k", "near")));
+      var far = backup("far", RawFormat.V1, inAWeek, List.of(), List.of(version("k", "far")));
+
+      assertThat(restore(cluster, Exit.FAILED, far)).contains("--force-timestamp");
+      assertThat(cluster.timestamp()).isLessThan(inAnHour);
+      restore(cluster, Exit.OK, near);
+      assertThat(cluster.timestamp()).isGreaterThan(inAnHour);
+      restore(cluster, Exit.OK, far, "--prefix", "far/", "--force-timestamp");
+      assertThat(cluster.timestamp()).isGreaterThan(inAWeek);
+      assertThat(cluster.txnGet("far/k")).isEqualTo("far");
+    }
+  }
+
+  @Test
+  void anInterruptedRestoreContinuesAndBlocksOthers() {
+    var backup = backup(version("a", "1"), version("z", "2"));
+    var other = backup("other", RawFormat.V1, BACKUP_TS + 5, List.of(), List.of());
+    var lastFile = Path.of(backup, "data", "1");
+    var away = dir.resolve("away");
+    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+      assertThatThrownBy(
+              () -> cluster.restore(Path.of(backup), "restore", () -> move(lastFile, away)))
+          .hasMessageContainingAll("missing", "repeat the command");
+      move(away, lastFile);
+      assertThat(cluster.txnGet("a")).isEqualTo("1");
+      assertThat(cluster.txnGet("z")).isEmpty();
+
+      assertThat(restore(cluster, Exit.FAILED, other)).contains("is unfinished");
+      assertThat(restore(cluster, Exit.FAILED, backup, "--prefix", "p")).contains("is unfinished");
+      assertThat(restore(cluster, Exit.OK, backup)).contains("had written 1 of 2 parts");
+      assertThat(cluster.txnGet("z")).isEqualTo("2");
+      assertThat(cluster.run(Exit.OK, "restore", "abort")).contains("no unfinished restore");
+    }
+  }
+
+  @Test
+  void verificationNoticesAChangedValueAndARerunRepairsIt() {
+    var backup = backup(raw("a", "1"), raw("z", "2"));
+    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+      assertThatThrownBy(
+              () -> cluster.restore(Path.of(backup), "verify", () -> cluster.rawPut("a", "9", 0)))
+          .hasMessageContaining("verification failed");
+      assertThat(restore(cluster, Exit.OK, backup)).contains("had written 0 of 2 parts");
+      assertThat(cluster.rawGet("a")).isEqualTo("1");
+    }
+  }
+
+  @Test
+  void anAbortStopsARunningRestoreAndAllowsAnother() {
+    var backup = backup(raw("a", "1"), raw("z", "2"));
+    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+      Runnable abort =
+          () -> assertThat(cluster.run(Exit.OK, "restore", "abort")).contains("is aborted");
+      assertThatThrownBy(() -> cluster.restore(Path.of(backup), "restore", abort))
+          .hasMessageContaining("aborted or finished");
+      assertThat(restore(cluster, Exit.FAILED, backup)).contains("not empty");
+      restore(cluster, Exit.OK, backup, "--prefix", "p/");
+    }
+  }
+
+  @Test
+  void aLargeRestoreSplitsAtDecodableBoundsAndSurvivesOtherSplits() {
+    var records = new ArrayList<BackupRecord>();
+    for (int i = 10_000; i < 50_000; i++) {
+      records.add(i < 30_000 ? raw("a" + i, LONG_VALUE) : version("user/" + i, LONG_VALUE));
+    }
+    var backup = backup("full", RawFormat.V1, BACKUP_TS, List.of(), records);
+    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+      Runnable split = () -> cluster.run(Exit.OK, "ctl", "split", "--txn", "a10500", "user/49000");
+      var result = cluster.restore(Path.of(backup), "restore", split);
+
+      assertThat(result.keys()).isEqualTo(40_000);
+      assertThat(result.warnings()).isEmpty();
+      assertThat(cluster.bounds()).hasSize(4).allMatch(RegionBounds::isDecodable);
+      assertThat(cluster.rawGet("a10501")).isEqualTo(LONG_VALUE);
+      assertThat(cluster.txnGet("user/49999")).isEqualTo(LONG_VALUE);
+    }
+  }
+
+  /// Writes a log in which `k` changes at `BACKUP_TS` + 10 and + 20, with the checkpoint at + 30.
+  private String log() {
+    var path = dir.resolve("log").toString();
+    long checkpoint = BACKUP_TS + 30;
+    try (var storage = open(path)) {
+      JsonFile.write(storage, LogHeader.NAME, new LogHeader(7, RawFormat.V1, "task", BACKUP_TS, 0));
+      List<BackupRecord> changes =
+          List.of(
+              new BackupRecord.Version(encoded("k"), BACKUP_TS + 10, bytes("second"), false),
+              new BackupRecord.Version(encoded("k"), BACKUP_TS + 20, bytes("third"), false));
+      var batch = new RecordBatch(new Position(1, 11, 0), checkpoint, changes);
+      var files = List.of(DataFile.write(storage, "log/data/1/0", List.of(batch)));
+      var checkpoints = List.of(new FlushManifest.Checkpoint(KeyRange.ALL, checkpoint));
+      var flush =
+          new FlushManifest(
+              BACKUP_TS, 1, checkpoint, checkpoint, files, List.of(), checkpoints, "", 0);
+      JsonFile.write(storage, flush.objectName(), flush);
+    }
+    return path;
+  }
+
+  @Test
+  void aPointInTimeIsRestoredOnlyFromInsideTheWindow() throws IOException {
+    var temp = Files.createDirectory(dir.resolve("temp"));
+    var point =
+        List.of(
+            "restore",
+            "point",
+            "--full",
+            backup(version("k", "first")),
+            "--log",
+            log(),
+            "--temp-dir",
+            temp.toString());
+    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+      BiFunction<Integer, List<String>, String> run =
+          (code, flags) ->
+              cluster.run(
+                  code, Stream.concat(point.stream(), flags.stream()).toArray(String[]::new));
+
+      assertThat(run.apply(Exit.FAILED, List.of("--to", "2020-01-01T08:00:00+08:00")))
+          .contains("2020-01-01 08:00:00.000 +08:00", "recoverable window");
+      assertThat(run.apply(Exit.FAILED, List.of("--to", "noon"))).contains("invalid time");
+      assertThat(run.apply(Exit.OK, List.of("--to", Long.toString(BACKUP_TS + 15))))
+          .contains("TSO " + (BACKUP_TS + 15));
+      assertThat(run.apply(Exit.OK, List.of("--to", "latest", "--prefix", "latest/")))
+          .contains("TSO " + (BACKUP_TS + 30));
+
+      assertThat(cluster.txnGet("k")).isEqualTo("second");
+      assertThat(cluster.txnGet("latest/k")).isEqualTo("third");
+      assertThat(temp).isEmptyDirectory();
+    }
+  }
+}

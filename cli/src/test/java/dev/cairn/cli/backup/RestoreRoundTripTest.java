@@ -1,0 +1,78 @@
+package dev.cairn.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.cli.terminal.Exit;
+import dev.cairn.engine.replicated.RawFormat;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Restores what `cairn backup full` has written into another cluster.
+@Tag("full")
+@Timeout(180)
+final class RestoreRoundTripTest {
+  @TempDir private Path dir;
+
+  @Test
+  void anEncryptedBackupOfRawAndTransactionalKeysNeedsItsKey() throws IOException {
+    var backup = dir.resolve("backup").toString();
+    var key = Files.writeString(dir.resolve("key"), "ab".repeat(32)).toString();
+    var wrongKey = Files.writeString(dir.resolve("wrong"), "cd".repeat(32)).toString();
+    var longValue = "v".repeat(1000);
+    try (var source = new RestoreCluster(dir.resolve("source"), RawFormat.V1)) {
+      source.rawPut("raw", "value", 0);
+      source.run(Exit.OK, "txn", "put", "long", "old");
+      source.run(Exit.OK, "txn", "put", "long", longValue);
+      source.run(Exit.OK, "txn", "put", "deleted", "v");
+      source.run(Exit.OK, "txn", "delete", "deleted");
+      source.run(Exit.OK, "backup", "full", "--storage", backup, "--key-file", key);
+    }
+    try (var target = new RestoreCluster(dir.resolve("target"), RawFormat.V1)) {
+      assertThat(target.run(Exit.FAILED, "restore", "full", "--storage", backup))
+          .contains("encrypted");
+      assertThat(
+              target.run(
+                  Exit.FAILED, "restore", "full", "--storage", backup, "--key-file", wrongKey))
+          .contains("key");
+      assertThat(target.run(Exit.OK, "restore", "full", "--storage", backup, "--key-file", key))
+          .contains("verified 2 keys");
+      assertThat(target.rawGet("raw")).isEqualTo("value");
+      assertThat(target.txnGet("long")).isEqualTo(longValue);
+      assertThat(target.txnGet("deleted")).isEmpty();
+    }
+  }
+
+  @Test
+  void everyKeyOfTheBenchmarksLoadIsRestored() {
+    var backup = dir.resolve("backup").toString();
+    try (var source = new RestoreCluster(dir.resolve("source"), RawFormat.V1)) {
+      source.run(Exit.OK, "bench", "raw", "--fill", "64", "--callers", "3", "--keys", "500");
+      source.run(Exit.OK, "backup", "full", "--storage", backup);
+    }
+    try (var target = new RestoreCluster(dir.resolve("target"), RawFormat.V1)) {
+      assertThat(target.run(Exit.OK, "restore", "full", "--storage", backup))
+          .contains("verified 500 keys");
+    }
+  }
+
+  @Test
+  void keyspacesAndExpiryTimesSurvive() {
+    var backup = dir.resolve("backup").toString();
+    try (var source = new RestoreCluster(dir.resolve("source"), RawFormat.V2)) {
+      source.run(Exit.OK, "ctl", "keyspace", "create", "shop");
+      source.rawPut("r\0\0\1k", "value", 3600);
+      source.run(Exit.OK, "backup", "full", "--storage", backup);
+    }
+    try (var target = new RestoreCluster(dir.resolve("target"), RawFormat.V2)) {
+      target.run(Exit.OK, "restore", "full", "--storage", backup);
+      assertThat(target.run(Exit.OK, "ctl", "keyspace")).containsPattern("1 +shop +enabled");
+      assertThat(target.rawGet("r\0\0\1k")).isEqualTo("value");
+      assertThat(target.rawTtl("r\0\0\1k")).isBetween(3000L, 3600L);
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package dev.cairn.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class TimeArgumentTest {
+  private static final ZoneId BERLIN = ZoneId.of("Europe/Berlin");
+  private static final long TSO = Instant.parse("2026-03-01T13:30:00Z").toEpochMilli() << 18;
+
+  @Test
+  void allFormsNameTheSameTimestamp() {
+    assertThat(
+            List.of(
+                "2026-03-01T13:30:00Z",
+                "2026-03-01t13:30:00.000z",
+                "2026-03-01T21:30:00+08:00",
+                "2026-03-01 08:30:00 -0500",
+                "2026-03-01 14:30:00",
+                "2026-03-01 14:30",
+                Long.toString(TSO)))
+        .allSatisfy(text -> assertThat(TimeArgument.parse(text, BERLIN).tso()).isEqualTo(TSO));
+  }
+
+  @Test
+  void theDescriptionNamesTheZoneThatWasUsed() {
+    assertThat(TimeArgument.parse("2026-03-01 14:30:00", BERLIN).describe())
+        .isEqualTo("2026-03-01 14:30:00.000 +01:00 (Europe/Berlin, TSO " + TSO + ")");
+    assertThat(TimeArgument.parse("2026-03-01T21:30:00+08:00", BERLIN).describe())
+        .isEqualTo("2026-03-01 21:30:00.000 +08:00 (TSO " + TSO + ")");
+  }
+
+  @Test
+  void aLocalTimeDuringAClockChangeNeedsAnOffset() {
+    assertThatThrownBy(() -> TimeArgument.parse("2026-03-29 02:30:00", BERLIN))
+        .hasMessageContaining("does not exist in Europe/Berlin");
+    assertThatThrownBy(() -> TimeArgument.parse("2026-10-25 02:30:00", BERLIN))
+        .hasMessageContaining("occurs twice");
+  }
+
+  @Test
+  void otherTextIsRejected() {
+    for (var text :
+        List.of(
+            "",
+            "noon",
+            "-1",
+            "2026-03-01",
+            "2026-02-30 10:00:00",
+            "1969-01-01T00:00:00Z",
+            "9999-01-01T00:00:00Z",
+            "2026-03-01T10:00:00+25:00",
+            "99999999999999999999")) {
+      assertThatThrownBy(() -> TimeArgument.parse(text, BERLIN))
+          .hasMessageContaining("invalid time \"" + text + "\"");
+    }
+  }
+}

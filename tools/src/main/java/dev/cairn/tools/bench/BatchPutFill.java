@@ -1,0 +1,79 @@
+package dev.cairn.tools.bench;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
+import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.client.internal.RawKvClient;
+import dev.cairn.net.placement.PdClient;
+import dev.cairn.tools.check.ParallelRunner;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Locale;
+import java.util.concurrent.ThreadLocalRandom;
+import kvproto.kvrpcpb.KvPair;
+
+/// Writes every key of a workload once, by batch puts, with incompressible values.
+public final class BatchPutFill {
+  /// Long enough for a write stall to pass.
+  private static final Duration BATCH_TIMEOUT = Duration.ofMinutes(2);
+
+  private BatchPutFill() {}
+
+  /// What was written.
+  ///
+  /// @param bytes the size of the keys and values
+  public record Result(int keys, long bytes, double seconds) {
+    public String line() {
+      double mib = bytes / (double) (1 << 20);
+      return String.format(
+          Locale.ROOT,
+          "wrote %,d keys (%,.1f MiB) in %.1f s: %.1f MiB/s",
+          keys,
+          mib,
+          seconds,
+          mib / seconds);
+    }
+
+    public ObjectNode json() {
+      var out = JsonNodeFactory.instance.objectNode();
+      return out.put("keys", keys).put("bytes", bytes).put("seconds", seconds);
+    }
+  }
+
+  /// Each caller writes its own range of the keys, in order.
+  public static Result run(
+      ClusterConnection cluster, RawWorkloadSpec workload, int batchPairs, int callers) {
+    // A wrong address fails here instead of being retried.
+    var _ = PdClient.await(cluster.pd().clusterId());
+    var client = RawKvClient.retryingWrites(cluster, BATCH_TIMEOUT);
+    var tasks = new ArrayList<Runnable>();
+    for (long caller = 0; caller < callers; caller++) {
+      int first = (int) (workload.keys() * caller / callers);
+      int end = (int) (workload.keys() * (caller + 1) / callers);
+      tasks.add(() -> write(client, workload, first, end, batchPairs));
+    }
+    long startNanos = System.nanoTime();
+    ParallelRunner.run(tasks, callers);
+    long bytes = workload.keys() * ((long) workload.keySize() + workload.valueSize());
+    return new Result(workload.keys(), bytes, (System.nanoTime() - startNanos) / 1e9);
+  }
+
+  private static void write(
+      RawKvClient client, RawWorkloadSpec workload, int first, int end, int batchPairs) {
+    var value = new byte[workload.valueSize()];
+    var batch = new ArrayList<KvPair>();
+    for (int number = first; number < end; number++) {
+      ThreadLocalRandom.current().nextBytes(value);
+      batch.add(
+          KvPair.newBuilder()
+              .setKey(ByteString.copyFrom(workload.key(number)))
+              .setValue(ByteString.copyFrom(value))
+              .build());
+      if (batch.size() == batchPairs || number == end - 1) {
+        client.batchPut(batch);
+        batch.clear();
+      }
+    }
+  }
+}
