@@ -399,7 +399,7 @@ public final class RealCluster implements AutoCloseable {
   }
 
   /// PD's view and the tail of every log, for failure messages.
-  String describe() {
+  public String describe() {
     var text = new StringBuilder("=== the cluster in " + home + "\n");
     try {
       text.append(pdView.describe());

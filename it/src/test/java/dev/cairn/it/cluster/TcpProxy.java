@@ -15,12 +15,19 @@ public final class TcpProxy implements AutoCloseable {
   private static final byte[] NO_GREETING = {};
 
   private final ServerSocket listener;
-  private final InetSocketAddress target = new InetSocketAddress(LOOPBACK, Ports.free());
-  private final TcpForwarder forwarder = new TcpForwarder(target);
+  private final InetSocketAddress target;
+  private final TcpForwarder forwarder;
   private final AtomicInteger accepted = new AtomicInteger();
 
   /// Picks free ports for the proxy and the server.
   public TcpProxy() {
+    this(Ports.free());
+  }
+
+  /// A proxy for the server on this loopback port.
+  public TcpProxy(int serverPort) {
+    target = new InetSocketAddress(LOOPBACK, serverPort);
+    forwarder = new TcpForwarder(target);
     try {
       listener = new ServerSocket();
       listener.bind(new InetSocketAddress(LOOPBACK, Ports.free()));

@@ -97,6 +97,13 @@ public final class OfficialBank implements AutoCloseable {
     return value.isEmpty() ? 0 : Integer.parseInt(value.toStringUtf8());
   }
 
+  /// The balance of each account, by a snapshot read at `ts`.
+  public Map<String, String> balances(long ts) {
+    var balances = new TreeMap<String, String>();
+    accounts.forEach(account -> balances.put(account, "" + balance(account, ts)));
+    return balances;
+  }
+
   private void checkTotal() {
     long now = client.timestamp();
     int sum = accounts.stream().mapToInt(account -> balance(account, now)).sum();

@@ -1,0 +1,63 @@
+package dev.cairn.it.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.it.cluster.CairnProcess;
+import dev.cairn.it.cluster.RealCluster;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Runs backup commands, which must succeed. Their output stays in the cluster's directory.
+final class BackupCommands {
+  private final RealCluster cluster;
+  private final Destination destination;
+  private int runs;
+
+  BackupCommands(RealCluster cluster, Destination destination) {
+    this.cluster = cluster;
+    this.destination = destination;
+  }
+
+  /// The interval is so long that every flush is one that the test asks for.
+  void startLog() {
+    runWithKey("log", "start", "--storage", destination.logUrl(), "--flush-interval", "1h");
+  }
+
+  void backUpFully() {
+    runWithKey("backup", "full", "--storage", destination.fullUrl());
+  }
+
+  void flushLog() {
+    run(List.of("log", "flush", "--timeout", RealCluster.DEADLINE.toSeconds() + "s"));
+  }
+
+  String logStatus() {
+    return run(List.of("log", "status"));
+  }
+
+  void restorePoint(long ts) {
+    var full = destination.fullUrl();
+    runWithKey("restore", "point", "--full", full, "--log", destination.logUrl(), "--to", "" + ts);
+  }
+
+  private void runWithKey(String... arguments) {
+    var line = new ArrayList<>(List.of(arguments));
+    if (!destination.keyFile().isEmpty()) {
+      line.addAll(List.of("--key-file", destination.keyFile()));
+    }
+    run(line);
+  }
+
+  private String run(List<String> arguments) {
+    var line = new ArrayList<>(arguments);
+    line.addAll(List.of("--pd", cluster.pdAddresses()));
+    runs++;
+    var name = "%s-%s-%d".formatted(line.get(0), line.get(1), runs);
+    try (var command = new CairnProcess(name, cluster.home().resolve(name + ".log"), line)) {
+      command.start();
+      int code = command.awaitExit(RealCluster.DEADLINE);
+      assertThat(code).as("%s:%n%s", name, command.output()).isZero();
+      return command.output();
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package dev.cairn.it.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.cairn.backup.storage.S3Server;
+import dev.cairn.it.cluster.LinkState;
+import dev.cairn.it.cluster.Member;
+import dev.cairn.it.cluster.TcpProxy;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Future;
+
+/// Backups in a real S3 server. The log is written through a proxy that can stall.
+final class S3Destination implements Destination, AutoCloseable {
+  private final S3Server server;
+  private final TcpProxy proxy;
+
+  S3Destination(Path directory) throws IOException {
+    server = S3Server.start(directory);
+    var port = server.url("").replaceFirst(".*endpoint=http://[\\d.]+:(\\d+).*", "$1");
+    proxy = new TcpProxy(Integer.parseInt(port));
+  }
+
+  @Override
+  public String fullUrl() {
+    return server.url("full");
+  }
+
+  @Override
+  public String logUrl() {
+    return server.url("log").replace(proxy.target(), proxy.address());
+  }
+
+  @Override
+  public String keyFile() {
+    return "";
+  }
+
+  @Override
+  public List<String> secrets() {
+    return List.of(
+        S3Server.ACCESS_KEY, S3Server.SECRET_KEY, URLEncoder.encode(S3Server.SECRET_KEY, UTF_8));
+  }
+
+  @Override
+  public void holdFlushes() {
+    proxy.setState(LinkState.STALLED);
+  }
+
+  @Override
+  public void releaseFlushes(Member store, Future<?> flush) {
+    proxy.setState(LinkState.OPEN);
+  }
+
+  @Override
+  public void close() {
+    proxy.close();
+    server.close();
+  }
+}

@@ -1,0 +1,5 @@
+/// Backup and restore on real processes.
+@NullMarked
+package dev.cairn.it.backup;
+
+import org.jspecify.annotations.NullMarked;
