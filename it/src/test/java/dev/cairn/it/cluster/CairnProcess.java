@@ -163,7 +163,6 @@ public final class CairnProcess implements AutoCloseable {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted while " + name + " ends", e);
     }
-    ProcessReaper.forget(exiting);
     return exiting.exitValue();
   }
 

@@ -134,7 +134,6 @@ public record Etcdctl(String address) {
     public void close() {
       process.destroyForcibly();
       awaitExit();
-      ProcessReaper.forget(process);
     }
   }
 }

@@ -66,7 +66,6 @@ public final class ExternalProgram implements AutoCloseable {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted while " + name + " ends", e);
     }
-    ProcessReaper.forget(process);
     Member.deleteTree(home);
   }
 }

@@ -35,12 +35,17 @@ final class ProcessReaper {
     }
   }
 
+  /// Watches a process until it exits. Its id must then leave the list: the system reuses it, also
+  /// for threads, and killing a thread kills its process.
   static void watch(Process process) {
     INSTANCE.update(process, true);
+    var _ = process.onExit().thenRun(() -> INSTANCE.update(process, false));
   }
 
-  static void forget(Process process) {
-    INSTANCE.update(process, false);
+  static boolean isWatching(Process process) {
+    synchronized (INSTANCE) {
+      return INSTANCE.alive.contains(process.pid());
+    }
   }
 
   private synchronized void update(Process process, boolean running) {
