@@ -12,6 +12,7 @@
     <module>base</module>
     <module>raft</module>
     <module>engine</module>
+    <module>rpc</module>
     <module>net</module>
     <module>multiraft</module>
     <module>mvcc</module>
@@ -30,6 +31,9 @@
 
   <properties>
     <java.release>25</java.release>
+    <!-- For cairn-client and the modules that it depends on. Their tests use the servers' release. -->
+    <java.client.release>17</java.client.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <test.jvm.args>--add-opens=java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
     <!-- The default test tier, as JUnit tag expressions; the profiles below select the others (docs/testing.md). -->
     <unit.tags>!(full | soak)</unit.tags>
@@ -71,6 +75,8 @@
     <async-profiler.version>4.6</async-profiler.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <opentelemetry.proto.version>1.11.0-alpha</opentelemetry.proto.version>
+    <micrometer.version>1.16.9</micrometer.version>
+    <resilience4j.version>2.4.0</resilience4j.version>
     <awaitility.version>4.3.0</awaitility.version>
     <tikv.client.version>3.3.5</tikv.client.version>
   </properties>
@@ -110,6 +116,7 @@
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-base</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-raft</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-engine</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.cairn</groupId><artifactId>cairn-rpc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-net</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-multiraft</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-mvcc</artifactId><version>${project.version}</version></dependency>
@@ -138,6 +145,8 @@
       <dependency><groupId>com.linecorp.armeria</groupId><artifactId>armeria</artifactId><version>${armeria.version}</version></dependency>
       <dependency><groupId>com.linecorp.armeria</groupId><artifactId>armeria-grpc</artifactId><version>${armeria.version}</version></dependency>
       <dependency><groupId>io.opentelemetry.proto</groupId><artifactId>opentelemetry-proto</artifactId><version>${opentelemetry.proto.version}</version></dependency>
+      <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><version>${micrometer.version}</version></dependency>
+      <dependency><groupId>io.github.resilience4j</groupId><artifactId>resilience4j-circuitbreaker</artifactId><version>${resilience4j.version}</version></dependency>
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>
       <dependency><groupId>org.tikv</groupId><artifactId>tikv-client-java</artifactId><version>${tikv.client.version}</version></dependency>
     </dependencies>

@@ -4,13 +4,13 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>dev.cairn</groupId><artifactId>cairn</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>cairn-base</artifactId>
+  <properties><java.release>${java.client.release}</java.release></properties>
   <dependencies>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId></dependency>
-    <dependency><groupId>org.tomlj</groupId><artifactId>tomlj</artifactId></dependency>
-    <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-core</artifactId></dependency>
-    <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId></dependency>
+    <!-- Only servers read configuration files; they get this through cairn-net. -->
+    <dependency><groupId>org.tomlj</groupId><artifactId>tomlj</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -4,6 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>dev.cairn</groupId><artifactId>cairn</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>cairn-proto</artifactId>
+  <properties><java.release>${java.client.release}</java.release></properties>
   <dependencies>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>

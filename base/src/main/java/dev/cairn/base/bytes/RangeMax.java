@@ -33,7 +33,7 @@ public final class RangeMax<V extends Comparable<V>> {
     }
     steps.put(range.start(), get(range.start()));
     var inside = bounded ? steps.subMap(range.start(), range.end()) : steps.tailMap(range.start());
-    inside.replaceAll((_, old) -> old.compareTo(value) < 0 ? value : old);
+    inside.replaceAll((start, old) -> old.compareTo(value) < 0 ? value : old);
     var before = steps.lowerEntry(range.start());
     V previous = before == null ? null : before.getValue();
     var touched = bounded ? steps.subMap(range.start(), true, range.end(), true) : inside;

@@ -37,16 +37,15 @@ public final class ConfigBinder {
   private static <T extends Record> T bindOne(T base, ConfigSource source) {
     var problems = new ArrayList<String>();
     var knownKeys = KeyNames.all(base.getClass());
-    var bound =
-        switch (source) {
-          case ConfigSource.Document document ->
-              new DocumentBinding(document, knownKeys, problems)
-                  .bind(base, document.root(), List.of());
-          case ConfigSource.Flags flags -> {
-            rejectUnknownFlags(flags, knownKeys, problems);
-            yield new FlagBinding(flags, problems).bind(base, "");
-          }
-        };
+    Record bound;
+    if (source instanceof ConfigSource.Document document) {
+      bound =
+          new DocumentBinding(document, knownKeys, problems).bind(base, document.root(), List.of());
+    } else {
+      var flags = (ConfigSource.Flags) source;
+      rejectUnknownFlags(flags, knownKeys, problems);
+      bound = new FlagBinding(flags, problems).bind(base, "");
+    }
     if (!problems.isEmpty()) {
       throw new CairnException(ErrorCode.CONFIG_INVALID, String.join("; ", problems));
     }

@@ -1,6 +1,5 @@
 package dev.cairn.base.config;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -47,16 +46,18 @@ public final class ConfigText {
 
   /// Formats a setting's value for [ConfigSource.Flag].
   public static String toFlag(Object value) {
-    return switch (value) {
-      case Duration duration -> DurationText.of(duration);
-      case Enum<?> constant -> ValueTypes.constantName(constant);
-      case List<?> list -> list.stream().map(String::valueOf).collect(Collectors.joining(","));
-      case Map<?, ?> map ->
-          map.entrySet().stream()
-              .map(entry -> entry.getKey() + "=" + entry.getValue())
-              .collect(Collectors.joining(","));
-      default -> value.toString();
-    };
+    if (value instanceof Duration duration) {
+      return DurationText.of(duration);
+    } else if (value instanceof Enum<?> constant) {
+      return ValueTypes.constantName(constant);
+    } else if (value instanceof List<?> list) {
+      return list.stream().map(String::valueOf).collect(Collectors.joining(","));
+    } else if (value instanceof Map<?, ?> map) {
+      return map.entrySet().stream()
+          .map(entry -> entry.getKey() + "=" + entry.getValue())
+          .collect(Collectors.joining(","));
+    }
+    return value.toString();
   }
 
   private static void appendTable(Record config, List<String> path, StringBuilder out) {
@@ -77,15 +78,14 @@ public final class ConfigText {
       var innerPath = new ArrayList<>(path);
       innerPath.add(inner.getKey());
       appendHeader(innerPath, out);
-      switch (inner.getValue()) {
-        case Map<?, ?> map ->
-            map.forEach((key, value) ->
-                out.append(quoted(String.valueOf(key)))
-                    .append(" = ")
-                    .append(quoted(String.valueOf(value)))
-                    .append('\n'));
-        case Record nested -> appendTable(nested, innerPath, out);
-        default -> throw new IllegalStateException("not a table: " + inner.getValue());
+      if (inner.getValue() instanceof Map<?, ?> map) {
+        map.forEach((key, value) ->
+            out.append(quoted(String.valueOf(key)))
+                .append(" = ")
+                .append(quoted(String.valueOf(value)))
+                .append('\n'));
+      } else {
+        appendTable((Record) inner.getValue(), innerPath, out);
       }
     }
   }
@@ -107,35 +107,31 @@ public final class ConfigText {
   }
 
   private static String json(@Nullable Object value) {
-    return switch (value) {
-      case null -> "null";
-      case ByteSize size -> quoted(size.toString());
-      case Record nested -> jsonRecord(nested);
-      case Map<?, ?> map ->
-          map.entrySet().stream()
-              .map(entry ->
-                  quoted(String.valueOf(entry.getKey()))
-                      + ":"
-                      + quoted(String.valueOf(entry.getValue())))
-              .collect(Collectors.joining(",", "{", "}"));
-      default -> scalar(value);
-    };
+    if (value == null) {
+      return "null";
+    } else if (value instanceof Record nested && !(value instanceof ByteSize)) {
+      return jsonRecord(nested);
+    } else if (value instanceof Map<?, ?> map) {
+      return map.entrySet().stream()
+          .map(entry ->
+              quoted(String.valueOf(entry.getKey()))
+                  + ":"
+                  + quoted(String.valueOf(entry.getValue())))
+          .collect(Collectors.joining(",", "{", "}"));
+    }
+    return scalar(value);
   }
 
   /// Strings, numbers and lists are written alike in TOML and JSON.
   private static String scalar(Object value) {
-    return switch (value) {
-      case Duration duration -> quoted(DurationText.of(duration));
-      case Path path -> quoted(path.toString());
-      case Enum<?> constant -> quoted(ValueTypes.constantName(constant));
-      case List<?> list ->
-          list.stream()
-              .map(element -> quoted(String.valueOf(element)))
-              .collect(Collectors.joining(", ", "[", "]"));
-      case Boolean flag -> flag.toString();
-      case Number number -> number.toString();
-      default -> quoted(value.toString());
-    };
+    if (value instanceof List<?> list) {
+      return list.stream()
+          .map(element -> quoted(String.valueOf(element)))
+          .collect(Collectors.joining(", ", "[", "]"));
+    }
+    return value instanceof Boolean || value instanceof Number
+        ? value.toString()
+        : quoted(toFlag(value));
   }
 
   private static String quoted(String text) {

@@ -36,17 +36,22 @@ final class ValueTypes {
 
   /// Converts a tomlj value to the component's type.
   static Object fromToml(RecordComponent component, @Nullable Object found) {
-    return switch (found) {
-      case null -> throw new IllegalArgumentException("a value");
-      case TomlArray array -> list(component, array);
-      case TomlTable table -> map(component, table);
-      case Boolean flag -> requireType(component, flag, component.getType() == boolean.class);
-      case Long number -> number(component, number);
-      case Double number -> requireType(component, number, component.getType() == double.class);
-      case String text ->
-          isQuoted(component.getType()) ? fromText(component, text) : rejectValue(component, found);
-      default -> rejectValue(component, found);
-    };
+    if (found == null) {
+      throw new IllegalArgumentException("a value");
+    } else if (found instanceof TomlArray array) {
+      return list(component, array);
+    } else if (found instanceof TomlTable table) {
+      return map(component, table);
+    } else if (found instanceof Boolean) {
+      return requireType(component, found, component.getType() == boolean.class);
+    } else if (found instanceof Long number) {
+      return number(component, number);
+    } else if (found instanceof Double) {
+      return requireType(component, found, component.getType() == double.class);
+    } else if (found instanceof String text && isQuoted(component.getType())) {
+      return fromText(component, text);
+    }
+    return rejectValue(component, found);
   }
 
   /// Converts flag text to the component's type.

@@ -47,9 +47,9 @@ public final class BlockedCalls {
         return 0;
       }
       long cpuNanos =
-          thread.isVirtual()
+          VirtualThreads.isVirtual(thread)
               ? 0
-              : ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.threadId());
+              : ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId());
       boolean isBlocked = now == sampledSequence && cpuNanos - sampledCpuNanos < PROGRESS_CPU_NANOS;
       sampledSequence = now;
       sampledCpuNanos = cpuNanos;

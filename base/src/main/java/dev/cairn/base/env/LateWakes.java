@@ -48,7 +48,7 @@ public final class LateWakes {
     deferred = loop;
     try {
       afterPendingWork.execute(this::flush);
-    } catch (RejectedExecutionException _) {
+    } catch (RejectedExecutionException unused) {
       // The thread is shutting down.
       flush();
     }

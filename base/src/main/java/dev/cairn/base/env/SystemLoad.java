@@ -26,7 +26,7 @@ public record SystemLoad(int cpuPercent, long totalMemory, long usedMemory) {
         Files.exists(Path.of("/proc/meminfo"))
             ? usedOnLinux(Path.of("/"), total)
             : total - system.getFreeMemorySize();
-    return new SystemLoad(cpu, total, Math.clamp(used, 0, total));
+    return new SystemLoad(cpu, total, Math.max(0, Math.min(used, total)));
   }
 
   /// Used memory of the machine or, under a memory limit, of the cgroup (v2; 0 if unavailable).

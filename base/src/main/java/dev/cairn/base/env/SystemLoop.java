@@ -27,7 +27,8 @@ final class SystemLoop implements Loop {
 
   private SystemLoop(String name, Consumer<Throwable> onFatal) {
     this.onFatal = onFatal;
-    this.thread = Thread.ofPlatform().daemon().name(name).unstarted(this::run);
+    this.thread = new Thread(this::run, name);
+    thread.setDaemon(true);
   }
 
   static SystemLoop start(String name, Consumer<Throwable> onFatal) {
@@ -149,7 +150,7 @@ final class SystemLoop implements Loop {
     while (thread.isAlive()) {
       try {
         thread.join(TimeUnit.SECONDS.toMillis(1));
-      } catch (InterruptedException _) {
+      } catch (InterruptedException unused) {
         interrupted = true;
       }
     }

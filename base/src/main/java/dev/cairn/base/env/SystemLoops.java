@@ -21,7 +21,7 @@ final class SystemLoops implements Loops {
 
   @Override
   public void spawn(String name, Runnable task) {
-    Thread.ofVirtual().name(name).start(task);
+    VirtualThreads.create(name, task).start();
   }
 
   private static final class SystemPool implements Pool {
@@ -38,11 +38,11 @@ final class SystemLoops implements Loops {
               0,
               TimeUnit.SECONDS,
               new ArrayBlockingQueue<>(queueCapacity),
-              task ->
-                  Thread.ofPlatform()
-                      .daemon()
-                      .name(name + "-" + number.getAndIncrement())
-                      .unstarted(task),
+              task -> {
+                var thread = new Thread(task, name + "-" + number.getAndIncrement());
+                thread.setDaemon(true);
+                return thread;
+              },
               new ThreadPoolExecutor.AbortPolicy());
     }
 
@@ -51,7 +51,7 @@ final class SystemLoops implements Loops {
       try {
         executor.execute(() -> run(task));
         return true;
-      } catch (java.util.concurrent.RejectedExecutionException _) {
+      } catch (java.util.concurrent.RejectedExecutionException unused) {
         return false;
       }
     }
@@ -66,7 +66,19 @@ final class SystemLoops implements Loops {
 
     @Override
     public void close() {
-      executor.close();
+      executor.shutdown();
+      boolean interrupted = false;
+      while (!executor.isTerminated()) {
+        try {
+          var unused = executor.awaitTermination(1, TimeUnit.DAYS);
+        } catch (InterruptedException unused) {
+          executor.shutdownNow();
+          interrupted = true;
+        }
+      }
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 }

@@ -25,7 +25,8 @@ public enum ErrorCode {
   DISK_FAILED(Hint.OMITTED, "check the path, its permissions and the system log for disk errors"),
   /// PD cannot be reached.
   PD_UNREACHABLE(
-      Hint.APPENDED, "check that PD is running and that --pd or --join names its client address"),
+      Hint.APPENDED,
+      "check that PD is running, that this is its client address, and that both sides or neither use TLS"),
   /// This PD member is not the leader, or has just lost leadership.
   PD_NOT_LEADING(Hint.OMITTED, "send the request to the PD leader, which GetMembers returns"),
   /// This PD member was removed from its cluster.

@@ -8,6 +8,7 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.channel.Backoff;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.Deadline;
+import dev.cairn.net.channel.StatusText;
 import io.grpc.Status;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -97,7 +98,7 @@ final class PdCaller {
 
   /// Converts a non-retryable status to an exception.
   static CairnException failure(String name, Status status) {
-    String text = PdLeaderDiscovery.describe(status);
+    String text = StatusText.of(status);
     boolean isClusterMismatch = text.contains("mismatch cluster id");
     return new CairnException(
         isClusterMismatch ? ErrorCode.CLUSTER_MISMATCH : ErrorCode.REQUEST_FAILED,
@@ -148,10 +149,12 @@ final class PdCaller {
     }
 
     private void onLeaderResult(PdLeaderDiscovery.Result result) {
-      switch (result) {
-        case PdLeaderDiscovery.Result.Leader leader -> send(leader.address());
-        case PdLeaderDiscovery.Result.NoLeader noLeader -> scheduleRetry(noLeader.reason());
-        case PdLeaderDiscovery.Result.WrongCluster wrong -> fail(wrong.error());
+      if (result instanceof PdLeaderDiscovery.Result.Leader leader) {
+        send(leader.address());
+      } else if (result instanceof PdLeaderDiscovery.Result.WrongCluster wrong) {
+        fail(wrong.error());
+      } else {
+        scheduleRetry(((PdLeaderDiscovery.Result.NoLeader) result).reason());
       }
     }
 
@@ -169,10 +172,10 @@ final class PdCaller {
       if (status.isOk() && response != null) {
         complete(response);
       } else if (isRateLimited(status)) {
-        scheduleRetry(address + ": " + PdLeaderDiscovery.describe(status));
+        scheduleRetry(address + ": " + StatusText.of(status));
       } else if (isTransient(status)) {
         discovery.invalidateLeader(address);
-        scheduleRetry(address + ": " + PdLeaderDiscovery.describe(status));
+        scheduleRetry(address + ": " + StatusText.of(status));
       } else {
         fail(failure(call.name(), status));
       }
@@ -190,6 +193,7 @@ final class PdCaller {
 
     private void scheduleRetry(String reason) {
       lastFailure = reason;
+      discovery.recordFailure(reason);
       var wait = deadline.remainingAtMost(backoff.next());
       loop.schedule(wait, this::attempt);
     }

@@ -191,7 +191,7 @@ public final class ChannelPool implements AutoCloseable {
       for (ManagedChannel channel : open) {
         channel.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
       }
-    } catch (InterruptedException _) {
+    } catch (InterruptedException unused) {
       Thread.currentThread().interrupt();
     }
   }

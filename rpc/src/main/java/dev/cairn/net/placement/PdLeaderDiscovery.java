@@ -6,6 +6,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.channel.StatusText;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// Membership changes, and all initial members may have left by the time the leader fails. So the
 /// member list is periodically refreshed from the leader. Members are never forgotten.
 ///
-/// Confined to the client's loop.
+/// Confined to the client's loop, except for [#lastFailure].
 final class PdLeaderDiscovery {
   /// The result of a search.
   sealed interface Result {
@@ -40,6 +41,8 @@ final class PdLeaderDiscovery {
     void onResult(Result result);
   }
 
+  private static final String NO_RESPONSE = "no response";
+
   private final Loop loop;
   private final Clock clock;
   private final ChannelPool channels;
@@ -50,6 +53,7 @@ final class PdLeaderDiscovery {
   private long membersRefreshedNanos;
   private @Nullable String leader;
   private @Nullable Search search;
+  private volatile String lastFailure = NO_RESPONSE;
 
   PdLeaderDiscovery(Loop loop, Clock clock, ChannelPool channels, PdClientConfig config) {
     this.loop = loop;
@@ -81,7 +85,7 @@ final class PdLeaderDiscovery {
         PDGrpc.getGetMembersMethod(),
         GetMembersRequest.getDefaultInstance(),
         config.attemptTimeout(),
-        (_, response) ->
+        (status, response) ->
             loop.execute(() -> {
               // If it is no longer the leader, the next call will detect that.
               if (response != null && response.getHeader().getClusterId() == clusterId) {
@@ -116,10 +120,20 @@ final class PdLeaderDiscovery {
     }
   }
 
+  void recordFailure(String reason) {
+    lastFailure = reason;
+  }
+
+  /// Why the latest attempt failed since the leader was last found.
+  String lastFailure() {
+    return lastFailure;
+  }
+
   private void finish(Result result) {
     search = null;
     if (result instanceof Result.Leader found) {
       leader = found.address();
+      lastFailure = NO_RESPONSE;
     }
     var listeners = List.copyOf(waiters);
     waiters.clear();
@@ -166,7 +180,7 @@ final class PdLeaderDiscovery {
 
     private Result toResult(String member, Status status, @Nullable GetMembersResponse response) {
       if (response == null) {
-        return new Result.NoLeader(member + ": " + describe(status));
+        return new Result.NoLeader(member + ": " + StatusText.of(status));
       }
       if (response.getHeader().hasError()) {
         return new Result.NoLeader(member + ": " + response.getHeader().getError().getMessage());
@@ -190,10 +204,5 @@ final class PdLeaderDiscovery {
           HostPort.parse(reportedLeader.getClientUrls(0), "PD member " + reportedLeader.getName())
               .toString());
     }
-  }
-
-  static String describe(Status status) {
-    String text = status.getDescription();
-    return status.getCode() + (text == null ? "" : " " + text);
   }
 }

@@ -54,7 +54,7 @@ public final class FormatFields {
 
   private static FormatLevel level(Message message, int field) {
     var values = message.getUnknownFields().getField(field).getVarintList();
-    long number = values.isEmpty() ? 1 : values.getLast();
+    long number = values.isEmpty() ? 1 : values.get(values.size() - 1);
     if (number != (int) number) {
       throw new IllegalArgumentException("format level " + number + " is out of range");
     }

@@ -66,7 +66,7 @@ public final class LogTaskClient {
                 LogBackupTaskGrpc.getLogTaskHeartbeatMethod(),
                 header -> request.toBuilder().setHeader(header).build(),
                 LogTaskHeartbeatResponse::getHeader))
-        .thenApply(response -> Optional.of(response.getTask()).filter(_ -> response.hasTask()))
+        .thenApply(response -> Optional.of(response.getTask()).filter(task -> response.hasTask()))
         .exceptionallyCompose(failure ->
             isUnsupported(failure)
                 ? CompletableFuture.completedFuture(Optional.empty())

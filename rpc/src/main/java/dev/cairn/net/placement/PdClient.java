@@ -36,6 +36,8 @@ import kvproto.pdpb.GetClusterConfigRequest;
 import kvproto.pdpb.GetClusterConfigResponse;
 import kvproto.pdpb.GetGCSafePointRequest;
 import kvproto.pdpb.GetGCSafePointResponse;
+import kvproto.pdpb.GetGCStateRequest;
+import kvproto.pdpb.GetGCStateResponse;
 import kvproto.pdpb.GetMembersRequest;
 import kvproto.pdpb.GetMembersResponse;
 import kvproto.pdpb.GetRegionByIDRequest;
@@ -45,6 +47,7 @@ import kvproto.pdpb.GetStoreRequest;
 import kvproto.pdpb.GetStoreResponse;
 import kvproto.pdpb.IsBootstrappedRequest;
 import kvproto.pdpb.IsBootstrappedResponse;
+import kvproto.pdpb.KeyspaceScope;
 import kvproto.pdpb.PDGrpc;
 import kvproto.pdpb.PutStoreRequest;
 import kvproto.pdpb.PutStoreResponse;
@@ -138,6 +141,14 @@ public final class PdClient implements AutoCloseable {
     }
   }
 
+  /// Describes why PD is not responding, for a caller that stops waiting before a call has failed.
+  public String describeOutage() {
+    return "PD at "
+        + String.join(", ", config.endpoints())
+        + " did not respond in time: "
+        + discovery.lastFailure();
+  }
+
   /// PD's members and their leader.
   public CompletableFuture<GetMembersResponse> members() {
     return caller.call(
@@ -177,7 +188,7 @@ public final class PdClient implements AutoCloseable {
                         .setRegion(region)
                         .build(),
                 BootstrapResponse::getHeader))
-        .handle((_, thrown) -> {
+        .handle((response, thrown) -> {
           if (thrown instanceof PdRefusedException refused
               && refused.type() == ErrorType.ALREADY_BOOTSTRAPPED) {
             return false;
@@ -416,6 +427,21 @@ public final class PdClient implements AutoCloseable {
                 header -> GetGCSafePointRequest.newBuilder().setHeader(header).build(),
                 GetGCSafePointResponse::getHeader))
         .thenApply(GetGCSafePointResponse::getSafePoint);
+  }
+
+  /// The GC safe point that applies to a keyspace.
+  public CompletableFuture<Long> gcSafePoint(int keyspaceId) {
+    var request =
+        GetGCStateRequest.newBuilder()
+            .setKeyspaceScope(KeyspaceScope.newBuilder().setKeyspaceId(keyspaceId))
+            .setExcludeGcBarriers(true);
+    return caller
+        .call(
+            new PdCall<>(
+                PDGrpc.getGetGCStateMethod(),
+                header -> request.setHeader(header).build(),
+                GetGCStateResponse::getHeader))
+        .thenApply(response -> response.getGcState().getGcSafePoint());
   }
 
   /// The GC states of the cluster and of all keyspaces, without barriers.

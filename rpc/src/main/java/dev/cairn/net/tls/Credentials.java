@@ -47,9 +47,9 @@ public record Credentials(
     var chain = readCertificates(config.certPath(), disk);
     var key = key(config.keyPath(), disk);
     try {
-      chain.getFirst().checkValidity();
+      chain.get(0).checkValidity();
     } catch (CertificateException notValidNow) {
-      var leaf = chain.getFirst();
+      var leaf = chain.get(0);
       throw invalid(
           "the certificate in %s is valid only from %s to %s: renew it"
               .formatted(
@@ -58,7 +58,7 @@ public record Credentials(
                   leaf.getNotAfter().toInstant()),
           notValidNow);
     }
-    if (!keyMatches(key, chain.getFirst())) {
+    if (!keyMatches(key, chain.get(0))) {
       throw invalid(
           "the private key in %s does not match the certificate in %s"
               .formatted(config.keyPath(), config.certPath()),
@@ -116,7 +116,7 @@ public record Credentials(
       verifier.initVerify(certificate.getPublicKey());
       verifier.update(certificate.getSignature());
       return verifier.verify(signature);
-    } catch (GeneralSecurityException _) {
+    } catch (GeneralSecurityException unused) {
       // For example, the keys use different algorithms.
       return false;
     }

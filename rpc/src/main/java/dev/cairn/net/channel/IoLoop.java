@@ -30,7 +30,7 @@ final class IoLoop implements Loop {
     }
     try {
       thread.execute(() -> run(task));
-    } catch (RejectedExecutionException _) {
+    } catch (RejectedExecutionException unused) {
       // The thread has stopped; treat the loop as closed.
       closed = true;
     }
@@ -60,7 +60,7 @@ final class IoLoop implements Loop {
     try {
       var timer = thread.schedule(unlessClosed, delay.toNanos(), TimeUnit.NANOSECONDS);
       return () -> timer.cancel(false);
-    } catch (RejectedExecutionException _) {
+    } catch (RejectedExecutionException unused) {
       closed = true;
       return () -> {};
     }
@@ -76,7 +76,7 @@ final class IoLoop implements Loop {
   public void close() {
     closed = true;
     if (!inLoop() && !thread.isShuttingDown()) {
-      var _ = thread.submit(() -> {}).awaitUninterruptibly();
+      var unused = thread.submit(() -> {}).awaitUninterruptibly();
     }
   }
 }

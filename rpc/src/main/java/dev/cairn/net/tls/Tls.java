@@ -131,7 +131,7 @@ public final class Tls implements AutoCloseable {
     if (credentials.chain().isEmpty()) {
       return false;
     }
-    var expiry = credentials.chain().getFirst().getNotAfter().toInstant();
+    var expiry = credentials.chain().get(0).getNotAfter().toInstant();
     boolean expired = now.isAfter(expiry);
     var warningInterval = expired ? Duration.ofHours(1) : Duration.ofDays(1);
     if (now.plus(EXPIRY_WARNING_PERIOD).isBefore(expiry)
@@ -156,7 +156,7 @@ public final class Tls implements AutoCloseable {
       if (!loaded.equals(credentials)) {
         install(loaded);
         LOG.atInfo()
-            .addKeyValue("expires", loaded.chain().getFirst().getNotAfter().toInstant())
+            .addKeyValue("expires", loaded.chain().get(0).getNotAfter().toInstant())
             .log("reloaded TLS certificates; they apply to new connections");
       }
       reloadFailing = false;

@@ -4,6 +4,7 @@ import dev.cairn.base.env.Dice;
 import dev.cairn.base.env.Loop;
 import dev.cairn.net.channel.Backoff;
 import dev.cairn.net.channel.ChannelPool;
+import dev.cairn.net.channel.StatusText;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
@@ -65,11 +66,12 @@ final class PdStream<Q, R> {
     if (closed) {
       return;
     }
-    switch (result) {
-      case PdLeaderDiscovery.Result.Leader leader -> start(leader.address());
-      case PdLeaderDiscovery.Result.NoLeader noLeader -> scheduleReconnect(noLeader.reason());
-      case PdLeaderDiscovery.Result.WrongCluster wrong ->
-          scheduleReconnect(String.valueOf(wrong.error()));
+    if (result instanceof PdLeaderDiscovery.Result.Leader leader) {
+      start(leader.address());
+    } else if (result instanceof PdLeaderDiscovery.Result.WrongCluster wrong) {
+      scheduleReconnect(String.valueOf(wrong.error()));
+    } else {
+      scheduleReconnect(((PdLeaderDiscovery.Result.NoLeader) result).reason());
     }
   }
 
@@ -83,6 +85,7 @@ final class PdStream<Q, R> {
   }
 
   private void scheduleReconnect(String reason) {
+    discovery.recordFailure(reason);
     listener.onDisconnect(reason);
     loop.schedule(backoff.next(), this::open);
   }
@@ -154,7 +157,7 @@ final class PdStream<Q, R> {
       current = null;
       discovery.invalidateLeader(address);
       if (!closed) {
-        scheduleReconnect(address + ": " + PdLeaderDiscovery.describe(status));
+        scheduleReconnect(address + ": " + StatusText.of(status));
       }
     }
   }

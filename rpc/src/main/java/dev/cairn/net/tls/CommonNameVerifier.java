@@ -40,7 +40,7 @@ record CommonNameVerifier(List<String> names) implements SslSocketAndEnginePeerV
           .getRdns().stream()
               .filter(part -> part.getType().equalsIgnoreCase("CN"))
               .anyMatch(part -> names.contains(String.valueOf(part.getValue())));
-    } catch (InvalidNameException _) {
+    } catch (InvalidNameException unused) {
       return false;
     }
   }
