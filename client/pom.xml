@@ -4,11 +4,14 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>dev.cairn</groupId><artifactId>cairn</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>cairn-client</artifactId>
+  <properties><java.release>${java.client.release}</java.release></properties>
   <dependencies>
-    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-net</artifactId></dependency>
+    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-rpc</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-proto</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-base</artifactId></dependency>
     <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-api</artifactId></dependency>
+    <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId></dependency>
+    <dependency><groupId>io.github.resilience4j</groupId><artifactId>resilience4j-circuitbreaker</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>

@@ -1,5 +1,4 @@
-/// Clients in Java of any cluster that speaks TiKV's protocol. [dev.cairn.client.txn] has
-/// transactions.
+/// The Java client of Cairn. Start with [CairnClient].
 @NullMarked
 package dev.cairn.client;
 

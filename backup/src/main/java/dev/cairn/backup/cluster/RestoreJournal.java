@@ -7,7 +7,7 @@ import dev.cairn.backup.restore.RestoreSource;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.client.internal.PrefixRange;
+import dev.cairn.client.routing.PrefixRange;
 import io.grpc.MethodDescriptor;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.MemComparable;
-import dev.cairn.client.internal.PrefixRange;
+import dev.cairn.client.routing.PrefixRange;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.mvcc.record.StoredKeys;
 import java.nio.ByteBuffer;

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.client.internal.RawKvClient;
+import dev.cairn.client.internal.raw.RawKvClient;
 import dev.cairn.engine.rocks.RocksLibrary;
 import java.io.IOException;
 import java.nio.file.Files;

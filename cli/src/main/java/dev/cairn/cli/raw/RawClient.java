@@ -1,7 +1,7 @@
 package dev.cairn.cli.raw;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.client.internal.RawKvClient;
+import dev.cairn.client.internal.raw.RawKvClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

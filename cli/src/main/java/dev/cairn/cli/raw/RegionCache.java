@@ -1,19 +1,19 @@
 package dev.cairn.cli.raw;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.client.internal.RouteCache;
+import dev.cairn.client.internal.LeaderRoutes;
 import java.util.concurrent.CompletableFuture;
 import kvproto.metapb.Peer;
 import org.jspecify.annotations.Nullable;
 
 /// Caches the locations of Regions. Thread-safe.
 ///
-/// @deprecated Kept for programs written against earlier releases. Forwards to [RouteCache].
+/// @deprecated Kept for programs written against earlier releases. Forwards to [LeaderRoutes].
 @Deprecated
 public final class RegionCache {
-  private final RouteCache routes;
+  private final LeaderRoutes routes;
 
-  RegionCache(RouteCache routes) {
+  RegionCache(LeaderRoutes routes) {
     this.routes = routes;
   }
 

@@ -3,6 +3,10 @@ package dev.cairn.client.internal;
 import com.google.common.util.concurrent.ListenableFuture;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.client.internal.transport.StoreDirectory;
+import dev.cairn.client.internal.transport.StoreTransport;
+import dev.cairn.client.internal.transport.TransportContext;
+import dev.cairn.client.routing.Router;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.placement.PdClient;
@@ -11,24 +15,48 @@ import dev.cairn.net.tls.Tls;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
-/// The connections to one cluster's PD and stores. Thread-safe; connects on first use.
+/// The connections to one cluster's PD and stores, and the routing layer over them. Thread-safe;
+/// connects on first use.
+
 public final class ClusterConnection implements AutoCloseable {
+  private final ConnectionConfig config;
   private final EventLoops eventLoops;
   private final boolean ownsLoops;
   private final ChannelPool channels;
   private final StoreRpcClient calls;
   private final PdClient pd;
-  private final RouteCache regions;
+  private final ClientTimers timers;
+  private final PdCalls pdCalls;
+  private final StoreDirectory stores;
+  private final Router router;
+  private final RegionLoader loader;
+  private final LeaderRoutes regions;
+  private final StoreTransport transport;
 
   private ClusterConnection(
-      EventLoops eventLoops, boolean ownsLoops, ChannelPool channels, PdClient pd) {
+      ConnectionConfig config, Duration pdTimeout, EventLoops eventLoops, boolean ownsLoops) {
+    Env env = SystemEnv.create();
+    this.config = config;
     this.eventLoops = eventLoops;
     this.ownsLoops = ownsLoops;
-    this.channels = channels;
+    this.channels =
+        new ChannelPool(eventLoops, env.loops(), ChannelPool.Config.DEFAULT.with(config.tls()));
     this.calls = new StoreRpcClient(channels);
-    this.pd = pd;
-    this.regions = new RouteCache(pd);
+    this.pd =
+        PdClient.openOn(
+            eventLoops,
+            env,
+            channels,
+            PdClientConfig.of(config.endpoints()).withCallTimeout(pdTimeout));
+    this.timers = new ClientTimers(eventLoops);
+    this.pdCalls = new PdCalls(pd, timers);
+    this.stores = new StoreDirectory(pd, env.clock(), config.breaker(), config.metrics());
+    this.router = new Router(env.clock(), env.dice(), config.requests(), stores, config.metrics());
+    this.loader = new RegionLoader(pd, pdCalls, router);
+    this.regions = new LeaderRoutes(router, loader, stores, config.timeout());
+    this.transport = openTransport();
   }
 
   /// Connects to the PD members at `endpoints`. Calls to PD are retried for at most `timeout`.
@@ -40,23 +68,33 @@ public final class ClusterConnection implements AutoCloseable {
   /// Connects with TLS.
   public static ClusterConnection connect(
       List<String> endpoints, Duration timeout, int eventLoopThreads, Tls tls) {
-    var eventLoops = EventLoops.open("tool", eventLoopThreads);
-    return connect(endpoints, timeout, eventLoops, true, tls);
+    return connect(
+        ConnectionConfig.forTools(endpoints, timeout, tls),
+        timeout,
+        EventLoops.open("tool", eventLoopThreads));
   }
 
   /// Connects on the caller's event loops, which [#close] leaves open.
   public static ClusterConnection connect(
       List<String> endpoints, Duration timeout, EventLoops eventLoops) {
-    return connect(endpoints, timeout, eventLoops, false, Tls.NONE);
+    return new ClusterConnection(
+        ConnectionConfig.forTools(endpoints, timeout, Tls.NONE), timeout, eventLoops, false);
   }
 
-  private static ClusterConnection connect(
-      List<String> endpoints, Duration timeout, EventLoops eventLoops, boolean ownsLoops, Tls tls) {
-    Env env = SystemEnv.create();
-    var channels = new ChannelPool(eventLoops, env.loops(), ChannelPool.Config.DEFAULT.with(tls));
-    var config = PdClientConfig.of(endpoints).withCallTimeout(timeout);
-    var pd = PdClient.openOn(eventLoops, env, channels, config);
-    return new ClusterConnection(eventLoops, ownsLoops, channels, pd);
+  /// Connects on `eventLoops` and takes them over, also if it fails.
+  ///
+  /// @param pdTimeout the longest time for which a caller waits for PD
+  public static ClusterConnection connect(
+      ConnectionConfig config, Duration pdTimeout, EventLoops eventLoops) {
+    ClusterConnection connection = null;
+    try {
+      connection = new ClusterConnection(config, pdTimeout, eventLoops, true);
+      return connection;
+    } finally {
+      if (connection == null) {
+        eventLoops.close();
+      }
+    }
   }
 
   /// The PD client.
@@ -64,18 +102,61 @@ public final class ClusterConnection implements AutoCloseable {
     return pd;
   }
 
-  /// The Region cache.
-  public RouteCache regions() {
+  /// Blocks for a call to PD. Throws `UnavailableException` after `timeout`.
+  public <T> T awaitPd(CompletableFuture<T> call, Duration timeout) {
+    return pdCalls.await(call, timeout);
+  }
+
+  /// The default timeout of a call.
+  public Duration timeout() {
+    return config.timeout();
+  }
+
+  /// The Region cache and the retry rules.
+  public Router router() {
+    return router;
+  }
+
+  /// Fills the Region cache from PD.
+  public RegionLoader loader() {
+    return loader;
+  }
+
+  /// The addresses and circuit breakers of the stores.
+  public StoreDirectory stores() {
+    return stores;
+  }
+
+  /// Sends requests to stores by id.
+  public StoreTransport transport() {
+    return transport;
+  }
+
+  /// Opens a further transport, with its own connections. The caller closes it.
+  public StoreTransport openTransport() {
+    return new StoreTransport(
+        stores,
+        new TransportContext(
+            eventLoops, channels, router.clock(), config.failureTimeoutMin(), config.metrics()));
+  }
+
+  /// Timers that end when the connection closes.
+  public ClientTimers timers() {
+    return timers;
+  }
+
+  /// The leaders of Regions with their addresses.
+  public LeaderRoutes regions() {
     return regions;
   }
 
-  /// The gRPC channels.
+  /// The gRPC channels for [#call] and other direct RPCs.
   public ChannelPool channels() {
     return channels;
   }
 
-  /// Sends a request to the store at `address`. The call fails with `CANCELLED` after `timeout`, to
-  /// within 100 ms.
+  /// Sends a unary request to `address`. The call fails with `CANCELLED` after `timeout`, to within
+  /// 100 ms.
   public <Q, R> ListenableFuture<R> call(
       String address, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
     return calls.call(address, method, request, timeout);
@@ -88,6 +169,9 @@ public final class ClusterConnection implements AutoCloseable {
 
   @Override
   public void close() {
+    timers.close();
+    transport.close();
+    stores.close();
     pd.close();
     calls.close();
     channels.close();

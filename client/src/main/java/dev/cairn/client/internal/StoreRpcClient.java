@@ -32,7 +32,7 @@ final class StoreRpcClient implements AutoCloseable {
     var response = ClientCalls.futureUnaryCall(call, request);
     var expiry =
         timer.newTimeout(
-            _ -> call.cancel("no response within " + timeout.toMillis() + " ms", null),
+            expired -> call.cancel("no response within " + timeout.toMillis() + " ms", null),
             timeout.toNanos(),
             TimeUnit.NANOSECONDS);
     response.addListener(expiry::cancel, MoreExecutors.directExecutor());

@@ -16,4 +16,9 @@ record CommitPlan(
     NavigableMap<ByteString, Mutation> mutations,
     ByteString primary,
     Set<ByteString> locked,
-    long forUpdateTs) {}
+    long forUpdateTs) {
+  /// The encoded size of all mutations.
+  long bytes() {
+    return mutations.values().stream().mapToLong(Mutation::getSerializedSize).sum();
+  }
+}

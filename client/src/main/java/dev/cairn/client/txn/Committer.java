@@ -4,14 +4,16 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.error.Invariant;
+import dev.cairn.client.error.RejectedException;
+import dev.cairn.client.routing.Attempt;
+import dev.cairn.client.routing.CallDeadline;
+import dev.cairn.client.routing.RegionLocation;
 import dev.cairn.client.txn.CommitOutcome.Committed;
 import dev.cairn.client.txn.CommitOutcome.RolledBack;
 import dev.cairn.client.txn.CommitOutcome.Unknown;
-import dev.cairn.client.txn.RegionRequestSender.Attempt;
 import dev.cairn.client.txn.RegionRequestSender.Next;
 import dev.cairn.client.txn.RegionRequestSender.RegionAttempt;
 import dev.cairn.client.txn.RegionRequestSender.RequestBuilder;
-import dev.cairn.net.channel.Deadline;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -27,6 +29,8 @@ import kvproto.kvrpcpb.BatchRollbackRequest;
 import kvproto.kvrpcpb.CommitRequest;
 import kvproto.kvrpcpb.CommitResponse;
 import kvproto.kvrpcpb.Context;
+import kvproto.kvrpcpb.KeyError;
+import kvproto.kvrpcpb.LockInfo;
 import kvproto.kvrpcpb.PrewriteRequest;
 import kvproto.kvrpcpb.PrewriteRequest.PessimisticAction;
 import kvproto.kvrpcpb.PrewriteResponse;
@@ -50,7 +54,7 @@ final class Committer {
   private final CommitPlan plan;
   private final boolean isAsync;
 
-  private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
+  private final AtomicReference<@Nullable CairnException> failure = new AtomicReference<>();
   private final AtomicLong commitTs = new AtomicLong();
 
   /// The number of unanswered requests that may have committed the transaction.
@@ -59,6 +63,7 @@ final class Committer {
   private final AtomicBoolean isLockCommitStarted = new AtomicBoolean();
   private volatile boolean hasWriteConflict;
   private volatile boolean isAborted;
+  private volatile boolean hasLostResponse;
   private volatile boolean isTwoPhase;
   private volatile boolean isOnePhase;
   private long minCommitTs;
@@ -92,7 +97,7 @@ final class Committer {
       RegionRequestSender sender,
       Collection<ByteString> keys,
       Function<Long, Committer> committerFactory,
-      Deadline deadline) {
+      CallDeadline deadline) {
     // Set to empty once the caller stops waiting, so that a late timestamp cannot start the
     // transaction.
     var started = new AtomicReference<@Nullable Optional<Committer>>();
@@ -137,7 +142,7 @@ final class Committer {
     return request(keys).setContext(context).build();
   }
 
-  CommitOutcome run(Deadline deadline) {
+  CommitOutcome run(CallDeadline deadline) {
     try {
       // A store's commit ts reflects only reads of its own keys, so linearizability needs a ts from
       // PD.
@@ -147,18 +152,24 @@ final class Committer {
       if (needsTsFromPd) {
         minCommitTs = sender.timestamp(deadline) + 1;
       }
+      if (plan.bytes() > RegionRequestSender.REQUEST_BYTES_MAX) {
+        heartbeater.start(plan.primary());
+      }
       sender.forEachRegion(
           remainingKeys(deadline),
+          key ->
+              Invariant.present(plan.mutations().get(key), "the mutation of a key")
+                  .getSerializedSize(),
           deadline,
           (location, keys) -> prewrite(location, keys, deadline));
     } catch (CairnException error) {
-      failure.compareAndSet(null, message(error));
-      return undetermined.get() > 0 ? new Unknown(message(error)) : rollBackAsync(message(error));
+      failure.compareAndSet(null, error);
+      return undetermined.get() > 0 ? unknown(error) : rollBackAsync(error);
     }
     var reason = failure.get();
     if (reason != null) {
       // An abort, such as for the GC safe point, says nothing about an unanswered earlier attempt.
-      return isAborted && hasUndeterminedRequests() ? new Unknown(reason) : rollBackAsync(reason);
+      return isAborted && hasUndeterminedRequests() ? unknown(reason) : rollBackAsync(reason);
     }
     if (isOnePhase) {
       return new Committed(commitTs.get());
@@ -203,8 +214,14 @@ final class Committer {
     return undetermined.get() > 0;
   }
 
-  private static String message(CairnException error) {
-    return String.valueOf(error.getMessage());
+  /// Why [#run] did not return `Committed`.
+  CairnException failure() {
+    return Invariant.present(failure.get(), "the cause of a failed commit");
+  }
+
+  private CommitOutcome unknown(CairnException reason) {
+    failure.set(reason);
+    return new Unknown(String.valueOf(reason.getMessage()));
   }
 
   private List<ByteString> keys() {
@@ -212,7 +229,7 @@ final class Committer {
   }
 
   /// The keys still to prewrite.
-  private Collection<ByteString> remainingKeys(Deadline deadline) {
+  private Collection<ByteString> remainingKeys(CallDeadline deadline) {
     if (initialFailure != null) {
       throw initialFailure;
     }
@@ -237,35 +254,47 @@ final class Committer {
     return isInOnePhase(keys) || isAsync ? 1 : 0;
   }
 
-  private Next prewrite(RegionLocation location, List<ByteString> keys, Deadline deadline) {
+  private Next prewrite(RegionLocation location, List<ByteString> keys, CallDeadline deadline) {
     // Count it before sending, because sending may throw.
     undetermined.addAndGet(commitPointCount(keys));
     if (failure.get() != null) {
       undetermined.addAndGet(-commitPointCount(keys));
       return Next.DONE;
     }
-    var attempt =
-        sender.sendOnce(
-            location, Rpc.PREWRITE, context -> request(keys).setContext(context).build(), deadline);
+    Attempt<PrewriteResponse> attempt;
+    try {
+      attempt =
+          sender.sendOnce(
+              location,
+              Rpc.PREWRITE,
+              context -> request(keys).setContext(context).build(),
+              deadline);
+    } catch (RejectedException notExecuted) {
+      undetermined.addAndGet(-commitPointCount(keys));
+      throw notExecuted;
+    }
     countResult(keys, attempt);
     return onPrewriteAttempt(keys, attempt, deadline);
   }
 
   /// Uncounts an attempt whose result is known.
   private void countResult(List<ByteString> keys, Attempt<PrewriteResponse> attempt) {
-    if (!(attempt instanceof Attempt.Undetermined<PrewriteResponse>)) {
+    if (attempt.isUndetermined()) {
+      hasLostResponse = true;
+    } else {
       undetermined.addAndGet(-commitPointCount(keys));
     }
   }
 
   private Next onPrewriteAttempt(
-      List<ByteString> keys, Attempt<PrewriteResponse> attempt, Deadline deadline) {
-    return attempt instanceof Attempt.Served<PrewriteResponse>(var response)
-        ? onPrewriteResponse(response, isInOnePhase(keys), deadline)
-        : retry(deadline);
+      List<ByteString> keys, Attempt<PrewriteResponse> attempt, CallDeadline deadline) {
+    var response = attempt.response();
+    return response == null
+        ? retry(deadline)
+        : onPrewriteResponse(response, isInOnePhase(keys), deadline);
   }
 
-  private Next retry(Deadline deadline) {
+  private Next retry(CallDeadline deadline) {
     heartbeater.heartbeatIfDue(plan.primary(), deadline);
     return Next.RETRY;
   }
@@ -303,18 +332,18 @@ final class Committer {
   }
 
   private Next onPrewriteResponse(
-      PrewriteResponse response, boolean inOnePhase, Deadline deadline) {
+      PrewriteResponse response, boolean inOnePhase, CallDeadline deadline) {
     for (var error : response.getErrorsList()) {
       if (!error.hasLocked()) {
-        if (failure.compareAndSet(null, KeyErrorFormatter.format(error))) {
-          hasWriteConflict = error.hasConflict();
-          isAborted = !error.getAbort().isEmpty();
-        }
-        return Next.DONE;
+        return fail(error);
+      }
+    }
+    for (var error : response.getErrorsList()) {
+      if (mustYield(error.getLocked(), resolver.resolve(error.getLocked(), 0, deadline))) {
+        return fail(error);
       }
     }
     if (response.getErrorsCount() > 0) {
-      response.getErrorsList().forEach(error -> resolver.resolve(error.getLocked(), 0, deadline));
       return retry(deadline);
     }
     long storeTs = inOnePhase ? response.getOnePcCommitTs() : response.getMinCommitTs();
@@ -327,9 +356,25 @@ final class Committer {
     return Next.DONE;
   }
 
+  /// Prewrites have no deadlock detection, so only the younger of two transactions waits for the
+  /// other. After a lost response the older one waits too: that request may still commit it.
+  private boolean mustYield(LockInfo lock, LockResolver.TxnStatus status) {
+    return status instanceof LockResolver.TxnStatus.Alive
+        && lock.getLockVersion() > plan.startTs()
+        && !hasLostResponse;
+  }
+
+  private Next fail(KeyError error) {
+    if (failure.compareAndSet(null, KeyErrors.toException(error))) {
+      hasWriteConflict = error.hasConflict() || error.hasLocked();
+      isAborted = !error.getAbort().isEmpty();
+    }
+    return Next.DONE;
+  }
+
   /// The second phase of 2PC: committing the primary key commits the transaction.
-  private CommitOutcome commitPrimary(Deadline deadline) {
-    var stored = StoredKeys.of(plan.primary());
+  private CommitOutcome commitPrimary(CallDeadline deadline) {
+    var stored = sender.codec().toStored(plan.primary());
     var backoff = sender.backoff();
     boolean mayBeCommitted = false;
     try {
@@ -344,17 +389,18 @@ final class Committer {
         boolean wasUndetermined = mayBeCommitted;
         // Set before sending, because sending may throw.
         mayBeCommitted = true;
-        var attempt = commit(location, List.of(plan.primary()), ts, deadline);
-        if (attempt instanceof Attempt.Served<CommitResponse>(var response)) {
+        var attempt = sendCommitOfPrimary(location, ts, deadline);
+        var response = attempt.response();
+        if (response != null) {
           if (!response.hasError()) {
             long finalCommitTs = ts;
             sender.runInBackground(() -> commit(keys(), finalCommitTs));
             return new Committed(ts);
           }
           if (!response.getError().hasCommitTsExpired()) {
-            var reason = KeyErrorFormatter.format(response.getError());
+            var reason = KeyErrors.toException(response.getError());
             return wasUndetermined && !response.getError().getAbort().isEmpty()
-                ? new Unknown(reason)
+                ? unknown(reason)
                 : rollBackAsync(reason);
           }
           // A reader pushed min_commit_ts above this commit ts, so earlier attempts cannot succeed
@@ -363,67 +409,55 @@ final class Committer {
           ts = sender.timestamp(deadline);
           continue;
         }
-        mayBeCommitted = wasUndetermined || attempt instanceof Attempt.Undetermined<CommitResponse>;
+        mayBeCommitted = wasUndetermined || attempt.isUndetermined();
         heartbeater.heartbeatIfDue(plan.primary(), deadline);
         sender.sleepBeforeRetry(backoff.next(), deadline);
       }
     } catch (CairnException error) {
-      return mayBeCommitted ? new Unknown(message(error)) : rollBackAsync(message(error));
+      return mayBeCommitted ? unknown(error) : rollBackAsync(error);
     }
   }
 
-  private Attempt<CommitResponse> commit(
-      RegionLocation location, List<ByteString> keys, long ts, Deadline deadline) {
+  private Attempt<CommitResponse> sendCommitOfPrimary(
+      RegionLocation location, long ts, CallDeadline deadline) {
     return sender.sendOnce(
         location,
         Rpc.COMMIT,
-        context ->
-            CommitRequest.newBuilder()
-                .setContext(context)
-                .setStartVersion(plan.startTs())
-                .setCommitVersion(ts)
-                .addAllKeys(keys)
-                .build(),
+        context -> commitRequest(context, List.of(plan.primary()), ts),
         deadline);
+  }
+
+  private CommitRequest commitRequest(Context.Builder context, List<ByteString> keys, long ts) {
+    return CommitRequest.newBuilder()
+        .setContext(context)
+        .setStartVersion(plan.startTs())
+        .setCommitVersion(ts)
+        .addAllKeys(keys)
+        .build();
   }
 
   /// Commits the remaining locks of a committed transaction, so that readers need not resolve them.
   private void commit(List<ByteString> keys, long ts) {
-    var deadline = sender.deadlineIn(config.patience());
-    sender.forEachRegion(
+    sender.sendToEachRegion(
         keys,
-        deadline,
-        (location, part) ->
-            commit(location, part, ts, deadline) instanceof Attempt.Served<CommitResponse>
-                ? Next.DONE
-                : Next.RETRY);
+        Rpc.COMMIT,
+        (context, part) -> commitRequest(context, part, ts),
+        sender.deadlineIn(config.patience()));
   }
 
-  private CommitOutcome rollBackAsync(String reason) {
-    var keys = new ArrayList<>(plan.mutations().keySet());
-    sender.runInBackground(
-        () -> rollBack(sender, plan.startTs(), keys, sender.deadlineIn(config.patience())));
-    return new RolledBack(reason);
-  }
-
-  private static void rollBack(
-      RegionRequestSender sender, long startTs, List<ByteString> keys, Deadline deadline) {
-    sender.forEachRegion(
-        keys,
-        deadline,
-        (location, part) ->
-            sender.sendOnce(
-                        location,
-                        Rpc.ROLLBACK,
-                        context ->
-                            BatchRollbackRequest.newBuilder()
-                                .setContext(context)
-                                .setStartVersion(startTs)
-                                .addAllKeys(part)
-                                .build(),
-                        deadline)
-                    instanceof Attempt.Served<?>
-                ? Next.DONE
-                : Next.RETRY);
+  private CommitOutcome rollBackAsync(CairnException reason) {
+    failure.set(reason);
+    sender.runInBackground(() ->
+        sender.sendToEachRegion(
+            keys(),
+            Rpc.ROLLBACK,
+            (context, part) ->
+                BatchRollbackRequest.newBuilder()
+                    .setContext(context)
+                    .setStartVersion(plan.startTs())
+                    .addAllKeys(part)
+                    .build(),
+            sender.deadlineIn(config.patience())));
+    return new RolledBack(String.valueOf(reason.getMessage()));
   }
 }

@@ -1,8 +1,7 @@
 package dev.cairn.client.txn;
 
-import dev.cairn.client.txn.RegionRequestSender.Attempt;
+import dev.cairn.client.routing.CallDeadline;
 import dev.cairn.client.txn.RegionRequestSender.Next;
-import dev.cairn.net.channel.Deadline;
 import java.time.Duration;
 import kvproto.kvrpcpb.Action;
 import kvproto.kvrpcpb.CheckSecondaryLocksRequest;
@@ -42,7 +41,11 @@ final class LockResolver {
     /// The transaction has finished and the lock is being removed. A reader need not wait for that.
     ///
     /// @param commitTs 0 if it was rolled back
-    record Decided(long commitTs) implements TxnStatus {}
+    record Decided(long commitTs) implements TxnStatus {
+      boolean isVisibleAt(long readTs) {
+        return commitTs != 0 && Long.compareUnsigned(commitTs, readTs) <= 0;
+      }
+    }
 
     /// The transaction is alive but will commit after the read ts.
     record Bypassable() implements TxnStatus {}
@@ -55,16 +58,15 @@ final class LockResolver {
   /// enough to continue.
   ///
   /// @param readerTs the read ts; 0 for a writer, which cannot bypass locks
-  TxnStatus resolve(LockInfo lock, long readerTs, Deadline deadline) {
+  TxnStatus resolve(LockInfo lock, long readerTs, CallDeadline deadline) {
     long now = sender.timestamp(deadline);
     var txnStatus = checkStatus(lock, new StatusQuery(readerTs, now, false), deadline);
     if (txnStatus instanceof TxnStatus.Alive) {
-      sender.recordError(
-          "key "
-              + KeyErrorFormatter.formatKey(lock.getKey())
-              + " is locked by a running transaction");
+      deadline.recordError(
+          "key " + KeyErrors.formatKey(lock.getKey()) + " is locked by a running transaction");
     }
-    if (txnStatus instanceof TxnStatus.Decided(var commitTs)) {
+    if (txnStatus instanceof TxnStatus.Decided decided) {
+      long commitTs = decided.commitTs();
       if (readerTs == 0) {
         removeLock(lock, commitTs, deadline);
       } else {
@@ -79,7 +81,7 @@ final class LockResolver {
   /// @param forceSyncCommit whether an async commit is known to have fallen back to 2PC
   private record StatusQuery(long readerTs, long now, boolean forceSyncCommit) {}
 
-  private TxnStatus checkStatus(LockInfo lock, StatusQuery query, Deadline deadline) {
+  private TxnStatus checkStatus(LockInfo lock, StatusQuery query, CallDeadline deadline) {
     var status = sendCheckTxnStatus(lock, query, deadline);
     if (status.hasError()) {
       boolean isStale = status.getError().hasPrimaryMismatch() && isPessimistic(lock);
@@ -101,7 +103,7 @@ final class LockResolver {
   }
 
   private CheckTxnStatusResponse sendCheckTxnStatus(
-      LockInfo lock, StatusQuery query, Deadline deadline) {
+      LockInfo lock, StatusQuery query, CallDeadline deadline) {
     boolean hasExpired =
         remainingTtl(lock.getLockVersion(), lock.getLockTtl(), query.now()).isZero();
     return sender.sendWithRetry(
@@ -134,30 +136,31 @@ final class LockResolver {
 
   /// Decides an expired async commit transaction. A secondary lock that is missing at this check
   /// can never be written afterwards.
-  private TxnStatus checkSecondaries(LockInfo primary, StatusQuery query, Deadline deadline) {
+  private TxnStatus checkSecondaries(LockInfo primary, StatusQuery query, CallDeadline deadline) {
     var secondaries = new SecondaryStatus(primary.getMinCommitTs());
     sender.forEachRegion(
         primary.getSecondariesList(),
         deadline,
-        (location, keys) ->
-            switch (sender.sendOnce(
-                location,
-                Rpc.CHECK_SECONDARIES,
-                context ->
-                    CheckSecondaryLocksRequest.newBuilder()
-                        .setContext(context)
-                        .addAllKeys(keys)
-                        .setStartVersion(primary.getLockVersion())
-                        .build(),
-                deadline)) {
-              case Attempt.Served<CheckSecondaryLocksResponse>(var response) -> {
-                secondaries.add(response, keys.size());
-                yield Next.DONE;
-              }
-              case Attempt.NotExecuted<CheckSecondaryLocksResponse> _,
-                  Attempt.Undetermined<CheckSecondaryLocksResponse> _ ->
-                  Next.RETRY;
-            });
+        (location, keys) -> {
+          var response =
+              sender
+                  .sendOnce(
+                      location,
+                      Rpc.CHECK_SECONDARIES,
+                      context ->
+                          CheckSecondaryLocksRequest.newBuilder()
+                              .setContext(context)
+                              .addAllKeys(keys)
+                              .setStartVersion(primary.getLockVersion())
+                              .build(),
+                      deadline)
+                  .response();
+          if (response == null) {
+            return Next.RETRY;
+          }
+          secondaries.add(response, keys.size());
+          return Next.DONE;
+        });
     // After a fallback to 2PC only the primary key decides.
     return secondaries.isTwoPhase()
         ? checkStatus(primary, new StatusQuery(query.readerTs(), query.now(), true), deadline)
@@ -195,7 +198,7 @@ final class LockResolver {
     }
   }
 
-  private void removeLock(LockInfo lock, long commitTs, Deadline deadline) {
+  private void removeLock(LockInfo lock, long commitTs, CallDeadline deadline) {
     var key = lock.getKey();
     if (isPessimistic(lock)) {
       sender.sendWithRetry(

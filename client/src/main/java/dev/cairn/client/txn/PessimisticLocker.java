@@ -2,10 +2,10 @@ package dev.cairn.client.txn;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.client.txn.RegionRequestSender.Attempt;
+import dev.cairn.client.routing.CallDeadline;
+import dev.cairn.client.routing.RegionLocation;
 import dev.cairn.client.txn.RegionRequestSender.Next;
 import dev.cairn.client.txn.RegionRequestSender.RegionAction;
-import dev.cairn.net.channel.Deadline;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Acquires and tracks one transaction's pessimistic locks. Used from the transaction's thread.
 final class PessimisticLocker {
-  /// How long a store waits for a conflicting lock before the client retries.
-  private static final long WAIT_MILLIS = 1_000;
+  /// The longest time that a store waits for a conflicting lock before the client retries.
+  private static final long WAIT_MILLIS_MAX = 1_000;
 
   private final RegionRequestSender sender;
   private final LockResolver resolver;
@@ -61,12 +61,13 @@ final class PessimisticLocker {
     return primary;
   }
 
-  LockOutcome lock(List<ByteString> keys, Deadline deadline) {
-    var primaryKey = primary == null ? keys.getFirst() : primary;
+  /// Returns the latest values of the keys that exist, or throws [CairnException].
+  Map<ByteString, ByteString> lock(List<ByteString> keys, CallDeadline deadline) {
+    var primaryKey = primary == null ? keys.get(0) : primary;
     primary = primaryKey;
     requested.addAll(keys);
     var values = new ConcurrentHashMap<ByteString, ByteString>();
-    var failure = new AtomicReference<@Nullable String>();
+    var failure = new AtomicReference<@Nullable CairnException>();
     try {
       forUpdateTs.set(sender.timestamp(deadline));
       RegionAction action = (location, part) -> lock(location, part, values, failure, deadline);
@@ -78,18 +79,21 @@ final class PessimisticLocker {
       }
       sender.forEachRegion(secondaries, deadline, action);
     } catch (CairnException timeout) {
-      failure.compareAndSet(null, String.valueOf(timeout.getMessage()));
+      failure.compareAndSet(null, timeout);
     }
     var reason = failure.get();
-    return reason == null ? new LockOutcome.Locked(values) : new LockOutcome.Refused(reason);
+    if (reason != null) {
+      throw reason;
+    }
+    return values;
   }
 
   private Next lock(
       RegionLocation location,
       List<ByteString> keys,
       Map<ByteString, ByteString> values,
-      AtomicReference<@Nullable String> failure,
-      Deadline deadline) {
+      AtomicReference<@Nullable CairnException> failure,
+      CallDeadline deadline) {
     if (failure.get() != null) {
       return Next.DONE;
     }
@@ -99,9 +103,10 @@ final class PessimisticLocker {
           sender.sendOnce(
               location,
               Rpc.PESSIMISTIC_LOCK,
-              context -> request(keys, primaryKey).setContext(context).build(),
+              context -> request(keys, primaryKey, deadline).setContext(context).build(),
               deadline);
-      if (!(attempt instanceof Attempt.Served<PessimisticLockResponse>(var response))) {
+      var response = attempt.response();
+      if (response == null) {
         return Next.RETRY;
       }
       if (response.getErrorsCount() == 0) {
@@ -119,8 +124,11 @@ final class PessimisticLocker {
     }
   }
 
-  private PessimisticLockRequest.Builder request(List<ByteString> keys, ByteString primaryKey) {
+  private PessimisticLockRequest.Builder request(
+      List<ByteString> keys, ByteString primaryKey, CallDeadline deadline) {
     long ts = forUpdateTs.get();
+    // The store must respond before the request times out.
+    long waitMillis = Math.min(WAIT_MILLIS_MAX, sender.attemptTimeout(deadline).toMillis() / 2 + 1);
     var request =
         PessimisticLockRequest.newBuilder()
             .setPrimaryLock(primaryKey)
@@ -128,7 +136,7 @@ final class PessimisticLocker {
             .setForUpdateTs(ts)
             .setMinCommitTs(ts + 1)
             .setLockTtl(heartbeater.lockTtlMillis())
-            .setWaitTimeout(WAIT_MILLIS)
+            .setWaitTimeout(waitMillis)
             .setReturnValues(true);
     keys.forEach(
         key -> request.addMutations(Mutation.newBuilder().setOp(Op.PessimisticLock).setKey(key)));
@@ -136,15 +144,16 @@ final class PessimisticLocker {
   }
 
   private Next onKeyError(
-      KeyError error, AtomicReference<@Nullable String> failure, Deadline deadline) {
+      KeyError error, AtomicReference<@Nullable CairnException> failure, CallDeadline deadline) {
     if (error.hasLocked()) {
-      var _ = resolver.resolve(error.getLocked(), 0, deadline);
+      var unused = resolver.resolve(error.getLocked(), 0, deadline);
       return Next.RETRY;
     }
     if (error.hasConflict()) {
+      deadline.recordError(KeyErrors.format(error));
       return Next.RETRY;
     }
-    failure.compareAndSet(null, KeyErrorFormatter.format(error));
+    failure.compareAndSet(null, KeyErrors.toException(error));
     return Next.DONE;
   }
 
@@ -159,29 +168,22 @@ final class PessimisticLocker {
   }
 
   /// Releases all locks in the background.
-  void release(Deadline deadline) {
+  void release(CallDeadline deadline) {
     if (primary == null) {
       return;
     }
     var keys = List.copyOf(requested);
     sender.runInBackground(() ->
-        sender.forEachRegion(
+        sender.sendToEachRegion(
             keys,
-            deadline,
-            (location, part) ->
-                sender.sendOnce(
-                            location,
-                            Rpc.PESSIMISTIC_ROLLBACK,
-                            context ->
-                                PessimisticRollbackRequest.newBuilder()
-                                    .setContext(context)
-                                    .setStartVersion(startTs)
-                                    .setForUpdateTs(forUpdateTs.get())
-                                    .addAllKeys(part)
-                                    .build(),
-                            deadline)
-                        instanceof Attempt.Served<?>
-                    ? Next.DONE
-                    : Next.RETRY));
+            Rpc.PESSIMISTIC_ROLLBACK,
+            (context, part) ->
+                PessimisticRollbackRequest.newBuilder()
+                    .setContext(context)
+                    .setStartVersion(startTs)
+                    .setForUpdateTs(forUpdateTs.get())
+                    .addAllKeys(part)
+                    .build(),
+            deadline));
   }
 }

@@ -2,6 +2,8 @@ package dev.cairn.client.txn;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Dice;
+import dev.cairn.client.routing.KeyCodec;
+import dev.cairn.client.routing.Router;
 import io.opentelemetry.api.trace.TracerProvider;
 import java.time.Duration;
 import java.util.OptionalLong;
@@ -14,7 +16,9 @@ public final class ReadLockResolver {
 
   /// Creates a resolver for the locks of `cluster`.
   public ReadLockResolver(TxnCluster cluster, Clock clock, Dice random) {
-    this.sender = new RegionRequestSender(cluster, clock, random, TracerProvider.noop().get(""));
+    this.sender =
+        new RegionRequestSender(
+            cluster, new Router(clock, random), KeyCodec.TXN, TracerProvider.noop().get(""));
     this.resolver = new LockResolver(sender);
   }
 
@@ -24,11 +28,12 @@ public final class ReadLockResolver {
   /// @return the commit ts if it committed at or before `readTs`; 0 if it commits later or never;
   ///   empty if the reader must wait for it
   public OptionalLong resolve(LockInfo lock, long readTs, Duration timeout) {
-    return switch (resolver.resolve(lock, readTs, sender.deadlineIn(timeout))) {
-      case LockResolver.TxnStatus.Decided(var commitTs) ->
-          OptionalLong.of(Long.compareUnsigned(commitTs, readTs) <= 0 ? commitTs : 0);
-      case LockResolver.TxnStatus.Bypassable _ -> OptionalLong.of(0);
-      case LockResolver.TxnStatus.Alive _ -> OptionalLong.empty();
-    };
+    var status = resolver.resolve(lock, readTs, sender.deadlineIn(timeout));
+    if (status instanceof LockResolver.TxnStatus.Decided decided) {
+      return OptionalLong.of(decided.isVisibleAt(readTs) ? decided.commitTs() : 0);
+    }
+    return status instanceof LockResolver.TxnStatus.Alive
+        ? OptionalLong.empty()
+        : OptionalLong.of(0);
   }
 }

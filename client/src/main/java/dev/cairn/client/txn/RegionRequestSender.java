@@ -2,13 +2,20 @@ package dev.cairn.client.txn;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
-import dev.cairn.base.env.Clock;
-import dev.cairn.base.env.Dice;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.client.error.RejectedException;
+import dev.cairn.client.policy.ReadMode;
+import dev.cairn.client.routing.Attempt;
+import dev.cairn.client.routing.CallDeadline;
+import dev.cairn.client.routing.ClientMetrics;
+import dev.cairn.client.routing.KeyCodec;
+import dev.cairn.client.routing.RegionLocation;
+import dev.cairn.client.routing.Router;
+import dev.cairn.client.routing.ScanCursor;
+import dev.cairn.client.routing.Target;
 import dev.cairn.client.txn.TxnCluster.Reply;
 import dev.cairn.net.channel.Backoff;
-import dev.cairn.net.channel.Deadline;
 import io.opentelemetry.api.trace.Tracer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,50 +23,35 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.SequencedMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import kvproto.kvrpcpb.Context;
-import kvproto.metapb.Peer;
 import org.jspecify.annotations.Nullable;
 
-/// Routes requests to the Regions of their keys and retries on Region errors. Throws
-/// [CairnException] when the deadline passes. Thread-safe.
+/// Sends the requests of transactions where the [Router] says, and blocks until they are served.
+/// Throws [CairnException] when the deadline passes. Thread-safe.
 final class RegionRequestSender {
-  private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(3);
-  private static final Duration BACKOFF_FIRST = Duration.ofMillis(4);
-  private static final Duration BACKOFF_MAX = Duration.ofMillis(400);
+  /// The keys of one Region are split into requests of about this size.
+  static final int REQUEST_BYTES_MAX = 1 << 20;
+
+  /// What a key adds to a Raft entry besides its own size.
+  private static final int KEY_OVERHEAD_BYTES = 64;
+
   private static final String NO_TIMESTAMP = "cannot get a timestamp from PD";
 
   private final TxnCluster cluster;
-  private final Clock clock;
-  private final Dice random;
+  private final Router router;
+  private final KeyCodec codec;
   private final Tracer tracer;
-  private final RegionLocationCache cache = new RegionLocationCache();
 
-  /// The latest error of any transaction of this client, reported when one times out.
-  private volatile String lastError = "no error was recorded";
-
-  RegionRequestSender(TxnCluster cluster, Clock clock, Dice random, Tracer tracer) {
+  RegionRequestSender(TxnCluster cluster, Router router, KeyCodec codec, Tracer tracer) {
     this.cluster = cluster;
-    this.clock = clock;
-    this.random = random;
+    this.router = router;
+    this.codec = codec;
     this.tracer = tracer;
-  }
-
-  /// The result of one attempt.
-  sealed interface Attempt<R> {
-    /// The Region served the request.
-    record Served<R>(R response) implements Attempt<R> {}
-
-    /// The request was certainly not executed.
-    record NotExecuted<R>() implements Attempt<R> {}
-
-    /// The request may have been executed, or may still be.
-    record Undetermined<R>() implements Attempt<R> {}
   }
 
   /// An action on some keys of one Region.
@@ -75,13 +67,22 @@ final class RegionRequestSender {
     RETRY
   }
 
-  Deadline deadlineIn(Duration time) {
-    return Deadline.in(time, clock);
+  KeyCodec codec() {
+    return codec;
+  }
+
+  CallDeadline deadlineIn(Duration time) {
+    return router.deadlineIn(time);
+  }
+
+  /// How long the next request may take.
+  Duration attemptTimeout(CallDeadline deadline) {
+    return deadline.remainingAtMost(router.attemptTimeout());
   }
 
   /// Monotonic time.
   long nanos() {
-    return clock.monotonicNanos();
+    return router.clock().monotonicNanos();
   }
 
   void sleep(Duration time) {
@@ -89,122 +90,126 @@ final class RegionRequestSender {
   }
 
   Backoff backoff() {
-    return new Backoff(BACKOFF_FIRST, BACKOFF_MAX, random);
+    return router.backoff();
   }
 
   /// Sleeps before a retry; throws if the deadline has passed.
-  void sleepBeforeRetry(Duration time, Deadline deadline) {
+  void sleepBeforeRetry(Duration time, CallDeadline deadline) {
     checkDeadline(deadline);
+    router.metrics().onRetry(ClientMetrics.RetryLevel.REQUEST);
     cluster.pause(deadline.remainingAtMost(time));
   }
 
-  private void checkDeadline(Deadline deadline) {
-    if (deadline.expired()) {
-      throw new CairnException(
-          ErrorCode.REQUEST_FAILED, "transaction timed out; last error: " + lastError);
-    }
-  }
-
-  /// Records the cause of a retry for the timeout message.
-  void recordError(String message) {
-    lastError = message;
+  private static void checkDeadline(CallDeadline deadline) {
+    deadline.check("transaction");
   }
 
   /// Gets a new timestamp from PD.
-  long timestamp(Deadline deadline) {
+  long timestamp(CallDeadline deadline) {
     return retryPdCall(cluster::timestamp, deadline);
   }
 
   /// Gets the GC safe point from PD.
-  long safePoint(Deadline deadline) {
+  long safePoint(CallDeadline deadline) {
     return retryPdCall(cluster::safePoint, deadline);
   }
 
-  private long retryPdCall(Supplier<OptionalLong> pdCall, Deadline deadline) {
+  private long retryPdCall(Function<Duration, OptionalLong> pdCall, CallDeadline deadline) {
     var backoff = backoff();
     while (true) {
-      var timestamp = pdCall.get();
+      checkDeadline(deadline);
+      var timestamp = pdCall.apply(deadline.remaining());
       if (timestamp.isPresent()) {
         return timestamp.getAsLong();
       }
-      recordError(NO_TIMESTAMP);
+      deadline.recordError(NO_TIMESTAMP);
       sleepBeforeRetry(backoff.next(), deadline);
     }
   }
 
   /// Finds a key's Region. Every request starts here, so the deadline check bounds all retry loops.
-  RegionLocation locate(Key stored, Deadline deadline) {
+  RegionLocation locate(Key stored, CallDeadline deadline) {
     checkDeadline(deadline);
-    var cached = cache.find(stored);
+    var cached = router.cached(stored);
     return cached == null ? loadFromPd(stored, deadline) : cached;
   }
 
-  private RegionLocation loadFromPd(Key stored, Deadline deadline) {
+  /// Finds the next Region of a scan.
+  RegionLocation locate(ScanCursor cursor, CallDeadline deadline) {
+    var location = locate(cursor.lookupKey(), deadline);
+    for (var key = cursor.nextLookupKey(location);
+        key != null;
+        key = cursor.nextLookupKey(location)) {
+      location = locate(key, deadline);
+    }
+    return location;
+  }
+
+  private RegionLocation loadFromPd(Key stored, CallDeadline deadline) {
     var backoff = backoff();
     while (true) {
-      var cached = cache.find(stored);
+      var loaded =
+          cluster
+              .region(stored, deadline.remaining())
+              .map(led -> router.update(led.region(), led.leader()));
+      if (loaded.isPresent() && loaded.get().range().contains(stored)) {
+        return router.requireAvailable(loaded.get());
+      }
+      deadline.recordError("PD returned no Region for key " + stored);
+      sleepBeforeRetry(backoff.next(), deadline);
+      var cached = router.cached(stored);
       if (cached != null) {
         return cached;
-      }
-      cluster
-          .region(stored)
-          .ifPresent(led -> cache.put(RegionLocation.of(led.region(), led.leader())));
-      if (cache.find(stored) == null) {
-        recordError("PD returned no Region for key " + stored);
-        sleepBeforeRetry(backoff.next(), deadline);
       }
     }
   }
 
-  /// Sends a request to a Region once.
+  /// Sends a request to the leader of a Region once. Throws [RejectedException] if it was not
+  /// executed and never will be.
   ///
   /// @param request builds the request from its context
   <Q, R> Attempt<R> sendOnce(
       RegionLocation location,
       Rpc<Q, R> rpc,
       Function<Context.Builder, Q> request,
-      Deadline deadline) {
-    var peer = targetPeer(location);
-    Reply<R> reply;
-    try (var call = RpcSpan.begin(tracer, rpc.name())) {
-      var built = request.apply(call.inject(location.context(peer)));
-      reply = cluster.send(peer, rpc, built, deadline.remainingAtMost(ATTEMPT_TIMEOUT));
-    }
-    return classifyReply(location, peer, rpc, reply);
+      CallDeadline deadline) {
+    return sendOnce(location, ReadMode.LEADER, rpc, request, deadline);
   }
 
-  private Peer targetPeer(RegionLocation location) {
-    return location.hasLeader() ? location.leader() : anyPeer(location);
+  /// The same for a read that another replica may serve.
+  <Q, R> Attempt<R> sendOnce(
+      RegionLocation location,
+      ReadMode mode,
+      Rpc<Q, R> rpc,
+      Function<Context.Builder, Q> request,
+      CallDeadline deadline) {
+    var target = router.replica(location, mode, deadline);
+    Reply<R> reply;
+    try (var call = RpcSpan.begin(tracer, rpc.name())) {
+      var built = request.apply(call.inject(target.context(codec)));
+      reply = cluster.send(target.peer(), rpc, built, attemptTimeout(deadline));
+    }
+    var attempt = classifyReply(target, rpc, reply, deadline);
+    if (attempt.outcome() == Attempt.Outcome.TOO_LARGE) {
+      throw new RejectedException(deadline.lastError(), null);
+    }
+    return attempt;
   }
 
   private <R> Attempt<R> classifyReply(
-      RegionLocation location, Peer peer, Rpc<?, R> rpc, Reply<R> reply) {
-    return switch (reply) {
-      case Reply.Answered<R>(var response) -> {
-        var regionError = rpc.regionError(response);
-        if (regionError == null) {
-          if (!location.hasLeader()) {
-            cache.updateLeader(location, peer);
-          }
-          yield new Attempt.Served<>(response);
-        }
-        recordError(regionError.getMessage());
-        cache.onRegionError(location, regionError);
-        yield regionError.hasStaleCommand() || regionError.hasUndeterminedResult()
-            ? new Attempt.Undetermined<>()
-            : new Attempt.NotExecuted<>();
-      }
-      case Reply.NotSent<R> _ -> {
-        recordError("store " + peer.getStoreId() + " is unreachable");
-        onSendFailure(location);
-        yield new Attempt.NotExecuted<>();
-      }
-      case Reply.Lost<R> _ -> {
-        recordError("store " + peer.getStoreId() + " did not respond");
-        onSendFailure(location);
-        yield new Attempt.Undetermined<>();
-      }
-    };
+      Target target, Rpc<?, R> rpc, Reply<R> reply, CallDeadline deadline) {
+    if (reply instanceof Reply.Answered<R> answered) {
+      var error = rpc.regionError(answered.answer());
+      var outcome = router.onResponse(target, error, deadline);
+      // TiKV may have applied a stale command.
+      boolean isStale = error != null && error.hasStaleCommand();
+      return Attempt.of(isStale ? Attempt.Outcome.UNDETERMINED : outcome, answered.answer());
+    }
+    return Attempt.of(
+        reply instanceof Reply.NotSent<R>
+            ? router.onNotSent(target, deadline)
+            : router.onNoResponse(target, deadline),
+        null);
   }
 
   /// Builds a request for keys of one Region.
@@ -227,9 +232,10 @@ final class RegionRequestSender {
       Rpc<Q, R> rpc,
       Function<Long, RequestBuilder<Q>> onTimestamp,
       Consumer<List<R>> onResponses,
-      Deadline deadline) {
-    var groups = List.copyOf(groupByRegion(List.copyOf(keys), deadline).entrySet());
-    var peers = groups.stream().map(group -> targetPeer(group.getKey())).toList();
+      CallDeadline deadline) {
+    var groups = groupByRegion(keys, ByteString::size, deadline);
+    var targets = groups.stream().map(group -> router.leader(group.location())).toList();
+    var peers = targets.stream().map(Target::peer).toList();
     var calls = new ConcurrentLinkedQueue<RpcSpan>();
     Function<Long, List<Q>> requests =
         timestamp -> {
@@ -239,8 +245,8 @@ final class RegionRequestSender {
             var group = groups.get(i);
             var call = RpcSpan.begin(tracer, rpc.name());
             calls.add(call);
-            var context = call.inject(group.getKey().context(peers.get(i)));
-            all.add(builder.request(context, group.getValue()));
+            var context = call.inject(targets.get(i).context(codec));
+            all.add(builder.request(context, group.keys()));
           }
           return all;
         };
@@ -256,7 +262,7 @@ final class RegionRequestSender {
     while (true) {
       List<Reply<R>> replies;
       try {
-        var timeout = deadline.remainingAtMost(ATTEMPT_TIMEOUT);
+        var timeout = attemptTimeout(deadline);
         replies =
             cluster.open(
                 peers, rpc, span.wrapFunction(requests), span.wrapConsumer(onReplies), timeout);
@@ -267,12 +273,12 @@ final class RegionRequestSender {
         var parts = new ArrayList<RegionAttempt<R>>();
         for (int i = 0; i < peers.size(); i++) {
           var group = groups.get(i);
-          var attempt = classifyReply(group.getKey(), peers.get(i), rpc, replies.get(i));
-          parts.add(new RegionAttempt<>(group.getValue(), attempt));
+          var attempt = classifyReply(targets.get(i), rpc, replies.get(i), deadline);
+          parts.add(new RegionAttempt<>(group.keys(), attempt));
         }
         return parts;
       }
-      recordError(NO_TIMESTAMP);
+      deadline.recordError(NO_TIMESTAMP);
       sleepBeforeRetry(backoff.next(), deadline);
     }
   }
@@ -281,62 +287,94 @@ final class RegionRequestSender {
   private static <R> List<R> responses(Rpc<?, R> rpc, List<Reply<R>> replies) {
     var responses = new ArrayList<R>();
     for (var reply : replies) {
-      if (reply instanceof Reply.Answered<R>(var response) && rpc.regionError(response) == null) {
-        responses.add(response);
+      if (reply instanceof Reply.Answered<R> answered
+          && rpc.regionError(answered.answer()) == null) {
+        responses.add(answered.answer());
       }
     }
     return responses;
   }
 
-  private Peer anyPeer(RegionLocation location) {
-    return location.region().getPeers(random.nextInt(location.region().getPeersCount()));
-  }
-
-  /// After a peer fails to respond, the next attempt tries a random peer, and then asks PD.
-  private void onSendFailure(RegionLocation location) {
-    if (location.hasLeader()) {
-      cache.updateLeader(location, Peer.getDefaultInstance());
-    } else {
-      cache.invalidate(location);
-    }
-  }
-
-  /// Sends an idempotent request to a key's Region, retrying until it is served.
+  /// Sends an idempotent request to the leader of a key's Region, retrying until it is served.
   <Q, R> R sendWithRetry(
-      ByteString key, Rpc<Q, R> rpc, Function<Context.Builder, Q> request, Deadline deadline) {
-    var stored = StoredKeys.of(key);
+      ByteString key, Rpc<Q, R> rpc, Function<Context.Builder, Q> request, CallDeadline deadline) {
+    return sendWithRetry(key, ReadMode.LEADER, rpc, request, deadline);
+  }
+
+  /// The same for a read that another replica may serve.
+  <Q, R> R sendWithRetry(
+      ByteString key,
+      ReadMode mode,
+      Rpc<Q, R> rpc,
+      Function<Context.Builder, Q> request,
+      CallDeadline deadline) {
+    var stored = codec.toStored(key);
     var backoff = backoff();
     while (true) {
-      if (sendOnce(locate(stored, deadline), rpc, request, deadline)
-          instanceof Attempt.Served<R>(var response)) {
+      var response = sendOnce(locate(stored, deadline), mode, rpc, request, deadline).response();
+      if (response != null) {
         return response;
       }
       sleepBeforeRetry(backoff.next(), deadline);
     }
   }
 
+  /// Sends an idempotent request for the keys of each Region until it is served, and ignores the
+  /// responses.
+  <Q, R> void sendToEachRegion(
+      Collection<ByteString> keys,
+      Rpc<Q, R> rpc,
+      RequestBuilder<Q> builder,
+      CallDeadline deadline) {
+    forEachRegion(
+        keys,
+        deadline,
+        (location, part) ->
+            sendOnce(location, rpc, context -> builder.request(context, part), deadline).isServed()
+                ? Next.DONE
+                : Next.RETRY);
+  }
+
   /// Runs cleanup in the background. If it fails, other transactions resolve the leftover locks.
   void runInBackground(Runnable task) {
+    cluster.later(ignoringFailures(task));
+  }
+
+  /// The same after a delay.
+  void runInBackground(Duration delay, Runnable task) {
+    cluster.later(delay, ignoringFailures(task));
+  }
+
+  private static Runnable ignoringFailures(Runnable task) {
     Runnable quietly =
         () -> {
           try {
             task.run();
           } catch (CairnException error) {
-            if (error.code() != ErrorCode.REQUEST_FAILED) {
+            if (error.code() == ErrorCode.BUG) {
               throw error;
             }
           }
         };
-    cluster.later(io.opentelemetry.context.Context.current().wrap(quietly));
+    return io.opentelemetry.context.Context.current().wrap(quietly);
   }
 
-  /// Runs an action on all keys, grouped by Region, with the Regions in parallel.
-  void forEachRegion(Collection<ByteString> keys, Deadline deadline, RegionAction action) {
+  /// Runs an action on all keys, grouped by Region, with the groups in parallel.
+  void forEachRegion(Collection<ByteString> keys, CallDeadline deadline, RegionAction action) {
+    forEachRegion(keys, ByteString::size, deadline, action);
+  }
+
+  /// The same, where `size` gives the bytes that a key adds to a request.
+  void forEachRegion(
+      Collection<ByteString> keys,
+      ToIntFunction<ByteString> size,
+      CallDeadline deadline,
+      RegionAction action) {
     if (keys.isEmpty()) {
       return;
     }
     var firstError = new AtomicReference<@Nullable CairnException>();
-    runGrouped(List.copyOf(keys), deadline, action, firstError);
+    runGrouped(keys, size, deadline, action, firstError);
     var failure = firstError.get();
     if (failure != null) {
       throw failure;
@@ -344,27 +382,26 @@ final class RegionRequestSender {
   }
 
   private void runGrouped(
-      List<ByteString> keys,
-      Deadline deadline,
+      Collection<ByteString> keys,
+      ToIntFunction<ByteString> size,
+      CallDeadline deadline,
       RegionAction action,
       AtomicReference<@Nullable CairnException> firstError) {
     var backoff = backoff();
     try {
       while (true) {
-        var groups = groupByRegion(keys, deadline);
+        var groups = groupByRegion(keys, size, deadline);
         if (groups.size() > 1) {
-          var tasks = new ArrayList<Runnable>();
           // Propagate the trace context to the other threads.
           var span = io.opentelemetry.context.Context.current();
-          groups
-              .values()
-              .forEach(part ->
-                  tasks.add(span.wrap(() -> runGrouped(part, deadline, action, firstError))));
+          var tasks = new ArrayList<Runnable>();
+          groups.forEach(group ->
+              tasks.add(
+                  span.wrap(() -> runGrouped(group.keys(), size, deadline, action, firstError))));
           cluster.atOnce(tasks);
           return;
         }
-        var only = groups.firstEntry();
-        if (action.run(only.getKey(), only.getValue()) == Next.DONE) {
+        if (action.run(groups.get(0).location(), groups.get(0).keys()) == Next.DONE) {
           return;
         }
         sleepBeforeRetry(backoff.next(), deadline);
@@ -374,12 +411,31 @@ final class RegionRequestSender {
     }
   }
 
-  private SequencedMap<RegionLocation, List<ByteString>> groupByRegion(
-      List<ByteString> keys, Deadline deadline) {
-    var groups = new LinkedHashMap<RegionLocation, List<ByteString>>();
+  private record KeyGroup(RegionLocation location, List<ByteString> keys) {}
+
+  private List<KeyGroup> groupByRegion(
+      Collection<ByteString> keys, ToIntFunction<ByteString> size, CallDeadline deadline) {
+    var byRegion = new LinkedHashMap<RegionLocation, List<ByteString>>();
     for (var key : keys) {
-      groups.computeIfAbsent(locate(StoredKeys.of(key), deadline), _ -> new ArrayList<>()).add(key);
+      byRegion
+          .computeIfAbsent(locate(codec.toStored(key), deadline), location -> new ArrayList<>())
+          .add(key);
     }
+    var groups = new ArrayList<KeyGroup>();
+    byRegion.forEach((location, all) -> {
+      int first = 0;
+      long bytes = 0;
+      for (int i = 0; i < all.size(); i++) {
+        long added = (long) size.applyAsInt(all.get(i)) + KEY_OVERHEAD_BYTES;
+        if (i > first && bytes + added > REQUEST_BYTES_MAX) {
+          groups.add(new KeyGroup(location, all.subList(first, i)));
+          first = i;
+          bytes = 0;
+        }
+        bytes += added;
+      }
+      groups.add(new KeyGroup(location, all.subList(first, all.size())));
+    });
     return groups;
   }
 }

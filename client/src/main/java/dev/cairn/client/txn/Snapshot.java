@@ -1,17 +1,20 @@
 package dev.cairn.client.txn;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.base.bytes.Key;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
+import dev.cairn.client.error.RejectedException;
+import dev.cairn.client.policy.ReadMode;
+import dev.cairn.client.routing.Attempt;
+import dev.cairn.client.routing.CallDeadline;
+import dev.cairn.client.routing.RegionLocation;
+import dev.cairn.client.routing.ScanCursor;
 import dev.cairn.client.txn.LockResolver.TxnStatus;
-import dev.cairn.client.txn.RegionRequestSender.Attempt;
 import dev.cairn.client.txn.RegionRequestSender.Next;
 import dev.cairn.net.channel.Backoff;
-import dev.cairn.net.channel.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,7 +22,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import kvproto.kvrpcpb.BatchGetRequest;
-import kvproto.kvrpcpb.BatchGetResponse;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.GetRequest;
 import kvproto.kvrpcpb.KeyError;
@@ -30,7 +32,7 @@ import kvproto.kvrpcpb.ScanResponse;
 import org.jspecify.annotations.Nullable;
 
 /// A consistent view of everything committed at or before one timestamp. A read throws
-/// [CairnException] if it times out or the timestamp is below the GC safe point. Not thread-safe.
+/// [CairnException] if it times out or the timestamp is below the GC safe point. Thread-safe.
 public final class Snapshot {
   /// The minimum GC life time; a younger snapshot needs no safe point check.
   static final Duration GC_LIFE_TIME_MIN = Duration.ofSeconds(10);
@@ -49,6 +51,7 @@ public final class Snapshot {
   private final Duration timeout;
   private final long timestamp;
   private final long gcSafeUntilNanos;
+  private final ReadMode mode;
 
   /// Start ts of transactions that commit after this snapshot, or never.
   private final Set<Long> resolvedLocks = new ConcurrentSkipListSet<>();
@@ -68,6 +71,21 @@ public final class Snapshot {
     this.timeout = timeout;
     this.timestamp = timestamp;
     this.gcSafeUntilNanos = sender.nanos() + gcSafeFor.toNanos();
+    this.mode = ReadMode.LEADER;
+  }
+
+  private Snapshot(Snapshot other, ReadMode mode) {
+    this.sender = other.sender;
+    this.resolver = other.resolver;
+    this.timeout = other.timeout;
+    this.timestamp = other.timestamp;
+    this.gcSafeUntilNanos = other.gcSafeUntilNanos;
+    this.mode = mode;
+  }
+
+  /// The same snapshot, read from other replicas.
+  public Snapshot withReadMode(ReadMode other) {
+    return new Snapshot(this, other);
   }
 
   /// The read timestamp.
@@ -83,6 +101,7 @@ public final class Snapshot {
       var response =
           sender.sendWithRetry(
               key,
+              mode,
               Rpc.GET,
               context ->
                   GetRequest.newBuilder()
@@ -101,6 +120,12 @@ public final class Snapshot {
 
   /// Returns the values of the keys that exist, using one request per Region.
   public Map<ByteString, ByteString> getAll(Collection<ByteString> keys) {
+    if (keys.size() == 1) {
+      var key = keys.iterator().next();
+      var one = new HashMap<ByteString, ByteString>();
+      get(key).ifPresent(value -> one.put(key, value));
+      return one;
+    }
     var deadline = sender.deadlineIn(timeout);
     var found = new ConcurrentHashMap<ByteString, ByteString>();
     sender.forEachRegion(
@@ -113,10 +138,11 @@ public final class Snapshot {
       RegionLocation location,
       List<ByteString> keys,
       Map<ByteString, ByteString> found,
-      Deadline deadline) {
+      CallDeadline deadline) {
     var attempt =
         sender.sendOnce(
             location,
+            mode,
             Rpc.BATCH_GET,
             context ->
                 BatchGetRequest.newBuilder()
@@ -125,7 +151,8 @@ public final class Snapshot {
                     .setVersion(timestamp)
                     .build(),
             deadline);
-    if (!(attempt instanceof Attempt.Served<BatchGetResponse>(var response))) {
+    var response = attempt.response();
+    if (response == null) {
       return Next.RETRY;
     }
     if (keys.size() > 1 && isAbort(response.getError())) {
@@ -146,16 +173,21 @@ public final class Snapshot {
 
   /// The first `limit` pairs from `from` (inclusive) to `to` (exclusive, empty for no end).
   public List<KvPair> scan(ByteString from, ByteString to, int limit) {
+    return scan(from, to, limit, false);
+  }
+
+  /// The first `limit` pairs of that range; with `reverse` the last ones, in descending order.
+  public List<KvPair> scan(ByteString from, ByteString to, int limit, boolean reverse) {
     var pairs = new ArrayList<KvPair>();
-    var next = from;
+    var cursor = new ScanCursor(sender.codec(), from, to, reverse);
     var deadline = sender.deadlineIn(timeout);
     var backoff = sender.backoff();
     int pageMax = PAGE_FIRST;
-    while (pairs.size() < limit && (to.isEmpty() || isBefore(next, to))) {
+    while (pairs.size() < limit && !cursor.isDone()) {
       int page = Math.min(pageMax, limit - pairs.size());
-      var location = sender.locate(StoredKeys.of(next), deadline);
-      if (!(scan(location, next, to, page, deadline)
-          instanceof Attempt.Served<ScanResponse>(var response))) {
+      var location = sender.locate(cursor, deadline);
+      var response = sendScan(location, cursor, page, deadline).response();
+      if (response == null) {
         sender.sleepBeforeRetry(backoff.next(), deadline);
         continue;
       }
@@ -173,13 +205,7 @@ public final class Snapshot {
       if (pageMax < PAGE_MAX && response.getSerializedSize() < PAGE_BYTES) {
         pageMax *= 2;
       }
-      if (response.getPairsCount() == page) {
-        next = response.getPairs(page - 1).getKey().concat(ByteString.copyFrom(new byte[1]));
-      } else if (location.range().end().isEmpty()) {
-        break;
-      } else {
-        next = StoredKeys.firstFrom(location.range().end());
-      }
+      cursor.advance(location, response.getPairsList(), page);
     }
     checkSafePoint(deadline);
     return pairs;
@@ -187,35 +213,33 @@ public final class Snapshot {
 
   /// Throws if the timestamp is below the GC safe point. Call it after reading, since GC may run
   /// during the read.
-  void checkSafePoint(Deadline deadline) {
+  void checkSafePoint(CallDeadline deadline) {
     if (sender.nanos() - gcSafeUntilNanos >= 0
         && Long.compareUnsigned(timestamp, sender.safePoint(deadline)) < 0) {
-      throw new CairnException(
-          ErrorCode.REQUEST_FAILED,
+      throw new RejectedException(
           "timestamp "
               + Long.toUnsignedString(timestamp)
-              + " is below the GC safe point; start a new transaction, or raise gc-life-time in PD");
+              + " is below the GC safe point; start a new transaction, or raise gc-life-time in PD",
+          null);
     }
   }
 
-  private Attempt<ScanResponse> scan(
-      RegionLocation location, ByteString from, ByteString to, int limit, Deadline deadline) {
+  private Attempt<ScanResponse> sendScan(
+      RegionLocation location, ScanCursor cursor, int limit, CallDeadline deadline) {
     return sender.sendOnce(
         location,
+        mode,
         Rpc.SCAN,
         context ->
             ScanRequest.newBuilder()
                 .setContext(withKnownLocks(context))
-                .setStartKey(from)
-                .setEndKey(to)
+                .setStartKey(cursor.startKey(location))
+                .setEndKey(cursor.endKey())
+                .setReverse(cursor.isReverse())
                 .setLimit(limit)
                 .setVersion(timestamp)
                 .build(),
         deadline);
-  }
-
-  private static boolean isBefore(ByteString key, ByteString end) {
-    return Key.of(key.toByteArray()).compareTo(Key.of(end.toByteArray())) < 0;
   }
 
   /// Whether the response may have been too large, for which there is no specific error.
@@ -238,28 +262,27 @@ public final class Snapshot {
         : context.addAllResolvedLocks(resolvedLocks).addAllCommittedLocks(committedLocks);
   }
 
-  private void resolveLocks(List<KeyError> errors, Backoff backoff, Deadline deadline) {
+  private void resolveLocks(List<KeyError> errors, Backoff backoff, CallDeadline deadline) {
     for (var error : errors) {
       if (!error.hasLocked()) {
-        throw new CairnException(ErrorCode.REQUEST_FAILED, "cannot read: " + error);
+        throw new RejectedException("cannot read: " + KeyErrors.format(error), null);
       }
       resolveLocks(error.getLocked(), backoff, deadline);
     }
   }
 
-  private void resolveLocks(LockInfo lock, Backoff backoff, Deadline deadline) {
+  private void resolveLocks(LockInfo lock, Backoff backoff, CallDeadline deadline) {
     long startTs = lock.getLockVersion();
     if (resolvedLocks.contains(startTs) || committedLocks.contains(startTs)) {
       return;
     }
-    switch (resolver.resolve(lock, timestamp, deadline)) {
-      case TxnStatus.Decided(var commitTs) -> {
-        boolean isVisible = commitTs != 0 && Long.compareUnsigned(commitTs, timestamp) <= 0;
-        (isVisible ? committedLocks : resolvedLocks).add(startTs);
-      }
-      case TxnStatus.Bypassable() -> resolvedLocks.add(startTs);
-      case TxnStatus.Alive(var remainingTtl) ->
-          sender.sleepBeforeRetry(shorter(remainingTtl, backoff.next()), deadline);
+    var status = resolver.resolve(lock, timestamp, deadline);
+    if (status instanceof TxnStatus.Alive alive) {
+      sender.sleepBeforeRetry(shorter(alive.remainingTtl(), backoff.next()), deadline);
+    } else if (status instanceof TxnStatus.Decided decided && decided.isVisibleAt(timestamp)) {
+      committedLocks.add(startTs);
+    } else {
+      resolvedLocks.add(startTs);
     }
   }
 

@@ -2,8 +2,10 @@ package dev.cairn.client.txn;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.Invariant;
+import dev.cairn.client.error.UndeterminedException;
+import dev.cairn.client.routing.CallDeadline;
 import dev.cairn.net.channel.Backoff;
-import dev.cairn.net.channel.Deadline;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -54,7 +56,7 @@ public final class Transaction {
     return ensureStarted(sender.deadlineIn(config.patience()));
   }
 
-  private StartedState ensureStarted(Deadline deadline) {
+  private StartedState ensureStarted(CallDeadline deadline) {
     var current = state;
     if (current != null) {
       return current;
@@ -103,17 +105,23 @@ public final class Transaction {
 
   /// The first `limit` pairs from `from` (inclusive) to `to` (exclusive, empty for no end).
   public List<KvPair> scan(ByteString from, ByteString to, int limit) {
-    var buffered =
+    return scan(from, to, limit, false);
+  }
+
+  /// The first `limit` pairs of that range; with `reverse` the last ones, in descending order.
+  public List<KvPair> scan(ByteString from, ByteString to, int limit, boolean reverse) {
+    var inRange =
         to.isEmpty() ? writeBuffer.tailMap(from, true) : writeBuffer.subMap(from, true, to, false);
-    if (buffered.isEmpty()) {
-      return ensureStarted().snapshot().scan(from, to, limit);
+    if (inRange.isEmpty()) {
+      return ensureStarted().snapshot().scan(from, to, limit, reverse);
     }
-    var found = new TreeMap<ByteString, KvPair>(ByteString.unsignedLexicographicalComparator());
+    var buffered = reverse ? inRange.descendingMap() : inRange;
+    var found = new TreeMap<ByteString, KvPair>(buffered.comparator());
     // Each buffered write hides at most one pair.
     int fetchLimit = (int) Math.min(Integer.MAX_VALUE, (long) limit + buffered.size());
     ensureStarted()
         .snapshot()
-        .scan(from, to, fetchLimit)
+        .scan(from, to, fetchLimit, reverse)
         .forEach(pair -> found.put(pair.getKey(), pair));
     // If the scan hit its limit, unread pairs may follow, so merge only up to its last key.
     var merged = found.size() < fetchLimit ? buffered : buffered.headMap(found.lastKey(), true);
@@ -152,14 +160,48 @@ public final class Transaction {
   /// Waits for conflicting locks.
   public LockOutcome lock(List<ByteString> keys) {
     checkOpen();
+    // A failure to get the start ts is thrown, as by a read.
+    if (!keys.isEmpty()) {
+      var unused = ensureStarted();
+    }
+    try {
+      return new LockOutcome.Locked(lockOrThrow(keys));
+    } catch (CairnException failure) {
+      return new LockOutcome.Refused(String.valueOf(failure.getMessage()));
+    }
+  }
+
+  /// Like [#lock], but a failure is one of the exceptions of [dev.cairn.client.error].
+  public Map<ByteString, ByteString> lockOrThrow(List<ByteString> keys) {
+    checkOpen();
+    var deadline = sender.deadlineIn(config.patience());
     return keys.isEmpty()
-        ? new LockOutcome.Locked(Map.of())
-        : ensureStarted().locks().lock(List.copyOf(keys), sender.deadlineIn(config.patience()));
+        ? Map.of()
+        : ensureStarted(deadline).locks().lock(List.copyOf(keys), deadline);
   }
 
   /// Commits all writes atomically. For a transaction that only locked keys, this verifies that no
   /// other transaction wrote them meanwhile.
   public CommitOutcome commit() {
+    return commitWithRetries().outcome();
+  }
+
+  /// Like [#commit], but returns the commit ts or throws one of the exceptions of
+  /// [dev.cairn.client.error].
+  public long commitOrThrow() {
+    var attempt = commitWithRetries();
+    if (attempt.outcome() instanceof CommitOutcome.Committed committed) {
+      return committed.commitTs();
+    }
+    var cause = Invariant.present(attempt.failure(), "the cause of a failed commit");
+    if (attempt.outcome() instanceof CommitOutcome.Unknown) {
+      throw new UndeterminedException(
+          "the transaction may or may not have committed: " + cause.getMessage(), cause);
+    }
+    throw cause;
+  }
+
+  private CommitAttempt commitWithRetries() {
     checkOpen();
     boolean startedAtCommit = state == null;
     var deadline = sender.deadlineIn(config.patience());
@@ -170,23 +212,25 @@ public final class Transaction {
       state = null;
       attempt = tryCommit(true, deadline);
     }
-    return attempt.outcome();
+    return attempt;
   }
 
   /// Backs off, then returns whether there is time for another attempt.
-  private boolean backOff(Backoff backoff, Deadline deadline) {
+  private boolean backOff(Backoff backoff, CallDeadline deadline) {
     try {
       sender.sleepBeforeRetry(backoff.next(), deadline);
-    } catch (CairnException _) {
+    } catch (CairnException unused) {
       return false;
     }
     return !deadline.expired();
   }
 
   /// @param hasWriteConflict whether it failed on a write conflict that a new start ts would avoid
-  private record Attempt(CommitOutcome outcome, boolean hasWriteConflict) {}
+  /// @param failure null if it committed
+  private record CommitAttempt(
+      CommitOutcome outcome, boolean hasWriteConflict, @Nullable CairnException failure) {}
 
-  private Attempt tryCommit(boolean startedAtCommit, Deadline deadline) {
+  private CommitAttempt tryCommit(boolean startedAtCommit, CallDeadline deadline) {
     Committer committer;
     try {
       if (startedAtCommit && isSmall()) {
@@ -197,7 +241,7 @@ public final class Transaction {
         var started = ensureStarted(deadline);
         if (writeBuffer.isEmpty() && started.locks().held().isEmpty()) {
           rollback();
-          return new Attempt(new CommitOutcome.Committed(startTs()), false);
+          return new CommitAttempt(new CommitOutcome.Committed(startTs()), false, null);
         }
         // Below the safe point, GC may have removed a conflicting delete.
         started.snapshot().checkSafePoint(deadline);
@@ -205,22 +249,25 @@ public final class Transaction {
       }
     } catch (CairnException error) {
       rollback();
-      return new Attempt(new CommitOutcome.RolledBack(String.valueOf(error.getMessage())), false);
+      return new CommitAttempt(
+          new CommitOutcome.RolledBack(String.valueOf(error.getMessage())), false, error);
     }
     ended = true;
     var started = ensureStarted(deadline);
     try {
       var outcome = committer.run(deadline);
-      if (!(outcome instanceof CommitOutcome.RolledBack)) {
-        return new Attempt(outcome, false);
+      if (outcome instanceof CommitOutcome.Committed) {
+        return new CommitAttempt(outcome, false, null);
       }
+      boolean isRolledBack = outcome instanceof CommitOutcome.RolledBack;
       var unknown =
-          committer.hasUndeterminedRequests()
+          isRolledBack && committer.hasUndeterminedRequests()
               ? unknownIfBelowSafePoint(started.snapshot(), deadline)
               : null;
-      return unknown == null
-          ? new Attempt(outcome, committer.hasWriteConflict())
-          : new Attempt(unknown, false);
+      return unknown != null
+          ? unknown
+          : new CommitAttempt(
+              outcome, isRolledBack && committer.hasWriteConflict(), committer.failure());
     } finally {
       started.heartbeater().stop();
     }
@@ -241,13 +288,14 @@ public final class Transaction {
 
   /// A store would report a commit whose response was lost, unless GC has removed it. Returns an
   /// unknown outcome in that case, otherwise null.
-  private static CommitOutcome.@Nullable Unknown unknownIfBelowSafePoint(
-      Snapshot startSnapshot, Deadline deadline) {
+  private static @Nullable CommitAttempt unknownIfBelowSafePoint(
+      Snapshot startSnapshot, CallDeadline deadline) {
     try {
       startSnapshot.checkSafePoint(deadline);
       return null;
     } catch (CairnException error) {
-      return new CommitOutcome.Unknown(String.valueOf(error.getMessage()));
+      return new CommitAttempt(
+          new CommitOutcome.Unknown(String.valueOf(error.getMessage())), false, error);
     }
   }
 
@@ -273,7 +321,7 @@ public final class Transaction {
     return Mutation.newBuilder().setOp(Op.Lock).setKey(key).build();
   }
 
-  /// Ends it without a trace.
+  /// Discards its writes and releases its locks.
   public void rollback() {
     if (!ended) {
       ended = true;

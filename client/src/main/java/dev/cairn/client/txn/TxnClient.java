@@ -4,13 +4,14 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Dice;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
-import dev.cairn.client.txn.RegionRequestSender.Attempt;
+import dev.cairn.client.error.RejectedException;
+import dev.cairn.client.routing.KeyCodec;
+import dev.cairn.client.routing.Router;
+import dev.cairn.client.routing.ScanCursor;
 import io.opentelemetry.api.trace.Tracer;
 import io.opentelemetry.api.trace.TracerProvider;
 import java.time.Duration;
 import kvproto.kvrpcpb.DeleteRangeRequest;
-import kvproto.kvrpcpb.DeleteRangeResponse;
 
 /// Begins transactions on one cluster. Thread-safe.
 ///
@@ -35,8 +36,14 @@ public final class TxnClient {
   /// Creates a client that records a span for each request, as a child of the caller's span. Stores
   /// with a trace collector add their own spans.
   public TxnClient(TxnCluster cluster, Clock clock, Dice random, TxnConfig config, Tracer tracer) {
+    this(cluster, new Router(clock, random), KeyCodec.TXN, config, tracer);
+  }
+
+  /// Not a public API. Creates a client that shares `router`. Its keys are wire keys.
+  public TxnClient(
+      TxnCluster cluster, Router router, KeyCodec codec, TxnConfig config, Tracer tracer) {
     this.config = config;
-    this.sender = new RegionRequestSender(cluster, clock, random, tracer);
+    this.sender = new RegionRequestSender(cluster, router, codec, tracer);
     this.resolver = new LockResolver(sender);
   }
 
@@ -55,35 +62,40 @@ public final class TxnClient {
     return new Snapshot(sender, resolver, config.patience(), timestamp, Duration.ZERO);
   }
 
+  /// Returns a snapshot of that long before a new PD timestamp.
+  public Snapshot ago(Duration age) {
+    long timestamp = now() - (age.toMillis() << LockResolver.LOGICAL_BITS);
+    return new Snapshot(
+        sender, resolver, config.patience(), timestamp, Snapshot.GC_LIFE_TIME_MIN.minus(age));
+  }
+
   /// Deletes all keys from `from` (inclusive) to `to` (exclusive) with their versions and locks,
   /// Region by Region. Not transactional and irreversible; use it only on ranges no longer in use.
   public void deleteRange(ByteString from, ByteString to) {
     var deadline = sender.deadlineIn(config.patience());
     var backoff = sender.backoff();
-    var next = from;
-    while (ByteString.unsignedLexicographicalComparator().compare(next, to) < 0) {
-      var start = next;
-      var location = sender.locate(StoredKeys.of(start), deadline);
-      var bound = location.range().end();
-      boolean isLast = bound.isEmpty() || bound.compareTo(StoredKeys.of(to)) >= 0;
-      var end = isLast ? to : StoredKeys.firstFrom(bound);
-      var attempt =
-          sender.sendOnce(
-              location,
-              Rpc.DELETE_RANGE,
-              context ->
-                  DeleteRangeRequest.newBuilder()
-                      .setContext(context)
-                      .setStartKey(start)
-                      .setEndKey(end)
-                      .build(),
-              deadline);
-      if (!(attempt instanceof Attempt.Served<DeleteRangeResponse>(var response))) {
+    var range = new ScanCursor(sender.codec(), from, to, false);
+    while (!to.isEmpty() && !range.isDone()) {
+      var location = sender.locate(range, deadline);
+      var response =
+          sender
+              .sendOnce(
+                  location,
+                  Rpc.DELETE_RANGE,
+                  context ->
+                      DeleteRangeRequest.newBuilder()
+                          .setContext(context)
+                          .setStartKey(range.low())
+                          .setEndKey(range.highWithin(location))
+                          .build(),
+                  deadline)
+              .response();
+      if (response == null) {
         sender.sleepBeforeRetry(backoff.next(), deadline);
       } else if (response.getError().isEmpty()) {
-        next = end;
+        range.skipRegion(location);
       } else {
-        throw new CairnException(ErrorCode.REQUEST_FAILED, "cannot delete: " + response.getError());
+        throw new RejectedException("cannot delete: " + response.getError(), null);
       }
     }
   }

@@ -22,12 +22,27 @@ public interface TxnCluster {
   /// A new timestamp from PD, greater than all earlier ones; empty if PD does not respond.
   OptionalLong timestamp();
 
+  /// Like [#timestamp()], but may throw [CairnException] once `timeout` has passed.
+  default OptionalLong timestamp(Duration timeout) {
+    return timestamp();
+  }
+
   /// The GC safe point; empty if PD does not respond.
   OptionalLong safePoint();
+
+  /// Like [#safePoint()], but may throw [CairnException] once `timeout` has passed.
+  default OptionalLong safePoint(Duration timeout) {
+    return safePoint();
+  }
 
   /// The Region that contains the memcomparable key `stored` according to PD; empty if PD does not
   /// respond or knows none.
   Optional<Led> region(Key stored);
+
+  /// Like [#region(Key)], but may throw [CairnException] once `timeout` has passed.
+  default Optional<Led> region(Key stored, Duration timeout) {
+    return region(stored);
+  }
 
   /// A Region and its leader.
   ///
@@ -50,7 +65,7 @@ public interface TxnCluster {
       Function<Long, List<Q>> requests,
       Consumer<List<Reply<R>>> onReplies,
       Duration timeout) {
-    var timestamp = timestamp();
+    var timestamp = timestamp(timeout);
     if (timestamp.isEmpty()) {
       return List.of();
     }
@@ -101,4 +116,12 @@ public interface TxnCluster {
 
   /// Runs a task in the background. It is safe to drop the task.
   void later(Runnable task);
+
+  /// Like [#later(Runnable)], after a delay.
+  default void later(Duration delay, Runnable task) {
+    later(() -> {
+      pause(delay);
+      task.run();
+    });
+  }
 }

@@ -2,7 +2,7 @@ package dev.cairn.client.txn;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.net.channel.Deadline;
+import dev.cairn.client.routing.CallDeadline;
 import java.time.Duration;
 import kvproto.kvrpcpb.TxnHeartBeatRequest;
 
@@ -40,31 +40,32 @@ final class TxnHeartbeater {
       return;
     }
     isRunning = true;
-    sender.runInBackground(() -> {
-      while (!ended && sender.nanos() - startNanos < AGE_MAX.toNanos()) {
-        sender.sleep(lockTtl.dividedBy(3));
-        try {
-          if (!ended) {
-            heartbeat(primary, sender.deadlineIn(lockTtl));
+    // Most transactions end before the first heartbeat, so no thread waits for it.
+    sender.runInBackground(
+        lockTtl.dividedBy(3),
+        () -> {
+          while (!ended && sender.nanos() - startNanos < AGE_MAX.toNanos()) {
+            try {
+              heartbeat(primary, sender.deadlineIn(lockTtl));
+            } catch (CairnException unused) {
+              // Keep trying: the cluster may recover before the locks expire.
+            }
+            sender.sleep(lockTtl.dividedBy(3));
           }
-        } catch (CairnException _) {
-          // Keep trying: the cluster may recover before the locks expire.
-        }
-      }
-    });
+        });
   }
 
   /// Sends one heartbeat if a third of the TTL has passed since the last.
-  void heartbeatIfDue(ByteString primary, Deadline deadline) {
+  void heartbeatIfDue(ByteString primary, CallDeadline deadline) {
     if (sender.nanos() - renewedNanos > lockTtl.toNanos() / 3) {
       heartbeat(primary, deadline);
     }
   }
 
   /// Ignores the response: the transaction detects a missing lock later.
-  private void heartbeat(ByteString primary, Deadline deadline) {
+  private void heartbeat(ByteString primary, CallDeadline deadline) {
     long millis = lockTtlMillis();
-    var _ =
+    var unused =
         sender.sendWithRetry(
             primary,
             Rpc.HEARTBEAT,

@@ -6,6 +6,7 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Dice;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.client.routing.KeyCodec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +40,7 @@ final class ScriptedCluster implements TxnCluster, Clock {
   Function<Long, ?> abandonedRequests = _ -> List.of();
 
   private static ByteString stored(String key) {
-    return ByteString.copyFrom(StoredKeys.of(ByteString.copyFromUtf8(key)).bytes());
+    return ByteString.copyFrom(KeyCodec.TXN.toStored(ByteString.copyFromUtf8(key)).bytes());
   }
 
   /// Sets the reply to each later request.

@@ -4,16 +4,22 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.client.policy.ReadMode;
+import dev.cairn.client.routing.Attempt.Outcome;
+import dev.cairn.client.routing.CallDeadline;
+import dev.cairn.client.routing.Router;
+import dev.cairn.client.routing.Target;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Mutation;
-import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteOutcome;
+import dev.cairn.pd.cluster.RegionInfo;
+import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.sim.history.RegisterCall;
 import dev.cairn.sim.history.RegisterOutcome;
 import dev.cairn.sim.node.SimPdServices;
@@ -22,31 +28,33 @@ import dev.cairn.sim.runtime.Fiber;
 import dev.cairn.sim.runtime.SeededRandom;
 import dev.cairn.sim.runtime.SimMachine;
 import dev.cairn.sim.runtime.SimNetwork.SendStatus;
-import dev.cairn.sim.workload.SimRegionCache.CachedRegion;
+import dev.cairn.store.region.RegionCodec;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import kvproto.metapb.Peer;
 import org.jspecify.annotations.Nullable;
 
-/// A raw KV client that routes as real ones do: it looks up Regions in PD, follows Region errors,
-/// and retries requests that certainly had no effect. It never retries a write with an unknown
+/// A raw KV client that calls the stores' `ReplicatedKv` and routes with the real client's
+/// [Router]. It retries requests that certainly had no effect, but never a write with an unknown
 /// outcome.
 ///
 /// Used by one fiber.
 public final class SimRawClient {
   private static final long ATTEMPT_NANOS = 3_000_000_000L;
-  private static final long OPERATION_NANOS = 20_000_000_000L;
+  private static final Duration OPERATION_TIMEOUT = Duration.ofSeconds(20);
   private static final long BACKOFF_MIN_NANOS = 5_000_000;
   private static final long BACKOFF_MAX_NANOS = 200_000_000;
 
   private final SimulatedCluster cluster;
   private final SimMachine machine;
   private final SeededRandom random;
-  private final SimRegionCache cache = new SimRegionCache();
+  private final Router router;
   private Server lastServer = new Server(0, KeyRange.ALL);
 
   /// A store, and the range of the Region in which it served a request.
@@ -56,6 +64,8 @@ public final class SimRawClient {
     this.cluster = cluster;
     this.machine = machine;
     this.random = random;
+    var env = Objects.requireNonNull(machine.process()).env();
+    this.router = new Router(env.clock(), env.dice());
   }
 
   private Fiber fiber() {
@@ -75,12 +85,14 @@ public final class SimRawClient {
 
   /// Runs one operation to completion. `anyReplica` allows a follower read.
   public RegisterOutcome run(RegisterCall call, boolean anyReplica) {
-    return retry(() -> attempt(call, anyReplica), call instanceof RegisterCall.Get);
+    return retry(
+        deadline -> attempt(call, anyReplica ? ReadMode.FOLLOWER : ReadMode.LEADER, deadline),
+        call instanceof RegisterCall.Get);
   }
 
   /// Deletes the part of a bounded range that lies in the Region of its start; see [#lastServer].
   RegisterOutcome deleteRange(KeyRange range) {
-    return retry(() -> attemptDeleteRange(range), false);
+    return retry(deadline -> attemptDeleteRange(range, deadline), false);
   }
 
   /// Who served the last successful operation.
@@ -88,10 +100,10 @@ public final class SimRawClient {
     return lastServer;
   }
 
-  private RegisterOutcome retry(Supplier<Attempt> attempt, boolean isRead) {
-    long deadline = cluster.world().now() + OPERATION_NANOS;
-    while (cluster.world().now() < deadline) {
-      switch (attempt.get()) {
+  private RegisterOutcome retry(Function<CallDeadline, Attempt> attempt, boolean isRead) {
+    var deadline = router.deadlineIn(OPERATION_TIMEOUT);
+    while (!deadline.expired()) {
+      switch (attempt.apply(deadline)) {
         case Attempt.Completed(var outcome) -> {
           return outcome;
         }
@@ -107,36 +119,33 @@ public final class SimRawClient {
     return new RegisterOutcome.Refused();
   }
 
-  private Attempt attempt(RegisterCall call, boolean anyReplica) {
+  private Attempt attempt(RegisterCall call, ReadMode mode, CallDeadline deadline) {
     var key = Key.of(call.key().getBytes(UTF_8));
-    var cached = cache.find(key);
+    var cached = router.cached(key);
     if (cached == null) {
       return lookUp(key);
     }
-    var peer = target(cached, anyReplica);
-    var context = context(cached, peer, anyReplica);
+    var target = router.replica(cached, mode, deadline);
     return switch (call) {
-      case RegisterCall.Get get -> send(peer, cached, (kv, done) -> read(kv, context, get, done));
+      case RegisterCall.Get get ->
+          send(target, deadline, (kv, done) -> read(kv, context(target), get, done));
       case RegisterCall.Put(_, var value) ->
           write(
-              peer,
-              cached,
-              context,
+              target,
+              deadline,
               new WriteCommand.Mutate(
                   List.of(
                       new Mutation.Put(ColumnFamily.DEFAULT, key.bytes(), value.getBytes(UTF_8)))));
       case RegisterCall.Delete _ ->
           write(
-              peer,
-              cached,
-              context,
+              target,
+              deadline,
               new WriteCommand.Mutate(
                   List.of(new Mutation.Delete(ColumnFamily.DEFAULT, key.bytes()))));
       case RegisterCall.CompareAndSet(_, var expected, var value) ->
           write(
-              peer,
-              cached,
-              context,
+              target,
+              deadline,
               new WriteCommand.CompareAndSwap(
                   ColumnFamily.DEFAULT,
                   key.bytes(),
@@ -145,24 +154,29 @@ public final class SimRawClient {
     };
   }
 
-  private Attempt attemptDeleteRange(KeyRange range) {
-    var cached = cache.find(range.start());
+  private Attempt attemptDeleteRange(KeyRange range, CallDeadline deadline) {
+    var cached = router.cached(range.start());
     if (cached == null) {
       return lookUp(range.start());
     }
-    var bounds = cached.region().range();
+    var bounds = cached.range();
     var end = bounds.contains(range) ? range.end() : bounds.end();
     var deletion =
         new Mutation.DeleteRange(ColumnFamily.DEFAULT, range.start().bytes(), end.bytes());
-    var peer = target(cached, false);
-    return write(
-        peer, cached, context(cached, peer, false), new WriteCommand.Mutate(List.of(deletion)));
+    return write(router.leader(cached), deadline, new WriteCommand.Mutate(List.of(deletion)));
   }
 
   private Attempt lookUp(Key key) {
     var info = callPd(services -> Optional.ofNullable(services.driver().regionOf(key)));
-    info.flatMap(found -> found).ifPresent(one -> cache.put(one.region(), one.leader()));
+    info.flatMap(found -> found).ifPresent(this::cache);
     return new Attempt.Retry();
+  }
+
+  private void cache(RegionInfo info) {
+    var leader = info.leader();
+    router.update(
+        RegionCodec.toProto(info.region()),
+        leader == null ? Peer.getDefaultInstance() : RegionCodec.toProto(leader));
   }
 
   /// Calls PD; returns empty on timeout.
@@ -182,30 +196,25 @@ public final class SimRawClient {
     return Optional.ofNullable(result.get());
   }
 
-  private Peer target(CachedRegion cached, boolean anyReplica) {
-    var leader = cached.leader();
-    return leader == null || anyReplica ? random.pick(cached.region().peers()) : leader;
-  }
-
-  private static RegionContext context(CachedRegion cached, Peer peer, boolean anyReplica) {
-    var epoch = cached.region().epoch();
+  private static RegionContext context(Target target) {
+    var region = target.location().region();
+    var epoch = region.getRegionEpoch();
     return new RegionContext(
-        cached.region().id(),
-        peer.store(),
-        peer.id(),
-        new Epoch(epoch.confVer(), epoch.version()),
+        region.getId(),
+        target.store(),
+        target.peer().getId(),
+        new Epoch(epoch.getConfVer(), epoch.getVersion()),
         0,
-        anyReplica);
+        target.mode() == ReadMode.FOLLOWER);
   }
 
-  private Attempt write(
-      Peer peer, CachedRegion cached, RegionContext context, WriteCommand command) {
+  private Attempt write(Target target, CallDeadline deadline, WriteCommand command) {
     return send(
-        peer,
-        cached,
+        target,
+        deadline,
         (kv, done) ->
             kv.write(
-                context,
+                context(target),
                 command,
                 outcome ->
                     done.accept(
@@ -252,10 +261,10 @@ public final class SimRawClient {
   }
 
   private Attempt send(
-      Peer peer, CachedRegion cached, BiConsumer<ReplicatedKv, Consumer<Reply>> request) {
-    var node = cluster.nodeOf(peer.store());
+      Target target, CallDeadline deadline, BiConsumer<ReplicatedKv, Consumer<Reply>> request) {
+    var node = cluster.nodeOf(target.store());
     if (node == null) {
-      cache.invalidate(cached);
+      router.onNotSent(target, deadline);
       return new Attempt.Retry();
     }
     var caller = fiber();
@@ -284,68 +293,29 @@ public final class SimRawClient {
                   }
                 });
     if (status == SendStatus.CUT) {
-      cache.put(cached.region(), null);
+      router.onNotSent(target, deadline);
       return new Attempt.Retry();
     }
     caller.await(() -> reply.get() != null, ATTEMPT_NANOS);
     return switch (reply.get()) {
       case null -> {
-        cache.invalidate(cached);
+        router.onNoResponse(target, deadline);
         yield new Attempt.Undetermined();
       }
       case Reply.Success(var outcome) -> {
-        if (cached.leader() == null) {
-          cache.put(cached.region(), peer);
-        }
-        lastServer = new Server(peer.store(), cached.region().range());
+        router.onResponse(target, null, deadline);
+        lastServer = new Server(target.store(), target.location().range());
         yield new Attempt.Completed(outcome);
       }
       case Reply.NotServing _ -> {
-        cache.invalidate(cached);
+        router.onNotSent(target, deadline);
         yield new Attempt.Retry();
       }
-      case Reply.Failure(var error) -> onRegionError(error, cached);
-    };
-  }
-
-  private Attempt onRegionError(RegionError error, CachedRegion cached) {
-    return switch (error) {
-      case RegionError.NotLeader(_, var leader) -> {
-        cache.put(cached.region(), leader);
-        yield new Attempt.Retry();
-      }
-      case RegionError.NoQuorum _ -> {
-        cache.put(cached.region(), null);
-        yield new Attempt.Retry();
-      }
-      case RegionError.EpochNotMatch(var current) -> {
-        cache.invalidate(cached);
-        cache.putAll(current);
-        yield new Attempt.Retry();
-      }
-      case RegionError.BadSplit _,
-          RegionError.StoreNotMatch _,
-          RegionError.RegionNotFound _,
-          RegionError.PeerNotMatch _,
-          RegionError.NotInitialized _,
-          RegionError.KeyNotInRegion _ -> {
-        cache.invalidate(cached);
-        yield new Attempt.Retry();
-      }
-      case RegionError.ServerBusy _,
-          RegionError.ProposalDropped _,
-          RegionError.StaleCommand _,
-          RegionError.Merging _,
-          RegionError.AnswerTooLarge _,
-          RegionError.DiskFull _,
-          RegionError.ReadIndexNotReady _,
-          RegionError.ReadHeld _,
-          RegionError.DataNotReady _,
-          RegionError.FlashbackInProgress _,
-          RegionError.FlashbackNotPrepared _,
-          RegionError.EntryTooLarge _ ->
-          new Attempt.Retry();
-      case RegionError.Undetermined _ -> new Attempt.Undetermined();
+      case Reply.Failure(var error) ->
+          router.onResponse(target, ErrorMapper.regionError(error), deadline)
+                  == Outcome.UNDETERMINED
+              ? new Attempt.Undetermined()
+              : new Attempt.Retry();
     };
   }
 }

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.client.internal.RawKvClient;
+import dev.cairn.client.internal.raw.RawKvClient;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.tools.check.ParallelRunner;
 import java.time.Duration;

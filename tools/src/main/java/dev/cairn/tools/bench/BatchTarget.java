@@ -2,26 +2,62 @@ package dev.cairn.tools.bench;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.cairn.base.bytes.Key;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.client.internal.RegionRoute;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import dev.cairn.client.internal.transport.Delivery;
+import dev.cairn.client.internal.transport.StoreTransport;
+import dev.cairn.client.routing.KeyCodec;
+import dev.cairn.client.routing.Router;
+import dev.cairn.client.routing.Target;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import kvproto.errorpb.Error;
+import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.RawGetRequest;
+import kvproto.kvrpcpb.RawGetResponse;
 import kvproto.kvrpcpb.RawPutRequest;
-import kvproto.tikvpb.BatchCommandsRequest;
+import kvproto.kvrpcpb.RawPutResponse;
+import kvproto.tikvpb.TikvGrpc;
+import org.jspecify.annotations.Nullable;
 
-/// Runs raw operations on Cairn or TiKV over `BatchCommands` streams.
+/// Runs raw operations on Cairn or TiKV over the client's `BatchCommands` transport. Each is one
+/// attempt, so that the report shows the errors that a client would retry.
 public final class BatchTarget implements BenchmarkTarget {
-  private final ClusterConnection cluster;
-  private final int connections;
-  private final Map<Lane, BatchStream> streams = new ConcurrentHashMap<>();
+  /// Long enough for a write stall to count as latency and not as an error.
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  private record Lane(String address, int number) {}
+  private final ClusterConnection cluster;
+  private final Router router;
+  private final List<StoreTransport> transports;
 
   public BatchTarget(ClusterConnection cluster, int connections) {
     this.cluster = cluster;
-    this.connections = connections;
+    this.router = cluster.router();
+    this.transports = Stream.generate(cluster::openTransport).limit(connections).toList();
+  }
+
+  /// An RPC method, and how to read the result from its response.
+  ///
+  /// @param failure the error that is no Region error; empty for none
+  private record Operation<Q, R>(
+      MethodDescriptor<Q, R> method,
+      Function<R, @Nullable Error> regionError,
+      Function<R, String> failure) {
+    static final Operation<RawPutRequest, RawPutResponse> PUT =
+        new Operation<>(
+            TikvGrpc.getRawPutMethod(),
+            put -> put.hasRegionError() ? put.getRegionError() : null,
+            RawPutResponse::getError);
+    static final Operation<RawGetRequest, RawGetResponse> GET =
+        new Operation<>(
+            TikvGrpc.getRawGetMethod(),
+            get -> get.hasRegionError() ? get.getRegionError() : null,
+            get -> get.getNotFound() ? "key not found" : get.getError());
   }
 
   @Override
@@ -32,59 +68,82 @@ public final class BatchTarget implements BenchmarkTarget {
 
   @Override
   public void put(int caller, byte[] key, byte[] value, Callback done) {
-    var keyBytes = UnsafeByteOperations.unsafeWrap(key);
-    var route = cluster.regions().cached(keyBytes);
-    if (route == null) {
-      locate(keyBytes, () -> put(caller, key, value, done), done);
-      return;
-    }
-    var put =
-        RawPutRequest.newBuilder()
-            .setContext(route.context())
-            .setKey(keyBytes)
-            .setValue(UnsafeByteOperations.unsafeWrap(value));
-    var request = BatchCommandsRequest.Request.newBuilder().setRawPut(put).build();
-    send(caller, route, request, done);
+    send(
+        caller,
+        key,
+        Operation.PUT,
+        context ->
+            RawPutRequest.newBuilder()
+                .setContext(context)
+                .setKey(UnsafeByteOperations.unsafeWrap(key))
+                .setValue(UnsafeByteOperations.unsafeWrap(value))
+                .build(),
+        done);
   }
 
   @Override
   public void get(int caller, byte[] key, Callback done) {
-    var keyBytes = UnsafeByteOperations.unsafeWrap(key);
-    var route = cluster.regions().cached(keyBytes);
-    if (route == null) {
-      locate(keyBytes, () -> get(caller, key, done), done);
+    send(
+        caller,
+        key,
+        Operation.GET,
+        context ->
+            RawGetRequest.newBuilder()
+                .setContext(context)
+                .setKey(UnsafeByteOperations.unsafeWrap(key))
+                .build(),
+        done);
+  }
+
+  private <Q, R> void send(
+      int caller,
+      byte[] key,
+      Operation<Q, R> operation,
+      Function<Context.Builder, Q> request,
+      Callback done) {
+    var location = router.cached(Key.of(key));
+    if (location == null) {
+      load(key, () -> send(caller, key, operation, request, done), done);
       return;
     }
-    var get = RawGetRequest.newBuilder().setContext(route.context()).setKey(keyBytes);
-    var request = BatchCommandsRequest.Request.newBuilder().setRawGet(get).build();
-    send(caller, route, request, done);
+    var target = router.leader(location);
+    var _ =
+        transports
+            .get(caller % transports.size())
+            .send(
+                target.store(),
+                operation.method(),
+                request.apply(target.context(KeyCodec.RAW)),
+                TIMEOUT)
+            .thenAccept(delivery -> done.onComplete(onDelivery(target, operation, delivery)));
   }
 
-  private void send(
-      int caller, RegionRoute route, BatchCommandsRequest.Request request, Callback done) {
-    var lane = new Lane(route.address(), caller % connections);
-    var stream =
-        streams.compute(lane, (_, old) -> old == null || old.isBroken() ? connect(lane) : old);
-    stream.send(request, route, done);
-  }
-
-  private BatchStream connect(Lane lane) {
-    return BatchStream.open(
-        cluster.channels().channel(lane.address, lane.number), cluster.regions());
-  }
-
-  private void locate(ByteString key, Runnable then, Callback done) {
+  private void load(byte[] key, Runnable then, Callback done) {
     var _ =
         cluster
-            .regions()
-            .locate(key)
-            .whenComplete((_, failed) -> {
-              if (failed == null) {
+            .loader()
+            .load(Key.of(key), cluster.timeout())
+            .whenComplete((found, failed) -> {
+              if (failed == null && found.isPresent()) {
                 then.run();
               } else {
                 done.onComplete("no location");
               }
             });
+  }
+
+  /// Updates the Region cache, and returns the name of the error or null.
+  private <R> @Nullable String onDelivery(
+      Target target, Operation<?, R> operation, Delivery<R> delivery) {
+    var call = router.deadlineIn(TIMEOUT);
+    var response = delivery.response();
+    if (response == null) {
+      router.onNoResponse(target, call);
+      return delivery.outcome().name().toLowerCase(Locale.ROOT);
+    }
+    var regionError = operation.regionError().apply(response);
+    router.onResponse(target, regionError, call);
+    return RegionErrorHandler.errorName(regionError, operation.failure().apply(response));
   }
 
   @Override
@@ -94,6 +153,7 @@ public final class BatchTarget implements BenchmarkTarget {
 
   @Override
   public void close() {
+    transports.forEach(StoreTransport::close);
     cluster.close();
   }
 }

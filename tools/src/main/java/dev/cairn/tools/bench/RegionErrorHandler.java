@@ -1,7 +1,7 @@
 package dev.cairn.tools.bench;
 
+import dev.cairn.client.internal.LeaderRoutes;
 import dev.cairn.client.internal.RegionRoute;
-import dev.cairn.client.internal.RouteCache;
 import kvproto.errorpb.Error;
 import kvproto.errorpb.NotLeader;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +28,7 @@ final class RegionErrorHandler {
     return regionError.getMessage();
   }
 
-  static void updateCache(RouteCache regions, RegionRoute route, Error regionError) {
+  static void updateCache(LeaderRoutes regions, RegionRoute route, Error regionError) {
     if (!regionError.hasServerIsBusy()) {
       boolean hinted = regionError.hasNotLeader() && regionError.getNotLeader().hasLeader();
       regions.invalidate(route, hinted ? regionError.getNotLeader().getLeader() : null);

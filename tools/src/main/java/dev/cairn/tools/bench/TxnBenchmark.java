@@ -2,7 +2,7 @@ package dev.cairn.tools.bench;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.client.internal.RawKvClient;
+import dev.cairn.client.internal.raw.RawKvClient;
 import dev.cairn.client.txn.TxnClient;
 import java.time.Duration;
 import java.util.ArrayList;

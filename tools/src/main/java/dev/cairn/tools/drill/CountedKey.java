@@ -1,7 +1,7 @@
 package dev.cairn.tools.drill;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.client.internal.RawKvClient;
+import dev.cairn.client.internal.raw.RawKvClient;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,7 @@ package dev.cairn.tools.drill;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.client.internal.RawKvClient;
+import dev.cairn.client.internal.raw.RawKvClient;
 import dev.cairn.tools.io.ErrorLine;
 import java.time.Duration;
 import java.util.ArrayList;

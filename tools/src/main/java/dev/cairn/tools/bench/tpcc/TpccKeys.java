@@ -1,7 +1,7 @@
 package dev.cairn.tools.bench.tpcc;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.client.internal.PrefixRange;
+import dev.cairn.client.routing.PrefixRange;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 

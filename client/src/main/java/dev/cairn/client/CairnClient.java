@@ -1,0 +1,143 @@
+package dev.cairn.client;
+
+import dev.cairn.client.error.ConflictException;
+import dev.cairn.client.error.DeadlockException;
+import dev.cairn.client.error.UnavailableException;
+import dev.cairn.client.internal.AsyncCalls;
+import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.client.internal.RemoteTxnCluster;
+import dev.cairn.client.internal.TxnContext;
+import dev.cairn.client.internal.raw.RawCommands;
+import dev.cairn.client.internal.raw.RawExecutor;
+import dev.cairn.client.internal.raw.RawOptions;
+import dev.cairn.client.policy.BreakerState;
+import dev.cairn.client.policy.RetryPolicy;
+import dev.cairn.client.routing.ClientMetrics;
+import dev.cairn.client.txn.TxnClient;
+import dev.cairn.client.txn.TxnConfig;
+import io.opentelemetry.api.trace.Tracer;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// A connection to a Cairn cluster. Thread-safe: create one, share it, and close it at the end.
+///
+/// ```
+/// try (var client = CairnClient.connect("127.0.0.1:2379")) {
+///   client.raw().put("greeting", "hello");
+///   client.txn().execute(txn -> txn.put("account", "100"));
+/// }
+/// ```
+///
+/// Failed calls throw the unchecked exceptions of [dev.cairn.client.error]. Calls on a closed
+/// client throw [IllegalStateException].
+
+public final class CairnClient implements AutoCloseable {
+  private final ClusterConnection connection;
+  private final RemoteTxnCluster txnCluster;
+  private final AsyncCalls calls;
+  private final RetryPolicy retryPolicy;
+  private final RawKv raw;
+  private final Transactions transactions;
+
+  CairnClient(
+      ClusterConnection connection,
+      Keyspace keyspace,
+      TxnConfig config,
+      RetryPolicy retryPolicy,
+      Tracer tracer) {
+    var router = connection.router();
+    var timeout = config.patience();
+    this.connection = connection;
+    this.retryPolicy = retryPolicy;
+    this.calls = new AsyncCalls(timeout);
+    this.txnCluster = new RemoteTxnCluster(connection, keyspace.safePoint());
+    var executor = new RawExecutor(router, new RawOptions(timeout, router.attemptTimeout(), false));
+    this.raw =
+        new RawKv(new RawCommands(connection, keyspace.raw()), keyspace.raw(), executor, calls);
+    var txnClient = new TxnClient(txnCluster, router, keyspace.txn(), config, tracer);
+    this.transactions =
+        new Transactions(
+            new TxnContext(txnClient, txnCluster, router, keyspace.txn(), timeout, calls));
+  }
+
+  /// Connects with the default settings. Throws `UnavailableException` if PD does not respond.
+  ///
+  /// @param pdAddresses `host:port` of one or more PD members, separated by commas
+  public static CairnClient connect(String pdAddresses) {
+    return builder(pdAddresses).connect();
+  }
+
+  /// Returns a builder for other settings.
+  ///
+  /// @param pdAddresses as for [#connect]
+  public static CairnClientBuilder builder(String pdAddresses) {
+    return new CairnClientBuilder(pdAddresses);
+  }
+
+  /// The operations on raw keys.
+  public RawKv raw() {
+    return raw;
+  }
+
+  /// Transactions and snapshots.
+  public Transactions txn() {
+    return transactions;
+  }
+
+  /// Short for [Transactions#transact].
+  public <T extends @Nullable Object> T transact(Function<KvTransaction, T> body) {
+    return transactions.transact(body);
+  }
+
+  /// Runs `operation`, and again by the [RetryPolicy] of the client if it throws
+  /// [UnavailableException], [ConflictException] or [DeadlockException]. Those mean that the failed
+  /// call had no effect; earlier calls in `operation` are repeated too.
+  public <T extends @Nullable Object> T retry(Supplier<T> operation) {
+    var router = connection.router();
+    var backoff = router.backoff(retryPolicy.backoff());
+    for (int retries = 0; ; retries++) {
+      calls.checkOpen();
+      try {
+        return operation.get();
+      } catch (UnavailableException | ConflictException | DeadlockException e) {
+        if (retries == retryPolicy.maxRetries()) {
+          throw e;
+        }
+        router.metrics().onRetry(ClientMetrics.RetryLevel.OPERATION);
+        txnCluster.pause(backoff.next());
+      }
+    }
+  }
+
+  /// Like [#retry(Supplier)], for an operation without a result.
+  public void retry(Runnable operation) {
+    var unused =
+        retry(() -> {
+          operation.run();
+          return true;
+        });
+  }
+
+  /// The policy for user operations.
+  public RetryPolicy retryPolicy() {
+    return retryPolicy;
+  }
+
+  /// The states of the circuit breakers, by the id of each store that the client has used.
+  public Map<Long, BreakerState> breakerStates() {
+    return connection.stores().breakerStates();
+  }
+
+  /// Waits up to five seconds for committed transactions to release their locks. Then it fails the
+  /// calls in progress, closes the connections and stops the threads. Closing again does nothing.
+  @Override
+  public void close() {
+    if (calls.beginClose()) {
+      txnCluster.close();
+      connection.close();
+      calls.close();
+    }
+  }
+}

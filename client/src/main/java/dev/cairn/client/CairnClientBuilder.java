@@ -1,0 +1,248 @@
+package dev.cairn.client;
+
+import dev.cairn.base.error.CairnException;
+import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.client.internal.ConnectionConfig;
+import dev.cairn.client.internal.MicrometerMetrics;
+import dev.cairn.client.policy.BackoffPolicy;
+import dev.cairn.client.policy.CircuitBreakerPolicy;
+import dev.cairn.client.policy.Durations;
+import dev.cairn.client.policy.RetryPolicy;
+import dev.cairn.client.routing.ClientMetrics;
+import dev.cairn.client.routing.RequestPolicy;
+import dev.cairn.client.txn.TxnConfig;
+import dev.cairn.net.channel.EventLoops;
+import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.tls.Tls;
+import dev.cairn.net.tls.TlsConfig;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.opentelemetry.api.trace.Tracer;
+import io.opentelemetry.api.trace.TracerProvider;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The settings of a [CairnClient]. Invalid ones throw [IllegalArgumentException]. Not thread-safe.
+public final class CairnClientBuilder {
+  private static final String DEFAULT_KEYSPACE = "DEFAULT";
+  private static final int IO_THREADS_MAX = 256;
+
+  private final List<String> endpoints;
+  private Duration timeout = TxnConfig.DEFAULT.patience();
+  private @Nullable Duration connectTimeout;
+  private Duration requestTimeout = RequestPolicy.DEFAULT.attemptTimeout();
+  private Duration lockTtl = TxnConfig.DEFAULT.lockTime();
+  private BackoffPolicy backoff = BackoffPolicy.DEFAULT;
+  private RetryPolicy retryPolicy = RetryPolicy.DEFAULT;
+  private CircuitBreakerPolicy breaker = CircuitBreakerPolicy.DEFAULT;
+  private TlsConfig tls = TlsConfig.NONE;
+  private @Nullable ApiVersion apiVersion;
+  private @Nullable String keyspace;
+  private int ioThreads = Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 4));
+  private @Nullable MeterRegistry registry;
+  private String name = "default";
+  private Tracer tracer = TracerProvider.noop().get("");
+
+  CairnClientBuilder(String pdAddresses) {
+    Objects.requireNonNull(pdAddresses, "pdAddresses is null");
+    this.endpoints = Arrays.stream(pdAddresses.split(",", -1)).map(String::strip).toList();
+    endpoints.forEach(CairnClientBuilder::checkAddress);
+  }
+
+  private static void checkAddress(String address) {
+    try {
+      var parsed = HostPort.parse(address, "the PD address");
+      // gRPC refuses a host that is not valid in a URI.
+      var unused = new URI(null, null, parsed.host(), parsed.port(), null, null, null);
+    } catch (CairnException | URISyntaxException e) {
+      throw new IllegalArgumentException("the PD address \"" + address + "\" is not host:port", e);
+    }
+  }
+
+  /// How long a call may take, including its retries. Default: 20 seconds.
+  public CairnClientBuilder timeout(Duration timeout) {
+    this.timeout = Durations.check("timeout", timeout);
+    return this;
+  }
+
+  /// How long [#connect] waits for PD. Default: the timeout, but from 2 to 10 seconds.
+  public CairnClientBuilder connectTimeout(Duration connectTimeout) {
+    this.connectTimeout = Durations.check("connectTimeout", connectTimeout);
+    return this;
+  }
+
+  /// How long one request waits for a store. Then a read is retried, and a raw write is
+  /// undetermined. Default: 3 seconds.
+  public CairnClientBuilder requestTimeout(Duration requestTimeout) {
+    this.requestTimeout = Durations.check("requestTimeout", requestTimeout);
+    return this;
+  }
+
+  /// How long the locks of a crashed client block others. Default: 3 seconds.
+  public CairnClientBuilder lockTtl(Duration lockTtl) {
+    this.lockTtl = Durations.check("lockTtl", lockTtl);
+    return this;
+  }
+
+  /// The waits between the requests of a call, and between the attempts of `transact`. Default:
+  /// [BackoffPolicy#DEFAULT].
+  public CairnClientBuilder backoff(BackoffPolicy backoff) {
+    this.backoff = Objects.requireNonNull(backoff, "backoff is null");
+    return this;
+  }
+
+  /// How user operations are retried. Default: [RetryPolicy#DEFAULT].
+  public CairnClientBuilder retryPolicy(RetryPolicy retryPolicy) {
+    this.retryPolicy = Objects.requireNonNull(retryPolicy, "retryPolicy is null");
+    return this;
+  }
+
+  /// The circuit breaker of each store. Default: [CircuitBreakerPolicy#DEFAULT].
+  public CairnClientBuilder circuitBreaker(CircuitBreakerPolicy breaker) {
+    this.breaker = Objects.requireNonNull(breaker, "breaker is null");
+    return this;
+  }
+
+  /// Uses TLS without a client certificate.
+  ///
+  /// @param caCertificate the PEM file of the authorities that verify the servers
+  public CairnClientBuilder tls(Path caCertificate) {
+    this.tls = new TlsConfig(absolute(caCertificate), "", "", List.of());
+    return this;
+  }
+
+  /// Uses TLS with a client certificate. All files are PEM, and the key is PKCS #8. They are read
+  /// once, by [#connect].
+  public CairnClientBuilder tls(Path caCertificate, Path certificate, Path privateKey) {
+    this.tls =
+        new TlsConfig(
+            absolute(caCertificate), absolute(certificate), absolute(privateKey), List.of());
+    return this;
+  }
+
+  /// An empty path would otherwise turn TLS off.
+  private static String absolute(Path file) {
+    return Objects.requireNonNull(file, "a TLS file is null").toAbsolutePath().toString();
+  }
+
+  /// The API version of the stores. Default: V1, or V2 if a keyspace is set.
+  public CairnClientBuilder apiVersion(ApiVersion apiVersion) {
+    this.apiVersion = Objects.requireNonNull(apiVersion, "apiVersion is null");
+    return this;
+  }
+
+  /// The keyspace of API V2, which must exist. Default: `DEFAULT`.
+  public CairnClientBuilder keyspace(String keyspace) {
+    if (Objects.requireNonNull(keyspace, "keyspace is null").isEmpty()) {
+      throw new IllegalArgumentException("the keyspace name is empty");
+    }
+    this.keyspace = keyspace;
+    return this;
+  }
+
+  /// The number of network threads. Default: one for every four processors, from 1 to 4.
+  public CairnClientBuilder ioThreads(int ioThreads) {
+    if (ioThreads < 1 || ioThreads > IO_THREADS_MAX) {
+      throw new IllegalArgumentException(
+          "ioThreads must be from 1 to " + IO_THREADS_MAX + ", but is " + ioThreads);
+    }
+    this.ioThreads = ioThreads;
+    return this;
+  }
+
+  /// Publishes metrics. Default: none.
+  public CairnClientBuilder metrics(MeterRegistry registry) {
+    this.registry = Objects.requireNonNull(registry, "registry is null");
+    return this;
+  }
+
+  /// The tag `client` of the metrics. Clients that share a registry need different names. Default:
+  /// `default`.
+  public CairnClientBuilder name(String name) {
+    this.name = Objects.requireNonNull(name, "name is null");
+    return this;
+  }
+
+  /// Records an OpenTelemetry span for each request of a transaction. Default: none.
+  public CairnClientBuilder tracer(Tracer tracer) {
+    this.tracer = Objects.requireNonNull(tracer, "tracer is null");
+    return this;
+  }
+
+  /// Connects to PD. Throws `UnavailableException` if it does not respond, and `RejectedException`
+  /// if the keyspace cannot be used. Stores are contacted on first use.
+  public CairnClient connect() {
+    var keyspaceName = keyspaceName();
+    var connectWithin = connectTimeout();
+    var metrics = registry == null ? ClientMetrics.NONE : new MicrometerMetrics(registry, name);
+    var config =
+        new ConnectionConfig(
+            endpoints,
+            timeout,
+            loadTls(),
+            new RequestPolicy(requestTimeout, backoff),
+            breaker,
+            metrics);
+    var pdTimeout = Collections.max(List.of(timeout, connectWithin));
+    var connection =
+        ClusterConnection.connect(config, pdTimeout, EventLoops.open("cairn-client-io", ioThreads));
+    CairnClient client = null;
+    try {
+      var defaults = TxnConfig.DEFAULT;
+      var txnConfig =
+          new TxnConfig(
+              timeout,
+              lockTtl,
+              defaults.asyncCommitKeysMax(),
+              defaults.onePhase(),
+              defaults.inOrderOfTime());
+      client =
+          new CairnClient(
+              connection,
+              Keyspace.load(connection, keyspaceName, connectWithin),
+              txnConfig,
+              retryPolicy,
+              tracer);
+      return client;
+    } finally {
+      if (client == null) {
+        connection.close();
+      }
+    }
+  }
+
+  private @Nullable String keyspaceName() {
+    if (keyspace != null && apiVersion == ApiVersion.V1) {
+      throw new IllegalArgumentException("a keyspace needs API V2, but the API version is V1");
+    }
+    return keyspace == null && apiVersion == ApiVersion.V2 ? DEFAULT_KEYSPACE : keyspace;
+  }
+
+  /// The first connection of a JVM loads many classes, so a short timeout must not apply to it.
+  private Duration connectTimeout() {
+    return connectTimeout != null
+        ? connectTimeout
+        : Duration.ofMillis(Math.max(2_000, Math.min(10_000, timeout.toMillis())));
+  }
+
+  private Tls loadTls() {
+    for (var endpoint : endpoints) {
+      if (!tls.isOn() && endpoint.toLowerCase(Locale.ROOT).startsWith("https://")) {
+        throw new IllegalArgumentException(
+            "the PD address " + endpoint + " needs TLS; call tls() on the builder");
+      }
+    }
+    try {
+      return Tls.once(tls);
+    } catch (CairnException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,196 @@
+package dev.cairn.client;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.client.internal.TxnContext;
+import dev.cairn.client.routing.ScanCursor;
+import dev.cairn.client.txn.Transaction;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import kvproto.kvrpcpb.KvPair;
+import org.jspecify.annotations.Nullable;
+
+/// A transaction. It sees its own writes, which are buffered in memory and committed atomically.
+/// Not thread-safe: wait for an asynchronous call before making the next. Closing it rolls it back
+/// unless it has been committed.
+///
+/// | operation | optimistic | pessimistic |
+/// |---|---|---|
+/// | `get`, `batchGet` | reads the snapshot | locks the keys and reads their latest values |
+/// | `getForUpdate` | locks the key and reads its latest value | the same |
+/// | `scan` | reads the snapshot | the same |
+/// | `put`, `delete` | conflicts at commit if the key changed after the snapshot | locks the key |
+///
+/// The snapshot is taken at the first read. After a scan, a pessimistic transaction writes unlocked
+/// keys optimistically, so that it cannot overwrite a change that the scan missed.
+///
+/// Snapshot reads allow write skew: two transactions that each read what the other writes may both
+/// commit. Lock the keys to prevent that.
+public final class KvTransaction extends KvReader implements AutoCloseable {
+  private final Transaction transaction;
+  private final boolean isPessimistic;
+
+  /// The current values of the keys that it has locked or written; empty for a missing key.
+  private final Map<ByteString, Optional<ByteString>> ownValues = new HashMap<>();
+
+  private boolean hasScanned;
+  private volatile boolean isFinished;
+  private @Nullable RuntimeException failure;
+
+  KvTransaction(TxnContext context, boolean isPessimistic) {
+    super(context);
+    this.transaction = context.client().begin();
+    this.isPessimistic = isPessimistic;
+  }
+
+  /// The timestamp of its snapshot. Takes the snapshot if that has not happened yet.
+  public long startTimestamp() {
+    return call("timestamp", transaction::startTs);
+  }
+
+  /// Locks a key until the transaction ends, and returns its latest value. Waits for the lock of
+  /// another transaction. A failure, such as `DeadlockException`, rolls the transaction back.
+  public Optional<byte[]> getForUpdate(byte[] key) {
+    return getForUpdate(key(key)).map(ByteString::toByteArray);
+  }
+
+  /// Like [#getForUpdate(byte[])], in UTF-8.
+  public Optional<String> getForUpdate(String key) {
+    return getForUpdate(key(key)).map(value -> Bytes.text(value, "value"));
+  }
+
+  private Optional<ByteString> getForUpdate(ByteString key) {
+    return Optional.ofNullable(call("txn lock", () -> lock(List.of(key))).get(key));
+  }
+
+  /// Sets the value of a key.
+  public void put(byte[] key, byte[] value) {
+    write(key(key), Bytes.of(value, "value"));
+  }
+
+  /// Like [#put(byte[], byte[])], in UTF-8.
+  public void put(String key, String value) {
+    write(key(key), Bytes.of(value, "value"));
+  }
+
+  /// Deletes a key if it exists.
+  public void delete(byte[] key) {
+    write(key(key), null);
+  }
+
+  /// Like [#delete(byte[])], in UTF-8.
+  public void delete(String key) {
+    write(key(key), null);
+  }
+
+  private void write(ByteString key, @Nullable ByteString value) {
+    checkUsable();
+    if (isPessimistic && !hasScanned && !ownValues.containsKey(key)) {
+      var unused = getForUpdate(key);
+    }
+    ownValues.put(key, Optional.ofNullable(value));
+    if (value == null) {
+      transaction.delete(key);
+    } else {
+      transaction.put(key, value);
+    }
+  }
+
+  /// Commits the writes and returns the commit timestamp. The transaction is finished afterwards,
+  /// whatever the result. Only after `UndeterminedException` may a failed commit have taken effect.
+  public long commit() {
+    checkUsable();
+    long timestamp = failOnError(() -> context.call("txn commit", transaction::commitOrThrow));
+    isFinished = true;
+    return timestamp;
+  }
+
+  /// Like [#commit], on a thread of the client.
+  public CompletableFuture<Long> commitAsync() {
+    checkUsable();
+    var commit =
+        context.calls().submit(() -> context.call("txn commit", transaction::commitOrThrow));
+    // From here on a close must not roll it back.
+    isFinished = true;
+    return commit.whenComplete((timestamp, failed) -> transaction.rollback());
+  }
+
+  /// Discards the writes and releases the locks. Does nothing if the transaction is finished.
+  public void rollback() {
+    if (!isFinished) {
+      isFinished = true;
+      transaction.rollback();
+    }
+  }
+
+  /// The same as [#rollback].
+  @Override
+  public void close() {
+    rollback();
+  }
+
+  @Override
+  Map<ByteString, ByteString> read(List<ByteString> keys) {
+    return isPessimistic
+        ? lock(keys)
+        : withOwnValues(keys, transaction.getAll(othersThanOwn(keys)));
+  }
+
+  @Override
+  List<KvPair> read(ScanCursor cursor, int limit) {
+    hasScanned = true;
+    return transaction.scan(cursor.low(), cursor.high(), limit, cursor.isReverse());
+  }
+
+  /// A key that was written without a lock stays unlocked: locking it would skip its conflict
+  /// check.
+  private Map<ByteString, ByteString> lock(List<ByteString> keys) {
+    var unlocked = othersThanOwn(keys);
+    var latest = failOnError(() -> transaction.lockOrThrow(unlocked));
+    unlocked.forEach(key -> ownValues.put(key, Optional.ofNullable(latest.get(key))));
+    return withOwnValues(keys, Map.of());
+  }
+
+  private List<ByteString> othersThanOwn(List<ByteString> keys) {
+    return keys.stream().filter(key -> !ownValues.containsKey(key)).toList();
+  }
+
+  private Map<ByteString, ByteString> withOwnValues(
+      List<ByteString> keys, Map<ByteString, ByteString> others) {
+    var values = new HashMap<>(others);
+    keys.forEach(key ->
+        ownValues.getOrDefault(key, Optional.empty()).ifPresent(value -> values.put(key, value)));
+    return values;
+  }
+
+  private <T> T failOnError(Supplier<T> call) {
+    try {
+      return call.get();
+    } catch (RuntimeException e) {
+      failure = e;
+      rollback();
+      throw e;
+    }
+  }
+
+  /// The exception that ended the transaction, or null.
+  @Nullable RuntimeException failure() {
+    return failure;
+  }
+
+  boolean isFinished() {
+    return isFinished;
+  }
+
+  @Override
+  void checkUsable() {
+    context.calls().checkOpen();
+    if (isFinished) {
+      var reason = failure == null ? "it was committed or rolled back" : failure.getMessage();
+      throw new IllegalStateException("the transaction is finished: " + reason, failure);
+    }
+  }
+}

@@ -1,0 +1,148 @@
+package dev.cairn.client;
+
+import dev.cairn.client.error.ConflictException;
+import dev.cairn.client.error.DeadlockException;
+import dev.cairn.client.internal.TxnContext;
+import dev.cairn.client.policy.Durations;
+import dev.cairn.client.policy.ReadMode;
+import dev.cairn.client.routing.ClientMetrics;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Starts transactions and snapshots. Thread-safe.
+
+public final class Transactions {
+  private static final int LOGICAL_BITS = 18;
+
+  private final TxnContext context;
+
+  /// Not a public API. Applications use [CairnClient#txn].
+  public Transactions(TxnContext context) {
+    this.context = context;
+  }
+
+  /// Not a public API.
+  public TxnContext context() {
+    return context;
+  }
+
+  /// Begins an optimistic transaction, which detects conflicts when it commits.
+  public KvTransaction begin() {
+    context.calls().checkOpen();
+    return new KvTransaction(context, false);
+  }
+
+  /// Begins a pessimistic transaction, which locks the keys that it reads or writes. Use it for
+  /// keys that many transactions change.
+  public KvTransaction beginPessimistic() {
+    context.calls().checkOpen();
+    return new KvTransaction(context, true);
+  }
+
+  /// Runs `body` in an optimistic transaction, commits it and returns the result of `body`.
+  ///
+  /// After a conflict or deadlock it runs `body` again in a new transaction, until the timeout of
+  /// the client has passed. So `body` should have no other effects. Any other exception, including
+  /// an undetermined commit, is thrown without a retry. If `body` throws or calls `rollback`,
+  /// nothing is committed.
+  public <T extends @Nullable Object> T transact(Function<KvTransaction, T> body) {
+    return retryConflicts(this::begin, body);
+  }
+
+  /// Like [#transact], with a pessimistic transaction.
+  public <T extends @Nullable Object> T transactPessimistic(Function<KvTransaction, T> body) {
+    return retryConflicts(this::beginPessimistic, body);
+  }
+
+  /// Like [#transact], on a thread of the client.
+  public <T> CompletableFuture<T> transactAsync(Function<KvTransaction, T> body) {
+    return context.calls().submit(() -> transact(body));
+  }
+
+  /// Like [#transactPessimistic], on a thread of the client.
+  public <T> CompletableFuture<T> transactPessimisticAsync(Function<KvTransaction, T> body) {
+    return context.calls().submit(() -> transactPessimistic(body));
+  }
+
+  /// Like [#transact], for a body without a result.
+  public void execute(Consumer<KvTransaction> body) {
+    var unused = transact(withResult(body));
+  }
+
+  /// Like [#transactPessimistic], for a body without a result.
+  public void executePessimistic(Consumer<KvTransaction> body) {
+    var unused = transactPessimistic(withResult(body));
+  }
+
+  private static Function<KvTransaction, Boolean> withResult(Consumer<KvTransaction> body) {
+    return transaction -> {
+      body.accept(transaction);
+      return true;
+    };
+  }
+
+  private <T extends @Nullable Object> T retryConflicts(
+      Supplier<KvTransaction> begin, Function<KvTransaction, T> body) {
+    var router = context.router();
+    var deadline = router.deadlineIn(context.timeout());
+    var backoff = router.backoff();
+    while (true) {
+      var transaction = begin.get();
+      try (transaction) {
+        T result = body.apply(transaction);
+        commitUnlessFinished(transaction);
+        return result;
+      } catch (ConflictException | DeadlockException e) {
+        var delay = backoff.next();
+        // The conflict of another transaction in `body` says nothing about this one.
+        if (!e.equals(transaction.failure()) || deadline.remaining().compareTo(delay) <= 0) {
+          throw e;
+        }
+        router.metrics().onRetry(ClientMetrics.RetryLevel.TRANSACTION);
+        context.cluster().pause(delay);
+      }
+    }
+  }
+
+  private static void commitUnlessFinished(KvTransaction transaction) {
+    var swallowed = transaction.failure();
+    if (swallowed != null) {
+      throw swallowed;
+    }
+    if (!transaction.isFinished()) {
+      transaction.commit();
+    }
+  }
+
+  /// Returns a new timestamp from PD, greater than that of every earlier commit. Its upper 46 bits
+  /// are Unix milliseconds.
+  public long timestamp() {
+    return context.call("timestamp", context.client()::now);
+  }
+
+  /// Returns a snapshot of everything committed so far.
+  public KvSnapshot snapshot() {
+    return new KvSnapshot(
+        context, context.call("timestamp", () -> context.client().ago(Duration.ZERO)));
+  }
+
+  /// Returns a snapshot at an earlier commit timestamp or result of [#timestamp].
+  public KvSnapshot snapshotAt(long timestamp) {
+    context.calls().checkOpen();
+    if (timestamp >>> LOGICAL_BITS == 0 || timestamp < 0) {
+      throw new IllegalArgumentException(timestamp + " is not a timestamp from PD");
+    }
+    return new KvSnapshot(context, context.client().at(timestamp));
+  }
+
+  /// Returns a snapshot of `staleness` ago that any replica can serve; see [ReadMode#STALE].
+  public KvSnapshot staleSnapshot(Duration staleness) {
+    Durations.check("staleness", staleness);
+    return new KvSnapshot(context, context.call("timestamp", () -> context.client().ago(staleness)))
+        .withReadMode(ReadMode.STALE);
+  }
+}

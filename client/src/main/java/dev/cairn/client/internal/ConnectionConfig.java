@@ -1,0 +1,40 @@
+package dev.cairn.client.internal;
+
+import dev.cairn.client.policy.CircuitBreakerPolicy;
+import dev.cairn.client.routing.ClientMetrics;
+import dev.cairn.client.routing.RequestPolicy;
+import dev.cairn.net.tls.Tls;
+import java.time.Duration;
+import java.util.List;
+
+/// The settings of a [ClusterConnection].
+///
+/// @param endpoints the addresses of PD members
+/// @param timeout how long a call is retried
+/// @param tls the caller closes it
+
+public record ConnectionConfig(
+    List<String> endpoints,
+    Duration timeout,
+    Tls tls,
+    RequestPolicy requests,
+    CircuitBreakerPolicy breaker,
+    ClientMetrics metrics) {
+  /// For commands, benchmarks and drills. They have no circuit breakers, whose open time would
+  /// count as downtime of the cluster.
+  static ConnectionConfig forTools(List<String> endpoints, Duration timeout, Tls tls) {
+    return new ConnectionConfig(
+        endpoints,
+        timeout,
+        tls,
+        RequestPolicy.DEFAULT,
+        CircuitBreakerPolicy.DISABLED,
+        ClientMetrics.NONE);
+  }
+
+  /// Half of the time that the first request of a call gets.
+  Duration failureTimeoutMin() {
+    var attempt = requests.attemptTimeout();
+    return (attempt.compareTo(timeout) < 0 ? attempt : timeout).dividedBy(2);
+  }
+}

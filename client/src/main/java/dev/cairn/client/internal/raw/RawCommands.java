@@ -1,0 +1,288 @@
+package dev.cairn.client.internal.raw;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.base.bytes.Key;
+import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.client.routing.KeyCodec;
+import dev.cairn.client.routing.RegionLocation;
+import dev.cairn.client.routing.Router;
+import dev.cairn.client.routing.ScanCursor;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import kvproto.kvrpcpb.Context;
+import kvproto.kvrpcpb.KvPair;
+import kvproto.kvrpcpb.RawBatchDeleteRequest;
+import kvproto.kvrpcpb.RawBatchGetRequest;
+import kvproto.kvrpcpb.RawBatchPutRequest;
+import kvproto.kvrpcpb.RawCASRequest;
+import kvproto.kvrpcpb.RawCASResponse;
+import kvproto.kvrpcpb.RawDeleteRangeRequest;
+import kvproto.kvrpcpb.RawDeleteRequest;
+import kvproto.kvrpcpb.RawGetKeyTTLRequest;
+import kvproto.kvrpcpb.RawGetRequest;
+import kvproto.kvrpcpb.RawPutRequest;
+import kvproto.kvrpcpb.RawScanRequest;
+import org.jspecify.annotations.Nullable;
+
+/// Creates the raw operations of one key space. All keys are wire keys, and a TTL of 0 means no
+/// expiry. Thread-safe.
+public final class RawCommands {
+  /// The factor by which a scan request shrinks when its response would be too large.
+  private static final int PAGE_DIVISOR = 8;
+
+  private final RawSender sender;
+  private final Router router;
+  private final KeyCodec codec;
+
+  /// Creates operations that run on `cluster`.
+  public RawCommands(ClusterConnection cluster, KeyCodec codec) {
+    this.sender = new RawSender(cluster, codec);
+    this.router = cluster.router();
+    this.codec = codec;
+  }
+
+  private <Q, R> RawCommand<R> single(
+      String name, RawRpc<Q, R> rpc, ByteString key, Function<Context.Builder, Q> request) {
+    return new RawCommand<>(name, call -> sender.send(call, rpc, key, request));
+  }
+
+  private <Q, R> RawCommand<List<R>> batch(
+      String name,
+      RawRpc<Q, R> rpc,
+      List<KvPair> pairs,
+      BiFunction<Context.Builder, List<KvPair>, Q> request) {
+    return new RawCommand<>(
+        name, call -> new RawBatch<>(sender, rpc, request).run(call, pairs, codec, router));
+  }
+
+  private static <T> RawCommand<@Nullable Void> withoutResult(RawCommand<T> command) {
+    return command.<@Nullable Void>map(result -> null);
+  }
+
+  /// Reads the value of a key.
+  public RawCommand<Optional<ByteString>> get(ByteString key) {
+    return single(
+            "get",
+            RawRpc.GET,
+            key,
+            context -> RawGetRequest.newBuilder().setContext(context).setKey(key).build())
+        .map(response ->
+            response.getNotFound() ? Optional.empty() : Optional.of(response.getValue()));
+  }
+
+  /// Reads the remaining TTL of a key.
+  public RawCommand<Optional<Duration>> ttl(ByteString key) {
+    return single(
+            "ttl",
+            RawRpc.GET_TTL,
+            key,
+            context -> RawGetKeyTTLRequest.newBuilder().setContext(context).setKey(key).build())
+        .map(response ->
+            response.getNotFound()
+                ? Optional.empty()
+                : Optional.of(Duration.ofSeconds(response.getTtl())));
+  }
+
+  /// Sets the value of a key.
+  public RawCommand<@Nullable Void> put(ByteString key, ByteString value, long ttlSeconds) {
+    return withoutResult(
+        single(
+            "put",
+            RawRpc.PUT,
+            key,
+            context ->
+                RawPutRequest.newBuilder()
+                    .setContext(context)
+                    .setKey(key)
+                    .setValue(value)
+                    .setTtl(ttlSeconds)
+                    .build()));
+  }
+
+  /// Sets the value of a key if it is `expected`, where null means that the key does not exist.
+  public RawCommand<RawCASResponse> compareAndSwap(
+      ByteString key, @Nullable ByteString expected, ByteString value, long ttlSeconds) {
+    return single(
+        "compare-and-swap",
+        RawRpc.COMPARE_AND_SWAP,
+        key,
+        context ->
+            RawCASRequest.newBuilder()
+                .setContext(context)
+                .setKey(key)
+                .setValue(value)
+                .setPreviousNotExist(expected == null)
+                .setPreviousValue(expected == null ? ByteString.EMPTY : expected)
+                .setTtl(ttlSeconds)
+                .build());
+  }
+
+  /// Deletes a key.
+  public RawCommand<@Nullable Void> delete(ByteString key) {
+    return withoutResult(
+        single(
+            "delete",
+            RawRpc.DELETE,
+            key,
+            context -> RawDeleteRequest.newBuilder().setContext(context).setKey(key).build()));
+  }
+
+  /// Reads the keys that exist, in key order.
+  public RawCommand<List<KvPair>> batchGet(List<ByteString> keys) {
+    return batch(
+            "batch get",
+            RawRpc.BATCH_GET,
+            withoutValues(keys),
+            (context, pairs) ->
+                RawBatchGetRequest.newBuilder()
+                    .setContext(context)
+                    .addAllKeys(keysOf(pairs))
+                    .build())
+        .map(responses ->
+            responses.stream()
+                .flatMap(response -> response.getPairsList().stream())
+                .sorted(
+                    Comparator.comparing(
+                        KvPair::getKey, ByteString.unsignedLexicographicalComparator()))
+                .toList());
+  }
+
+  /// Writes pairs. Not atomic.
+  public RawCommand<@Nullable Void> batchPut(List<KvPair> pairs, long ttlSeconds) {
+    List<Long> ttls = ttlSeconds == 0 ? List.of() : List.of(ttlSeconds);
+    return withoutResult(
+        batch(
+            "batch put",
+            RawRpc.BATCH_PUT,
+            pairs,
+            (context, part) ->
+                RawBatchPutRequest.newBuilder()
+                    .setContext(context)
+                    .addAllPairs(part)
+                    .addAllTtls(ttls)
+                    .build()));
+  }
+
+  /// Deletes keys. Not atomic.
+  public RawCommand<@Nullable Void> batchDelete(List<ByteString> keys) {
+    return withoutResult(
+        batch(
+            "batch delete",
+            RawRpc.BATCH_DELETE,
+            withoutValues(keys),
+            (context, pairs) ->
+                RawBatchDeleteRequest.newBuilder()
+                    .setContext(context)
+                    .addAllKeys(keysOf(pairs))
+                    .build()));
+  }
+
+  private static List<KvPair> withoutValues(List<ByteString> keys) {
+    return keys.stream().map(key -> KvPair.newBuilder().setKey(key).build()).toList();
+  }
+
+  private static List<ByteString> keysOf(List<KvPair> pairs) {
+    return pairs.stream().map(KvPair::getKey).toList();
+  }
+
+  /// Deletes the range of a forward cursor, one Region after the other.
+  public RawCommand<@Nullable Void> deleteRange(ScanCursor range) {
+    return new RawCommand<>("delete range", call -> deleteRange(call, range));
+  }
+
+  private CompletableFuture<@Nullable Void> deleteRange(RawCall call, ScanCursor range) {
+    if (range.isDone()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    var source =
+        new RawSender.RequestSource<RawDeleteRangeRequest>() {
+          @Override
+          public Key lookupKey() {
+            return range.lookupKey();
+          }
+
+          @Override
+          public RawDeleteRangeRequest build(RegionLocation location, Context.Builder context) {
+            return RawDeleteRangeRequest.newBuilder()
+                .setContext(context)
+                .setStartKey(range.low())
+                .setEndKey(range.highWithin(location))
+                .build();
+          }
+        };
+    return sender
+        .send(call, RawRpc.DELETE_RANGE, source)
+        .thenCompose(served -> {
+          range.skipRegion(served.location());
+          return deleteRange(call, range);
+        });
+  }
+
+  /// Reads up to `limit` pairs from the next Region of an unfinished cursor.
+  public RawCommand<ScanPage> scanPage(ScanCursor cursor, int limit, boolean keysOnly) {
+    var source = new PageRequest(cursor, limit, keysOnly);
+    return new RawCommand<>(
+        "scan",
+        call ->
+            sender
+                .send(call, RawRpc.SCAN, source)
+                .thenApply(served ->
+                    new ScanPage(served.location(), served.response().getKvsList(), source.limit)));
+  }
+
+  /// The result of one scan request. It does not move the cursor by itself, because the caller may
+  /// have stopped waiting for it.
+  public record ScanPage(RegionLocation location, List<KvPair> pairs, int limit) {
+    /// Moves the cursor past this page and returns its pairs.
+    public List<KvPair> consume(ScanCursor cursor) {
+      cursor.advance(location, pairs, limit);
+      return pairs;
+    }
+  }
+
+  private static final class PageRequest implements RawSender.RequestSource<RawScanRequest> {
+    private final ScanCursor cursor;
+    private final boolean keysOnly;
+    private int limit;
+
+    PageRequest(ScanCursor cursor, int limit, boolean keysOnly) {
+      this.cursor = cursor;
+      this.limit = limit;
+      this.keysOnly = keysOnly;
+    }
+
+    @Override
+    public Key lookupKey() {
+      return cursor.lookupKey();
+    }
+
+    @Override
+    public @Nullable Key nextLookupKey(RegionLocation found) {
+      return cursor.nextLookupKey(found);
+    }
+
+    @Override
+    public RawScanRequest build(RegionLocation location, Context.Builder context) {
+      return RawScanRequest.newBuilder()
+          .setContext(context)
+          .setStartKey(cursor.startKey(location))
+          .setEndKey(cursor.endKey())
+          .setReverse(cursor.isReverse())
+          .setLimit(limit)
+          .setKeyOnly(keysOnly)
+          .build();
+    }
+
+    @Override
+    public boolean shrink() {
+      boolean canShrink = limit > 1;
+      limit = Math.max(1, limit / PAGE_DIVISOR);
+      return canShrink;
+    }
+  }
+}

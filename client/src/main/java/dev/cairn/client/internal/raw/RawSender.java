@@ -1,0 +1,239 @@
+package dev.cairn.client.internal.raw;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.base.bytes.Key;
+import dev.cairn.client.error.RejectedException;
+import dev.cairn.client.error.UndeterminedException;
+import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.client.internal.transport.Delivery;
+import dev.cairn.client.internal.transport.Futures;
+import dev.cairn.client.routing.ClientMetrics;
+import dev.cairn.client.routing.KeyCodec;
+import dev.cairn.client.routing.RegionLocation;
+import dev.cairn.client.routing.Router;
+import dev.cairn.client.routing.Target;
+import dev.cairn.net.channel.Backoff;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import kvproto.kvrpcpb.Context;
+import org.jspecify.annotations.Nullable;
+
+/// Sends one raw request until its Region serves it. Thread-safe; no method blocks.
+///
+/// A request is retried while it certainly had no effect. A read is also retried after a lost
+/// response; a write then fails with [UndeterminedException].
+final class RawSender {
+  private final ClusterConnection cluster;
+  private final Router router;
+  private final KeyCodec codec;
+
+  RawSender(ClusterConnection cluster, KeyCodec codec) {
+    this.cluster = cluster;
+    this.router = cluster.router();
+    this.codec = codec;
+  }
+
+  /// Builds the request for each attempt. The attempts of one request never overlap.
+  interface RequestSource<Q> {
+    /// The stored key whose Region gets the request.
+    Key lookupKey();
+
+    /// Null if `found` is the right Region; otherwise the key to look up next.
+    default @Nullable Key nextLookupKey(RegionLocation found) {
+      return null;
+    }
+
+    Q build(RegionLocation location, Context.Builder context);
+
+    /// Makes the next request smaller. Returns false if that is impossible.
+    default boolean shrink() {
+      return false;
+    }
+  }
+
+  /// A response, and the Region that served it.
+  record Served<R>(RegionLocation location, R response) {}
+
+  /// Sends a request for one wire key.
+  <Q, R> CompletableFuture<R> send(
+      RawCall call, RawRpc<Q, R> rpc, ByteString key, Function<Context.Builder, Q> request) {
+    var stored = codec.toStored(key);
+    var source =
+        new RequestSource<Q>() {
+          @Override
+          public Key lookupKey() {
+            return stored;
+          }
+
+          @Override
+          public Q build(RegionLocation location, Context.Builder context) {
+            return request.apply(context);
+          }
+        };
+    return send(call, rpc, source).thenApply(Served::response);
+  }
+
+  <Q, R> CompletableFuture<Served<R>> send(
+      RawCall call, RawRpc<Q, R> rpc, RequestSource<Q> source) {
+    var request = new Request<>(call, rpc, source);
+    request.step(request::attempt);
+    return request.result;
+  }
+
+  private final class Request<Q, R> {
+    private final CompletableFuture<Served<R>> result = new CompletableFuture<>();
+    private final RawCall call;
+    private final RawRpc<Q, R> rpc;
+    private final RequestSource<Q> source;
+    private @Nullable Backoff backoff;
+
+    Request(RawCall call, RawRpc<Q, R> rpc, RequestSource<Q> source) {
+      this.call = call;
+      this.rpc = rpc;
+      this.source = source;
+    }
+
+    /// Runs a step; an exception ends the request.
+    @SuppressWarnings("CatchingUnchecked") // the caller gets it through the future
+    void step(Runnable step) {
+      try {
+        step.run();
+      } catch (RuntimeException failure) {
+        fail(failure);
+      }
+    }
+
+    private <T extends @Nullable Object> void then(CompletableFuture<T> future, Consumer<T> next) {
+      var unused =
+          future.whenComplete((value, failure) -> {
+            if (failure == null) {
+              step(() -> next.accept(value));
+            } else {
+              fail(Futures.unchecked(failure));
+            }
+          });
+    }
+
+    private void fail(RuntimeException failure) {
+      call.abort(failure);
+      result.completeExceptionally(failure);
+    }
+
+    void attempt() {
+      call.checkActive();
+      locate(source.lookupKey());
+    }
+
+    private void locate(Key first) {
+      var key = first;
+      for (var location = router.cached(key); location != null; location = router.cached(key)) {
+        var next = source.nextLookupKey(location);
+        if (next == null) {
+          send(location);
+          return;
+        }
+        key = next;
+      }
+      then(cluster.loader().load(key, call.deadline.remaining()), this::onLoaded);
+    }
+
+    private void onLoaded(Optional<RegionLocation> found) {
+      call.checkActive();
+      if (found.isEmpty()) {
+        call.deadline.recordError("PD knows no Region for the key yet");
+        retry();
+        return;
+      }
+      var next = source.nextLookupKey(found.get());
+      if (next == null) {
+        send(router.requireAvailable(found.get()));
+      } else {
+        locate(next);
+      }
+    }
+
+    private void send(RegionLocation location) {
+      var target = router.leader(location);
+      var request = source.build(location, target.context(codec));
+      if (rpc.isWrite()) {
+        call.beforeWrite();
+      }
+      var timeout = call.deadline.remainingAtMost(call.options.attemptTimeout());
+      then(
+          cluster.transport().send(target.store(), rpc.method(), request, timeout),
+          delivery -> onDelivery(target, delivery));
+    }
+
+    private void onDelivery(Target target, Delivery<R> delivery) {
+      var response = delivery.response();
+      var outcome =
+          switch (delivery.outcome()) {
+            case RESPONDED ->
+                router.onResponse(
+                    target, rpc.regionErrorOf(Objects.requireNonNull(response)), call.deadline);
+            case NOT_SENT -> router.onNotSent(target, call.deadline);
+            case NO_RESPONSE -> router.onNoResponse(target, call.deadline);
+            case REJECTED -> throw rejected(delivery.reason());
+          };
+      switch (outcome) {
+        case SERVED -> onServed(target, Objects.requireNonNull(response));
+        case NOT_EXECUTED -> {
+          onNotApplied();
+          retry();
+        }
+        case TOO_LARGE -> onTooLarge();
+        case UNDETERMINED -> onUndetermined();
+      }
+    }
+
+    private void onServed(Target target, R response) {
+      var error = rpc.error().apply(response);
+      if (!error.isEmpty()) {
+        throw rejected(error);
+      }
+      result.complete(new Served<>(target.location(), response));
+    }
+
+    private void onTooLarge() {
+      if (!source.shrink()) {
+        throw rejected(call.deadline.lastError());
+      }
+      onNotApplied();
+      attempt();
+    }
+
+    private void onUndetermined() {
+      if (rpc.isWrite() && !call.options.retriesWrites()) {
+        throw new UndeterminedException(
+            "the " + call.name + " may or may not have been applied: " + call.deadline.lastError(),
+            null);
+      }
+      retry();
+    }
+
+    private RejectedException rejected(String reason) {
+      onNotApplied();
+      return new RejectedException(call.name + ": " + reason, null);
+    }
+
+    private void onNotApplied() {
+      if (rpc.isWrite()) {
+        call.onWriteNotApplied();
+      }
+    }
+
+    private void retry() {
+      call.checkActive();
+      if (backoff == null) {
+        backoff = router.backoff();
+      }
+      router.metrics().onRetry(ClientMetrics.RetryLevel.REQUEST);
+      then(
+          cluster.timers().after(call.deadline.remainingAtMost(backoff.next())),
+          fired -> attempt());
+    }
+  }
+}

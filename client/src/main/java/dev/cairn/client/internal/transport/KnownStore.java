@@ -1,0 +1,119 @@
+package dev.cairn.client.internal.transport;
+
+import dev.cairn.base.env.Clock;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.client.policy.BreakerState;
+import dev.cairn.client.policy.CircuitBreakerPolicy;
+import dev.cairn.client.routing.ClientMetrics;
+import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.placement.PdClient;
+import dev.cairn.net.placement.StoreLookup;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The address and health of one store. Thread-safe.
+
+final class KnownStore {
+  private static final Logger LOG = LoggerFactory.getLogger(KnownStore.class);
+  private static final long REFRESH_INTERVAL_NANOS = 200_000_000;
+
+  private final long id;
+  private final PdClient pd;
+  private final Clock clock;
+  private final ClientMetrics metrics;
+  private final StoreBreaker breaker;
+  private final Runnable onRemoved;
+  private volatile @Nullable String address;
+  private volatile boolean isRemoved;
+  private volatile String lastFailure = "";
+  private @Nullable CompletableFuture<String> lookup;
+  private long lookupNanos;
+
+  /// `onRemoved` runs when PD reports that the store is not in the cluster.
+  KnownStore(
+      long id,
+      PdClient pd,
+      Clock clock,
+      CircuitBreakerPolicy policy,
+      ClientMetrics metrics,
+      Runnable onRemoved) {
+    this.id = id;
+    this.pd = pd;
+    this.clock = clock;
+    this.metrics = metrics;
+    this.breaker = new StoreBreaker(policy, this::onTransition);
+    this.onRemoved = onRemoved;
+  }
+
+  private void onTransition(BreakerState state) {
+    metrics.onBreakerTransition(id, state);
+    if (state == BreakerState.OPEN) {
+      LOG.warn("circuit breaker opened; no request is sent until a probe succeeds: {}", describe());
+    } else if (state == BreakerState.CLOSED) {
+      LOG.info("circuit breaker closed: {}", describe());
+    }
+  }
+
+  boolean isRemoved() {
+    return isRemoved;
+  }
+
+  StoreBreaker breaker() {
+    return breaker;
+  }
+
+  /// The last address from PD, which stays in use while PD is down. Null if there is none.
+  @Nullable String address() {
+    return address;
+  }
+
+  /// Asks PD for the address, unless that has just been done.
+  synchronized CompletableFuture<String> lookUp() {
+    long now = clock.monotonicNanos();
+    if (lookup == null || (lookup.isDone() && now - lookupNanos >= REFRESH_INTERVAL_NANOS)) {
+      lookupNanos = now;
+      lookup = pd.store(id).thenApply(this::onLookup);
+    }
+    return lookup;
+  }
+
+  private String onLookup(StoreLookup result) {
+    if (result instanceof StoreLookup.Found found) {
+      var current = found.store().getAddress();
+      // Fails the lookup for an address that no channel could use.
+      var unused = HostPort.parse(current, "the address of store " + id);
+      address = current;
+      return current;
+    }
+    address = null;
+    isRemoved = true;
+    onRemoved.run();
+    var reason =
+        result instanceof StoreLookup.Tombstone ? " was removed" : " is not registered with PD";
+    throw new CairnException(ErrorCode.REQUEST_FAILED, "store " + id + reason);
+  }
+
+  /// Records a failure, which may mean that the store has moved.
+  void recordFailure(String reason) {
+    lastFailure = reason;
+    var unused = lookUp();
+  }
+
+  void clearFailure() {
+    if (!lastFailure.isEmpty()) {
+      lastFailure = "";
+    }
+  }
+
+  String describe() {
+    var at = address;
+    var failure = lastFailure;
+    return "store "
+        + id
+        + (at == null ? "" : " at " + at)
+        + (failure.isEmpty() ? "" : " (" + failure + ")");
+  }
+}

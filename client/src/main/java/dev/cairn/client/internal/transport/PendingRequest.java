@@ -1,0 +1,74 @@
+package dev.cairn.client.internal.transport;
+
+import dev.cairn.client.internal.transport.Delivery.Outcome;
+import io.grpc.MethodDescriptor;
+import java.util.concurrent.CompletableFuture;
+import kvproto.tikvpb.BatchCommandsRequest.Request;
+import kvproto.tikvpb.BatchCommandsResponse.Response;
+import org.jspecify.annotations.Nullable;
+
+/// A request that has no result yet. After its creation it is confined to the loop of its
+/// connection.
+///
+/// @param <Q> the request type
+/// @param <R> the response type
+final class PendingRequest<Q, R> {
+  /// Larger requests get their own RPC. They would delay the others, and one that exceeds the
+  /// message size limit of the store would end the stream.
+  private static final int BATCHED_BYTES_MAX = 256 << 10;
+
+  final CompletableFuture<Delivery<R>> result = new CompletableFuture<>();
+  final MethodDescriptor<Q, R> method;
+  final Q request;
+  final long permit;
+  final long timeoutNanos;
+  final long deadlineNanos;
+
+  /// Null for a request that gets its own RPC.
+  final @Nullable Request envelope;
+
+  private final @Nullable BatchCommand<Q, R> command;
+
+  long id;
+  boolean isSent;
+
+  /// The RPC of its own, once started.
+  @Nullable UnaryCall<Q, R> call;
+
+  PendingRequest(
+      MethodDescriptor<Q, R> method, Q request, long permit, long timeoutNanos, long nowNanos) {
+    this.method = method;
+    this.request = request;
+    this.permit = permit;
+    this.timeoutNanos = timeoutNanos;
+    this.deadlineNanos = nowNanos + timeoutNanos;
+    this.command = BatchCommand.of(method);
+    var wrapped = command == null ? null : command.wrap(request);
+    this.envelope =
+        wrapped != null && wrapped.getSerializedSize() <= BATCHED_BYTES_MAX ? wrapped : null;
+  }
+
+  boolean isRaw() {
+    return command != null && command.isRaw();
+  }
+
+  void complete(Response response) {
+    // A store sends an empty response after an internal error. Its default values would pass for a
+    // success.
+    if (command == null
+        || envelope == null
+        || response.getCmdCase().getNumber() != envelope.getCmdCase().getNumber()) {
+      fail("the store sent an empty response; see its log");
+    } else {
+      result.complete(Delivery.of(command.getter().apply(response)));
+    }
+  }
+
+  void fail(String reason) {
+    result.complete(Delivery.failed(isSent ? Outcome.NO_RESPONSE : Outcome.NOT_SENT, reason));
+  }
+
+  void reject(String reason) {
+    result.complete(Delivery.failed(Outcome.REJECTED, reason));
+  }
+}

@@ -1,0 +1,110 @@
+package dev.cairn.client.internal.transport;
+
+import dev.cairn.client.policy.BreakerState;
+import dev.cairn.client.policy.CircuitBreakerPolicy;
+import io.github.resilience4j.circuitbreaker.CircuitBreaker;
+import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
+import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig.SlidingWindowType;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The circuit breaker of one store. Thread-safe.
+///
+/// A permit is valid only in the state that issued it. Otherwise the late result of an old request
+/// would count as that of the probe.
+final class StoreBreaker {
+  /// The permit of a refused request.
+  static final long REFUSED = -1;
+
+  /// Null if disabled.
+  private final @Nullable CircuitBreaker breaker;
+
+  /// Counts state changes; a permit is its value.
+  private final AtomicLong generation = new AtomicLong();
+
+  StoreBreaker(CircuitBreakerPolicy policy, Consumer<BreakerState> onTransition) {
+    if (policy.openDuration().isZero()) {
+      breaker = null;
+      return;
+    }
+    int window = policy.toleratedFailures() + 1;
+    var config =
+        CircuitBreakerConfig.custom()
+            .slidingWindow(window, window, SlidingWindowType.COUNT_BASED)
+            .failureRateThreshold(100)
+            .waitDurationInOpenState(policy.openDuration())
+            .permittedNumberOfCallsInHalfOpenState(1)
+            .build();
+    breaker = CircuitBreaker.of("store", config);
+    breaker
+        .getEventPublisher()
+        .onStateTransition(event -> {
+          generation.incrementAndGet();
+          onTransition.accept(convert(event.getStateTransition().getToState()));
+        });
+  }
+
+  /// Returns a permit or [#REFUSED]. Pass a permit to exactly one of [#onSuccess], [#onFailure] and
+  /// [#release].
+  long tryAcquire() {
+    long permit = generation.get();
+    if (breaker == null || breaker.getState() == CircuitBreaker.State.CLOSED) {
+      return permit;
+    }
+    synchronized (this) {
+      return breaker.tryAcquirePermission() ? generation.get() : REFUSED;
+    }
+  }
+
+  /// Whether a request would be admitted now. This also ends the open state when its time is up.
+  boolean admits() {
+    if (breaker == null || breaker.getState() == CircuitBreaker.State.CLOSED) {
+      return true;
+    }
+    synchronized (this) {
+      boolean admitted = breaker.tryAcquirePermission();
+      if (admitted) {
+        breaker.releasePermission();
+      }
+      return admitted;
+    }
+  }
+
+  BreakerState state() {
+    var unused = admits();
+    return breaker == null ? BreakerState.CLOSED : convert(breaker.getState());
+  }
+
+  synchronized void onSuccess(long permit) {
+    if (breaker != null && permit == generation.get()) {
+      breaker.onSuccess(0, TimeUnit.NANOSECONDS);
+    }
+  }
+
+  /// Returns whether the failure was counted.
+  synchronized boolean onFailure(long permit) {
+    if (breaker == null || permit != generation.get()) {
+      return false;
+    }
+    breaker.onError(0, TimeUnit.NANOSECONDS, new IOException("the store did not respond"));
+    return true;
+  }
+
+  /// Returns the permit of a request whose result says nothing about the store.
+  synchronized void release(long permit) {
+    if (breaker != null && permit == generation.get()) {
+      breaker.releasePermission();
+    }
+  }
+
+  private static BreakerState convert(CircuitBreaker.State state) {
+    return switch (state) {
+      case OPEN, FORCED_OPEN -> BreakerState.OPEN;
+      case HALF_OPEN -> BreakerState.HALF_OPEN;
+      case CLOSED, DISABLED, METRICS_ONLY -> BreakerState.CLOSED;
+    };
+  }
+}

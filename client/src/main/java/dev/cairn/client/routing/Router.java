@@ -1,0 +1,253 @@
+package dev.cairn.client.routing;
+
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.env.Clock;
+import dev.cairn.base.env.Dice;
+import dev.cairn.client.error.UnavailableException;
+import dev.cairn.client.policy.BackoffPolicy;
+import dev.cairn.client.policy.ReadMode;
+import dev.cairn.client.routing.Attempt.Outcome;
+import dev.cairn.net.channel.Backoff;
+import java.time.Duration;
+import kvproto.errorpb.Error;
+import kvproto.metapb.Peer;
+import kvproto.metapb.Region;
+import org.jspecify.annotations.Nullable;
+
+/// Chooses the peer for each request, and updates the Region cache from the result. Thread-safe.
+///
+/// | result of a request | cache | next request goes to |
+/// |---|---|---|
+/// | NotLeader | takes the leader that it names | that leader, or a random peer |
+/// | EpochNotMatch | takes the Regions that it lists | a random peer of the new Region |
+/// | a temporary error, such as ServerIsBusy | unchanged | the same peer |
+/// | any other Region error | drops the Region | the leader according to PD |
+/// | no response from the leader | forgets the leader | a random peer |
+/// | no response from a random peer | drops the Region | the leader according to PD |
+/// | a failed replica read | unchanged | the leader |
+///
+/// Random choices avoid stores whose circuit breaker is open.
+public final class Router {
+  private static final Peer UNKNOWN_LEADER = Peer.getDefaultInstance();
+
+  private final RegionCache cache = new RegionCache();
+  private final Clock clock;
+  private final Dice random;
+  private final RequestPolicy policy;
+  private final StoreHealth stores;
+  private final ClientMetrics metrics;
+
+  /// Creates a router with the default policy and without circuit breakers or metrics.
+  public Router(Clock clock, Dice random) {
+    this(clock, random, RequestPolicy.DEFAULT, StoreHealth.UNKNOWN, ClientMetrics.NONE);
+  }
+
+  /// Creates a router with an empty cache.
+  public Router(
+      Clock clock, Dice random, RequestPolicy policy, StoreHealth stores, ClientMetrics metrics) {
+    this.clock = clock;
+    this.random = random;
+    this.policy = policy;
+    this.stores = stores;
+    this.metrics = metrics;
+  }
+
+  /// The clock of the client.
+  public Clock clock() {
+    return clock;
+  }
+
+  /// The random source of the client.
+  public Dice random() {
+    return random;
+  }
+
+  /// The metrics of the client.
+  public ClientMetrics metrics() {
+    return metrics;
+  }
+
+  /// How long one request waits for its response.
+  public Duration attemptTimeout() {
+    return policy.attemptTimeout();
+  }
+
+  /// Starts a call.
+  public CallDeadline deadlineIn(Duration timeout) {
+    return new CallDeadline(timeout, clock);
+  }
+
+  /// The waits between the attempts of one request.
+  public Backoff backoff() {
+    return backoff(policy.backoff());
+  }
+
+  /// The waits of another policy.
+  public Backoff backoff(BackoffPolicy delays) {
+    return new Backoff(delays.initialDelay(), delays.maxDelay(), random);
+  }
+
+  /// The cached Region of a stored key. Null if PD must be asked, which includes a Region without
+  /// an available peer: it may have moved.
+  public @Nullable RegionLocation cached(Key stored) {
+    var location = cache.find(stored);
+    return location != null && hasAvailablePeer(location) ? location : null;
+  }
+
+  /// Caches a Region that PD returned. A leader with store id 0 is unknown.
+  public RegionLocation update(Region region, Peer leader) {
+    var location = RegionLocation.of(region, leader);
+    cache.put(location);
+    return location;
+  }
+
+  /// Drops a Region from the cache.
+  public void invalidate(RegionLocation location) {
+    cache.remove(location);
+  }
+
+  /// Sets the leader of a cached Region.
+  public void updateLeader(RegionLocation location, Peer leader) {
+    cache.updateLeader(location, leader);
+  }
+
+  /// Throws [UnavailableException] if the circuit breakers of all peers are open.
+  public RegionLocation requireAvailable(RegionLocation location) {
+    if (hasAvailablePeer(location)) {
+      return location;
+    }
+    var peers =
+        location.region().getPeersList().stream()
+            .map(peer -> stores.describe(peer.getStoreId()))
+            .toList();
+    throw new UnavailableException(
+        "the circuit breakers of all replicas of Region "
+            + location.region().getId()
+            + " are open: "
+            + String.join("; ", peers),
+        null);
+  }
+
+  private boolean hasAvailablePeer(RegionLocation location) {
+    return (location.hasLeader() && isAvailable(location.leader()))
+        || location.region().getPeersList().stream().anyMatch(this::isAvailable);
+  }
+
+  private boolean isAvailable(Peer peer) {
+    return stores.isAvailable(peer.getStoreId());
+  }
+
+  /// The leader, or a random peer if the leader is unknown.
+  public Target leader(RegionLocation location) {
+    var peer = location.hasLeader() ? location.leader() : randomPeer(location, UNKNOWN_LEADER);
+    return new Target(location, peer, ReadMode.LEADER);
+  }
+
+  /// The peer for the next attempt of a read.
+  public Target replica(RegionLocation location, ReadMode mode, CallDeadline call) {
+    if (mode == ReadMode.LEADER || call.prefersLeader()) {
+      return leader(location);
+    }
+    var avoided = mode == ReadMode.FOLLOWER ? location.leader() : UNKNOWN_LEADER;
+    return new Target(location, randomPeer(location, avoided), mode);
+  }
+
+  private Peer randomPeer(RegionLocation location, Peer avoided) {
+    var all = location.region().getPeersList();
+    var available = all.stream().filter(this::isAvailable).toList();
+    var preferred = available.stream().filter(peer -> peer.getId() != avoided.getId()).toList();
+    var choices = preferred.isEmpty() ? available : preferred;
+    var peers = choices.isEmpty() ? all : choices;
+    return peers.get(random.nextInt(peers.size()));
+  }
+
+  /// Handles a response; `error` is its Region error, or null.
+  public Outcome onResponse(Target target, @Nullable Error error, CallDeadline call) {
+    var location = target.location();
+    boolean isReplicaRead = target.mode() != ReadMode.LEADER;
+    if (error == null) {
+      if (!isReplicaRead && !location.hasLeader()) {
+        cache.updateLeader(location, target.peer());
+      }
+      return Outcome.SERVED;
+    }
+    recordFailure(
+        target,
+        reasonOf(error),
+        "store " + target.store() + " returned: " + error.getMessage(),
+        call);
+    if (error.hasStoreNotMatch()) {
+      stores.onWrongAddress(target.store());
+    }
+    if (error.hasEpochNotMatch()) {
+      cache.remove(location);
+      error
+          .getEpochNotMatch()
+          .getCurrentRegionsList()
+          .forEach(region -> update(region, UNKNOWN_LEADER));
+    } else if (error.hasNotLeader()) {
+      if (!isReplicaRead) {
+        cache.updateLeader(location, error.getNotLeader().getLeader());
+      }
+    } else if (!isTemporary(error)) {
+      cache.remove(location);
+    }
+    if (error.hasRaftEntryTooLarge()) {
+      return Outcome.TOO_LARGE;
+    }
+    return error.hasUndeterminedResult() ? Outcome.UNDETERMINED : Outcome.NOT_EXECUTED;
+  }
+
+  /// Handles a request that never left the client.
+  public Outcome onNotSent(Target target, CallDeadline call) {
+    onSendFailure(target, "not_sent", " is unreachable", call);
+    return Outcome.NOT_EXECUTED;
+  }
+
+  /// Handles a request that was sent but got no response.
+  public Outcome onNoResponse(Target target, CallDeadline call) {
+    onSendFailure(target, "no_response", " did not respond", call);
+    return Outcome.UNDETERMINED;
+  }
+
+  private void onSendFailure(Target target, String reason, String text, CallDeadline call) {
+    recordFailure(target, reason, stores.describe(target.store()) + text, call);
+    if (target.mode() != ReadMode.LEADER) {
+      return;
+    }
+    if (target.location().hasLeader()) {
+      cache.updateLeader(target.location(), UNKNOWN_LEADER);
+    } else {
+      cache.remove(target.location());
+    }
+  }
+
+  private void recordFailure(Target target, String reason, String message, CallDeadline call) {
+    metrics.onRequestFailure(reason);
+    call.recordError(message);
+    call.setPrefersLeader(target.mode() != ReadMode.LEADER);
+  }
+
+  private static String reasonOf(Error error) {
+    if (error.hasNotLeader()) {
+      return "not_leader";
+    } else if (error.hasEpochNotMatch()) {
+      return "epoch_not_match";
+    } else if (error.hasDataIsNotReady()) {
+      return "data_is_not_ready";
+    }
+    return error.hasServerIsBusy() ? "server_is_busy" : "other_region_error";
+  }
+
+  /// Whether the cached location is still valid.
+  private static boolean isTemporary(Error error) {
+    return error.hasServerIsBusy()
+        || error.hasStaleCommand()
+        || error.hasUndeterminedResult()
+        || error.hasReadIndexNotReady()
+        || error.hasDataIsNotReady()
+        || error.hasMaxTimestampNotSynced()
+        || error.hasDiskFull()
+        || error.hasRaftEntryTooLarge();
+  }
+}

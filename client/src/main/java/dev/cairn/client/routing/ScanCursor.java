@@ -1,0 +1,144 @@
+package dev.cairn.client.routing;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.base.bytes.Key;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import kvproto.kvrpcpb.KvPair;
+import org.jspecify.annotations.Nullable;
+
+/// The part of a range of wire keys that a scan has not covered yet. Not thread-safe.
+
+public final class ScanCursor {
+  private static final Comparator<ByteString> ORDER =
+      ByteString.unsignedLexicographicalComparator();
+  private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+  private static final int LOOKUP_PADDING_BYTES = 16;
+
+  private final KeyCodec codec;
+  private final boolean reverse;
+  private ByteString low;
+  private ByteString high;
+
+  /// Where a reverse scan continues. Less than the stored form of `high` after an undecodable
+  /// bound.
+  private Key storedHigh;
+
+  private boolean exhausted;
+
+  /// Covers `low` (inclusive) to `high` (exclusive; empty for unbounded).
+  public ScanCursor(KeyCodec codec, ByteString low, ByteString high, boolean reverse) {
+    this.codec = codec;
+    this.reverse = reverse;
+    this.low = low;
+    this.high = high;
+    this.storedHigh = high.isEmpty() ? Key.EMPTY : codec.toStored(high);
+  }
+
+  /// Whether the scan goes from high keys to low ones.
+  public boolean isReverse() {
+    return reverse;
+  }
+
+  /// The inclusive lower bound.
+  public ByteString low() {
+    return low;
+  }
+
+  /// The exclusive upper bound; empty for none.
+  public ByteString high() {
+    return high;
+  }
+
+  /// Whether the whole range is covered.
+  public boolean isDone() {
+    return exhausted || (!high.isEmpty() && ORDER.compare(low, high) >= 0);
+  }
+
+  /// The stored key to look up for the next Region. Pass its Region to [#nextLookupKey].
+  public Key lookupKey() {
+    if (!reverse) {
+      return codec.toStored(low);
+    }
+    // PD cannot look up the last key before a bound, so this starts near it.
+    byte[] bound = storedHigh.bytes();
+    int last = bound.length - 1;
+    if (last >= 0 && bound[last] == 0) {
+      return Key.of(Arrays.copyOf(bound, last));
+    }
+    byte[] before = Arrays.copyOf(bound, bound.length + LOOKUP_PADDING_BYTES);
+    Arrays.fill(before, bound.length, before.length, (byte) 0xFF);
+    if (last >= 0) {
+      before[last]--;
+    }
+    return Key.of(before);
+  }
+
+  /// Null if `found` is the next Region to scan; otherwise the key to look up next.
+  public @Nullable Key nextLookupKey(RegionLocation found) {
+    var end = found.range().end();
+    boolean isTooEarly =
+        reverse && !end.isEmpty() && (storedHigh.isEmpty() || end.compareTo(storedHigh) < 0);
+    return isTooEarly ? end : null;
+  }
+
+  /// The `start_key` of a scan request to this Region.
+  public ByteString startKey(RegionLocation location) {
+    if (!reverse) {
+      return low;
+    }
+    // A store refuses a start beyond its Region, and takes an empty one for the end of the Region.
+    var end = location.range().end();
+    return !end.isEmpty() && codec.toStored(high).compareTo(end) > 0 ? ByteString.EMPTY : high;
+  }
+
+  /// The `end_key` of a scan request.
+  public ByteString endKey() {
+    return reverse ? low : high;
+  }
+
+  /// The upper bound of the part that lies in this Region. For forward cursors.
+  public ByteString highWithin(RegionLocation location) {
+    var end = location.range().end();
+    boolean isLast = end.isEmpty() || (!high.isEmpty() && end.compareTo(storedHigh) >= 0);
+    return isLast ? high : codec.firstFrom(end);
+  }
+
+  /// Moves past the result of a scan request with this limit. A short result ends the Region.
+  public void advance(RegionLocation location, List<KvPair> pairs, int limit) {
+    if (pairs.size() < limit) {
+      skipRegion(location);
+    } else {
+      skipThrough(pairs.get(pairs.size() - 1).getKey());
+    }
+  }
+
+  /// Moves past `key`.
+  public void skipThrough(ByteString key) {
+    if (reverse) {
+      exhausted = key.isEmpty();
+      high = key;
+      storedHigh = codec.toStored(key);
+    } else {
+      low = key.concat(ZERO);
+    }
+  }
+
+  /// Moves past the rest of this Region.
+  public void skipRegion(RegionLocation location) {
+    if (reverse) {
+      storedHigh = location.range().start();
+      exhausted = storedHigh.compareTo(codec.toStored(low)) <= 0;
+      high = codec.firstFrom(storedHigh);
+    } else {
+      exhausted = location.range().end().isEmpty();
+      low = codec.firstFrom(location.range().end());
+    }
+  }
+
+  /// Ends the scan.
+  public void finish() {
+    exhausted = true;
+  }
+}

@@ -1,0 +1,30 @@
+package dev.cairn.client.routing;
+
+import dev.cairn.client.policy.ReadMode;
+import kvproto.kvrpcpb.Context;
+import kvproto.metapb.Peer;
+
+/// The peer that one request goes to.
+///
+/// @param mode `LEADER` unless the request is a replica read
+public record Target(RegionLocation location, Peer peer, ReadMode mode) {
+  /// The id of the store of the peer.
+  public long store() {
+    return peer.getStoreId();
+  }
+
+  /// The context of the request.
+  public Context.Builder context(KeyCodec codec) {
+    var context =
+        codec
+            .newContext()
+            .setRegionId(location.region().getId())
+            .setRegionEpoch(location.region().getRegionEpoch())
+            .setPeer(peer);
+    return switch (mode) {
+      case LEADER -> context;
+      case FOLLOWER -> context.setReplicaRead(true);
+      case STALE -> context.setStaleRead(true);
+    };
+  }
+}
