@@ -1,0 +1,16 @@
+package dev.cairn.client.saga;
+
+import dev.cairn.client.Transactions;
+import dev.cairn.client.policy.RetryPolicy;
+import dev.cairn.client.saga.store.RunRecord;
+import dev.cairn.client.saga.store.RunStore;
+import java.time.Duration;
+
+/// What the runs of one coordinator share.
+record CoordinatorContext(
+    Transactions txn, RunStore store, Barrier barrier, Duration lease, RetryPolicy retryPolicy) {
+  /// The time by PD's clock.
+  long nowMillis() {
+    return RunRecord.millis(txn.timestamp());
+  }
+}

@@ -1,0 +1,133 @@
+package dev.cairn.client.saga.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.cairn.client.KeyValue;
+import dev.cairn.client.KvReader;
+import dev.cairn.client.KvTransaction;
+import dev.cairn.client.Range;
+import dev.cairn.client.Transactions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/// The records of one type, each under the prefix followed by its name.
+///
+/// @param <T> the type of the records
+public final class KeySpace<T> {
+  private static final int DELETE_BATCH_KEYS = 64;
+
+  private final String prefix;
+  private final Function<T, byte[]> encoder;
+  private final BiFunction<String, byte[], T> decoder;
+
+  private KeySpace(
+      String prefix, Function<T, byte[]> encoder, BiFunction<String, byte[], T> decoder) {
+    this.prefix = prefix;
+    this.encoder = encoder;
+    this.decoder = decoder;
+  }
+
+  /// The runs under `root`, by id.
+  public static KeySpace<RunRecord> runs(String root) {
+    var prefix = root + "run/";
+    return new KeySpace<>(
+        prefix,
+        RecordFormat::encode,
+        (id, value) -> RecordFormat.decodeRun(prefix + id, id, value));
+  }
+
+  /// The leases under `root`, by run id. Exactly the unfinished runs have one.
+  static KeySpace<Lease> leases(String root) {
+    var prefix = root + "lease/";
+    return new KeySpace<>(
+        prefix, RecordFormat::encode, (id, value) -> RecordFormat.decodeLease(prefix + id, value));
+  }
+
+  /// The barrier records under `root`, by idempotency key.
+  public static KeySpace<BarrierRecord> barriers(String root) {
+    var prefix = root + "barrier/";
+    return new KeySpace<>(
+        prefix,
+        RecordFormat::encode,
+        (key, value) -> RecordFormat.decodeBarrier(prefix + key, value));
+  }
+
+  /// Reads a record.
+  public Optional<T> get(KvReader reader, String name) {
+    return reader.get(key(name)).map(value -> decoder.apply(name, value));
+  }
+
+  /// Writes a record.
+  public void put(KvTransaction transaction, String name, T record) {
+    transaction.put(key(name), encoder.apply(record));
+  }
+
+  /// Deletes a record.
+  public void delete(KvTransaction transaction, String name) {
+    transaction.delete(key(name));
+  }
+
+  /// The names of the records that match. Unreadable records match if `orUnreadable` is set.
+  List<String> find(KvReader reader, Predicate<T> filter, boolean orUnreadable) {
+    var names = new ArrayList<String>();
+    for (var pair : reader.scan(Range.prefix(prefix))) {
+      var name = nameOf(pair);
+      if (matches(name, pair.value(), filter, orUnreadable)) {
+        names.add(name);
+      }
+    }
+    return names;
+  }
+
+  /// Deletes the readable records that match, in small transactions, and returns their number.
+  public long deleteIf(Transactions txn, Predicate<T> filter) {
+    long deleted = 0;
+    var rest = Range.prefix(prefix);
+    // The prefix ends with '/', and '0' is the next character.
+    var end = prefix.substring(0, prefix.length() - 1) + '0';
+    while (true) {
+      var page = txn.snapshot().scan(rest).limit(DELETE_BATCH_KEYS).toList();
+      if (page.isEmpty()) {
+        return deleted;
+      }
+      var names =
+          page.stream()
+              .filter(pair -> matches(nameOf(pair), pair.value(), filter, false))
+              .map(this::nameOf)
+              .toList();
+      deleted += txn.transact(transaction -> deleteIf(transaction, names, filter));
+      rest = Range.of(page.get(page.size() - 1).keyString() + '\0', end);
+    }
+  }
+
+  private int deleteIf(KvTransaction transaction, List<String> names, Predicate<T> filter) {
+    int deleted = 0;
+    for (var pair : transaction.batchGet(names.stream().map(this::key).toList())) {
+      if (matches(nameOf(pair), pair.value(), filter, false)) {
+        transaction.delete(pair.key());
+        deleted++;
+      }
+    }
+    return deleted;
+  }
+
+  private boolean matches(String name, byte[] value, Predicate<T> filter, boolean ifUnreadable) {
+    try {
+      return filter.test(decoder.apply(name, value));
+    } catch (UnreadableRecordException unused) {
+      return ifUnreadable;
+    }
+  }
+
+  private String nameOf(KeyValue pair) {
+    return pair.keyString().substring(prefix.length());
+  }
+
+  private byte[] key(String name) {
+    return (prefix + name).getBytes(UTF_8);
+  }
+}

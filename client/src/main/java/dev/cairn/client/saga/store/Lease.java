@@ -1,0 +1,13 @@
+package dev.cairn.client.saga.store;
+
+/// The lease of an unfinished run.
+///
+/// @param token the owner's fencing token
+record Lease(long token, long expiresMillis) {
+  /// A lease that its owner has given up.
+  static final Lease RELEASED = new Lease(0, 0);
+
+  boolean isExpired(long nowMillis) {
+    return nowMillis >= expiresMillis;
+  }
+}

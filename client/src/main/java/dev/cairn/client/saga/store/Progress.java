@@ -1,0 +1,27 @@
+package dev.cairn.client.saga.store;
+
+/// How far a run has come.
+///
+/// @param step the index of the step that is called next, and that may have been called already; 0
+///   once the run is finished
+/// @param failure why the run is compensated; empty if it is not
+/// @param lastError why the last call of `step` failed; empty if none did
+public record Progress(Phase phase, int step, String failure, String lastError) {
+  /// The progress of a new run.
+  public static final Progress START = new Progress(Phase.RUNNING, 0, "", "");
+
+  /// Moves on to a step that has not failed yet.
+  public Progress at(Phase nextPhase, int nextStep) {
+    return new Progress(nextPhase, nextStep, failure, "");
+  }
+
+  /// Stays at the step after a failed call.
+  public Progress withError(String error) {
+    return new Progress(phase, step, failure, error);
+  }
+
+  /// Begins to compensate with the current step, because an earlier call of it may have had effect.
+  public Progress abort(String reason) {
+    return new Progress(Phase.COMPENSATING, step, reason, "");
+  }
+}

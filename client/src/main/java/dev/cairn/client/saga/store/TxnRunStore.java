@@ -1,0 +1,111 @@
+package dev.cairn.client.saga.store;
+
+import dev.cairn.client.KvTransaction;
+import dev.cairn.client.Transactions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/// Keeps runs in Cairn.
+///
+/// Every transaction reads before it writes, so the client never repeats it with a newer snapshot
+/// unchecked. There is no write skew: a takeover writes both the run and its lease, so it conflicts
+/// with every write of the old owner.
+public final class TxnRunStore implements RunStore {
+  private final Transactions txn;
+  private final KeySpace<RunRecord> runs;
+  private final KeySpace<Lease> leases;
+
+  /// A store whose keys begin with `prefix`.
+  public TxnRunStore(Transactions txn, String prefix) {
+    this.txn = txn;
+    this.runs = KeySpace.runs(prefix);
+    this.leases = KeySpace.leases(prefix);
+  }
+
+  @Override
+  public Optional<RunRecord> read(String id) {
+    return runs.get(txn.snapshot(), id);
+  }
+
+  @Override
+  public RunRecord create(RunRecord run, Duration lease) {
+    return IdempotentCommits.transact(
+        txn,
+        transaction ->
+            runs.get(transaction, run.id()).orElseGet(() -> claim(transaction, run, lease)));
+  }
+
+  @Override
+  public Optional<RunRecord> takeOver(RunRecord run, long timestamp, Duration lease) {
+    return IdempotentCommits.transact(
+        txn,
+        transaction ->
+            runs.get(transaction, run.id())
+                .filter(stored -> stored.startTs() == run.startTs())
+                .map(stored ->
+                    isAbandoned(transaction, stored, timestamp)
+                        ? claim(transaction, stored.withToken(timestamp), lease)
+                        : stored));
+  }
+
+  private boolean isAbandoned(KvTransaction transaction, RunRecord run, long timestamp) {
+    return !run.progress().phase().isFinished()
+        && run.token() < timestamp
+        && leases
+            .get(transaction, run.id())
+            .orElse(Lease.RELEASED)
+            .isExpired(RunRecord.millis(timestamp));
+  }
+
+  private RunRecord claim(KvTransaction transaction, RunRecord run, Duration lease) {
+    long expires = RunRecord.millis(transaction.startTimestamp()) + lease.toMillis();
+    runs.put(transaction, run.id(), run);
+    leases.put(transaction, run.id(), new Lease(run.token(), expires));
+    return run;
+  }
+
+  @Override
+  public boolean update(RunRecord next) {
+    return IdempotentCommits.transact(txn, transaction -> update(transaction, next));
+  }
+
+  private boolean update(KvTransaction transaction, RunRecord next) {
+    var stored = runs.get(transaction, next.id()).filter(run -> run.token() == next.token());
+    if (stored.isPresent() && !stored.get().equals(next)) {
+      runs.put(transaction, next.id(), next);
+      if (next.progress().phase().isFinished()) {
+        leases.delete(transaction, next.id());
+      }
+    }
+    return stored.isPresent();
+  }
+
+  @Override
+  public boolean renew(RunRecord run, long expiresMillis) {
+    return replaceLease(run, new Lease(run.token(), expiresMillis));
+  }
+
+  @Override
+  public void release(RunRecord run) {
+    var unused = replaceLease(run, Lease.RELEASED);
+  }
+
+  private boolean replaceLease(RunRecord run, Lease next) {
+    return IdempotentCommits.transact(
+        txn,
+        transaction -> {
+          boolean isOwner =
+              leases.get(transaction, run.id()).orElse(Lease.RELEASED).token() == run.token();
+          if (isOwner) {
+            leases.put(transaction, run.id(), next);
+          }
+          return isOwner;
+        });
+  }
+
+  @Override
+  public List<String> expired(long nowMillis) {
+    return leases.find(txn.snapshot(), lease -> lease.isExpired(nowMillis), true);
+  }
+}
