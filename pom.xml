@@ -21,6 +21,7 @@
     <module>pd</module>
     <module>backup</module>
     <module>server</module>
+    <module>embedded</module>
     <module>sim</module>
     <module>tools</module>
     <module>testkit</module>
@@ -126,6 +127,7 @@
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-backup</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-backup</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-server</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.cairn</groupId><artifactId>cairn-embedded</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-sim</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-tools</artifactId><version>${project.version}</version></dependency>

@@ -7,6 +7,7 @@
   <dependencies>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-sim</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-tools</artifactId></dependency>
+    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-embedded</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-server</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-pd</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-client</artifactId></dependency>

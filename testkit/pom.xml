@@ -14,6 +14,7 @@
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId></dependency>
     <!-- Brings the product modules onto the class path of the architecture tests. -->
+    <dependency><groupId>dev.cairn</groupId><artifactId>cairn-embedded</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-sim</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-tools</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>

@@ -37,8 +37,10 @@ import dev.cairn.store.lifecycle.Bootstrap;
 import dev.cairn.store.region.EngineProbe;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -111,15 +113,26 @@ public final class StoreServer implements AutoCloseable {
     var server = new StoreServer(env, memory, settings);
     var loops = EventLoops.open("grpc", settings.get().server().grpcConcurrency());
     server.teardown.push("event loops", loops::close);
-    return server.open(loops);
+    return server.open(loops, null);
   }
 
   /// Starts a store that shares its process. The caller keeps ownership of `eventLoops`, and
   /// `memory` is this store's share.
   public static StoreServer start(
       Env env, EventLoops eventLoops, MemoryPlan memory, StoreServerConfig config) {
+    return start(env, eventLoops, memory, config, null);
+  }
+
+  /// Starts a store that shares its process and, unless `proxy` is null, connects to PD and other
+  /// stores through that HTTP CONNECT proxy.
+  public static StoreServer start(
+      Env env,
+      EventLoops eventLoops,
+      MemoryPlan memory,
+      StoreServerConfig config,
+      @Nullable InetSocketAddress proxy) {
     return new StoreServer(env, memory, LiveSettings.open(env.disk(), config, memory))
-        .open(eventLoops);
+        .open(eventLoops, proxy);
   }
 
   /// Returns the memory plan of a store that has the process to itself.
@@ -127,11 +140,11 @@ public final class StoreServer implements AutoCloseable {
     return MemoryPlan.of(config.memoryUsageLimit(), SystemMemory.read());
   }
 
-  private StoreServer open(EventLoops eventLoops) {
+  private StoreServer open(EventLoops eventLoops, @Nullable InetSocketAddress proxy) {
     boolean opened = false;
     try {
       watchEventLoops(eventLoops);
-      startServing(eventLoops, findCluster(eventLoops));
+      startServing(eventLoops, findCluster(eventLoops, proxy));
       opened = true;
       return this;
     } catch (IOException failed) {
@@ -155,7 +168,8 @@ public final class StoreServer implements AutoCloseable {
   }
 
   /// Locks the data directory, opens the status port and waits for PD.
-  private ClusterHandles findCluster(EventLoops eventLoops) throws IOException {
+  private ClusterHandles findCluster(EventLoops eventLoops, @Nullable InetSocketAddress proxy)
+      throws IOException {
     var env = context.env();
     var config = context.config();
     // Loading the native library takes about as long as reaching PD, so the two overlap.
@@ -164,7 +178,7 @@ public final class StoreServer implements AutoCloseable {
     teardown.push("data directory", dataDir::close);
     var format = new StoreFormat(dataDir, formatLevel, env.loops(), this::fail);
     teardown.push("format marker", format::close);
-    var cluster = new ClusterConnections(context, eventLoops);
+    var cluster = new ClusterConnections(context, eventLoops, proxy);
     teardown.push("cluster connections", cluster::close);
 
     // The status port opens early, so that it can report what the start is waiting for.
@@ -373,6 +387,11 @@ public final class StoreServer implements AutoCloseable {
     return running().store.id();
   }
 
+  /// Whether this store considers itself the leader of the Region.
+  public boolean leads(long region) {
+    return running().store.leaderRegions().stream().anyMatch(view -> view.region().id() == region);
+  }
+
   /// The bound gRPC address, used by clients and other stores.
   public HostPort address() {
     return running().grpc.address();
@@ -397,6 +416,12 @@ public final class StoreServer implements AutoCloseable {
   /// caller must then close the store and exit with an error.
   public CompletableFuture<Throwable> fatal() {
     return fatal;
+  }
+
+  /// Stops as after a fatal failure, without transferring leaders or flushing. Completes [#fatal].
+  public void abort() {
+    fatal.complete(new CancellationException("the store was aborted"));
+    close();
   }
 
   /// Stops gracefully: reports NOT_SERVING, transfers leaders away, lets calls in flight finish and

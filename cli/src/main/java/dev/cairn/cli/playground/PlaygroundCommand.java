@@ -5,10 +5,13 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.log.LogSetup;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.embedded.internal.ReadinessWaiter;
 import dev.cairn.tools.io.ErrorLine;
 import dev.cairn.tools.io.TempDirectory;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -139,7 +142,7 @@ public final class PlaygroundCommand implements Callable<Integer> {
       console.note("starting store " + (n + 1) + " on " + server.addr());
       cluster.startStore(n);
     }
-    new ReadinessWaiter(config, console, cluster.failure()).await();
+    awaitReady(config, cluster);
     if (rehearse != null) {
       AotTrainingRun.run(config.pdAddress(), rehearse);
       return Exit.OK;
@@ -149,6 +152,16 @@ public final class PlaygroundCommand implements Callable<Integer> {
         (cluster.exitsOnFailure() ? cluster.failure() : new CompletableFuture<Throwable>()).join();
     throw new CairnException(
         ErrorCode.REQUEST_FAILED, "the playground stopped: " + ErrorLine.of(cause), cause);
+  }
+
+  private void awaitReady(PlaygroundConfig config, PlaygroundCluster cluster) {
+    var goal =
+        new ReadinessWaiter.Goal("playground", stores, config.replicas(), /* allRegions= */ false);
+    try (var connection =
+        ClusterConnection.connect(List.of(config.pdAddress()), Duration.ofSeconds(2), 1)) {
+      new ReadinessWaiter(connection.pd(), goal, cluster.failure())
+          .await(missing -> console.note("  waiting: " + missing));
+    }
   }
 
   private void printReady(PlaygroundConfig config) {

@@ -4,7 +4,7 @@ import dev.cairn.base.config.ConfigBinder;
 import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.env.SystemMemory;
 import dev.cairn.cli.server.ConfigSourceBuilder;
-import dev.cairn.cli.server.PdSettings;
+import dev.cairn.pd.PdSettings;
 import dev.cairn.server.config.StoreServerConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -7,6 +7,7 @@ import dev.cairn.cli.log.LogLevelRoute;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.pd.PdServer;
+import dev.cairn.pd.PdSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;

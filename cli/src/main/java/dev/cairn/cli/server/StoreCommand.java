@@ -7,6 +7,7 @@ import dev.cairn.base.env.SystemEnv;
 import dev.cairn.cli.log.LogSetup;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.embedded.internal.StallingDisk;
 import dev.cairn.server.StoreServer;
 import dev.cairn.server.config.StoreServerConfig;
 import java.nio.file.Path;
@@ -103,7 +104,7 @@ public final class StoreCommand implements Callable<Integer> {
   @Option(names = "--end-with-parent", hidden = true)
   private boolean endWithParent;
 
-  /// For `cairn drill`; see [StallingDisk].
+  /// For `cairn drill`; see [StallFlag].
   @Option(names = "--stall-flag", hidden = true)
   private @Nullable Path stallFlag;
 
@@ -134,7 +135,11 @@ public final class StoreCommand implements Callable<Integer> {
     var flag = stallFlag;
     return flag == null
         ? env
-        : new Env(env.clock(), env.dice(), new StallingDisk(env.disk(), flag), env.loops());
+        : new Env(
+            env.clock(),
+            env.dice(),
+            new StallingDisk(env.disk(), new StallFlag(flag)),
+            env.loops());
   }
 
   private ConfigSourceBuilder flags() {

@@ -7,6 +7,7 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
+import dev.cairn.pd.PdSettings;
 import dev.cairn.pd.admission.MethodLimit;
 import dev.cairn.pd.admission.MethodLimitRegistry;
 import dev.cairn.pd.cluster.StoreTuning;

@@ -2,11 +2,14 @@ package dev.cairn.net.channel;
 
 import dev.cairn.base.env.Loops;
 import dev.cairn.net.tls.Tls;
+import io.grpc.HttpConnectProxiedSocketAddress;
 import io.grpc.ManagedChannel;
+import io.grpc.ProxyDetector;
 import io.grpc.netty.NegotiationType;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.ssl.SslContext;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -68,6 +71,7 @@ public final class ChannelPool implements AutoCloseable {
   private final EventLoops eventLoops;
   private final Loops loops;
   private final Config config;
+  private final @Nullable InetSocketAddress proxy;
   private final @Nullable SslContext sslContext;
   private final Map<ChannelKey, ManagedChannel> channels = new LinkedHashMap<>(16, 0.75f, true);
   private boolean closed;
@@ -75,6 +79,14 @@ public final class ChannelPool implements AutoCloseable {
   /// Creates a pool whose connections run on `eventLoops`. `loops` provides threads for DNS
   /// lookups.
   public ChannelPool(EventLoops eventLoops, Loops loops, Config config) {
+    this(eventLoops, loops, config, null);
+  }
+
+  /// Creates a pool that connects through the HTTP CONNECT proxy `proxy`. If that is null, the
+  /// JVM's proxy settings apply.
+  public ChannelPool(
+      EventLoops eventLoops, Loops loops, Config config, @Nullable InetSocketAddress proxy) {
+    this.proxy = proxy;
     this.eventLoops = eventLoops;
     this.loops = loops;
     this.config = config;
@@ -83,7 +95,7 @@ public final class ChannelPool implements AutoCloseable {
 
   /// A new pool with the same settings on other event loops.
   public ChannelPool on(EventLoops others) {
-    return new ChannelPool(others, loops, config);
+    return new ChannelPool(others, loops, config, proxy);
   }
 
   /// The channel to `host:port`.
@@ -132,6 +144,7 @@ public final class ChannelPool implements AutoCloseable {
         .channelType(eventLoops.clientChannelType())
         .withOption(
             ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(config.connectTimeout.toMillis()))
+        .proxyDetector(proxy == null ? null : through(proxy))
         .directExecutor()
         .offloadExecutor(task -> loops.spawn("resolve-" + address, task))
         .disableRetry()
@@ -141,6 +154,14 @@ public final class ChannelPool implements AutoCloseable {
         .keepAliveWithoutCalls(true)
         .maxInboundMessageSize(config.inboundMessageMaxBytes)
         .build();
+  }
+
+  private static ProxyDetector through(InetSocketAddress proxy) {
+    return target ->
+        HttpConnectProxiedSocketAddress.newBuilder()
+            .setProxyAddress(proxy)
+            .setTargetAddress((InetSocketAddress) target)
+            .build();
   }
 
   /// Makes the channels to `address` reconnect now; gRPC would wait up to two minutes after

@@ -73,6 +73,8 @@ final class EnvironmentAccessTest {
             root + ".backup.cluster..",
             // These talk to real clusters and never run in the simulator.
             root + ".tools..",
+            root + ".embedded..",
+            root + ".net.proxy..",
             root + ".client.internal..",
             root + ".it..",
             root + ".benchmarks..",

@@ -46,6 +46,7 @@ final class LibraryBoundaryTest {
                 "server..",
                 "tools..",
                 "cli..",
+                "embedded..",
                 "sim..",
                 "testkit..",
                 "it..",

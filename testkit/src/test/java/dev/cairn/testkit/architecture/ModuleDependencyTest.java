@@ -42,10 +42,12 @@ final class ModuleDependencyTest {
     table.put("backup", Set.of("store", "mvcc", "client", "engine", "net", "base"));
     table.put("server", Set.of(SERVER));
     var all = new ArrayList<>(table.keySet());
+    table.put("embedded", Set.copyOf(all));
     table.put("sim", Set.copyOf(all));
     table.put("testkit", Set.copyOf(all));
     // Only the consistency check may use the last three, see below.
     table.put("tools", Set.of("client", "net", "base", "server", "store", "engine"));
+    all.add("embedded");
     all.add("sim");
     all.add("tools");
     table.put("cli", Set.copyOf(all));
@@ -145,6 +147,7 @@ final class ModuleDependencyTest {
                 "pd",
                 "server",
                 "client",
+                "embedded",
                 "sim",
                 "tools",
                 "testkit"));

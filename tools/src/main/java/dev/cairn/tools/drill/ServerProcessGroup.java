@@ -2,6 +2,7 @@ package dev.cairn.tools.drill;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.net.proxy.PartitionProxy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,39 +1,25 @@
-package dev.cairn.cli.server;
+package dev.cairn.embedded.internal;
 
 import dev.cairn.base.env.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 
-/// The disk of a store in a drill. While the file `flag` exists, syncs hang or, if it holds a
-/// number, take that many milliseconds longer. RocksDB's own I/O does not pass through here.
-record StallingDisk(Disk delegate, Path flag) implements Disk {
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+/// A disk whose syncs can be delayed. RocksDB's own I/O does not pass through here.
+public record StallingDisk(Disk delegate, Stall beforeSync) implements Disk {
+  /// Delays a sync.
+  public interface Stall {
+    /// Returns when the sync may proceed.
+    void await() throws IOException, InterruptedException;
+  }
 
   private void stall() throws IOException {
     try {
-      String mode = mode();
-      for (; mode.equals("hang"); mode = mode()) {
-        Thread.sleep(POLL_INTERVAL);
-      }
-      if (!mode.isEmpty()) {
-        Thread.sleep(Long.parseLong(mode));
-      }
+      beforeSync.await();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted in a stalled sync", e);
-    }
-  }
-
-  private String mode() throws IOException {
-    try {
-      return Files.exists(flag) ? Files.readString(flag).strip() : "";
-    } catch (NoSuchFileException _) {
-      return "";
     }
   }
 

@@ -1,11 +1,10 @@
-package dev.cairn.cli.server;
+package dev.cairn.pd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.base.config.ConfigBinder;
 import dev.cairn.base.config.ConfigSource;
-import dev.cairn.pd.PdConfig;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

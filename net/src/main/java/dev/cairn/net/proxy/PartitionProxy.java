@@ -1,4 +1,4 @@
-package dev.cairn.tools.drill;
+package dev.cairn.net.proxy;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -7,43 +7,68 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/// An HTTP CONNECT proxy for one server's outgoing gRPC connections, which can partition them
-/// without root. With a proxy per server, both ends of each connection are known.
+/// A loopback proxy for one server's gRPC connections, which can partition them without root. For
+/// outgoing connections it is an HTTP CONNECT proxy; for incoming ones, see [#inFrontOf]. With a
+/// proxy per server, both ends of each connection are known.
 ///
 /// A partitioned connection stalls, as with total packet loss, and continues when the partition
 /// heals. Thread-safe.
-final class PartitionProxy implements AutoCloseable {
+public final class PartitionProxy implements AutoCloseable {
   private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
   private static final String END_OF_REQUEST = "\r\n\r\n";
   private static final int REQUEST_BYTES_MAX = 8 << 10;
   private static final int BUFFER_BYTES = 64 << 10;
 
   private final ServerSocket listener;
+  private final @Nullable Supplier<Optional<String>> server;
+  private final Thread acceptor;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private Predicate<String> blocked = _ -> false;
 
-  PartitionProxy() {
+  /// Starts an HTTP CONNECT proxy on a free port.
+  public PartitionProxy() {
+    this(null);
+  }
+
+  private PartitionProxy(@Nullable Supplier<Optional<String>> server) {
+    this.server = server;
     try {
       listener = new ServerSocket(0, 0, LOOPBACK);
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }
-    Thread.ofPlatform().daemon().name("proxy-" + listener.getLocalPort()).start(this::accept);
+    acceptor =
+        Thread.ofPlatform().daemon().name("proxy-" + listener.getLocalPort()).start(this::accept);
+  }
+
+  /// Starts a proxy that forwards each connection to the current `host:port` of `server`, and
+  /// closes it if there is none.
+  public static PartitionProxy inFrontOf(Supplier<Optional<String>> server) {
+    return new PartitionProxy(server);
+  }
+
+  /// The address on which the proxy listens.
+  public InetSocketAddress address() {
+    return new InetSocketAddress(LOOPBACK, listener.getLocalPort());
   }
 
   /// The JVM options that route gRPC through this proxy, even to local addresses.
-  List<String> jvmOptions() {
+  public List<String> jvmOptions() {
     return List.of(
         "-Dhttps.proxyHost=" + LOOPBACK.getHostAddress(),
         "-Dhttps.proxyPort=" + listener.getLocalPort(),
@@ -51,7 +76,7 @@ final class PartitionProxy implements AutoCloseable {
   }
 
   /// Blocks traffic to and from the targets (`host:port`) that match.
-  void block(Predicate<String> called) {
+  public void block(Predicate<String> called) {
     lock.lock();
     try {
       blocked = called;
@@ -62,14 +87,25 @@ final class PartitionProxy implements AutoCloseable {
   }
 
   /// Unblocks all traffic.
-  void unblock() {
+  public void unblock() {
     block(_ -> false);
+  }
+
+  /// Closes the current connections.
+  public void disconnect() {
+    sockets.forEach(PartitionProxy::closeQuietly);
   }
 
   @Override
   public void close() {
     closeQuietly(listener);
-    sockets.forEach(PartitionProxy::closeQuietly);
+    try {
+      // The port is released, and the set of sockets complete, only when this thread has ended.
+      acceptor.join();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+    disconnect();
     unblock();
   }
 
@@ -77,6 +113,7 @@ final class PartitionProxy implements AutoCloseable {
     while (!listener.isClosed()) {
       try {
         var caller = listener.accept();
+        sockets.add(caller);
         Thread.ofVirtual().start(() -> serve(caller));
       } catch (IOException _) {
         // The listener was closed, which ends the loop, or the client disconnected.
@@ -85,16 +122,22 @@ final class PartitionProxy implements AutoCloseable {
   }
 
   private void serve(Socket caller) {
-    var called = new Socket();
-    sockets.add(caller);
+    var called = new Socket(Proxy.NO_PROXY);
     sockets.add(called);
     try {
-      var target = target(caller.getInputStream());
+      caller.setTcpNoDelay(true);
+      called.setTcpNoDelay(true);
+      var target =
+          server == null
+              ? target(caller.getInputStream())
+              : server.get().orElseThrow(() -> new IOException("the server is down"));
       awaitUnblocked(target);
       int colon = target.lastIndexOf(':');
       int port = Integer.parseInt(target.substring(colon + 1));
       called.connect(new InetSocketAddress(target.substring(0, colon), port));
-      caller.getOutputStream().write(("HTTP/1.1 200 OK" + END_OF_REQUEST).getBytes(US_ASCII));
+      if (server == null) {
+        caller.getOutputStream().write(("HTTP/1.1 200 OK" + END_OF_REQUEST).getBytes(US_ASCII));
+      }
       Thread.ofVirtual().start(() -> pump(called, caller, target));
       pump(caller, called, target);
     } catch (IOException _) {

@@ -1,8 +1,6 @@
-package dev.cairn.cli.server;
+package dev.cairn.pd;
 
 import dev.cairn.net.tls.TlsConfig;
-import dev.cairn.pd.PdConfig;
-import dev.cairn.pd.PdPeers;
 import dev.cairn.pd.config.ReplicationConfig;
 import dev.cairn.pd.config.ScheduleConfig;
 import dev.cairn.pd.health.HealthConfig;

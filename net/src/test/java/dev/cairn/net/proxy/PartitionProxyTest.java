@@ -1,4 +1,4 @@
-package dev.cairn.tools.drill;
+package dev.cairn.net.proxy;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
