@@ -3,14 +3,19 @@ package dev.cairn.client;
 import com.google.protobuf.ByteString;
 import dev.cairn.client.internal.TxnContext;
 import dev.cairn.client.routing.ScanCursor;
+import dev.cairn.client.txn.ScanOverlay;
 import dev.cairn.client.txn.Transaction;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import kvproto.kvrpcpb.KvPair;
+import kvproto.kvrpcpb.Mutation;
+import kvproto.kvrpcpb.Op;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction. It sees its own writes, which are buffered in memory and committed atomically.
@@ -21,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|---|
 /// | `get`, `batchGet` | reads the snapshot | locks the keys and reads their latest values |
 /// | `getForUpdate` | locks the key and reads its latest value | the same |
-/// | `scan` | reads the snapshot | the same |
+/// | `scan` | reads the snapshot, and the latest values of locked keys | the same |
 /// | `put`, `delete` | conflicts at commit if the key changed after the snapshot | locks the key |
 ///
 /// The snapshot is taken at the first read. After a scan, a pessimistic transaction writes unlocked
@@ -35,6 +40,11 @@ public final class KvTransaction extends KvReader implements AutoCloseable {
 
   /// The current values of the keys that it has locked or written; empty for a missing key.
   private final Map<ByteString, Optional<ByteString>> ownValues = new HashMap<>();
+
+  /// The latest values of the keys that it has locked but not written. Scans return these: a write
+  /// to a locked key has no conflict check, so one based on the snapshot could lose an update.
+  private final NavigableMap<ByteString, Mutation> lockedValues =
+      new TreeMap<>(ByteString.unsignedLexicographicalComparator());
 
   private boolean hasScanned;
   private volatile boolean isFinished;
@@ -92,6 +102,7 @@ public final class KvTransaction extends KvReader implements AutoCloseable {
       var unused = getForUpdate(key);
     }
     ownValues.put(key, Optional.ofNullable(value));
+    lockedValues.remove(key);
     if (value == null) {
       transaction.delete(key);
     } else {
@@ -142,7 +153,13 @@ public final class KvTransaction extends KvReader implements AutoCloseable {
   @Override
   List<KvPair> read(ScanCursor cursor, int limit) {
     hasScanned = true;
-    return transaction.scan(cursor.low(), cursor.high(), limit, cursor.isReverse());
+    return ScanOverlay.merge(
+        lockedValues,
+        cursor.low(),
+        cursor.high(),
+        cursor.isReverse(),
+        limit,
+        count -> transaction.scan(cursor.low(), cursor.high(), count, cursor.isReverse()));
   }
 
   /// A key that was written without a lock stays unlocked: locking it would skip its conflict
@@ -150,7 +167,14 @@ public final class KvTransaction extends KvReader implements AutoCloseable {
   private Map<ByteString, ByteString> lock(List<ByteString> keys) {
     var unlocked = othersThanOwn(keys);
     var latest = failOnError(() -> transaction.lockOrThrow(unlocked));
-    unlocked.forEach(key -> ownValues.put(key, Optional.ofNullable(latest.get(key))));
+    for (var key : unlocked) {
+      var value = latest.get(key);
+      ownValues.put(key, Optional.ofNullable(value));
+      var change = Mutation.newBuilder();
+      lockedValues.put(
+          key,
+          (value == null ? change.setOp(Op.Del) : change.setOp(Op.Put).setValue(value)).build());
+    }
     return withOwnValues(keys, Map.of());
   }
 

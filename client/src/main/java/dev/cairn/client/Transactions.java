@@ -136,6 +136,10 @@ public final class Transactions {
     if (timestamp >>> LOGICAL_BITS == 0 || timestamp < 0) {
       throw new IllegalArgumentException(timestamp + " is not a timestamp from PD");
     }
+    // Later commits could still appear in such a snapshot.
+    if (timestamp > timestamp()) {
+      throw new IllegalArgumentException("the timestamp " + timestamp + " is in the future");
+    }
     return new KvSnapshot(context, context.client().at(timestamp));
   }
 

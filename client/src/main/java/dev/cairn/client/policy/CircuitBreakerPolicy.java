@@ -5,7 +5,7 @@ import java.time.Duration;
 /// When the client stops sending requests to a store.
 ///
 /// A failure is a failed connection, or a request that times out while the store responds to no
-/// other. Any response is a success, also an error response.
+/// other and to no health check. Any response is a success, also an error response.
 ///
 /// @param toleratedFailures the breaker opens after more than this many consecutive failures; 0 to
 ///   1,000

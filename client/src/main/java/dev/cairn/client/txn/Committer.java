@@ -11,9 +11,9 @@ import dev.cairn.client.routing.RegionLocation;
 import dev.cairn.client.txn.CommitOutcome.Committed;
 import dev.cairn.client.txn.CommitOutcome.RolledBack;
 import dev.cairn.client.txn.CommitOutcome.Unknown;
-import dev.cairn.client.txn.RegionRequestSender.Next;
-import dev.cairn.client.txn.RegionRequestSender.RegionAttempt;
-import dev.cairn.client.txn.RegionRequestSender.RequestBuilder;
+import dev.cairn.client.txn.RegionGroups.Next;
+import dev.cairn.client.txn.RegionGroups.RequestBuilder;
+import dev.cairn.client.txn.TimestampedRequests.RegionAttempt;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -48,6 +48,7 @@ import org.jspecify.annotations.Nullable;
 /// could have committed the transaction is unanswered when retries end.
 final class Committer {
   private final RegionRequestSender sender;
+  private final RegionGroups regions;
   private final LockResolver resolver;
   private final TxnConfig config;
   private final TxnHeartbeater heartbeater;
@@ -59,6 +60,9 @@ final class Committer {
 
   /// The number of unanswered requests that may have committed the transaction.
   private final AtomicInteger undetermined = new AtomicInteger();
+
+  /// The number of keys whose prewrite has succeeded.
+  private final AtomicInteger prewritten = new AtomicInteger();
 
   private final AtomicBoolean isLockCommitStarted = new AtomicBoolean();
   private volatile boolean hasWriteConflict;
@@ -81,6 +85,7 @@ final class Committer {
       TxnHeartbeater heartbeater,
       CommitPlan plan) {
     this.sender = sender;
+    this.regions = new RegionGroups(sender);
     this.resolver = resolver;
     this.config = config;
     this.heartbeater = heartbeater;
@@ -116,7 +121,8 @@ final class Committer {
               Objects.requireNonNull(started.get())
                   .ifPresent(startedCommitter -> startedCommitter.commitLocksEarly(responses));
       var initialPrewrites =
-          sender.sendWithTimestamp(keys, Rpc.PREWRITE, builderFactory, onResponses, deadline);
+          new TimestampedRequests(sender)
+              .send(keys, Rpc.PREWRITE, builderFactory, onResponses, deadline);
       var committer = Invariant.present(started.get(), "the started committer").orElseThrow();
       initialPrewrites.forEach(part -> committer.countResult(part.keys(), part.attempt()));
       committer.initialPrewrites = initialPrewrites;
@@ -152,10 +158,10 @@ final class Committer {
       if (needsTsFromPd) {
         minCommitTs = sender.timestamp(deadline) + 1;
       }
-      if (plan.bytes() > RegionRequestSender.REQUEST_BYTES_MAX) {
+      if (plan.bytes() > RegionGroups.REQUEST_BYTES_MAX) {
         heartbeater.start(plan.primary());
       }
-      sender.forEachRegion(
+      regions.forEachRegion(
           remainingKeys(deadline),
           key ->
               Invariant.present(plan.mutations().get(key), "the mutation of a key")
@@ -164,7 +170,7 @@ final class Committer {
           (location, keys) -> prewrite(location, keys, deadline));
     } catch (CairnException error) {
       failure.compareAndSet(null, error);
-      return undetermined.get() > 0 ? unknown(error) : rollBackAsync(error);
+      return mayHaveCommitted() ? unknown(error) : rollBackAsync(error);
     }
     var reason = failure.get();
     if (reason != null) {
@@ -212,6 +218,12 @@ final class Committer {
   /// Whether an unanswered request may have committed it.
   boolean hasUndeterminedRequests() {
     return undetermined.get() > 0;
+  }
+
+  /// An interrupt can end the wait for prewrites that then all succeed, which commits an async
+  /// commit. [#countResult] updates the two counts in the opposite order.
+  private boolean mayHaveCommitted() {
+    return hasUndeterminedRequests() || (isAsync && prewritten.get() == plan.mutations().size());
   }
 
   /// Why [#run] did not return `Committed`.
@@ -279,6 +291,10 @@ final class Committer {
 
   /// Uncounts an attempt whose result is known.
   private void countResult(List<ByteString> keys, Attempt<PrewriteResponse> attempt) {
+    var response = attempt.response();
+    if (response != null && response.getErrorsCount() == 0) {
+      prewritten.addAndGet(keys.size());
+    }
     if (attempt.isUndetermined()) {
       hasLostResponse = true;
     } else {
@@ -438,7 +454,7 @@ final class Committer {
 
   /// Commits the remaining locks of a committed transaction, so that readers need not resolve them.
   private void commit(List<ByteString> keys, long ts) {
-    sender.sendToEachRegion(
+    regions.sendToEachRegion(
         keys,
         Rpc.COMMIT,
         (context, part) -> commitRequest(context, part, ts),
@@ -448,7 +464,7 @@ final class Committer {
   private CommitOutcome rollBackAsync(CairnException reason) {
     failure.set(reason);
     sender.runInBackground(() ->
-        sender.sendToEachRegion(
+        regions.sendToEachRegion(
             keys(),
             Rpc.ROLLBACK,
             (context, part) ->

@@ -1,7 +1,7 @@
 package dev.cairn.client.txn;
 
 import dev.cairn.client.routing.CallDeadline;
-import dev.cairn.client.txn.RegionRequestSender.Next;
+import dev.cairn.client.txn.RegionGroups.Next;
 import java.time.Duration;
 import kvproto.kvrpcpb.Action;
 import kvproto.kvrpcpb.CheckSecondaryLocksRequest;
@@ -31,9 +31,11 @@ final class LockResolver {
   static final int LOGICAL_BITS = 18;
 
   private final RegionRequestSender sender;
+  private final RegionGroups regions;
 
   LockResolver(RegionRequestSender sender) {
     this.sender = sender;
+    this.regions = new RegionGroups(sender);
   }
 
   /// The status of a lock's transaction.
@@ -138,7 +140,7 @@ final class LockResolver {
   /// can never be written afterwards.
   private TxnStatus checkSecondaries(LockInfo primary, StatusQuery query, CallDeadline deadline) {
     var secondaries = new SecondaryStatus(primary.getMinCommitTs());
-    sender.forEachRegion(
+    regions.forEachRegion(
         primary.getSecondariesList(),
         deadline,
         (location, keys) -> {

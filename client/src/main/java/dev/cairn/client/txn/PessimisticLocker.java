@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.client.routing.CallDeadline;
 import dev.cairn.client.routing.RegionLocation;
-import dev.cairn.client.txn.RegionRequestSender.Next;
-import dev.cairn.client.txn.RegionRequestSender.RegionAction;
+import dev.cairn.client.txn.RegionGroups.Next;
+import dev.cairn.client.txn.RegionGroups.RegionAction;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +28,7 @@ final class PessimisticLocker {
   private static final long WAIT_MILLIS_MAX = 1_000;
 
   private final RegionRequestSender sender;
+  private final RegionGroups regions;
   private final LockResolver resolver;
   private final TxnHeartbeater heartbeater;
   private final long startTs;
@@ -42,6 +43,7 @@ final class PessimisticLocker {
   PessimisticLocker(
       RegionRequestSender sender, LockResolver resolver, TxnHeartbeater heartbeater, long startTs) {
     this.sender = sender;
+    this.regions = new RegionGroups(sender);
     this.resolver = resolver;
     this.heartbeater = heartbeater;
     this.startTs = startTs;
@@ -74,10 +76,10 @@ final class PessimisticLocker {
       var secondaries = new LinkedHashSet<>(keys);
       if (!held.contains(primaryKey)) {
         // Lock the primary first: without its lock, others treat the transaction as dead.
-        sender.forEachRegion(List.of(primaryKey), deadline, action);
+        regions.forEachRegion(List.of(primaryKey), deadline, action);
         secondaries.remove(primaryKey);
       }
-      sender.forEachRegion(secondaries, deadline, action);
+      regions.forEachRegion(secondaries, deadline, action);
     } catch (CairnException timeout) {
       failure.compareAndSet(null, timeout);
     }
@@ -174,7 +176,7 @@ final class PessimisticLocker {
     }
     var keys = List.copyOf(requested);
     sender.runInBackground(() ->
-        sender.sendToEachRegion(
+        regions.sendToEachRegion(
             keys,
             Rpc.PESSIMISTIC_ROLLBACK,
             (context, part) ->

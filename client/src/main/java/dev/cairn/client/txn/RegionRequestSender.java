@@ -18,29 +18,14 @@ import dev.cairn.client.txn.TxnCluster.Reply;
 import dev.cairn.net.channel.Backoff;
 import io.opentelemetry.api.trace.Tracer;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.OptionalLong;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.ToIntFunction;
 import kvproto.kvrpcpb.Context;
-import org.jspecify.annotations.Nullable;
 
-/// Sends the requests of transactions where the [Router] says, and blocks until they are served.
+/// Sends single requests of transactions where the [Router] says, and blocks until they are served.
 /// Throws [CairnException] when the deadline passes. Thread-safe.
 final class RegionRequestSender {
-  /// The keys of one Region are split into requests of about this size.
-  static final int REQUEST_BYTES_MAX = 1 << 20;
-
-  /// What a key adds to a Raft entry besides its own size.
-  private static final int KEY_OVERHEAD_BYTES = 64;
-
-  private static final String NO_TIMESTAMP = "cannot get a timestamp from PD";
+  static final String NO_TIMESTAMP = "cannot get a timestamp from PD";
 
   private final TxnCluster cluster;
   private final Router router;
@@ -54,17 +39,16 @@ final class RegionRequestSender {
     this.tracer = tracer;
   }
 
-  /// An action on some keys of one Region.
-  interface RegionAction {
-    Next run(RegionLocation location, List<ByteString> keys);
+  TxnCluster cluster() {
+    return cluster;
   }
 
-  /// What to do with the keys after an action.
-  enum Next {
-    /// They are finished.
-    DONE,
-    /// Regroup them by Region and retry.
-    RETRY
+  Router router() {
+    return router;
+  }
+
+  RpcSpan beginSpan(Rpc<?, ?> rpc) {
+    return RpcSpan.begin(tracer, rpc.name());
   }
 
   KeyCodec codec() {
@@ -185,7 +169,7 @@ final class RegionRequestSender {
       CallDeadline deadline) {
     var target = router.replica(location, mode, deadline);
     Reply<R> reply;
-    try (var call = RpcSpan.begin(tracer, rpc.name())) {
+    try (var call = beginSpan(rpc)) {
       var built = request.apply(call.inject(target.context(codec)));
       reply = cluster.send(target.peer(), rpc, built, attemptTimeout(deadline));
     }
@@ -196,7 +180,8 @@ final class RegionRequestSender {
     return attempt;
   }
 
-  private <R> Attempt<R> classifyReply(
+  /// Updates the router from a reply, and says what became of its request.
+  <R> Attempt<R> classifyReply(
       Target target, Rpc<?, R> rpc, Reply<R> reply, CallDeadline deadline) {
     if (reply instanceof Reply.Answered<R> answered) {
       var error = rpc.regionError(answered.answer());
@@ -210,89 +195,6 @@ final class RegionRequestSender {
             ? router.onNotSent(target, deadline)
             : router.onNoResponse(target, deadline),
         null);
-  }
-
-  /// Builds a request for keys of one Region.
-  interface RequestBuilder<Q> {
-    /// Must not block.
-    Q request(Context.Builder context, List<ByteString> keys);
-  }
-
-  /// The result of one attempt for the keys of one Region.
-  record RegionAttempt<R>(List<ByteString> keys, Attempt<R> attempt) {}
-
-  /// Gets a timestamp and sends one request to each Region of the keys. The thread that receives
-  /// the timestamp sends them, which saves a thread switch.
-  ///
-  /// @param onTimestamp receives the timestamp once; may run on another thread and must not block
-  /// @param onResponses receives the responses while the caller wakes up, if all Regions served
-  ///   their requests; may run on another thread and must not block
-  <Q, R> List<RegionAttempt<R>> sendWithTimestamp(
-      Collection<ByteString> keys,
-      Rpc<Q, R> rpc,
-      Function<Long, RequestBuilder<Q>> onTimestamp,
-      Consumer<List<R>> onResponses,
-      CallDeadline deadline) {
-    var groups = groupByRegion(keys, ByteString::size, deadline);
-    var targets = groups.stream().map(group -> router.leader(group.location())).toList();
-    var peers = targets.stream().map(Target::peer).toList();
-    var calls = new ConcurrentLinkedQueue<RpcSpan>();
-    Function<Long, List<Q>> requests =
-        timestamp -> {
-          var builder = onTimestamp.apply(timestamp);
-          var all = new ArrayList<Q>();
-          for (int i = 0; i < peers.size(); i++) {
-            var group = groups.get(i);
-            var call = RpcSpan.begin(tracer, rpc.name());
-            calls.add(call);
-            var context = call.inject(targets.get(i).context(codec));
-            all.add(builder.request(context, group.keys()));
-          }
-          return all;
-        };
-    Consumer<List<Reply<R>>> onReplies =
-        replies -> {
-          var responses = responses(rpc, replies);
-          if (responses.size() == replies.size()) {
-            onResponses.accept(responses);
-          }
-        };
-    var span = io.opentelemetry.context.Context.current();
-    var backoff = backoff();
-    while (true) {
-      List<Reply<R>> replies;
-      try {
-        var timeout = attemptTimeout(deadline);
-        replies =
-            cluster.open(
-                peers, rpc, span.wrapFunction(requests), span.wrapConsumer(onReplies), timeout);
-      } finally {
-        calls.forEach(RpcSpan::close);
-      }
-      if (!replies.isEmpty()) {
-        var parts = new ArrayList<RegionAttempt<R>>();
-        for (int i = 0; i < peers.size(); i++) {
-          var group = groups.get(i);
-          var attempt = classifyReply(targets.get(i), rpc, replies.get(i), deadline);
-          parts.add(new RegionAttempt<>(group.keys(), attempt));
-        }
-        return parts;
-      }
-      deadline.recordError(NO_TIMESTAMP);
-      sleepBeforeRetry(backoff.next(), deadline);
-    }
-  }
-
-  /// The responses that have no Region error.
-  private static <R> List<R> responses(Rpc<?, R> rpc, List<Reply<R>> replies) {
-    var responses = new ArrayList<R>();
-    for (var reply : replies) {
-      if (reply instanceof Reply.Answered<R> answered
-          && rpc.regionError(answered.answer()) == null) {
-        responses.add(answered.answer());
-      }
-    }
-    return responses;
   }
 
   /// Sends an idempotent request to the leader of a key's Region, retrying until it is served.
@@ -319,22 +221,6 @@ final class RegionRequestSender {
     }
   }
 
-  /// Sends an idempotent request for the keys of each Region until it is served, and ignores the
-  /// responses.
-  <Q, R> void sendToEachRegion(
-      Collection<ByteString> keys,
-      Rpc<Q, R> rpc,
-      RequestBuilder<Q> builder,
-      CallDeadline deadline) {
-    forEachRegion(
-        keys,
-        deadline,
-        (location, part) ->
-            sendOnce(location, rpc, context -> builder.request(context, part), deadline).isServed()
-                ? Next.DONE
-                : Next.RETRY);
-  }
-
   /// Runs cleanup in the background. If it fails, other transactions resolve the leftover locks.
   void runInBackground(Runnable task) {
     cluster.later(ignoringFailures(task));
@@ -357,85 +243,5 @@ final class RegionRequestSender {
           }
         };
     return io.opentelemetry.context.Context.current().wrap(quietly);
-  }
-
-  /// Runs an action on all keys, grouped by Region, with the groups in parallel.
-  void forEachRegion(Collection<ByteString> keys, CallDeadline deadline, RegionAction action) {
-    forEachRegion(keys, ByteString::size, deadline, action);
-  }
-
-  /// The same, where `size` gives the bytes that a key adds to a request.
-  void forEachRegion(
-      Collection<ByteString> keys,
-      ToIntFunction<ByteString> size,
-      CallDeadline deadline,
-      RegionAction action) {
-    if (keys.isEmpty()) {
-      return;
-    }
-    var firstError = new AtomicReference<@Nullable CairnException>();
-    runGrouped(keys, size, deadline, action, firstError);
-    var failure = firstError.get();
-    if (failure != null) {
-      throw failure;
-    }
-  }
-
-  private void runGrouped(
-      Collection<ByteString> keys,
-      ToIntFunction<ByteString> size,
-      CallDeadline deadline,
-      RegionAction action,
-      AtomicReference<@Nullable CairnException> firstError) {
-    var backoff = backoff();
-    try {
-      while (true) {
-        var groups = groupByRegion(keys, size, deadline);
-        if (groups.size() > 1) {
-          // Propagate the trace context to the other threads.
-          var span = io.opentelemetry.context.Context.current();
-          var tasks = new ArrayList<Runnable>();
-          groups.forEach(group ->
-              tasks.add(
-                  span.wrap(() -> runGrouped(group.keys(), size, deadline, action, firstError))));
-          cluster.atOnce(tasks);
-          return;
-        }
-        if (action.run(groups.get(0).location(), groups.get(0).keys()) == Next.DONE) {
-          return;
-        }
-        sleepBeforeRetry(backoff.next(), deadline);
-      }
-    } catch (CairnException failure) {
-      firstError.compareAndSet(null, failure);
-    }
-  }
-
-  private record KeyGroup(RegionLocation location, List<ByteString> keys) {}
-
-  private List<KeyGroup> groupByRegion(
-      Collection<ByteString> keys, ToIntFunction<ByteString> size, CallDeadline deadline) {
-    var byRegion = new LinkedHashMap<RegionLocation, List<ByteString>>();
-    for (var key : keys) {
-      byRegion
-          .computeIfAbsent(locate(codec.toStored(key), deadline), location -> new ArrayList<>())
-          .add(key);
-    }
-    var groups = new ArrayList<KeyGroup>();
-    byRegion.forEach((location, all) -> {
-      int first = 0;
-      long bytes = 0;
-      for (int i = 0; i < all.size(); i++) {
-        long added = (long) size.applyAsInt(all.get(i)) + KEY_OVERHEAD_BYTES;
-        if (i > first && bytes + added > REQUEST_BYTES_MAX) {
-          groups.add(new KeyGroup(location, all.subList(first, i)));
-          first = i;
-          bytes = 0;
-        }
-        bytes += added;
-      }
-      groups.add(new KeyGroup(location, all.subList(first, all.size())));
-    });
-    return groups;
   }
 }

@@ -9,7 +9,7 @@ import dev.cairn.client.routing.CallDeadline;
 import dev.cairn.client.routing.RegionLocation;
 import dev.cairn.client.routing.ScanCursor;
 import dev.cairn.client.txn.LockResolver.TxnStatus;
-import dev.cairn.client.txn.RegionRequestSender.Next;
+import dev.cairn.client.txn.RegionGroups.Next;
 import dev.cairn.net.channel.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,6 +47,7 @@ public final class Snapshot {
   private static final int PAGE_DIVISOR = 8;
 
   private final RegionRequestSender sender;
+  private final RegionGroups regions;
   private final LockResolver resolver;
   private final Duration timeout;
   private final long timestamp;
@@ -67,6 +68,7 @@ public final class Snapshot {
       long timestamp,
       Duration gcSafeFor) {
     this.sender = sender;
+    this.regions = new RegionGroups(sender);
     this.resolver = resolver;
     this.timeout = timeout;
     this.timestamp = timestamp;
@@ -76,6 +78,7 @@ public final class Snapshot {
 
   private Snapshot(Snapshot other, ReadMode mode) {
     this.sender = other.sender;
+    this.regions = other.regions;
     this.resolver = other.resolver;
     this.timeout = other.timeout;
     this.timestamp = other.timestamp;
@@ -128,7 +131,7 @@ public final class Snapshot {
     }
     var deadline = sender.deadlineIn(timeout);
     var found = new ConcurrentHashMap<ByteString, ByteString>();
-    sender.forEachRegion(
+    regions.forEachRegion(
         keys, deadline, (location, part) -> getAll(location, part, found, deadline));
     checkSafePoint(deadline);
     return found;

@@ -110,29 +110,9 @@ public final class Transaction {
 
   /// The first `limit` pairs of that range; with `reverse` the last ones, in descending order.
   public List<KvPair> scan(ByteString from, ByteString to, int limit, boolean reverse) {
-    var inRange =
-        to.isEmpty() ? writeBuffer.tailMap(from, true) : writeBuffer.subMap(from, true, to, false);
-    if (inRange.isEmpty()) {
-      return ensureStarted().snapshot().scan(from, to, limit, reverse);
-    }
-    var buffered = reverse ? inRange.descendingMap() : inRange;
-    var found = new TreeMap<ByteString, KvPair>(buffered.comparator());
-    // Each buffered write hides at most one pair.
-    int fetchLimit = (int) Math.min(Integer.MAX_VALUE, (long) limit + buffered.size());
-    ensureStarted()
-        .snapshot()
-        .scan(from, to, fetchLimit, reverse)
-        .forEach(pair -> found.put(pair.getKey(), pair));
-    // If the scan hit its limit, unread pairs may follow, so merge only up to its last key.
-    var merged = found.size() < fetchLimit ? buffered : buffered.headMap(found.lastKey(), true);
-    merged.forEach((key, mutation) -> {
-      if (mutation.getOp() == Op.Put) {
-        found.put(key, KvPair.newBuilder().setKey(key).setValue(mutation.getValue()).build());
-      } else {
-        found.remove(key);
-      }
-    });
-    return found.values().stream().limit(limit).toList();
+    var snapshot = ensureStarted().snapshot();
+    return ScanOverlay.merge(
+        writeBuffer, from, to, reverse, limit, count -> snapshot.scan(from, to, count, reverse));
   }
 
   /// Buffers a write, which other transactions see only after the commit.

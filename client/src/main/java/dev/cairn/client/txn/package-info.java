@@ -5,7 +5,8 @@
 /// |---|---|
 /// | 2PC, async commit and 1PC | `Committer` |
 /// | lock resolution | `LockResolver` |
-/// | retries, and grouping keys by Region | `RegionRequestSender` |
+/// | sending and retrying one request | `RegionRequestSender` |
+/// | grouping keys by Region | `RegionGroups` |
 ///
 /// All cluster access goes through [dev.cairn.client.txn.TxnCluster], so the same code runs over
 /// gRPC and in the simulator. Calls block; use one thread per concurrent transaction.

@@ -6,6 +6,7 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Dice;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.client.error.InterruptedCallException;
 import dev.cairn.client.routing.KeyCodec;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +15,22 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import kvproto.kvrpcpb.BatchRollbackRequest;
+import kvproto.kvrpcpb.BatchRollbackResponse;
+import kvproto.kvrpcpb.CheckTxnStatusRequest;
+import kvproto.kvrpcpb.CheckTxnStatusResponse;
+import kvproto.kvrpcpb.CommitRequest;
+import kvproto.kvrpcpb.CommitResponse;
+import kvproto.kvrpcpb.GetRequest;
+import kvproto.kvrpcpb.GetResponse;
+import kvproto.kvrpcpb.PessimisticLockRequest;
+import kvproto.kvrpcpb.PessimisticLockResponse;
+import kvproto.kvrpcpb.PessimisticRollbackRequest;
+import kvproto.kvrpcpb.PessimisticRollbackResponse;
+import kvproto.kvrpcpb.PrewriteRequest;
+import kvproto.kvrpcpb.PrewriteResponse;
+import kvproto.kvrpcpb.TxnHeartBeatRequest;
+import kvproto.kvrpcpb.TxnHeartBeatResponse;
 import kvproto.metapb.Peer;
 import kvproto.metapb.Region;
 import kvproto.metapb.RegionEpoch;
@@ -38,6 +55,38 @@ final class ScriptedCluster implements TxnCluster, Clock {
 
   /// The requests that the interrupted call would have sent.
   Function<Long, ?> abandonedRequests = _ -> List.of();
+
+  /// Whether `atOnce` is interrupted just as its tasks finish.
+  boolean isInterruptedAfterTasks;
+
+  /// Whether heartbeats, which would run forever here, are dropped.
+  boolean dropsDelayedTasks;
+
+  /// The reply of a store that has no data, and where every checked transaction is running.
+  static Reply<?> success(Object request) {
+    return new Reply.Answered<>(
+        switch (request) {
+          case PrewriteRequest one when one.getTryOnePc() ->
+              PrewriteResponse.newBuilder().setOnePcCommitTs(one.getMinCommitTs()).build();
+          case PrewriteRequest one ->
+              PrewriteResponse.newBuilder()
+                  .setMinCommitTs(one.getUseAsyncCommit() ? one.getMinCommitTs() : 0)
+                  .build();
+          case CommitRequest _ -> CommitResponse.getDefaultInstance();
+          case BatchRollbackRequest _ -> BatchRollbackResponse.getDefaultInstance();
+          case GetRequest _ -> GetResponse.newBuilder().setNotFound(true).build();
+          case TxnHeartBeatRequest _ -> TxnHeartBeatResponse.getDefaultInstance();
+          case CheckTxnStatusRequest _ ->
+              CheckTxnStatusResponse.newBuilder().setLockTtl(60_000).build();
+          case PessimisticLockRequest _ ->
+              PessimisticLockResponse.newBuilder()
+                  .addValues(ByteString.EMPTY)
+                  .addNotFounds(true)
+                  .build();
+          case PessimisticRollbackRequest _ -> PessimisticRollbackResponse.getDefaultInstance();
+          default -> throw new AssertionError("not expected: " + request);
+        });
+  }
 
   private static ByteString stored(String key) {
     return ByteString.copyFrom(KeyCodec.TXN.toStored(ByteString.copyFromUtf8(key)).bytes());
@@ -137,6 +186,16 @@ final class ScriptedCluster implements TxnCluster, Clock {
   @Override
   public void atOnce(List<Runnable> tasks) {
     tasks.forEach(Runnable::run);
+    if (isInterruptedAfterTasks) {
+      throw new InterruptedCallException("interrupted", null);
+    }
+  }
+
+  @Override
+  public void later(Duration delay, Runnable task) {
+    if (!dropsDelayedTasks) {
+      TxnCluster.super.later(delay, task);
+    }
   }
 
   @Override

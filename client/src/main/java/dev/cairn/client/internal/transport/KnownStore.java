@@ -44,7 +44,7 @@ final class KnownStore {
     this.pd = pd;
     this.clock = clock;
     this.metrics = metrics;
-    this.breaker = new StoreBreaker(policy, this::onTransition);
+    this.breaker = new StoreBreaker(policy, clock, this::onTransition);
     this.onRemoved = onRemoved;
   }
 

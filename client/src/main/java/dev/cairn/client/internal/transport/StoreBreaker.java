@@ -1,11 +1,15 @@
 package dev.cairn.client.internal.transport;
 
+import dev.cairn.base.env.Clock;
 import dev.cairn.client.policy.BreakerState;
 import dev.cairn.client.policy.CircuitBreakerPolicy;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig.SlidingWindowType;
 import java.io.IOException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -25,7 +29,7 @@ final class StoreBreaker {
   /// Counts state changes; a permit is its value.
   private final AtomicLong generation = new AtomicLong();
 
-  StoreBreaker(CircuitBreakerPolicy policy, Consumer<BreakerState> onTransition) {
+  StoreBreaker(CircuitBreakerPolicy policy, Clock clock, Consumer<BreakerState> onTransition) {
     if (policy.openDuration().isZero()) {
       breaker = null;
       return;
@@ -37,6 +41,7 @@ final class StoreBreaker {
             .failureRateThreshold(100)
             .waitDurationInOpenState(policy.openDuration())
             .permittedNumberOfCallsInHalfOpenState(1)
+            .clock(monotonic(clock))
             .build();
     breaker = CircuitBreaker.of("store", config);
     breaker
@@ -45,6 +50,16 @@ final class StoreBreaker {
           generation.incrementAndGet();
           onTransition.accept(convert(event.getStateTransition().getToState()));
         });
+  }
+
+  /// Resilience4j would use the wall clock, and stay open for longer if that is set back.
+  private static java.time.Clock monotonic(Clock clock) {
+    InstantSource source = () -> Instant.EPOCH.plusNanos(clock.monotonicNanos());
+    return source.withZone(ZoneOffset.UTC);
+  }
+
+  boolean isEnabled() {
+    return breaker != null;
   }
 
   /// Returns a permit or [#REFUSED]. Pass a permit to exactly one of [#onSuccess], [#onFailure] and

@@ -46,6 +46,10 @@ final class StoreChannel {
         && clock.monotonicNanos() - openedNanos >= RECONNECT_INTERVAL_NANOS;
   }
 
+  boolean isOpen() {
+    return channel != null;
+  }
+
   Channel get() {
     return Objects.requireNonNull(channel, "prepare was not called");
   }

@@ -30,6 +30,9 @@ final class StoreConnection implements BatchStream.Listener {
   /// Limits how often all requests are checked for timeouts.
   private static final long EXPIRY_INTERVAL_NANOS = 10_000_000;
 
+  /// How often a silent store gets a health check within the shortest timeout that is a failure.
+  private static final int HEALTH_CHECKS = 4;
+
   private final KnownStore store;
   private final TransportContext context;
   private final Loop loop;
@@ -43,6 +46,7 @@ final class StoreConnection implements BatchStream.Listener {
   private @Nullable BatchStream rawStream;
   private @Nullable BatchStream txnStream;
   private Loop.@Nullable Timer expiryTimer;
+  private boolean isHealthCheckScheduled;
   private long expiryNanos;
   private long lastId;
   private long lastResponseNanos;
@@ -87,6 +91,7 @@ final class StoreConnection implements BatchStream.Listener {
       awaitingAddress.add(request);
       scheduleExpiry(request.deadlineNanos);
     }
+    scheduleHealthCheck();
     dispatch();
   }
 
@@ -238,6 +243,28 @@ final class StoreConnection implements BatchStream.Listener {
     }
   }
 
+  /// Tells a stuck Region from a hung store when all requests in flight are for that Region.
+  private void scheduleHealthCheck() {
+    if (isHealthCheckScheduled || pending.isEmpty() || !store.breaker().isEnabled()) {
+      return;
+    }
+    isHealthCheckScheduled = true;
+    long interval =
+        Math.max(EXPIRY_INTERVAL_NANOS, context.failureTimeoutMin().toNanos() / HEALTH_CHECKS);
+    loop.schedule(
+        Duration.ofNanos(interval),
+        () -> {
+          isHealthCheckScheduled = false;
+          if (!pending.isEmpty() && channel.isOpen() && now() - lastResponseNanos >= interval / 2) {
+            HealthCheck.start(
+                channel.get(),
+                context.failureTimeoutMin(),
+                () -> loop.execute(() -> lastResponseNanos = now()));
+          }
+          scheduleHealthCheck();
+        });
+  }
+
   private void scheduleExpiry(long deadlineNanos) {
     if (expiryTimer != null) {
       if (deadlineNanos - expiryNanos > -EXPIRY_INTERVAL_NANOS) {
@@ -267,7 +294,7 @@ final class StoreConnection implements BatchStream.Listener {
   }
 
   /// A timeout is no failure of the store if the caller had little time left, if PD is the cause,
-  /// or if the store serves other requests.
+  /// or if the store responds to other requests or to health checks.
   private void onTimeout(PendingRequest<?, ?> request, long now) {
     boolean hasAddress = store.address() != null;
     boolean isStoreFailure =

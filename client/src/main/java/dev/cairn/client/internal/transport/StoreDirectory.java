@@ -22,6 +22,7 @@ public final class StoreDirectory implements StoreHealth, AutoCloseable {
   private final Clock clock;
   private final CircuitBreakerPolicy policy;
   private final ClientMetrics metrics;
+  private volatile boolean closed;
 
   /// Creates an empty directory.
   public StoreDirectory(
@@ -34,7 +35,15 @@ public final class StoreDirectory implements StoreHealth, AutoCloseable {
 
   KnownStore store(long id) {
     var known = stores.get(id);
-    return known != null ? known : stores.computeIfAbsent(id, this::add);
+    if (known != null) {
+      return known;
+    }
+    var added = stores.computeIfAbsent(id, this::add);
+    if (closed) {
+      // A call that races with the close must leave no gauge.
+      remove(id);
+    }
+    return added;
   }
 
   private KnownStore add(long id) {
@@ -94,6 +103,7 @@ public final class StoreDirectory implements StoreHealth, AutoCloseable {
   /// Removes the metrics of all stores.
   @Override
   public void close() {
+    closed = true;
     stores.keySet().forEach(this::remove);
   }
 }

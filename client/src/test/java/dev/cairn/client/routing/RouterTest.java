@@ -1,0 +1,135 @@
+package dev.cairn.client.routing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.env.Env;
+import dev.cairn.base.env.SystemEnv;
+import dev.cairn.client.error.UnavailableException;
+import dev.cairn.client.policy.ReadMode;
+import dev.cairn.client.routing.Attempt.Outcome;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import kvproto.errorpb.DataIsNotReady;
+import kvproto.errorpb.EpochNotMatch;
+import kvproto.errorpb.Error;
+import kvproto.errorpb.NotLeader;
+import kvproto.errorpb.RegionNotFound;
+import kvproto.errorpb.ServerIsBusy;
+import kvproto.metapb.Peer;
+import kvproto.metapb.Region;
+import org.junit.jupiter.api.Test;
+
+final class RouterTest {
+  private static final Key KEY = Key.of(new byte[] {'a'});
+  private static final Region REGION =
+      Region.newBuilder().setId(1).addPeers(peer(1)).addPeers(peer(2)).addPeers(peer(3)).build();
+
+  private final Set<Long> open = new HashSet<>();
+  private final StoreHealth health =
+      new StoreHealth() {
+        @Override
+        public boolean isAvailable(long store) {
+          return !open.contains(store);
+        }
+      };
+  private final Env env = SystemEnv.create();
+  private final Router router =
+      new Router(env.clock(), env.dice(), RequestPolicy.DEFAULT, health, ClientMetrics.NONE);
+  private final CallDeadline call = router.deadlineIn(Duration.ofHours(1));
+  private final RegionLocation location = router.update(REGION, peer(1));
+
+  private static Peer peer(long store) {
+    return Peer.newBuilder().setId(10 + store).setStoreId(store).build();
+  }
+
+  private RegionLocation cached() {
+    return Objects.requireNonNull(router.cached(KEY));
+  }
+
+  private Outcome fail(Error.Builder error) {
+    return router.onResponse(router.leader(location), error.build(), call);
+  }
+
+  private static Set<Long> stores(Supplier<Target> choice) {
+    return Stream.generate(choice).limit(200).map(Target::store).collect(Collectors.toSet());
+  }
+
+  @Test
+  void followsTheLeaderHint() {
+    assertThat(fail(Error.newBuilder().setNotLeader(NotLeader.newBuilder().setLeader(peer(3)))))
+        .isEqualTo(Outcome.NOT_EXECUTED);
+    assertThat(cached().leader()).isEqualTo(peer(3));
+  }
+
+  @Test
+  void takesTheRegionsOfAnEpochError() {
+    var middle = ByteString.copyFromUtf8("m");
+    var regions =
+        EpochNotMatch.newBuilder()
+            .addCurrentRegions(REGION.toBuilder().setStartKey(middle))
+            .addCurrentRegions(REGION.toBuilder().setId(2).setEndKey(middle));
+    fail(Error.newBuilder().setEpochNotMatch(regions));
+    assertThat(cached().region().getId()).isEqualTo(2);
+    assertThat(cached().hasLeader()).isFalse();
+  }
+
+  @Test
+  void keepsTheRegionOnlyAfterATemporaryError() {
+    fail(Error.newBuilder().setServerIsBusy(ServerIsBusy.getDefaultInstance()));
+    assertThat(cached()).isEqualTo(location);
+    fail(Error.newBuilder().setRegionNotFound(RegionNotFound.getDefaultInstance()));
+    assertThat(router.cached(KEY)).isNull();
+  }
+
+  @Test
+  void silenceForgetsTheLeaderAndThenTheRegion() {
+    assertThat(router.onNoResponse(router.leader(location), call)).isEqualTo(Outcome.UNDETERMINED);
+    assertThat(cached().hasLeader()).isFalse();
+    assertThat(router.onNotSent(router.leader(cached()), call)).isEqualTo(Outcome.NOT_EXECUTED);
+    assertThat(router.cached(KEY)).isNull();
+  }
+
+  @Test
+  void peerThatServesBecomesTheLeaderAndALateFailureDoesNotUndoThat() {
+    var old = router.leader(location);
+    router.onNoResponse(old, call);
+    router.onResponse(new Target(cached(), peer(2), ReadMode.LEADER), null, call);
+    router.onNoResponse(old, call);
+    assertThat(cached().leader()).isEqualTo(peer(2));
+  }
+
+  @Test
+  void choicesAvoidOpenBreakers() {
+    open.add(2L);
+    var leaderless = router.update(REGION, Peer.getDefaultInstance());
+    assertThat(stores(() -> router.leader(leaderless))).containsOnly(1L, 3L);
+    assertThat(stores(() -> router.replica(location, ReadMode.FOLLOWER, call))).containsOnly(3L);
+    assertThat(stores(() -> router.replica(location, ReadMode.STALE, call))).containsOnly(1L, 3L);
+  }
+
+  @Test
+  void failedReplicaReadGoesToTheLeader() {
+    var error = Error.newBuilder().setDataIsNotReady(DataIsNotReady.getDefaultInstance()).build();
+    router.onResponse(router.replica(location, ReadMode.STALE, call), error, call);
+    assertThat(router.replica(cached(), ReadMode.STALE, call))
+        .isEqualTo(new Target(location, peer(1), ReadMode.LEADER));
+  }
+
+  @Test
+  void regionWithoutAnAvailablePeerIsLoadedAgainAndThenRefused() {
+    open.addAll(List.of(1L, 2L, 3L));
+    assertThat(router.cached(KEY)).isNull();
+    assertThatThrownBy(() -> router.requireAvailable(location))
+        .isInstanceOf(UnavailableException.class)
+        .hasMessageContaining("circuit breakers");
+  }
+}

@@ -1,0 +1,95 @@
+package dev.cairn.client.txn;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.client.error.ConflictException;
+import dev.cairn.client.txn.TxnCluster.Reply;
+import java.util.ArrayDeque;
+import java.util.List;
+import kvproto.kvrpcpb.BatchRollbackRequest;
+import kvproto.kvrpcpb.KeyError;
+import kvproto.kvrpcpb.LockInfo;
+/// Prewrites that meet locks, are large, or are interrupted.
+import kvproto.kvrpcpb.PrewriteRequest;
+import kvproto.kvrpcpb.PrewriteResponse;
+import org.junit.jupiter.api.Test;
+
+final class CommitterTest {
+  private final ScriptedCluster cluster = new ScriptedCluster();
+  private final Transaction transaction = cluster.client(TxnConfig.DEFAULT).begin();
+
+  private void put(String key, int valueBytes) {
+    transaction.put(ByteString.copyFromUtf8(key), ByteString.copyFrom(new byte[valueBytes]));
+  }
+
+  /// The first prewrites get these replies, and every lock belongs to a running transaction.
+  private void prewritesGet(List<Reply<?>> first) {
+    var replies = new ArrayDeque<>(first);
+    cluster.respondWith(request ->
+        request instanceof PrewriteRequest && !replies.isEmpty()
+            ? replies.remove()
+            : ScriptedCluster.success(request));
+  }
+
+  private Reply<?> lockedBy(long startTsOffset) {
+    var key = ByteString.copyFromUtf8("a");
+    var lock =
+        LockInfo.newBuilder()
+            .setKey(key)
+            .setPrimaryLock(key)
+            .setLockTtl(60_000)
+            .setLockVersion(transaction.startTs() + startTsOffset);
+    return new Reply.Answered<>(
+        PrewriteResponse.newBuilder().addErrors(KeyError.newBuilder().setLocked(lock)).build());
+  }
+
+  @Test
+  void olderTransactionYieldsToTheLockOfAYoungerOne() {
+    put("a", 1);
+    prewritesGet(List.of(lockedBy(1)));
+    assertThatThrownBy(transaction::commitOrThrow).isInstanceOf(ConflictException.class);
+    assertThat(cluster.requests(PrewriteRequest.class)).hasSize(1);
+    assertThat(cluster.requests(BatchRollbackRequest.class)).hasSize(1);
+  }
+
+  @Test
+  void youngerTransactionWaits() {
+    put("a", 1);
+    prewritesGet(List.of(lockedBy(-1), lockedBy(-1)));
+    assertThat(transaction.commit()).isInstanceOf(CommitOutcome.Committed.class);
+    assertThat(cluster.requests(PrewriteRequest.class)).hasSize(3);
+  }
+
+  @Test
+  void olderTransactionWaitsAfterALostResponse() {
+    put("a", 1);
+    prewritesGet(List.of(new Reply.Lost<>(), lockedBy(1)));
+    assertThat(transaction.commit()).isInstanceOf(CommitOutcome.Committed.class);
+    assertThat(cluster.requests(BatchRollbackRequest.class)).isEmpty();
+  }
+
+  @Test
+  void largeTransactionInOneRegionIsSplitAndNotCommittedInOnePhase() {
+    cluster.dropsDelayedTasks = true;
+    List.of("a", "b", "c", "d", "e").forEach(key -> put(key, 400 << 10));
+    prewritesGet(List.of());
+    assertThat(transaction.commit()).isInstanceOf(CommitOutcome.Committed.class);
+    var prewrites = cluster.requests(PrewriteRequest.class);
+    assertThat(prewrites).map(PrewriteRequest::getMutationsCount).containsExactly(2, 2, 1);
+    assertThat(prewrites).map(PrewriteRequest::getSecondariesCount).containsExactly(4, 0, 0);
+    assertThat(prewrites).noneMatch(PrewriteRequest::getTryOnePc);
+  }
+
+  @Test
+  void asyncCommitWithAllLocksWrittenIsNotRolledBackByAnInterrupt() {
+    put("a", 1);
+    put("z", 1);
+    var _ = transaction.startTs();
+    prewritesGet(List.of());
+    cluster.isInterruptedAfterTasks = true;
+    assertThat(transaction.commit()).isNotInstanceOf(CommitOutcome.RolledBack.class);
+    assertThat(cluster.requests(BatchRollbackRequest.class)).isEmpty();
+  }
+}
