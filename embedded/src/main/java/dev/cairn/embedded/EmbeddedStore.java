@@ -3,9 +3,11 @@ package dev.cairn.embedded;
 import dev.cairn.embedded.internal.LocalServers;
 import dev.cairn.net.proxy.PartitionProxy;
 import dev.cairn.server.StoreServer;
+import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One store of an embedded cluster, with its faults. All its gRPC traffic passes through two
@@ -23,13 +25,26 @@ final class EmbeddedStore implements AutoCloseable {
 
   private record Running(StoreServer server, PartitionProxy outbound) {}
 
-  /// `settings` gives the store's configuration for an advertised address.
-  EmbeddedStore(LocalServers servers, Function<String, ClusterSettings.StoreSettings> settings) {
+  /// `settings` gives the store's configuration for an advertised address. That address has
+  /// `preferredPort` if it is free; 0 means any port.
+  EmbeddedStore(
+      LocalServers servers,
+      Function<String, ClusterSettings.StoreSettings> settings,
+      int preferredPort) {
     this.servers = servers;
     this.settings = settings;
     this.inbound =
-        PartitionProxy.inFrontOf(
+        listen(
+            preferredPort,
             () -> Optional.ofNullable(running).map(up -> up.server.address().toString()));
+  }
+
+  private static PartitionProxy listen(int preferredPort, Supplier<Optional<String>> server) {
+    try {
+      return PartitionProxy.inFrontOf(preferredPort, server);
+    } catch (UncheckedIOException _) {
+      return PartitionProxy.inFrontOf(0, server);
+    }
   }
 
   long id() {

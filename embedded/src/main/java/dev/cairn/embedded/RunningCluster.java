@@ -6,6 +6,8 @@ import dev.cairn.client.ApiVersion;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.embedded.internal.LocalServers;
 import dev.cairn.embedded.internal.ReadinessWaiter;
+import dev.cairn.engine.rocks.RocksEngine;
+import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.placement.PdClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -37,6 +39,8 @@ final class RunningCluster implements AutoCloseable {
     try {
       directory = keptDirectory == null ? createTemporaryDirectory() : keptDirectory;
       checkNoStoreIsLeftOut(directory, settings.stores());
+      // In a new JVM, unpacking the native library overlaps with loading PD's classes.
+      SystemEnv.create().loops().spawn("load-engine", RocksEngine::load);
       var servers = new LocalServers("cluster", settings.store().server().grpcConcurrency());
       closeActions.push(servers::close);
       pdAddress = servers.startPd(settings.pdConfig(directory.resolve("pd")), List.of());
@@ -44,8 +48,9 @@ final class RunningCluster implements AutoCloseable {
       closeActions.push(connection::close);
       pd = connection.pd();
       for (int number = 1; number <= settings.stores(); number++) {
-        startStore(servers, settings, storeDirectory(directory, number));
+        addStore(servers, settings, storeDirectory(directory, number));
       }
+      stores.forEach(EmbeddedStore::start);
       var goal =
           new ReadinessWaiter.Goal(
               "cluster", settings.stores(), settings.replicas(), /* allRegions= */ true);
@@ -92,12 +97,27 @@ final class RunningCluster implements AutoCloseable {
     }
   }
 
-  private void startStore(LocalServers servers, ClusterSettings settings, Path dataDir) {
+  private void addStore(LocalServers servers, ClusterSettings settings, Path dataDir) {
     var store =
-        new EmbeddedStore(servers, address -> settings.storeSettings(dataDir, pdAddress, address));
+        new EmbeddedStore(
+            servers,
+            address -> settings.storeSettings(dataDir, pdAddress, address),
+            previousPort(dataDir));
     closeActions.push(store::close);
     stores.add(store);
-    store.start();
+  }
+
+  /// The port that the store had in an earlier run, or 0. The other stores would try it for several
+  /// seconds.
+  private int previousPort(Path dataDir) {
+    if (!Files.exists(dataDir) || !PdClient.await(pd.isBootstrapped())) {
+      return 0;
+    }
+    return PdClient.await(pd.stores(false)).stream()
+        .filter(store -> store.getDeployPath().equals(dataDir.toString()))
+        .mapToInt(store -> HostPort.parse(store.getAddress(), "a store's address").port())
+        .findFirst()
+        .orElse(0);
   }
 
   Path directory() {

@@ -3,6 +3,7 @@ package dev.cairn.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.cairn.net.placement.PdClient;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -31,19 +32,28 @@ final class EmbeddedClusterBuilderTest {
 
   @Test
   @Tag("full")
-  void aGivenDirectoryKeepsTheData(@TempDir Path directory) {
+  void aGivenDirectoryKeepsTheDataAndTheFreePorts(@TempDir Path directory) {
     var builder = EmbeddedCluster.builder().directory(directory);
     List<Long> stores;
+    List<String> addresses;
     try (var first = builder.start()) {
       first.client().raw().put("key", "value");
       stores = first.storeIds();
+      addresses = addresses(first);
     }
 
     try (var second = builder.start()) {
       assertThat(second.storeIds()).isEqualTo(stores);
+      assertThat(addresses(second)).containsAnyElementsOf(addresses);
       assertThat(second.client().raw().get("key")).contains("value");
     }
     assertRejected(builder.stores(1), "more stores than 1");
+  }
+
+  private static List<String> addresses(EmbeddedCluster cluster) {
+    return PdClient.await(cluster.running().pd().stores(false)).stream()
+        .map(store -> store.getAddress())
+        .toList();
   }
 
   private static void assertRejected(EmbeddedClusterBuilder builder, String message) {

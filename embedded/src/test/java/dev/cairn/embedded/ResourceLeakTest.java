@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -24,7 +25,7 @@ final class ResourceLeakTest {
 
   /// Threads that the JDK and libraries share across the JVM and start on demand.
   private static final String SHARED_THREADS =
-      "(ForkJoinPool|VirtualThread-|globalEventExecutor|awaitility|grpc-(timer|default-executor|shared-destroyer)).*";
+      "(ForkJoinPool|VirtualThread-|globalEventExecutor|startstop-support|awaitility|grpc-(timer|default-executor|shared-destroyer)).*";
 
   /// The first cluster of a JVM opens what libraries keep for its lifetime.
   @BeforeAll
@@ -56,6 +57,7 @@ final class ResourceLeakTest {
   }
 
   @Test
+  @Tag("full")
   void aFailedStartReleasesEverything(@TempDir Path directory) throws IOException {
     Files.writeString(directory.resolve("store-2"), "a file in place of the data directory");
     var threads = threads();

@@ -42,13 +42,13 @@ public final class PartitionProxy implements AutoCloseable {
 
   /// Starts an HTTP CONNECT proxy on a free port.
   public PartitionProxy() {
-    this(null);
+    this(0, null);
   }
 
-  private PartitionProxy(@Nullable Supplier<Optional<String>> server) {
+  private PartitionProxy(int port, @Nullable Supplier<Optional<String>> server) {
     this.server = server;
     try {
-      listener = new ServerSocket(0, 0, LOOPBACK);
+      listener = new ServerSocket(port, 0, LOOPBACK);
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }
@@ -58,8 +58,11 @@ public final class PartitionProxy implements AutoCloseable {
 
   /// Starts a proxy that forwards each connection to the current `host:port` of `server`, and
   /// closes it if there is none.
-  public static PartitionProxy inFrontOf(Supplier<Optional<String>> server) {
-    return new PartitionProxy(server);
+  ///
+  /// @param port the port to listen on, or 0 for a free one
+  /// @throws UncheckedIOException if the port is in use
+  public static PartitionProxy inFrontOf(int port, Supplier<Optional<String>> server) {
+    return new PartitionProxy(port, server);
   }
 
   /// The address on which the proxy listens.
