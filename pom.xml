@@ -27,6 +27,7 @@
     <module>testkit</module>
     <module>cli</module>
     <module>compat</module>
+    <module>examples</module>
     <module>it</module>
   </modules>
 
@@ -41,10 +42,12 @@
     <it.tags>smoke &amp; !(full | soak)</it.tags>
     <it.remaining.phase>none</it.remaining.phase>
     <test.seed>1</test.seed>
+    <docs.phase>none</docs.phase>
     <!-- The S3 server of the tests. The module backup fetches it, except in the default and soak tiers. -->
     <s3proxy.phase>none</s3proxy.phase>
     <s3proxy.directory>${maven.multiModuleProjectDirectory}/backup/target/s3proxy</s3proxy.directory>
-    <errorprone.plugin>-Xplugin:ErrorProne @${maven.multiModuleProjectDirectory}/.mvn/errorprone.config</errorprone.plugin>
+    <errorprone.plugin>-Xplugin:ErrorProne @${maven.multiModuleProjectDirectory}/.mvn/errorprone.config ${errorprone.options}</errorprone.plugin>
+    <errorprone.options/>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
@@ -270,6 +273,30 @@
           <plugin>
             <artifactId>maven-surefire-plugin</artifactId>
             <executions><execution><id>default-test</id><phase>none</phase></execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- ./cairn install: the modules that applications use also get jars of their sources and Javadoc. -->
+    <profile>
+      <id>docs</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.4.0</version>
+            <executions><execution><phase>${docs.phase}</phase><goals><goal>jar-no-fork</goal></goals></execution></executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <configuration>
+              <excludePackageNames>*.internal:*.internal.*:*.routing</excludePackageNames>
+              <doclint>none</doclint>
+              <quiet>true</quiet>
+              <detectOfflineLinks>false</detectOfflineLinks>
+            </configuration>
+            <executions><execution><phase>${docs.phase}</phase><goals><goal>jar</goal></goals></execution></executions>
           </plugin>
         </plugins>
       </build>

@@ -4,7 +4,10 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>dev.cairn</groupId><artifactId>cairn</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>cairn-client</artifactId>
-  <properties><java.release>${java.client.release}</java.release></properties>
+  <properties>
+    <java.release>${java.client.release}</java.release>
+    <docs.phase>package</docs.phase>
+  </properties>
   <dependencies>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-rpc</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-proto</artifactId></dependency>

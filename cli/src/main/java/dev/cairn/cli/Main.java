@@ -52,7 +52,7 @@ import picocli.CommandLine.Spec;
     },
     footer = {
       "",
-      "Run 'cairn COMMAND --help' for details. The ./cairn launcher adds: test, format, build.",
+      "Run 'cairn COMMAND --help' for details. The ./cairn launcher adds: test, format, build, install.",
       "Exit codes: 0 success, 1 failure, 2 usage error."
     })
 public final class Main implements Runnable {

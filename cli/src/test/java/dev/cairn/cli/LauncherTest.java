@@ -131,6 +131,14 @@ final class LauncherTest {
   }
 
   @Test
+  void installPassesItsArgumentsToMaven() throws IOException, InterruptedException {
+    javaHome("25");
+    assertThat(box.succeeds("cairn", "install", "-Dmaven.repo.local=a b"))
+        .contains("\ninstall\n-pl\nclient,embedded\n")
+        .endsWith("-Dmaven.repo.local=a b\n");
+  }
+
+  @Test
   void itBuildsOnlyAfterAChange() throws IOException, InterruptedException {
     javaHome("25");
     assertThat(box.succeeds("cairn", "build")).contains("built in");

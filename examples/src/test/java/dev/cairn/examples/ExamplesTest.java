@@ -1,0 +1,61 @@
+package dev.cairn.examples;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.embedded.CairnCluster;
+import dev.cairn.embedded.EmbeddedCluster;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/// Runs each example and checks what it prints.
+@CairnCluster(stores = 1)
+final class ExamplesTest {
+  @Test
+  void quickStartCountsItsRuns(EmbeddedCluster cluster) {
+    assertThat(run(QuickStart::main, cluster)).containsExactly("hello", "visits: 1");
+    assertThat(run(QuickStart::main, cluster)).containsExactly("hello", "visits: 2");
+  }
+
+  @Test
+  void bankTransfersKeepTheTotal(EmbeddedCluster cluster) {
+    assertThat(run(BankTransfer::main, cluster)).containsExactly("total: 500");
+  }
+
+  @Test
+  void failedOrdersAreUndone(EmbeddedCluster cluster) {
+    assertThat(run(OrderSaga::main, cluster))
+        .containsExactly(
+            "2 books: COMPLETED",
+            "4 books: COMPENSATED, step 'stock' failed: shop/stock is too low",
+            "3 books: COMPENSATED, step 'payment' failed: shop/credit is too low",
+            "{shop/credit=40, shop/stock=3}");
+  }
+
+  @Test
+  void theReadmeShowsQuickStart() throws IOException {
+    var source = Files.readString(Path.of("src/main/java/dev/cairn/examples/QuickStart.java"));
+    assertThat(Path.of("../README.md"))
+        .content(UTF_8)
+        .contains("```java\n" + source.substring(source.indexOf("import ")) + "```");
+  }
+
+  private static List<String> run(Consumer<String[]> main, EmbeddedCluster cluster) {
+    var arguments = new String[] {cluster.pdAddresses()};
+    var output = new ByteArrayOutputStream();
+    var original = System.out;
+    System.setOut(new PrintStream(output, true, UTF_8));
+    try {
+      main.accept(arguments);
+    } finally {
+      System.setOut(original);
+    }
+    return output.toString(UTF_8).lines().toList();
+  }
+}
