@@ -1,10 +1,12 @@
-package dev.cairn.pd;
+package dev.cairn.cli.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.base.config.ConfigBinder;
 import dev.cairn.base.config.ConfigSource;
+import dev.cairn.pd.PdConfig;
+import dev.cairn.pd.PdSettings;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
