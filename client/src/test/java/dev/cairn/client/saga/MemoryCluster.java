@@ -1,0 +1,235 @@
+package dev.cairn.client.saga;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.env.Clock;
+import dev.cairn.base.env.Dice;
+import dev.cairn.client.Transactions;
+import dev.cairn.client.internal.TxnContext;
+import dev.cairn.client.txn.Rpc;
+import dev.cairn.client.txn.TxnCluster;
+import dev.cairn.client.txn.TxnConfig;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.PriorityQueue;
+import java.util.TreeMap;
+import kvproto.kvrpcpb.BatchGetRequest;
+import kvproto.kvrpcpb.BatchGetResponse;
+import kvproto.kvrpcpb.BatchRollbackRequest;
+import kvproto.kvrpcpb.BatchRollbackResponse;
+import kvproto.kvrpcpb.GetRequest;
+import kvproto.kvrpcpb.GetResponse;
+import kvproto.kvrpcpb.KeyError;
+import kvproto.kvrpcpb.KvPair;
+import kvproto.kvrpcpb.Op;
+import kvproto.kvrpcpb.PrewriteRequest;
+import kvproto.kvrpcpb.PrewriteResponse;
+import kvproto.kvrpcpb.ScanRequest;
+import kvproto.kvrpcpb.ScanResponse;
+import kvproto.kvrpcpb.TxnHeartBeatRequest;
+import kvproto.kvrpcpb.TxnHeartBeatResponse;
+import kvproto.kvrpcpb.WriteConflict;
+import kvproto.metapb.Peer;
+import kvproto.metapb.Region;
+
+/// A fake cluster of one Region, in which every commit is 1PC. Time advances only in [#pause] and
+/// [#freeze]. Not thread-safe.
+final class MemoryCluster implements TxnCluster, Clock {
+  /// What happens to a commit whose client gets no response.
+  enum Loss {
+    REQUEST,
+    RESPONSE,
+    /// The request arrives just before the next commit.
+    DELAY
+  }
+
+  private record Version(long commitTs, boolean isPut, ByteString value) {}
+
+  private record Task(long dueNanos, Runnable action) {}
+
+  private final TreeMap<ByteString, List<Version>> data =
+      new TreeMap<>(ByteString.unsignedLexicographicalComparator());
+  private final PriorityQueue<Task> tasks =
+      new PriorityQueue<>(Comparator.comparingLong(Task::dueNanos));
+  private final List<PrewriteRequest> delayed = new ArrayList<>();
+  private Loss loss = Loss.REQUEST;
+  private int commitsToLose;
+  private long lostStartTs;
+  private long nanos;
+  private long counter;
+
+  /// The keys that gets and scans have returned.
+  final List<String> keysRead = new ArrayList<>();
+
+  Transactions client() {
+    var dice =
+        new Dice() {
+          @Override
+          public long nextLong() {
+            return 0;
+          }
+
+          @Override
+          public int nextInt(int bound) {
+            return 0;
+          }
+        };
+    return new Transactions(TxnContext.of(this, this, dice, TxnConfig.DEFAULT));
+  }
+
+  /// Makes the next commits undetermined.
+  void loseCommits(int count, Loss how) {
+    commitsToLose = count;
+    loss = how;
+  }
+
+  /// Lets time pass without running background tasks, as in a paused process.
+  void freeze(Duration time) {
+    nanos += time.toNanos();
+  }
+
+  @Override
+  public long monotonicNanos() {
+    return nanos;
+  }
+
+  @Override
+  public long wallMillis() {
+    return 1_000_000 + nanos / 1_000_000;
+  }
+
+  @Override
+  public OptionalLong timestamp() {
+    return OptionalLong.of((wallMillis() << 18) + ++counter);
+  }
+
+  @Override
+  public OptionalLong safePoint() {
+    return OptionalLong.of(0);
+  }
+
+  @Override
+  public Optional<Led> region(Key stored) {
+    var leader = Peer.newBuilder().setId(2).setStoreId(1).build();
+    return Optional.of(new Led(Region.newBuilder().setId(1).addPeers(leader).build(), leader));
+  }
+
+  @Override
+  @SuppressWarnings("unchecked") // each request gets its own response type
+  public <Q, R> Reply<R> send(Peer to, Rpc<Q, R> rpc, Q request, Duration timeout) {
+    if (isLost((Message) request)) {
+      freeze(timeout);
+      return new Reply.Lost<>();
+    }
+    Message response =
+        switch (request) {
+          case GetRequest get ->
+              read(get.getKey(), get.getVersion())
+                  .map(pair -> GetResponse.newBuilder().setValue(pair.getValue()).build())
+                  .orElse(GetResponse.newBuilder().setNotFound(true).build());
+          case BatchGetRequest get ->
+              BatchGetResponse.newBuilder()
+                  .addAllPairs(readAll(get.getKeysList(), get.getVersion(), Integer.MAX_VALUE))
+                  .build();
+          case ScanRequest scan ->
+              ScanResponse.newBuilder()
+                  .addAllPairs(
+                      readAll(
+                          data.subMap(scan.getStartKey(), scan.getEndKey()).keySet(),
+                          scan.getVersion(),
+                          scan.getLimit()))
+                  .build();
+          case PrewriteRequest prewrite -> {
+            delayed.forEach(this::commit);
+            delayed.clear();
+            yield commit(prewrite);
+          }
+          case BatchRollbackRequest _ -> BatchRollbackResponse.getDefaultInstance();
+          case TxnHeartBeatRequest _ -> TxnHeartBeatResponse.getDefaultInstance();
+          default -> throw new AssertionError("unexpected request " + request);
+        };
+    return new Reply.Answered<>((R) response);
+  }
+
+  private boolean isLost(Message request) {
+    if (request instanceof BatchRollbackRequest rollback) {
+      return rollback.getStartVersion() == lostStartTs;
+    }
+    if (!(request instanceof PrewriteRequest prewrite)) {
+      return false;
+    }
+    if (commitsToLose > 0 && prewrite.getStartVersion() != lostStartTs) {
+      commitsToLose--;
+      lostStartTs = prewrite.getStartVersion();
+      if (loss == Loss.RESPONSE) {
+        commit(prewrite);
+      } else if (loss == Loss.DELAY) {
+        delayed.add(prewrite);
+      }
+    }
+    return prewrite.getStartVersion() == lostStartTs;
+  }
+
+  private List<KvPair> readAll(Collection<ByteString> keys, long timestamp, int limit) {
+    return keys.stream().flatMap(key -> read(key, timestamp).stream()).limit(limit).toList();
+  }
+
+  private Optional<KvPair> read(ByteString key, long timestamp) {
+    keysRead.add(key.toStringUtf8());
+    return data.getOrDefault(key, List.of()).reversed().stream()
+        .filter(version -> version.commitTs() <= timestamp)
+        .findFirst()
+        .filter(Version::isPut)
+        .map(version -> KvPair.newBuilder().setKey(key).setValue(version.value()).build());
+  }
+
+  private PrewriteResponse commit(PrewriteRequest request) {
+    for (var mutation : request.getMutationsList()) {
+      var versions = data.getOrDefault(mutation.getKey(), List.of());
+      if (!versions.isEmpty() && versions.getLast().commitTs() > request.getStartVersion()) {
+        var conflict = WriteConflict.newBuilder().setKey(mutation.getKey());
+        return PrewriteResponse.newBuilder()
+            .addErrors(KeyError.newBuilder().setConflict(conflict))
+            .build();
+      }
+    }
+    long commitTs = timestamp().orElseThrow();
+    for (var mutation : request.getMutationsList()) {
+      data.computeIfAbsent(mutation.getKey(), _ -> new ArrayList<>())
+          .add(new Version(commitTs, mutation.getOp() == Op.Put, mutation.getValue()));
+    }
+    return PrewriteResponse.newBuilder().setOnePcCommitTs(commitTs).build();
+  }
+
+  @Override
+  public void pause(Duration time) {
+    long end = nanos + time.toNanos();
+    while (!tasks.isEmpty() && tasks.element().dueNanos() <= end) {
+      var task = tasks.remove();
+      nanos = Math.max(nanos, task.dueNanos());
+      task.action().run();
+    }
+    nanos = Math.max(nanos, end);
+  }
+
+  @Override
+  public void atOnce(List<Runnable> parallel) {
+    parallel.forEach(Runnable::run);
+  }
+
+  @Override
+  public void later(Runnable task) {
+    later(Duration.ZERO, task);
+  }
+
+  @Override
+  public void later(Duration delay, Runnable task) {
+    tasks.add(new Task(nanos + delay.toNanos(), task));
+  }
+}
