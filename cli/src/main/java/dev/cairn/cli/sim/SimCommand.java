@@ -63,6 +63,7 @@ import picocli.CommandLine.Spec;
       "  cairn sim --swarm --minutes 10             run seeds on all cores for 10 minutes",
       "  cairn sim --swarm --workload txn           run seeds with transactions",
       "  cairn sim --swarm --workload backup        run seeds that back up and restore",
+      "  cairn sim --swarm --workload saga          run seeds with sagas and TCC",
       "  cairn sim --swarm --mistake lease-too-long run until a checker catches this mutant",
       "  cairn sim --swarm --crash-in merge --seed 0 --seeds 1500   crash at each step of a merge",
       "  cairn sim --list                           list the faults and mutants",
@@ -117,8 +118,8 @@ public final class SimCommand implements Callable<Integer> {
       names = "--workload",
       paramLabel = "NAME",
       description =
-          "Client workload: raw, txn (transactions) or backup (both, with a log backup that is"
-              + " restored). Default: raw.")
+          "Client workload: raw, txn (transactions), backup (both, with a log backup that is"
+              + " restored) or saga (sagas and TCC with crashing coordinators). Default: raw.")
   private String workload = WorkloadKind.RAW.label();
 
   @Option(

@@ -50,7 +50,10 @@ public enum Mutant {
   TRANSFER_WAITS_FOR_LEADER("a leader with a pending configuration change refuses to transfer"),
   FLUSH_ANSWERS_EARLY("a force flush succeeds with the flush that was already running"),
   CHECKPOINT_AHEAD_OF_DATA("a flush takes its own timestamp for its checkpoint, ignoring locks"),
-  NO_INITIAL_SCAN("a new leader's log backup omits what was written before it subscribed");
+  NO_INITIAL_SCAN("a new leader's log backup omits what was written before it subscribed"),
+  SAGA_NOT_FENCED("a saga coordinator writes progress after its run was taken over"),
+  EARLY_CANCEL_FORGOTTEN("a cancel that arrives before its try is not recorded"),
+  SAGA_WITHOUT_BARRIER("saga participants do not detect repeated calls");
 
   private final String description;
   private final boolean needsTransactions;
@@ -74,6 +77,13 @@ public enum Mutant {
     return this == FLUSH_ANSWERS_EARLY
         || this == CHECKPOINT_AHEAD_OF_DATA
         || this == NO_INITIAL_SCAN;
+  }
+
+  /// Whether only the saga workload can detect it.
+  public boolean needsSagas() {
+    return this == SAGA_NOT_FENCED
+        || this == EARLY_CANCEL_FORGOTTEN
+        || this == SAGA_WITHOUT_BARRIER;
   }
 
   /// The description that `cairn sim --list` prints.

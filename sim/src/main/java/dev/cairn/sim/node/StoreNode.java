@@ -224,6 +224,9 @@ public final class StoreNode implements RaftEndpoint {
           LOCKS_MISSED,
           FLUSH_ANSWERS_EARLY,
           CHECKPOINT_AHEAD_OF_DATA,
+          SAGA_NOT_FENCED,
+          EARLY_CANCEL_FORGOTTEN,
+          SAGA_WITHOUT_BARRIER,
           NO_INITIAL_SCAN ->
           store;
     };

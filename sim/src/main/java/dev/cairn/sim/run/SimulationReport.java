@@ -59,6 +59,8 @@ public final class SimulationReport {
               stats.operations(),
               stats.unknown());
       case TXN -> String.format(Locale.ROOT, "%,d transactions", stats.transactions());
+      case SAGA ->
+          String.format(Locale.ROOT, "%,d sagas and TCC transactions", stats.transactions());
       case BACKUP ->
           String.format(
               Locale.ROOT, "%,d transactions, %d restores", stats.transactions(), stats.restores());

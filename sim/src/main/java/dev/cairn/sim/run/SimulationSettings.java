@@ -50,15 +50,18 @@ public record SimulationSettings(
 
   /// Sets the mutant, and switches to the workload that it needs.
   public SimulationSettings with(Mutant other) {
-    var unlessBackup = other.needsTransactions() ? WorkloadKind.TXN : workload;
     return new SimulationSettings(
-        seed,
-        length,
-        faults,
-        other,
-        topology,
-        crashIn,
-        other.needsBackup() ? WorkloadKind.BACKUP : unlessBackup);
+        seed, length, faults, other, topology, crashIn, workloadFor(other));
+  }
+
+  private WorkloadKind workloadFor(Mutant other) {
+    if (other.needsBackup()) {
+      return WorkloadKind.BACKUP;
+    }
+    if (other.needsSagas()) {
+      return WorkloadKind.SAGA;
+    }
+    return other.needsTransactions() ? WorkloadKind.TXN : workload;
   }
 
   public SimulationSettings with(WorkloadKind other) {

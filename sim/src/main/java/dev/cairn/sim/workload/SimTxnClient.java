@@ -3,9 +3,12 @@ package dev.cairn.sim.workload;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.client.Transactions;
+import dev.cairn.client.internal.TxnContext;
 import dev.cairn.client.txn.TxnClient;
 import dev.cairn.client.txn.TxnConfig;
 import dev.cairn.sim.node.Mutant;
+import dev.cairn.sim.runtime.SeededRandom;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -22,17 +25,33 @@ final class SimTxnClient {
   SimTxnClient(Workload.Client client) {
     var random = client.random();
     var config =
-        new TxnConfig(
+        randomConfig(
+            random,
             Duration.ofMillis(random.between(2_000, 20_000)),
-            Duration.ofMillis(random.logUniform(300, 3_000)),
-            random.nextBoolean(0.6) ? 256 : 0,
-            random.nextBoolean(0.5),
-            random.nextBoolean(0.5));
+            Duration.ofMillis(random.logUniform(300, 3_000)));
     this.lockTtlNanos = config.lockTime().toNanos();
     var env = Objects.requireNonNull(client.machine().process()).env();
     boolean commitsTooEarly = client.cluster().mutant() == Mutant.COMMIT_TOO_EARLY;
     this.transactions =
         new TxnClient(new SimTxnCluster(client, commitsTooEarly), env.clock(), env.dice(), config);
+  }
+
+  /// The public API for a client. Its timeout is short, so that commits end undetermined often.
+  static Transactions publicApi(Workload.Client client, Duration lockTtl) {
+    var random = client.random();
+    var config = randomConfig(random, Duration.ofMillis(random.logUniform(500, 5_000)), lockTtl);
+    var env = Objects.requireNonNull(client.machine().process()).env();
+    return new Transactions(
+        TxnContext.of(new SimTxnCluster(client, false), env.clock(), env.dice(), config));
+  }
+
+  private static TxnConfig randomConfig(SeededRandom random, Duration timeout, Duration lockTtl) {
+    return new TxnConfig(
+        timeout,
+        lockTtl,
+        random.nextBoolean(0.6) ? 256 : 0,
+        random.nextBoolean(0.5),
+        random.nextBoolean(0.5));
   }
 
   TxnClient transactions() {

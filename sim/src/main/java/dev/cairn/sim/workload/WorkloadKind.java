@@ -10,7 +10,9 @@ public enum WorkloadKind {
   /// Transactions.
   TXN,
   /// Transactions and raw writes during a log backup, which is restored at the end.
-  BACKUP;
+  BACKUP,
+  /// Sagas and TCC transactions whose coordinators crash and pause.
+  SAGA;
 
   /// The value of `--workload`, such as `txn`.
   public String label() {

@@ -29,6 +29,7 @@ public final class WorkloadRunner {
   private static final long THINK_MAX_TXN_NANOS = 1_000_000_000;
 
   private static final long THINK_MIN_BACKUP_NANOS = 100_000_000;
+  private static final long THINK_MIN_SAGA_NANOS = 100_000_000;
 
   /// Longer runs are slowed down to record no more than a run of this length, because the history
   /// stays in memory until it is checked.
@@ -45,6 +46,7 @@ public final class WorkloadRunner {
   private long pausedUntil;
   private boolean finalReadDone;
   private Optional<BackupScenario> backup = Optional.empty();
+  private Optional<SagaScenario> sagas = Optional.empty();
 
   public WorkloadRunner(SimulatedCluster cluster, SeededRandom random) {
     this.cluster = cluster;
@@ -59,7 +61,7 @@ public final class WorkloadRunner {
 
   /// Starts the workloads. With [WorkloadKind#RAW], each client runs the register workload and one
   /// other; with [WorkloadKind#TXN], the bank and list-append workloads. For [WorkloadKind#BACKUP],
-  /// see [BackupScenario].
+  /// see [BackupScenario], and for [WorkloadKind#SAGA], `SagaScenario`.
   public void start(WorkloadKind kind, long lengthNanos) {
     long slowdown = Math.max(1, lengthNanos / FULL_SPEED_NANOS);
     switch (kind) {
@@ -70,7 +72,18 @@ public final class WorkloadRunner {
           startBackup(
               random.logUniform(THINK_MIN_BACKUP_NANOS, THINK_MAX_TXN_NANOS) * slowdown,
               lengthNanos);
+      case SAGA ->
+          startSagas(random.logUniform(THINK_MIN_SAGA_NANOS, THINK_MAX_TXN_NANOS) * slowdown);
     }
+  }
+
+  private void startSagas(long think) {
+    var first = cluster.clients().getFirst();
+    var process = first.start(cluster::reportException);
+    var scenario = new SagaScenario(client(first, think), machine -> client(machine, think));
+    sagas = Optional.of(scenario);
+    cluster.clients().stream().skip(1).forEach(scenario::startCoordinator);
+    spawn(process, scenario);
   }
 
   private void startBackup(long think, long lengthNanos) {
@@ -220,7 +233,9 @@ public final class WorkloadRunner {
 
   /// The number of transactions recorded for the checkers.
   public int transactions() {
-    return histories.transactional().size() + backup.map(BackupScenario::commits).orElse(0);
+    return histories.transactional().size()
+        + backup.map(BackupScenario::commits).orElse(0)
+        + sagas.map(SagaScenario::runs).orElse(0);
   }
 
   /// The register history.
@@ -232,6 +247,7 @@ public final class WorkloadRunner {
   public void checkHistories(boolean isGraceful) {
     histories
         .findAnomaly(isGraceful)
+        .or(() -> sagas.flatMap(SagaScenario::findAnomaly))
         .ifPresent(found ->
             cluster.reportViolation(
                 new Violation(

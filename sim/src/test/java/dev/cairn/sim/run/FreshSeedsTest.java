@@ -21,7 +21,7 @@ final class FreshSeedsTest {
   private static final int THREADS = 2;
 
   @ParameterizedTest
-  @EnumSource(names = {"RAW", "BACKUP"})
+  @EnumSource(names = {"RAW", "BACKUP", "SAGA"})
   void freshSeedsHaveNoViolation(WorkloadKind workload) {
     var env = SystemEnv.create();
     long first = Long.getLong("sim.seed", env.dice().nextLong() >>> 24);
