@@ -2,8 +2,8 @@ package dev.cairn.client.saga;
 
 import dev.cairn.client.Transactions;
 import dev.cairn.client.policy.RetryPolicy;
-import dev.cairn.client.saga.store.RunRecord;
-import dev.cairn.client.saga.store.RunStore;
+import dev.cairn.client.saga.internal.RunRecord;
+import dev.cairn.client.saga.internal.RunStore;
 import java.time.Duration;
 
 /// What the runs of one coordinator share.

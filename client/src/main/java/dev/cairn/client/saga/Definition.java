@@ -1,6 +1,6 @@
 package dev.cairn.client.saga;
 
-import dev.cairn.client.saga.store.Signature;
+import dev.cairn.client.saga.internal.Signature;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

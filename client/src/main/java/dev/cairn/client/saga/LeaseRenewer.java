@@ -1,7 +1,7 @@
 package dev.cairn.client.saga;
 
 import dev.cairn.base.error.CairnException;
-import dev.cairn.client.saga.store.RunRecord;
+import dev.cairn.client.saga.internal.RunRecord;
 import java.util.function.Supplier;
 
 /// Renews the lease of a run in the background, three times per lease. Safety does not depend on

@@ -2,9 +2,9 @@ package dev.cairn.client.saga;
 
 import dev.cairn.client.error.InterruptedCallException;
 import dev.cairn.client.routing.ClientMetrics;
-import dev.cairn.client.saga.store.Phase;
-import dev.cairn.client.saga.store.Progress;
-import dev.cairn.client.saga.store.RunRecord;
+import dev.cairn.client.saga.internal.Phase;
+import dev.cairn.client.saga.internal.Progress;
+import dev.cairn.client.saga.internal.RunRecord;
 import dev.cairn.net.channel.Backoff;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package dev.cairn.client.saga;
 
-import dev.cairn.client.saga.store.RunRecord;
+import dev.cairn.client.saga.internal.RunRecord;
 import java.time.Instant;
 import java.util.Optional;
 

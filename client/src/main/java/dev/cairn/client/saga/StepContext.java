@@ -1,7 +1,7 @@
 package dev.cairn.client.saga;
 
 import dev.cairn.client.KvTransaction;
-import dev.cairn.client.saga.store.RunRecord;
+import dev.cairn.client.saga.internal.RunRecord;
 import java.util.function.Consumer;
 
 /// What a call of a [StepAction] knows about its run. Immutable.

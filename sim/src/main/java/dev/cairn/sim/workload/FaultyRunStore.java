@@ -1,8 +1,8 @@
 package dev.cairn.sim.workload;
 
-import dev.cairn.client.saga.store.Phase;
-import dev.cairn.client.saga.store.RunRecord;
-import dev.cairn.client.saga.store.RunStore;
+import dev.cairn.client.saga.internal.Phase;
+import dev.cairn.client.saga.internal.RunRecord;
+import dev.cairn.client.saga.internal.RunStore;
 import dev.cairn.sim.workload.SagaCrashPoint.Site;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.cairn.sim.workload;
 
-import dev.cairn.client.saga.store.Phase;
+import dev.cairn.client.saga.internal.Phase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

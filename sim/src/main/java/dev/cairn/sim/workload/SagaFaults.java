@@ -1,6 +1,6 @@
 package dev.cairn.sim.workload;
 
-import dev.cairn.client.saga.store.Phase;
+import dev.cairn.client.saga.internal.Phase;
 import dev.cairn.sim.runtime.SimProcess;
 import dev.cairn.sim.trace.TraceEvent;
 import java.util.Objects;

@@ -5,7 +5,7 @@ import dev.cairn.client.Transactions;
 import dev.cairn.client.saga.StepAction;
 import dev.cairn.client.saga.StepContext;
 import dev.cairn.client.saga.StepFailedException;
-import dev.cairn.client.saga.store.Phase;
+import dev.cairn.client.saga.internal.Phase;
 import dev.cairn.sim.check.SagaChecker.Operation;
 import dev.cairn.sim.node.Mutant;
 import java.io.IOException;

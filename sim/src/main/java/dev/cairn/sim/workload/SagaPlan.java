@@ -1,6 +1,6 @@
 package dev.cairn.sim.workload;
 
-import dev.cairn.client.saga.store.Phase;
+import dev.cairn.client.saga.internal.Phase;
 import dev.cairn.sim.check.SagaChecker.Outcome;
 import dev.cairn.sim.runtime.SeededRandom;
 import java.util.ArrayDeque;

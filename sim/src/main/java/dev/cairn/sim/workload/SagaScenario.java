@@ -3,7 +3,7 @@ package dev.cairn.sim.workload;
 import dev.cairn.client.KvTransaction;
 import dev.cairn.client.saga.Barrier;
 import dev.cairn.client.saga.StepFailedException;
-import dev.cairn.client.saga.store.RunRecord;
+import dev.cairn.client.saga.internal.RunRecord;
 import dev.cairn.sim.check.Anomaly;
 import dev.cairn.sim.check.SagaChecker;
 import dev.cairn.sim.check.SagaChecker.Outcome;

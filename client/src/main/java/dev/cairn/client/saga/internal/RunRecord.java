@@ -1,4 +1,4 @@
-package dev.cairn.client.saga.store;
+package dev.cairn.client.saga.internal;
 
 import com.google.protobuf.ByteString;
 

@@ -1,5 +1,5 @@
 /// Not a public API: the stored records of sagas, and the transactions that change them.
 @NullMarked
-package dev.cairn.client.saga.store;
+package dev.cairn.client.saga.internal;
 
 import org.jspecify.annotations.NullMarked;

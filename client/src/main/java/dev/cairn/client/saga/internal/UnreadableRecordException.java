@@ -1,4 +1,4 @@
-package dev.cairn.client.saga.store;
+package dev.cairn.client.saga.internal;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;

@@ -1,4 +1,4 @@
-package dev.cairn.client.saga.store;
+package dev.cairn.client.saga.internal;
 
 /// How far a run has come.
 ///

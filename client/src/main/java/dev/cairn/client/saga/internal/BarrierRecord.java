@@ -1,4 +1,4 @@
-package dev.cairn.client.saga.store;
+package dev.cairn.client.saga.internal;
 
 /// The last operation that took effect for one step of one run.
 public record BarrierRecord(State state, long updatedMillis) {

@@ -1,4 +1,4 @@
-package dev.cairn.client.saga.store;
+package dev.cairn.client.saga.internal;
 
 import dev.cairn.client.KvTransaction;
 import dev.cairn.client.Transactions;

@@ -1,5 +1,5 @@
 /// Tests of the stored format of sagas.
 @NullMarked
-package dev.cairn.client.saga.store;
+package dev.cairn.client.saga.internal;
 
 import org.jspecify.annotations.NullMarked;
