@@ -31,8 +31,8 @@ final class SagaScenario implements Workload {
   private static final long DELAY_MAX_NANOS = 2_000_000_000;
   private static final int RECENT_PLANS = 5;
 
-  /// Far more than are needed once faults have stopped.
-  private static final int RECOVERY_ROUNDS_MAX = 50;
+  /// Few enough that the checker, and not the liveness limit, reports a run that cannot finish.
+  private static final int RECOVERY_ROUNDS_MAX = 10;
 
   private final Client client;
   private final Function<SimMachine, Client> clients;
