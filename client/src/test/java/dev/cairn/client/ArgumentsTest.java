@@ -2,7 +2,6 @@ package dev.cairn.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-/// Invalid arguments throw at once and name their cause.
 
 import dev.cairn.client.policy.BackoffPolicy;
 import dev.cairn.client.policy.CircuitBreakerPolicy;
@@ -14,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Invalid arguments throw at once and name their cause.
 final class ArgumentsTest {
   @RegisterExtension final FakeCluster cluster = new FakeCluster();
 

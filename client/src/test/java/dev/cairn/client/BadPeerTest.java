@@ -2,7 +2,6 @@ package dev.cairn.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-/// Addresses at which nothing, something else or a hung peer listens.
 
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.error.UndeterminedException;
@@ -16,9 +15,11 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+/// Addresses at which nothing, something else or a hung peer listens.
 final class BadPeerTest {
   private static final Duration SHORT = Duration.ofMillis(500);
 
@@ -26,13 +27,13 @@ final class BadPeerTest {
 
   /// The kernel accepts its connections, and nothing reads them.
   private static ServerSocket hungPeer() throws IOException {
-    return new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
+    return new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   }
 
   /// Holds a port without listening, so that connections are refused.
   private static Socket closedPort() throws IOException {
     var socket = new Socket();
-    socket.bind(new InetSocketAddress("127.0.0.1", 0));
+    socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     return socket;
   }
 
@@ -120,11 +121,13 @@ final class BadPeerTest {
   }
 
   @Test
+  @Tag("full")
   void hungStoreOpensTheBreaker() {
     assertThat(statesAfterTimeouts(cluster.store::hang)).containsEntry(1L, BreakerState.OPEN);
   }
 
   @Test
+  @Tag("full")
   void stuckRegionDoesNotOpenTheBreakerOfAnOtherwiseIdleClient() {
     assertThat(statesAfterTimeouts(() -> cluster.store.script = _ -> null))
         .containsEntry(1L, BreakerState.CLOSED);

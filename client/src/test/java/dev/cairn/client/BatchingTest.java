@@ -1,7 +1,6 @@
 package dev.cairn.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-/// Concurrent calls share messages to stores and to PD.
 
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +11,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+/// Concurrent calls share messages to stores and to PD.
 final class BatchingTest {
   @RegisterExtension final FakeCluster cluster = new FakeCluster();
 

@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
-/// Calls that an interrupt or the close of the client ends.
 import kvproto.kvrpcpb.RawGetRequest;
 import kvproto.tikvpb.TikvGrpc;
 import org.assertj.core.api.Assertions;
@@ -29,6 +28,7 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+/// Calls that an interrupt or the close of the client ends.
 final class EndedCallTest {
   @RegisterExtension final FakeCluster cluster = new FakeCluster();
 

@@ -12,10 +12,10 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.extension.AfterEachCallback;
-/// A [FakePd] and a [FakeStore] for one test. Afterwards it closes the clients and checks that they
-/// left no thread, connection or gauge.
 import org.junit.jupiter.api.extension.ExtensionContext;
 
+/// A [FakePd] and a [FakeStore] for one test. Afterwards it closes the clients and checks that they
+/// left no thread, connection or gauge.
 final class FakeCluster implements AfterEachCallback {
   final FakePd pd = new FakePd();
   final FakeStore store = new FakeStore();

@@ -19,11 +19,11 @@ import kvproto.pdpb.PDGrpc;
 import kvproto.pdpb.ResponseHeader;
 import kvproto.pdpb.ScanRegionsRequest;
 import kvproto.pdpb.ScanRegionsResponse;
-/// A PD that knows store 1, which leads Region 1 (before key `m`) and Region 2.
 import kvproto.pdpb.Timestamp;
 import kvproto.pdpb.TsoRequest;
 import kvproto.pdpb.TsoResponse;
 
+/// A PD that knows store 1, which leads Region 1 (before key `m`) and Region 2.
 final class FakePd extends PDGrpc.PDImplBase {
   private static final ResponseHeader HEADER = ResponseHeader.newBuilder().setClusterId(7).build();
 

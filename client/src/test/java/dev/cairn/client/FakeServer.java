@@ -4,17 +4,18 @@ import io.grpc.Attributes;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerTransportFilter;
-/// A gRPC server on a loopback port that counts its connections.
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
+/// A gRPC server on a loopback port that counts its connections.
 final class FakeServer implements AutoCloseable {
   private final AtomicInteger connections = new AtomicInteger();
   private final Server server;
@@ -37,7 +38,7 @@ final class FakeServer implements AutoCloseable {
         };
     try {
       server =
-          NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+          NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
               .directExecutor()
               .addTransportFilter(counter)
               .addServices(List.of(services))

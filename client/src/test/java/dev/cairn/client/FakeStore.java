@@ -18,10 +18,10 @@ import kvproto.tikvpb.BatchCommandsRequest;
 import kvproto.tikvpb.BatchCommandsRequest.Request;
 import kvproto.tikvpb.BatchCommandsResponse;
 import kvproto.tikvpb.BatchCommandsResponse.Response;
-/// A store whose responses to batched requests are scripted.
 import kvproto.tikvpb.TikvGrpc;
 import org.jspecify.annotations.Nullable;
 
+/// A store whose responses to batched requests are scripted.
 final class FakeStore extends TikvGrpc.TikvImplBase {
   final List<Request> requests = new CopyOnWriteArrayList<>();
   final List<Integer> batchSizes = new CopyOnWriteArrayList<>();

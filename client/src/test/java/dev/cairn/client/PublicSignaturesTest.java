@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.lang.reflect.Modifier;
 import java.nio.file.Files;
-/// The public API has no protobuf or gRPC type.
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,6 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+/// The public API has no protobuf or gRPC type.
 final class PublicSignaturesTest {
   private static List<Class<?>> publicTypes(String name) throws Exception {
     var root =

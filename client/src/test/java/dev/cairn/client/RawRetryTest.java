@@ -23,10 +23,10 @@ import kvproto.errorpb.ServerIsBusy;
 import kvproto.errorpb.UndeterminedResult;
 import kvproto.kvrpcpb.RawBatchPutResponse;
 import kvproto.tikvpb.BatchCommandsResponse.Response;
-/// Which raw requests are sent again, and what a failed call says about its effect.
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+/// Which raw requests are sent again, and what a failed call says about its effect.
 final class RawRetryTest {
   @RegisterExtension final FakeCluster cluster = new FakeCluster();
   private final FakeStore store = cluster.store;
@@ -121,6 +121,8 @@ final class RawRetryTest {
             Error.newBuilder()
                 .setMessage("too busy")
                 .setServerIsBusy(ServerIsBusy.getDefaultInstance()));
+    // Loads the classes, so that the timeout is spent on the call.
+    cluster.connect().raw().put("a", "1");
     store.script = _ -> busy;
     // The first wait outlasts the call, so no request is in flight at the deadline.
     var client =

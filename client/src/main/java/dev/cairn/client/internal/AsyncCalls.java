@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The threads and the limit of a client's asynchronous calls. Thread-safe.
 ///
-/// Futures complete on a fork-join pool and never on an event loop, so a callback may block or wait
-/// for another call.
+/// Futures complete on a fork-join pool and never on an event loop, so a callback may wait for
+/// another call. The pool has one thread for each processor, so callbacks that block in other ways
+/// delay further ones.
 
 public final class AsyncCalls implements CallRunner, AutoCloseable {
   /// Further calls fail at once.

@@ -31,6 +31,7 @@ import kvproto.kvrpcpb.CommitResponse;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.LockInfo;
+import kvproto.kvrpcpb.Op;
 import kvproto.kvrpcpb.PrewriteRequest;
 import kvproto.kvrpcpb.PrewriteRequest.PessimisticAction;
 import kvproto.kvrpcpb.PrewriteResponse;
@@ -373,11 +374,13 @@ final class Committer {
   }
 
   /// Prewrites have no deadlock detection, so only the younger of two transactions waits for the
-  /// other. After a lost response the older one waits too: that request may still commit it.
+  /// other. The holder of a pessimistic lock may be waiting for another key of this one, whatever
+  /// its age. After a lost response it always waits: that request may still commit it.
   private boolean mustYield(LockInfo lock, LockResolver.TxnStatus status) {
-    return status instanceof LockResolver.TxnStatus.Alive
-        && lock.getLockVersion() > plan.startTs()
-        && !hasLostResponse;
+    boolean mayDeadlock =
+        lock.getLockVersion() > plan.startTs()
+            || (lock.getLockType() == Op.PessimisticLock && plan.mutations().size() > 1);
+    return status instanceof LockResolver.TxnStatus.Alive && mayDeadlock && !hasLostResponse;
   }
 
   private Next fail(KeyError error) {

@@ -16,9 +16,9 @@ import java.util.stream.IntStream;
 import kvproto.kvrpcpb.KvPair;
 import kvproto.metapb.Peer;
 import kvproto.metapb.Region;
-/// Scans random keys while the Regions change before every request, and compares with a model.
 import org.junit.jupiter.api.Test;
 
+/// Scans random keys while the Regions change before every request, and compares with a model.
 final class ScanCursorTest {
   private static final Comparator<ByteString> ORDER =
       ByteString.unsignedLexicographicalComparator();

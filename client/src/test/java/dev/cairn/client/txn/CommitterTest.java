@@ -11,11 +11,12 @@ import java.util.List;
 import kvproto.kvrpcpb.BatchRollbackRequest;
 import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.LockInfo;
-/// Prewrites that meet locks, are large, or are interrupted.
+import kvproto.kvrpcpb.Op;
 import kvproto.kvrpcpb.PrewriteRequest;
 import kvproto.kvrpcpb.PrewriteResponse;
 import org.junit.jupiter.api.Test;
 
+/// Prewrites that meet locks, are large, or are interrupted.
 final class CommitterTest {
   private final ScriptedCluster cluster = new ScriptedCluster();
   private final Transaction transaction = cluster.client(TxnConfig.DEFAULT).begin();
@@ -34,11 +35,16 @@ final class CommitterTest {
   }
 
   private Reply<?> lockedBy(long startTsOffset) {
+    return lockedBy(startTsOffset, Op.Put);
+  }
+
+  private Reply<?> lockedBy(long startTsOffset, Op type) {
     var key = ByteString.copyFromUtf8("a");
     var lock =
         LockInfo.newBuilder()
             .setKey(key)
             .setPrimaryLock(key)
+            .setLockType(type)
             .setLockTtl(60_000)
             .setLockVersion(transaction.startTs() + startTsOffset);
     return new Reply.Answered<>(
@@ -60,6 +66,14 @@ final class CommitterTest {
     prewritesGet(List.of(lockedBy(-1), lockedBy(-1)));
     assertThat(transaction.commit()).isInstanceOf(CommitOutcome.Committed.class);
     assertThat(cluster.requests(PrewriteRequest.class)).hasSize(3);
+  }
+
+  @Test
+  void transactionThatHoldsLocksYieldsToAnOlderPessimisticLock() {
+    put("a", 1);
+    put("z", 1);
+    prewritesGet(List.of(lockedBy(-1, Op.PessimisticLock)));
+    assertThatThrownBy(transaction::commitOrThrow).isInstanceOf(ConflictException.class);
   }
 
   @Test

@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.function.Consumer;
 import kvproto.kvrpcpb.BatchRollbackRequest;
 import kvproto.kvrpcpb.Deadlock;
-/// The transactions of the public API, and when `transact` runs its body again.
 import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.PessimisticLockRequest;
 import kvproto.kvrpcpb.PessimisticLockResponse;
@@ -34,6 +33,7 @@ import kvproto.kvrpcpb.WriteConflict;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+/// The transactions of the public API, and when `transact` runs its body again.
 final class TransactTest {
   private static final KeyError CONFLICT =
       KeyError.newBuilder().setConflict(WriteConflict.getDefaultInstance()).build();

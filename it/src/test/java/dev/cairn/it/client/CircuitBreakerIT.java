@@ -1,0 +1,166 @@
+package dev.cairn.it.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.client.CairnClient;
+import dev.cairn.client.Range;
+import dev.cairn.client.error.UnavailableException;
+import dev.cairn.client.policy.BreakerState;
+import dev.cairn.client.policy.ReadMode;
+import dev.cairn.it.cluster.CairnProcess;
+import dev.cairn.it.cluster.ClusterExtension;
+import dev.cairn.it.cluster.RealCluster;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// The default circuit breaker against a hung and a killed store that leads the Region.
+@Tag("full")
+final class CircuitBreakerIT {
+  private static final ByteString KEY = ByteString.copyFromUtf8("counter");
+  private static final int CALLERS = 6;
+
+  @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.shared();
+
+  private final MeterRegistry meters = new SimpleMeterRegistry();
+  private final CairnClient client =
+      CairnClient.builder(CLUSTER.cluster().pdAddresses())
+          .timeout(RealCluster.DEADLINE)
+          .metrics(meters)
+          .connect();
+  private int rounds;
+
+  @AfterEach
+  void disconnect() {
+    client.close();
+  }
+
+  @Test
+  void hungStore() {
+    passThroughAllStates("hung/", CairnProcess::pause, CairnProcess::resume);
+  }
+
+  @Test
+  void killedStore() {
+    passThroughAllStates("killed/", CairnProcess::kill, CairnProcess::start);
+  }
+
+  @Test
+  void lockWaitsDoNotOpenIt() {
+    var builder =
+        CairnClient.builder(CLUSTER.cluster().pdAddresses())
+            .timeout(Duration.ofSeconds(4))
+            .name("waiter")
+            .metrics(meters);
+    try (var holder = client.txn().beginPessimistic();
+        var waiter = builder.connect()) {
+      holder.put("held", "1");
+      var waits =
+          IntStream.range(0, CALLERS)
+              .mapToObj(_ -> waiter.txn().transactPessimisticAsync(txn -> txn.get("held")))
+              .toList();
+      waits.forEach(
+          wait -> assertThatThrownBy(wait::join).hasCauseInstanceOf(UnavailableException.class));
+      assertThat(meters.find("cairn.client.breaker.transitions").counters()).isEmpty();
+      // Heartbeats have kept the lock beyond its TTL.
+      assertThat(holder.commit()).isPositive();
+    }
+  }
+
+  private void passThroughAllStates(
+      String prefix, Consumer<CairnProcess> fault, Consumer<CairnProcess> repair) {
+    var cluster = CLUSTER.cluster();
+    cluster.awaitReplicated();
+    var victim = cluster.awaitLeader(KEY);
+    long id = cluster.replica(victim, KEY).peer().getStoreId();
+    increment(prefix);
+    assertThat(isIn(id, BreakerState.CLOSED)).isTrue();
+
+    fault.accept(victim.process());
+    try {
+      RealCluster.awaiting("an open breaker")
+          .until(() -> {
+            var calls =
+                CompletableFuture.runAsync(() -> increment(prefix), Thread::startVirtualThread);
+            var wasOpen = new AtomicBoolean();
+            RealCluster.awaiting("the calls")
+                .until(() -> {
+                  wasOpen.compareAndSet(false, isIn(id, BreakerState.OPEN));
+                  return calls.isDone();
+                });
+            calls.join();
+            return wasOpen.get();
+          });
+      RealCluster.awaiting("a half-open breaker").until(() -> isIn(id, BreakerState.HALF_OPEN));
+      double opened = transitions(id, "open");
+      RealCluster.awaiting("a failed probe")
+          .until(() -> {
+            increment(prefix);
+            return transitions(id, "open") > opened;
+          });
+    } finally {
+      repair.accept(victim.process());
+    }
+    cluster.awaitServing(victim, RealCluster.DEADLINE);
+    RealCluster.awaiting("a closed breaker")
+        .until(() -> {
+          increment(prefix);
+          return isIn(id, BreakerState.CLOSED);
+        });
+
+    assertThat(transitions(id, "half_open")).isGreaterThanOrEqualTo(2);
+    assertThat(transitions(id, "closed")).isPositive();
+    assertThat(client.txn().snapshot().scan(Range.prefix(prefix)))
+        .hasSize(CALLERS)
+        .allMatch(pair -> pair.valueString().equals(Integer.toString(rounds)));
+  }
+
+  /// Increments a counter for each caller, and reads it at a follower so that every store gets
+  /// requests.
+  private void increment(String prefix) {
+    rounds++;
+    IntStream.range(0, CALLERS)
+        .mapToObj(caller ->
+            client
+                .txn()
+                .transactAsync(txn -> {
+                  var key = prefix + caller;
+                  var value = txn.get(key);
+                  assertThat(client.txn().snapshot().withReadMode(ReadMode.FOLLOWER).get(key))
+                      .isEqualTo(value);
+                  txn.put(key, Integer.toString(Integer.parseInt(value.orElse("0")) + 1));
+                  return true;
+                }))
+        .toList()
+        .forEach(CompletableFuture::join);
+  }
+
+  /// Whether both the client and its gauge report this state.
+  private boolean isIn(long store, BreakerState state) {
+    var gauge =
+        meters
+            .get("cairn.client.breaker.state")
+            .tags("store", Long.toString(store), "state", state.name().toLowerCase(Locale.ROOT))
+            .gauge();
+    return client.breakerStates().get(store) == state && gauge.value() == 1;
+  }
+
+  private double transitions(long store, String state) {
+    return meters
+        .get("cairn.client.breaker.transitions")
+        .tags("store", Long.toString(store), "state", state)
+        .counter()
+        .count();
+  }
+}

@@ -1,0 +1,112 @@
+package dev.cairn.it.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.cairn.client.CairnClient;
+import dev.cairn.client.CairnClientBuilder;
+import dev.cairn.client.error.UnavailableException;
+import dev.cairn.it.cluster.CairnProcess;
+import dev.cairn.it.cluster.Openssl;
+import dev.cairn.it.cluster.Ports;
+import dev.cairn.it.cluster.RealCluster;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The client and a cluster that requires TLS with client certificates.
+@Tag("full")
+final class ClientTlsIT {
+  private static final String HOST = "127.0.0.1:";
+  private static final String PD = HOST + Ports.free();
+  private static final List<CairnProcess> PROCESSES = new ArrayList<>();
+
+  @TempDir private static Path home;
+
+  @BeforeAll
+  static void start() {
+    var openssl = new Openssl(home);
+    openssl.issue("server", "cairn");
+    openssl.issue("client", "application");
+    start("pd", "cacert-path", "--client-urls", "https://" + PD);
+    start(
+        "store",
+        "ca-path",
+        "--pd",
+        PD,
+        "--addr",
+        HOST + Ports.free(),
+        "--status-addr",
+        HOST + Ports.free());
+    try (var client =
+        trusting(home)
+            .timeout(RealCluster.DEADLINE)
+            .connectTimeout(RealCluster.DEADLINE)
+            .connect()) {
+      client.raw().get("a");
+    }
+  }
+
+  private static void start(String name, String authoritySetting, String... arguments) {
+    var line = new ArrayList<>(List.of(name, "--data-dir", home.resolve(name).toString()));
+    line.addAll(List.of(arguments));
+    Map.of(authoritySetting, "ca.pem", "cert-path", "server.pem", "key-path", "server.key")
+        .forEach((setting, file) ->
+            line.addAll(List.of("--set", "security." + setting + "=" + home.resolve(file))));
+    var process = new CairnProcess(name, home.resolve(name + ".log"), line);
+    PROCESSES.add(process);
+    process.start();
+  }
+
+  @AfterAll
+  static void stop() {
+    PROCESSES.reversed().forEach(CairnProcess::close);
+  }
+
+  private static CairnClientBuilder trusting(Path authority) {
+    return CairnClient.builder(PD)
+        .tls(authority.resolve("ca.pem"), home.resolve("client.pem"), home.resolve("client.key"));
+  }
+
+  private static void assertRefused(CairnClientBuilder builder, String cause) {
+    Leaks.assertNoneAfter(() ->
+        assertThatThrownBy(builder.connectTimeout(Duration.ofSeconds(2))::connect)
+            .isInstanceOf(UnavailableException.class)
+            .hasMessageContaining(PD)
+            .hasMessageFindingMatch(cause));
+  }
+
+  @Test
+  void readsAndWrites() {
+    Leaks.assertNoneAfter(() -> {
+      try (var client = trusting(home).connect()) {
+        client.raw().put("raw", "1");
+        client.txn().execute(txn -> txn.put("txn", "2"));
+        assertThat(client.raw().get("raw")).contains("1");
+        assertThat(client.txn().snapshot().get("txn")).contains("2");
+      }
+    });
+  }
+
+  @Test
+  void plaintextClient() {
+    assertRefused(CairnClient.builder(PD), "TLS");
+  }
+
+  @Test
+  void clientWithoutACertificate() {
+    assertRefused(CairnClient.builder(PD).tls(home.resolve("ca.pem")), "(?i)certificate");
+  }
+
+  @Test
+  void clientThatTrustsAnotherAuthority(@TempDir Path other) {
+    assertRefused(trusting(new Openssl(other).dir()), "(?i)certifica|signature|trust");
+  }
+}
