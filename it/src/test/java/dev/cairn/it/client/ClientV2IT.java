@@ -14,6 +14,7 @@ import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -45,7 +46,7 @@ final class ClientV2IT extends ClientContract {
   private static CairnClient shop;
 
   @BeforeAll
-  static void connect() throws Exception {
+  static void connect() throws IOException, InterruptedException {
     int id = createKeyspace("shop", "{}");
     shop =
         builder()
@@ -74,7 +75,8 @@ final class ClientV2IT extends ClientContract {
     return CairnClient.builder(CLUSTER.cluster().pdAddresses());
   }
 
-  private static int createKeyspace(String name, String config) throws Exception {
+  private static int createKeyspace(String name, String config)
+      throws IOException, InterruptedException {
     var cluster = CLUSTER.cluster();
     var request =
         HttpRequest.newBuilder(
@@ -103,7 +105,8 @@ final class ClientV2IT extends ClientContract {
   }
 
   @Test
-  void keyspacesAndTheirRawAndTransactionalKeysAreSeparate() throws Exception {
+  void keyspacesAndTheirRawAndTransactionalKeysAreSeparate()
+      throws IOException, InterruptedException {
     createKeyspace("one", "{}");
     createKeyspace("two", "{}");
     try (var one = builder().keyspace("one").connect();
@@ -144,7 +147,7 @@ final class ClientV2IT extends ClientContract {
   }
 
   @Test
-  void snapshotsCheckTheSafePointOfTheirOwnKeyspace() throws Exception {
+  void snapshotsCheckTheSafePointOfTheirOwnKeyspace() throws IOException, InterruptedException {
     var scope =
         KeyspaceScope.newBuilder()
             .setKeyspaceId(
