@@ -24,7 +24,7 @@ final class SagaTakeoverIT {
   private static final List<KillPoint> POINTS = KillPoint.all();
 
   @Test
-  void runsKilledAtEveryStepEndAllDoneOrAllCompensated() throws Exception {
+  void runsKilledAtEveryStepEndAllDoneOrAllCompensated() throws IOException, InterruptedException {
     try (var client = CairnClient.connect(CLUSTER.cluster().pdAddresses())) {
       killAtEveryPoint(client, "first");
       killAtEveryPoint(client, "second");
