@@ -50,7 +50,11 @@ final class PublicSignaturesTest {
   @Test
   void noSignatureHasAWireType() throws Exception {
     for (var name :
-        List.of("dev.cairn.client", "dev.cairn.client.error", "dev.cairn.client.policy")) {
+        List.of(
+            "dev.cairn.client",
+            "dev.cairn.client.error",
+            "dev.cairn.client.policy",
+            "dev.cairn.client.saga")) {
       assertThat(publicTypes(name))
           .flatMap(PublicSignaturesTest::signatures)
           .isNotEmpty()
