@@ -23,6 +23,8 @@ import java.time.Duration;
 /// @param health settings for store health checks
 /// @param tsoWindow how far ahead the TSO upper bound is persisted
 /// @param tls TLS settings; with TLS, all URLs must begin with `https://`
+/// @param rolesPath the file that assigns roles to certificate names; empty means no roles
+/// @param auditLogPath the file to which administrative actions are appended; may be empty
 public record PdConfig(
     String name,
     Path dataDir,
@@ -33,7 +35,9 @@ public record PdConfig(
     ReplicationConfig replication,
     HealthConfig health,
     Duration tsoWindow,
-    TlsConfig tls) {
+    TlsConfig tls,
+    String rolesPath,
+    String auditLogPath) {
 
   public PdConfig {
     require(!name.isBlank(), "--name must not be empty");
@@ -49,6 +53,33 @@ public record PdConfig(
             + mergedBytes
             + " bytes, too small to merge any Region: give the size with a unit, such as \"54MiB\"");
     require(tsoWindow.toMillis() >= 1, "tso-save-interval must be at least 1 ms");
+  }
+
+  /// Without roles and without an audit log.
+  public PdConfig(
+      String name,
+      Path dataDir,
+      String clientUrl,
+      String advertiseClientUrl,
+      PdPeers peers,
+      ScheduleConfig schedule,
+      ReplicationConfig replication,
+      HealthConfig health,
+      Duration tsoWindow,
+      TlsConfig tls) {
+    this(
+        name,
+        dataDir,
+        clientUrl,
+        advertiseClientUrl,
+        peers,
+        schedule,
+        replication,
+        health,
+        tsoWindow,
+        tls,
+        "",
+        "");
   }
 
   /// The defaults: 3 replicas, a store is down after 30 minutes, a TSO window of 3 seconds.
@@ -78,13 +109,26 @@ public record PdConfig(
         replication,
         health,
         tsoWindow,
-        tls);
+        tls,
+        rolesPath,
+        auditLogPath);
   }
 
   /// Returns a copy with the given advertised client URL.
   public PdConfig withAdvertiseClientUrl(String other) {
     return new PdConfig(
-        name, dataDir, clientUrl, other, peers, schedule, replication, health, tsoWindow, tls);
+        name,
+        dataDir,
+        clientUrl,
+        other,
+        peers,
+        schedule,
+        replication,
+        health,
+        tsoWindow,
+        tls,
+        rolesPath,
+        auditLogPath);
   }
 
   /// Returns a copy with the given number of replicas.
@@ -99,7 +143,9 @@ public record PdConfig(
         replication.withMaxReplicas(other),
         health,
         tsoWindow,
-        tls);
+        tls,
+        rolesPath,
+        auditLogPath);
   }
 
   /// Returns a copy with the given peer settings.
@@ -114,7 +160,9 @@ public record PdConfig(
         replication,
         health,
         tsoWindow,
-        tls);
+        tls,
+        rolesPath,
+        auditLogPath);
   }
 
   /// Returns a copy with the given TLS settings.
@@ -129,6 +177,42 @@ public record PdConfig(
         replication,
         health,
         tsoWindow,
+        other,
+        rolesPath,
+        auditLogPath);
+  }
+
+  /// Returns a copy with the given roles file.
+  public PdConfig withRolesPath(String other) {
+    return new PdConfig(
+        name,
+        dataDir,
+        clientUrl,
+        advertiseClientUrl,
+        peers,
+        schedule,
+        replication,
+        health,
+        tsoWindow,
+        tls,
+        other,
+        auditLogPath);
+  }
+
+  /// Returns a copy with the given audit log file.
+  public PdConfig withAuditLogPath(String other) {
+    return new PdConfig(
+        name,
+        dataDir,
+        clientUrl,
+        advertiseClientUrl,
+        peers,
+        schedule,
+        replication,
+        health,
+        tsoWindow,
+        tls,
+        rolesPath,
         other);
   }
 

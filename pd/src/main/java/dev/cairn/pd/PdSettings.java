@@ -63,14 +63,30 @@ public record PdSettings(
   /// @param certAllowedCn Common names of the client certificates that are accepted. Empty accepts
   ///   any trusted certificate. Requires `cacert-path`.
   /// @param redactInfoLog Whether to hide user keys in the log.
+  /// @param rolesPath File that assigns roles to certificate names. Empty lets every accepted
+  ///   client do everything.
+  /// @param auditLogPath File to which administrative actions are appended. Empty means no such
+  ///   file.
   public record Security(
       String cacertPath,
       String certPath,
       String keyPath,
       List<String> certAllowedCn,
-      boolean redactInfoLog) {
+      boolean redactInfoLog,
+      String rolesPath,
+      String auditLogPath) {
     public Security {
       certAllowedCn = List.copyOf(certAllowedCn);
+    }
+
+    /// Without roles and without an audit log.
+    public Security(
+        String cacertPath,
+        String certPath,
+        String keyPath,
+        List<String> certAllowedCn,
+        boolean redactInfoLog) {
+      this(cacertPath, certPath, keyPath, certAllowedCn, redactInfoLog, "", "");
     }
   }
 
@@ -112,6 +128,8 @@ public record PdSettings(
         healthCheck,
         tsoSaveInterval,
         new TlsConfig(
-            security.cacertPath, security.certPath, security.keyPath, security.certAllowedCn));
+            security.cacertPath, security.certPath, security.keyPath, security.certAllowedCn),
+        security.rolesPath,
+        security.auditLogPath);
   }
 }

@@ -523,17 +523,33 @@ public record StoreServerConfig(
   /// @param certAllowedCn Common names of the client certificates that are accepted. Empty accepts
   ///   any trusted certificate. Requires `ca-path`.
   /// @param redactInfoLog Whether to hide user keys in the log.
+  /// @param rolesPath File that assigns roles to certificate names. Empty lets every accepted
+  ///   client do everything.
+  /// @param auditLogPath File to which administrative actions are appended. Empty means no such
+  ///   file.
   public record Security(
       String caPath,
       String certPath,
       String keyPath,
       List<String> certAllowedCn,
-      boolean redactInfoLog) {
+      boolean redactInfoLog,
+      String rolesPath,
+      String auditLogPath) {
     /// No TLS and no redaction.
     public static final Security DEFAULT = StoreDefaults.security();
 
     public Security {
       certAllowedCn = List.copyOf(certAllowedCn);
+    }
+
+    /// Without roles and without an audit log.
+    public Security(
+        String caPath,
+        String certPath,
+        String keyPath,
+        List<String> certAllowedCn,
+        boolean redactInfoLog) {
+      this(caPath, certPath, keyPath, certAllowedCn, redactInfoLog, "", "");
     }
 
     /// The server's TLS configuration. Throws [dev.cairn.base.error.CairnException] if it is
