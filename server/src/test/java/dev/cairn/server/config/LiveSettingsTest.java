@@ -104,7 +104,7 @@ final class LiveSettingsTest {
   void splittingByKeyCountCanBeDisabled() {
     settings.change(one("coprocessor.region-split-keys", String.valueOf(Long.MAX_VALUE)));
     var limits = ComponentConfigs.store(settings::get, MEMORY).peer().split().get();
-    assertThat(limits.parts(new RegionSize(1, 1_000_000_000))).isEqualTo(1);
+    assertThat(limits.parts(new RegionSize(1, 0, 1_000_000_000))).isEqualTo(1);
   }
 
   @Test

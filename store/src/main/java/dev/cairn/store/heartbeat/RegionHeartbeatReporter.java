@@ -28,7 +28,7 @@ public final class RegionHeartbeatReporter {
   /// A peer that lags by more entries than this is reported as pending.
   private static final long LAG_ENTRIES_MAX = 1024;
 
-  private static final RegionSize UNKNOWN = new RegionSize(0, 0);
+  private static final RegionSize UNKNOWN = new RegionSize(0, 0, 0);
 
   private final LocalPeer local;
   private final Group group;
@@ -78,7 +78,7 @@ public final class RegionHeartbeatReporter {
       bucketKeys = buckets;
       bucketVersion++;
     }
-    size = new RegionSize(Math.max(1, checked.bytes()), checked.keys());
+    size = new RegionSize(Math.max(1, checked.bytes()), checked.keys(), checked.versions());
     if (wasUnknown || bucketsChanged) {
       send();
     }

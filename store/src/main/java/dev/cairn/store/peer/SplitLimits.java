@@ -10,9 +10,11 @@ import java.time.Duration;
 ///   compacting deleted or expired data changes it too
 /// @param splitBytes the target size of each part
 /// @param maxBytes the size at which a Region is split
-/// @param splitKeys the target number of keys in each part
-/// @param maxKeys the number of keys at which a Region is split
+/// @param splitKeys the target number of transactional versions in each part
+/// @param maxKeys the number of transactional versions at which a Region is split
 /// @param batchSplitLimit the maximum number of split keys in one split
+/// @param checkDiffBytes how much must be written to a Region before it is measured again, which
+///   bounds how far it outgrows its limits
 public record SplitLimits(
     Duration interval,
     Duration refresh,
@@ -20,7 +22,10 @@ public record SplitLimits(
     long maxBytes,
     long splitKeys,
     long maxKeys,
-    int batchSplitLimit) {
+    int batchSplitLimit,
+    long checkDiffBytes) {
+  private static final int CHECK_DIFF_DIVISOR = 16;
+
   /// TiKV's defaults.
   public static final SplitLimits DEFAULT =
       new SplitLimits(
@@ -32,13 +37,38 @@ public record SplitLimits(
           3_840_000,
           10);
 
+  /// Limits with TiKV's default for `checkDiffBytes`, a sixteenth of `splitBytes`.
+  public SplitLimits(
+      Duration interval,
+      Duration refresh,
+      long splitBytes,
+      long maxBytes,
+      long splitKeys,
+      long maxKeys,
+      int batchSplitLimit) {
+    this(
+        interval,
+        refresh,
+        splitBytes,
+        maxBytes,
+        splitKeys,
+        maxKeys,
+        batchSplitLimit,
+        splitBytes / CHECK_DIFF_DIVISOR);
+  }
+
+  /// Whether only the number of versions requires a split.
+  public boolean isSplitByVersions(RegionSize size) {
+    return size.bytes() < maxBytes && size.versions() >= maxKeys;
+  }
+
   /// The number of parts to split a Region of that size into; 1 for no split.
   public int parts(RegionSize size) {
-    if (size.bytes() < maxBytes && size.keys() < maxKeys) {
+    if (size.bytes() < maxBytes && size.versions() < maxKeys) {
       return 1;
     }
     long wanted =
-        Math.max(Math.ceilDiv(size.bytes(), splitBytes), Math.ceilDiv(size.keys(), splitKeys));
+        Math.max(Math.ceilDiv(size.bytes(), splitBytes), Math.ceilDiv(size.versions(), splitKeys));
     return (int) Math.min(Math.max(2, wanted), batchSplitLimit + 1L);
   }
 }

@@ -13,7 +13,9 @@ import java.util.List;
 ///
 /// @param bytes the size on disk and in memory
 /// @param keys the number of key-value pairs
-public record RegionSize(long bytes, long keys) {
+/// @param versions the number of transactional write records. As in TiKV, the key limits of a
+///   Region count only these, so raw data is split by size alone
+public record RegionSize(long bytes, long keys, long versions) {
   private static final int SAMPLED_PAIRS = 128;
   private static final int SAMPLED_POSITIONS = 4;
   private static final int BUCKETS_MAX = 1024;
@@ -22,16 +24,17 @@ public record RegionSize(long bytes, long keys) {
   /// divided by the mean size of sampled pairs.
   public static RegionSize measure(Engine engine, KeyRange range) {
     var data = DataKeys.encode(range);
-    long bytes =
-        engine.approximateSize(ColumnFamily.DEFAULT, data)
-            + engine.approximateSize(ColumnFamily.WRITE, data);
-    return new RegionSize(bytes, estimateKeys(engine, data, bytes));
+    long writeBytes = engine.approximateSize(ColumnFamily.WRITE, data);
+    long bytes = engine.approximateSize(ColumnFamily.DEFAULT, data) + writeBytes;
+    return new RegionSize(
+        bytes,
+        estimatePairs(engine, largestFamily(engine, data), data, bytes),
+        estimatePairs(engine, ColumnFamily.WRITE, data, writeBytes));
   }
 
-  private static long estimateKeys(Engine engine, KeyRange data, long bytes) {
+  private static long estimatePairs(Engine engine, ColumnFamily family, KeyRange data, long bytes) {
     long pairs = 0;
     long sampledBytes = 0;
-    var family = largestFamily(engine, data);
     var positions = engine.splitKeys(family, data, SAMPLED_POSITIONS);
     try (var cursor = engine.cursor(family, data)) {
       boolean more = cursor.seekToFirst();
@@ -62,12 +65,17 @@ public record RegionSize(long bytes, long keys) {
   /// Keys that split a range into up to `parts` parts of roughly the same size, never between two
   /// versions of a transactional key. Each is decodable or comes with its guards ([RegionBounds]).
   public static List<Key> splitKeys(Engine engine, KeyRange range, int parts) {
-    var exact = quantiles(engine, range, parts);
+    return splitKeys(engine, largestFamily(engine, DataKeys.encode(range)), range, parts);
+  }
+
+  /// The same, for parts with roughly the same amount of data in one column family.
+  public static List<Key> splitKeys(Engine engine, ColumnFamily family, KeyRange range, int parts) {
+    var exact = quantiles(engine, family, range, parts);
     if (exact.stream().allMatch(RegionBounds::isDecodable)) {
       return exact;
     }
-    var steps = quantiles(engine, range, parts * RegionBounds.STEPS_PER_PART);
-    var first = firstKey(engine, range);
+    var steps = quantiles(engine, family, range, parts * RegionBounds.STEPS_PER_PART);
+    var first = firstKey(engine, family, range);
     var splitKeys = new ArrayList<Key>();
     for (int part = 1; part < parts && !steps.isEmpty(); part++) {
       int at = Math.max(0, part * (steps.size() + 1) / parts - 1);
@@ -78,18 +86,19 @@ public record RegionSize(long bytes, long keys) {
     return RegionBounds.withGuards(splitKeys, range);
   }
 
-  private static List<Key> quantiles(Engine engine, KeyRange range, int parts) {
+  private static List<Key> quantiles(
+      Engine engine, ColumnFamily family, KeyRange range, int parts) {
     var data = DataKeys.encode(range);
-    return engine.splitKeys(largestFamily(engine, data), data, parts).stream()
+    return engine.splitKeys(family, data, parts).stream()
         .map(key -> Key.of(MemComparable.withoutWhatFollows(DataKeys.decode(key))))
         .filter(key -> key.compareTo(range.start()) > 0)
         .distinct()
         .toList();
   }
 
-  private static Key firstKey(Engine engine, KeyRange range) {
+  private static Key firstKey(Engine engine, ColumnFamily family, KeyRange range) {
     var data = DataKeys.encode(range);
-    try (var cursor = engine.cursor(largestFamily(engine, data), data)) {
+    try (var cursor = engine.cursor(family, data)) {
       return cursor.seekToFirst() ? Key.of(DataKeys.decode(cursor.key())) : range.start();
     }
   }
@@ -106,7 +115,7 @@ public record RegionSize(long bytes, long keys) {
     keys.add(range.start());
     // A client that decodes a Region's bounds also decodes its bucket keys.
     boolean decodable = RegionBounds.isDecodable(range);
-    quantiles(engine, range, parts).stream()
+    quantiles(engine, largestFamily(engine, DataKeys.encode(range)), range, parts).stream()
         .map(key -> decodable ? RegionBounds.ceiling(key) : key)
         .filter(range::contains)
         .distinct()

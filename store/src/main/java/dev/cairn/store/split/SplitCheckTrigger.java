@@ -11,10 +11,6 @@ import java.util.function.Supplier;
 ///
 /// Thread: the peer's poller.
 final class SplitCheckTrigger {
-  /// A check is due once this fraction of the split size is written, which bounds how far a Region
-  /// outgrows its limit.
-  private static final int CHECK_DIFF_DIVISOR = 16;
-
   private final Clock clock;
   private final Supplier<SplitLimits> limits;
   private boolean known;
@@ -35,9 +31,7 @@ final class SplitCheckTrigger {
 
   /// Whether the last measured size is still accurate enough.
   boolean isSizeKnown() {
-    return known
-        && !measuring
-        && writtenBytes < Math.max(1, limits.get().splitBytes() / CHECK_DIFF_DIVISOR);
+    return known && !measuring && writtenBytes < Math.max(1, limits.get().checkDiffBytes());
   }
 
   /// Returns whether to check now. If so, [#onChecked] or [#onFailed] must follow.

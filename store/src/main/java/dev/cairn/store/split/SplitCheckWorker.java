@@ -1,6 +1,8 @@
 package dev.cairn.store.split;
 
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Engine;
 import dev.cairn.store.message.SplitMessage;
 import dev.cairn.store.peer.LocalPeer;
@@ -40,9 +42,7 @@ public final class SplitCheckWorker {
         background.test(() -> {
           queued.decrementAndGet();
           var size = RegionSize.measure(engine, region.range());
-          int parts = Math.max(minParts, config.split().get().parts(size));
-          var splitKeys =
-              parts > 1 ? RegionSize.splitKeys(engine, region.range(), parts) : List.<Key>of();
+          var splitKeys = splitKeys(region.range(), size, minParts);
           var buckets = RegionSize.buckets(engine, region.range(), size, config.bucketBytes());
           peer.send(new SplitMessage.Checked(region.epoch().version(), size, splitKeys, buckets));
         });
@@ -50,5 +50,16 @@ public final class SplitCheckWorker {
       queued.decrementAndGet();
     }
     return accepted;
+  }
+
+  private List<Key> splitKeys(KeyRange range, RegionSize size, int minParts) {
+    var limits = config.split().get();
+    int parts = Math.max(minParts, limits.parts(size));
+    if (parts == 1) {
+      return List.of();
+    }
+    return limits.isSplitByVersions(size)
+        ? RegionSize.splitKeys(engine, ColumnFamily.WRITE, range, parts)
+        : RegionSize.splitKeys(engine, range, parts);
   }
 }

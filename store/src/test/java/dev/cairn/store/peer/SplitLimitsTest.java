@@ -11,7 +11,7 @@ final class SplitLimitsTest {
       new SplitLimits(Duration.ofSeconds(1), Duration.ofMinutes(1), 100, 150, 1_000, 1_500, 10);
 
   private int parts(long bytes, long keys) {
-    return limits.parts(new RegionSize(bytes, keys));
+    return limits.parts(new RegionSize(bytes, keys, keys));
   }
 
   @Test

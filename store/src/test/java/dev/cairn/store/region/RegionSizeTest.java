@@ -11,7 +11,9 @@ import dev.cairn.base.env.SystemEnv;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.memory.MemoryEngine;
 import dev.cairn.engine.memory.MemoryOptions;
+import dev.cairn.store.peer.SplitLimits;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -50,6 +52,32 @@ final class RegionSizeTest {
           .isNotEmpty()
           .isSubsetOf(Key.of(encoded("a")), Key.of(encoded("b")), Key.of(encoded("c")))
           .doesNotHaveDuplicates();
+    }
+  }
+
+  @Test
+  void onlyTransactionalVersionsCountTowardsTheKeyLimit() {
+    var limits =
+        new SplitLimits(
+            Duration.ofSeconds(1), Duration.ofSeconds(1), 1 << 30, 2L << 30, 7, 10, 100);
+    try (var engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.UNWALLED)) {
+      try (var batch = engine.batch()) {
+        for (int i = 0; i < 1_000; i++) {
+          batch.put(ColumnFamily.DEFAULT, DataKeys.encode(encoded("r" + i)), new byte[100]);
+        }
+        engine.write(batch);
+      }
+      assertThat(limits.parts(RegionSize.measure(engine, KeyRange.ALL))).isEqualTo(1);
+
+      for (int i = 10; i < 31; i++) {
+        write(engine, "x" + i, 1);
+      }
+      var size = RegionSize.measure(engine, KeyRange.ALL);
+      assertThat(limits.parts(size)).isEqualTo(3);
+      assertThat(limits.isSplitByVersions(size)).isTrue();
+      assertThat(RegionSize.splitKeys(engine, ColumnFamily.WRITE, KeyRange.ALL, 3))
+          .hasSize(2)
+          .allMatch(key -> key.bytes()[0] == 'x');
     }
   }
 
@@ -115,7 +143,7 @@ final class RegionSizeTest {
   @Test
   void bucketKeysAreDecodableWhereTheRegionsBoundsAre() {
     try (var engine = withRawKeys(keys("user/%05d"))) {
-      var size = new RegionSize(4_000, 1_000);
+      var size = new RegionSize(4_000, 1_000, 0);
       assertThat(RegionSize.buckets(engine, KeyRange.ALL, size, 100))
           .hasSizeGreaterThan(8)
           .allMatch(RegionSizeTest::decodes);

@@ -1,0 +1,32 @@
+package dev.cairn.store.split;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.base.env.SystemEnv;
+import dev.cairn.raft.log.Entry;
+import dev.cairn.raft.log.EntryKind;
+import dev.cairn.store.peer.SplitLimits;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class SplitCheckTriggerTest {
+  @Test
+  void aCheckIsDueOnceTheCheckDiffIsWritten() {
+    var limits =
+        new SplitLimits(
+            Duration.ofSeconds(1), Duration.ofDays(1), 1 << 30, 2L << 30, 7, 10, 100, 20);
+    var trigger = new SplitCheckTrigger(() -> limits, SystemEnv.create().clock());
+    assertThat(trigger.tryBegin()).isTrue();
+    trigger.onChecked();
+
+    trigger.onCommitted(List.of(entry(19)));
+    assertThat(trigger.tryBegin()).isFalse();
+    trigger.onCommitted(List.of(entry(1)));
+    assertThat(trigger.tryBegin()).isTrue();
+  }
+
+  private static Entry entry(int bytes) {
+    return new Entry(1, 1, EntryKind.NORMAL, new byte[bytes]);
+  }
+}
