@@ -1,5 +1,5 @@
-# docker build -t cairn -f deploy/docker/Dockerfile cli/target      (after ./cairn release)
-# docker run --rm cairn playground
+# docker build -t cairn:0.1.0-SNAPSHOT -f deploy/docker/Dockerfile cli/target      (after ./cairn release)
+# docker run --rm cairn:0.1.0-SNAPSHOT playground
 FROM eclipse-temurin:25-jre
 ADD cairn-*.tar.gz /opt/
 RUN mv /opt/cairn-* /opt/cairn && useradd --system --create-home --home-dir /data cairn

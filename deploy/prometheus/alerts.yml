@@ -1,37 +1,38 @@
 # Alert rules for Cairn. Critical: data is unavailable or soon will be. Warning: investigate the same day.
+# Metrics that other programs export too count only from jobs whose name begins with "cairn".
 groups:
   - name: cairn
     rules:
       - alert: RegionsWithoutQuorum
-        expr: pd_regions_status{type="no-quorum-region-count"} > 0
+        expr: pd_regions_status{job=~"cairn.*", type="no-quorum-region-count"} > 0
         for: 30s
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} Regions have lost their quorum and reject all requests"
           action: "Restart their stores; `cairn ctl region` lists them. If the stores are lost for good, see `cairn ctl unsafe-recovery` in operations.md."
       - alert: NoPdLeads
-        expr: (sum(etcd_server_is_leader) or vector(0)) < 1
+        expr: (sum(etcd_server_is_leader{job=~"cairn.*"}) or vector(0)) < 1
         for: 30s
         labels: {severity: critical}
         annotations:
           summary: "PD has no leader: transactions cannot start and scheduling has stopped"
           action: "Start PD members until a majority is running."
       - alert: ProcessDown
-        expr: up == 0
+        expr: up{job=~"cairn.*"} == 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.job }} {{ $labels.instance }} is not responding"
           action: "Check its log for the cause and restart it."
       - alert: StoreSilent
-        expr: pd_cluster_status{type=~"store_disconnected_count|store_down_count"} > 0
+        expr: pd_cluster_status{job=~"cairn.*", type=~"store_disconnected_count|store_down_count"} > 0
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} stores have stopped sending heartbeats: {{ $labels.type }}"
           action: "`cairn ctl store` lists them. By default, PD replaces their replicas after 30 minutes."
       - alert: SlowDisk
-        expr: tikv_raftstore_slow_score >= 80
+        expr: tikv_raftstore_slow_score{job=~"cairn.*"} >= 80
         for: 30s
         labels: {severity: warning}
         annotations:
@@ -52,28 +53,28 @@ groups:
           summary: "{{ $labels.job }} {{ $labels.instance }} is not ready"
           action: "GET /ready?level=full shows the failing checks."
       - alert: ReplicasMissing
-        expr: pd_regions_status{type=~"miss-peer-region-count|down-peer-region-count"} > 0
+        expr: pd_regions_status{job=~"cairn.*", type=~"miss-peer-region-count|down-peer-region-count"} > 0
         for: 30m
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} Regions are under-replicated: {{ $labels.type }}"
           action: "Check that enough stores have free space (`cairn ctl store`) and that repairs are running (`cairn ctl operator`)."
       - alert: DiskAlmostFull
-        expr: pd_scheduler_store_status{type="store_available"} / ignoring(type) pd_scheduler_store_status{type="store_capacity"} < 0.1
+        expr: pd_scheduler_store_status{job=~"cairn.*", type="store_available"} / ignoring(type) pd_scheduler_store_status{job=~"cairn.*", type="store_capacity"} < 0.1
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "Store {{ $labels.store }} at {{ $labels.address }} has less than 10% free disk space"
           action: "Add a store or delete data. The store rejects writes when its disk is almost full."
       - alert: SlowWrites
-        expr: histogram_quantile(0.99, sum by (instance, le) (rate(tikv_raftstore_commit_log_duration_seconds_bucket[5m]))) > 0.5
+        expr: histogram_quantile(0.99, sum by (instance, le) (rate(tikv_raftstore_commit_log_duration_seconds_bucket{job=~"cairn.*"}[5m]))) > 0.5
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "The p99 Raft commit latency of {{ $labels.instance }} is {{ $value }} s"
           action: "See \"Write path\" in the dashboard: a slow disk shows in append, a slow network only in commit."
       - alert: HeapAlmostFull
-        expr: jvm_memory_pool_collection_used_bytes{pool=~"Tenured Gen|.*Old Gen"} / jvm_memory_pool_collection_max_bytes{pool=~"Tenured Gen|.*Old Gen"} > 0.95
+        expr: jvm_memory_pool_collection_used_bytes{job=~"cairn.*", pool=~"Tenured Gen|.*Old Gen"} / jvm_memory_pool_collection_max_bytes{job=~"cairn.*", pool=~"Tenured Gen|.*Old Gen"} > 0.95
         for: 5m
         labels: {severity: warning}
         annotations:

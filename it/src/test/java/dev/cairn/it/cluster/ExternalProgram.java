@@ -4,8 +4,10 @@ import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
@@ -51,8 +53,37 @@ public final class ExternalProgram implements AutoCloseable {
     }
   }
 
-  boolean hasExited() {
+  /// Starts a command line with a temporary directory for its output.
+  public static ExternalProgram start(String... line) {
+    return start(home("program"), line);
+  }
+
+  /// Whether the program has ended.
+  public boolean hasExited() {
     return !process.isAlive();
+  }
+
+  /// Sends SIGTERM.
+  public void terminate() {
+    process.destroy();
+  }
+
+  /// Its standard output and error so far.
+  public String output() {
+    try {
+      return new String(Files.readAllBytes(home.resolve("log")), StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Waits for the exit code 0, and returns the output.
+  public String awaitSuccess(Duration timeout) {
+    RealCluster.awaiting(name + " exits").atMost(timeout).until(this::hasExited);
+    if (process.exitValue() != 0) {
+      throw new AssertionError(name + " exited with " + process.exitValue() + ":\n" + output());
+    }
+    return output();
   }
 
   @Override

@@ -49,8 +49,8 @@ public final class Prometheus implements AutoCloseable {
     global: {scrape_interval: 1s, evaluation_interval: 1s}
     rule_files: [%s]
     scrape_configs:
-      - {job_name: pd, static_configs: [{targets: [%s]}]}
-      - {job_name: store, static_configs: [{targets: [%s]}]}
+      - {job_name: cairn-pd, static_configs: [{targets: [%s]}]}
+      - {job_name: cairn-store, static_configs: [{targets: [%s]}]}
     """
         .formatted(alerts.toAbsolutePath(), targets(cluster.pds()), targets(cluster.stores()));
   }

@@ -1,0 +1,20 @@
+# Cairn's PD has no leader and one of its stores is down. The other jobs have a leader and problems of their own.
+rule_files: [../../../../deploy/prometheus/alerts.yml]
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'etcd_server_is_leader{job="cairn-pd", instance="pd"}', values: 0x40}
+      - {series: 'up{job="cairn-store", instance="store"}', values: 0x40}
+      - {series: 'etcd_server_is_leader{job="etcd", instance="other"}', values: 1x40}
+      - {series: 'up{job="web", instance="other"}', values: 0x40}
+      - {series: 'tikv_raftstore_slow_score{job="tikv", instance="other"}', values: 100x40}
+      - {series: 'pd_regions_status{job="pd", instance="other", type="miss-peer-region-count"}', values: 5x40}
+      - {series: 'pd_cluster_status{job="pd", instance="other", type="store_down_count"}', values: 1x40}
+      - {series: 'jvm_memory_pool_collection_used_bytes{job="web", pool="G1 Old Gen"}', values: 99x40}
+      - {series: 'jvm_memory_pool_collection_max_bytes{job="web", pool="G1 Old Gen"}', values: 100x40}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 35m
+        exp_samples:
+          - {labels: '{alertname="NoPdLeads"}', value: 1}
+          - {labels: '{alertname="ProcessDown", job="cairn-store"}', value: 1}
