@@ -1,5 +1,7 @@
 package dev.cairn.pd;
 
+import dev.cairn.base.config.LogFileConfig;
+import dev.cairn.base.config.LogLevels;
 import dev.cairn.net.tls.TlsConfig;
 import dev.cairn.pd.config.ReplicationConfig;
 import dev.cairn.pd.config.ScheduleConfig;
@@ -50,7 +52,17 @@ public record PdSettings(
   ///
   /// @param level Lowest level that is logged: `debug`, `info`, `warn` or `error`. `cairn ctl log`
   ///   changes it until the process ends.
-  public record Log(String level) {}
+  /// @param file The log file and its rotation.
+  public record Log(String level, LogFileConfig file) {
+    public Log {
+      level = LogLevels.normalize(level);
+    }
+
+    /// Logs to standard error.
+    public Log(String level) {
+      this(level, LogFileConfig.DEFAULT);
+    }
+  }
 
   /// TLS and log redaction. With certificates, all ports and connections are encrypted and all URLs
   /// start with `https://`; see [TlsConfig].

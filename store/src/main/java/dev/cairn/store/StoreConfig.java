@@ -28,6 +28,7 @@ import java.util.function.Supplier;
 /// @param load the thresholds of load-based splits
 /// @param disks the thresholds of slow and hung disks
 /// @param semiSync the replication mode
+/// @param capacityBytes the disk space that the store may use; 0 for the whole disk
 public record StoreConfig(
     Path dataDir,
     MultiRaftConfig multiRaft,
@@ -43,4 +44,42 @@ public record StoreConfig(
     long raftLogBytesMax,
     Supplier<LoadSplitLimits> load,
     DiskMonitorConfig disks,
-    Supplier<SemiSyncConfig> semiSync) {}
+    Supplier<SemiSyncConfig> semiSync,
+    long capacityBytes) {
+
+  /// A store that may use its whole disk.
+  public StoreConfig(
+      Path dataDir,
+      MultiRaftConfig multiRaft,
+      PeerConfig peer,
+      int readThreads,
+      int readQueueMax,
+      Duration storeHeartbeat,
+      Duration flush,
+      int snapshotSendsMax,
+      long backlogBytesMax,
+      Supplier<FlowLimits> flow,
+      LongSupplier reserveBytes,
+      long raftLogBytesMax,
+      Supplier<LoadSplitLimits> load,
+      DiskMonitorConfig disks,
+      Supplier<SemiSyncConfig> semiSync) {
+    this(
+        dataDir,
+        multiRaft,
+        peer,
+        readThreads,
+        readQueueMax,
+        storeHeartbeat,
+        flush,
+        snapshotSendsMax,
+        backlogBytesMax,
+        flow,
+        reserveBytes,
+        raftLogBytesMax,
+        load,
+        disks,
+        semiSync,
+        0);
+  }
+}

@@ -5,6 +5,7 @@ import dev.cairn.base.env.Loop;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.engine.replicated.DiskUsage;
+import dev.cairn.store.disk.DiskSpace;
 import dev.cairn.store.disk.DiskUsageTracker;
 import dev.cairn.store.flow.FlowControl;
 import dev.cairn.store.heartbeat.StoreHeartbeatReporter;
@@ -100,32 +101,30 @@ final class StoreTicker implements AutoCloseable {
     }
   }
 
-  private record Space(long available, long total) {}
-
-  private Space measureSpace() {
+  private DiskSpace measureSpace() {
     try {
       var dir = config.dataDir();
-      return new Space(env.disk().usableBytes(dir), env.disk().totalBytes(dir));
+      return new DiskSpace(env.disk().usableBytes(dir), env.disk().totalBytes(dir));
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read the disk space of " + config.dataDir(), e);
     }
   }
 
   private void checkDiskSpace() {
-    var space = measureSpace();
-    var before = deps.disk.localUsage();
-    deps.disk.updateLocalSpace(space.available, space.total);
-    var now = deps.disk.localUsage();
     long used = engine.statistics().getOrDefault("sst_bytes", 0L) + log.diskBytes();
+    var space = measureSpace().limitedTo(config.capacityBytes(), used);
+    var before = deps.disk.localUsage();
+    deps.disk.updateLocalSpace(space.available(), space.total());
+    var now = deps.disk.localUsage();
     deps.heartbeats.onSpace(
         new StoreHeartbeatReporter.Space(
-            space.total, space.available, used, now != DiskUsage.NORMAL));
+            space.total(), space.available(), used, now != DiskUsage.NORMAL));
     if (now != before) {
       logger
           .atWarn()
           .addKeyValue("store", store)
-          .addKeyValue("available_bytes", space.available)
-          .addKeyValue("reserve_bytes", deps.disk.reserveBytes(space.total))
+          .addKeyValue("available_bytes", space.available())
+          .addKeyValue("reserve_bytes", deps.disk.reserveBytes(space.total()))
           .log(
               switch (now) {
                 case NORMAL -> "disk space recovered; writes are accepted again";

@@ -3,7 +3,6 @@ package dev.cairn.base.config;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import java.lang.reflect.RecordComponent;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,7 +72,7 @@ final class ValueTypes {
       } else if (type == ByteSize.class) {
         return ByteSize.parse(text);
       } else if (type == Path.class) {
-        return Path.of(text);
+        return PathText.parse(text);
       } else if (type == List.class) {
         return text.isBlank() ? List.of() : List.of(text.split("\\s*,\\s*"));
       } else if (type == Map.class) {
@@ -81,7 +80,7 @@ final class ValueTypes {
       } else if (type.isEnum()) {
         return parseEnum(type, text);
       }
-    } catch (NumberFormatException | InvalidPathException e) {
+    } catch (NumberFormatException e) {
       throw new IllegalArgumentException(expected(component) + ", not \"" + text + "\"", e);
     }
     throw new CairnException(ErrorCode.BUG, component + " has an unsupported setting type");

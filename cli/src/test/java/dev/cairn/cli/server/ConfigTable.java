@@ -117,7 +117,7 @@ final class ConfigTable {
   private static String source(Class<?> type) {
     var file = type.getNestHost().getName().replace('.', '/') + ".java";
     return read(
-        Stream.of("cli", "pd", "server")
+        Stream.of("base", "cli", "pd", "server")
             .map(module -> Path.of("..", module, "src/main/java", file))
             .filter(Files::exists)
             .findFirst()

@@ -3,17 +3,20 @@ package dev.cairn.engine.rocks;
 import dev.cairn.engine.ColumnFamily;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.AbstractEventListener;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.ChecksumType;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyOptions;
-import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Options;
+import org.rocksdb.RateLimiter;
 import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBufferManager;
@@ -45,28 +48,28 @@ final class NativeOptions implements AutoCloseable {
   private static final int ARENA_BLOCKS = 8;
   private static final long ARENA_BLOCK_BYTES_MAX = 8 * MEBIBYTE;
 
-  /// Compression by level; the last applies to all lower levels. The top levels are small and soon
-  /// rewritten.
-  private static final List<CompressionType> COMPRESSION =
-      List.of(
-          CompressionType.NO_COMPRESSION,
-          CompressionType.NO_COMPRESSION,
-          CompressionType.LZ4_COMPRESSION);
-
   private final TablePropertiesCollectorFactory deletions =
       TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
           DELETIONS_WINDOW, DELETIONS_IN_WINDOW, DELETIONS_RATIO);
-  private final BloomFilter bloom = new BloomFilter(BLOOM_BITS_PER_KEY, false);
+  private final List<BloomFilter> filters = new ArrayList<>();
+  private final @Nullable RateLimiter rateLimiter;
   private final WriteBufferManager memtables;
   private final DBOptions database;
-  private final ColumnFamilyOptions family;
+  private final Map<ColumnFamily, ColumnFamilyOptions> families = new EnumMap<>(ColumnFamily.class);
 
   NativeOptions(RocksOptions options, BlockCache cache, AbstractEventListener listener) {
     // Memtables are charged to the block cache so that both share one limit. The limit is not
     // strict, as a strict cache fails reads when it is full of pinned blocks, which are few.
     memtables = new WriteBufferManager(options.memtableBytes(), cache.cache());
     database = database(options, memtables, listener);
-    family = family(options, cache);
+    long rate = options.tuning().writeBytesPerSecond();
+    rateLimiter = rate == 0 ? null : new RateLimiter(rate);
+    if (rateLimiter != null) {
+      database.setRateLimiter(rateLimiter);
+    }
+    for (var name : ColumnFamily.values()) {
+      families.put(name, family(options, options.tuning().of(name), cache));
+    }
   }
 
   DBOptions database() {
@@ -75,11 +78,10 @@ final class NativeOptions implements AutoCloseable {
 
   List<ColumnFamilyDescriptor> families() {
     var descriptors = new ArrayList<ColumnFamilyDescriptor>();
-    for (ColumnFamily name : ColumnFamily.values()) {
-      descriptors.add(
-          new ColumnFamilyDescriptor(
-              name.familyName().getBytes(StandardCharsets.US_ASCII), family));
-    }
+    families.forEach((name, family) ->
+        descriptors.add(
+            new ColumnFamilyDescriptor(
+                name.familyName().getBytes(StandardCharsets.US_ASCII), family)));
     return descriptors;
   }
 
@@ -93,6 +95,7 @@ final class NativeOptions implements AutoCloseable {
             .setAtomicFlush(!options.walled())
             .setListeners(List.of(listener))
             .setMaxBackgroundJobs(options.backgroundJobsMax())
+            .setMaxSubcompactions(options.tuning().subcompactionsMax())
             .setMaxOpenFiles(options.openFilesMax())
             .setWriteBufferManager(memtables)
             .setBytesPerSync(MEBIBYTE)
@@ -114,7 +117,9 @@ final class NativeOptions implements AutoCloseable {
     return settings;
   }
 
-  private ColumnFamilyOptions family(RocksOptions options, BlockCache cache) {
+  private ColumnFamilyOptions family(RocksOptions options, FamilyTuning tuning, BlockCache cache) {
+    var bloom = new BloomFilter(tuning.bloomBitsPerKey(), false);
+    filters.add(bloom);
     var table =
         new BlockBasedTableConfig()
             .setBlockCache(cache.cache())
@@ -130,15 +135,24 @@ final class NativeOptions implements AutoCloseable {
     // Only Options accepts a collector; ColumnFamilyOptions copies it from there.
     try (var withCollector = new Options()) {
       withCollector.setTablePropertiesCollectorFactory(List.of(deletions));
-      return family(new ColumnFamilyOptions(withCollector), table, options);
+      return family(new ColumnFamilyOptions(withCollector), table, options, tuning);
     }
   }
 
   private static ColumnFamilyOptions family(
-      ColumnFamilyOptions base, BlockBasedTableConfig table, RocksOptions options) {
-    long memtable = Math.max(MEBIBYTE, options.memtableBytes() / 2);
+      ColumnFamilyOptions base,
+      BlockBasedTableConfig table,
+      RocksOptions options,
+      FamilyTuning tuning) {
+    long wanted =
+        tuning.memtableBytes() == 0 ? options.memtableBytes() / 2 : tuning.memtableBytes();
+    long memtable = Math.clamp(wanted, MEBIBYTE, options.memtableBytes());
+    var bottommost = tuning.bottommostCompression();
+    if (bottommost != null) {
+      base.setBottommostCompressionType(bottommost.type());
+    }
     return base.setTableFormatConfig(table)
-        .setCompressionPerLevel(COMPRESSION)
+        .setCompressionPerLevel(tuning.compression().stream().map(Compression::type).toList())
         .setWriteBufferSize(memtable)
         .setMaxWriteBufferNumber(3)
         // Large enough for huge pages, if malloc uses them, as lookups access the arena randomly.
@@ -146,16 +160,21 @@ final class NativeOptions implements AutoCloseable {
         // Most keys that are read are not in a memtable; the filter avoids searching it.
         .setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_RATIO)
         .setMemtableWholeKeyFiltering(true)
-        .setTargetFileSizeBase(32 * MEBIBYTE)
+        .setTargetFileSizeBase(tuning.fileBytes())
+        .setMaxBytesForLevelBase(tuning.baseLevelBytes())
+        .setLevel0FileNumCompactionTrigger(tuning.level0Trigger())
         .setForceConsistencyChecks(true);
   }
 
   @Override
   public void close() {
-    family.close();
+    families.values().forEach(ColumnFamilyOptions::close);
     database.close();
     memtables.close();
-    bloom.close();
+    filters.forEach(BloomFilter::close);
+    if (rateLimiter != null) {
+      rateLimiter.close();
+    }
     deletions.close();
   }
 }

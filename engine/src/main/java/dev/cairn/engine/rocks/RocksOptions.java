@@ -7,14 +7,16 @@ package dev.cairn.engine.rocks;
 /// @param blockCacheBytes the block cache size; ignored when a [BlockCache] is shared
 /// @param memtableBytes the total memtable size that triggers a flush, charged to the block cache;
 ///   usage may double during a flush
-/// @param openFilesMax the maximum number of open files
+/// @param openFilesMax the maximum number of open files; -1 for no limit
 /// @param backgroundJobsMax the maximum number of concurrent flushes and compactions
+/// @param tuning the tuning of compactions and column families
 public record RocksOptions(
     boolean walled,
     long blockCacheBytes,
     long memtableBytes,
     int openFilesMax,
-    int backgroundJobsMax) {
+    int backgroundJobsMax,
+    RocksTuning tuning) {
   private static final long MEBIBYTE = 1 << 20;
 
   public RocksOptions {
@@ -23,11 +25,27 @@ public record RocksOptions(
           "block cache (%d bytes) and memtables (%d bytes) must each be at least 1 MiB"
               .formatted(blockCacheBytes, memtableBytes));
     }
-    if (openFilesMax < 32 || backgroundJobsMax < 2) {
+    if ((openFilesMax < 32 && openFilesMax != -1) || backgroundJobsMax < 2) {
       throw new IllegalArgumentException(
-          "open files (%d) must be at least 32, and background jobs (%d) at least 2"
+          "open files (%d) must be at least 32 or -1, and background jobs (%d) at least 2"
               .formatted(openFilesMax, backgroundJobsMax));
     }
+  }
+
+  /// With the default tuning.
+  public RocksOptions(
+      boolean walled,
+      long blockCacheBytes,
+      long memtableBytes,
+      int openFilesMax,
+      int backgroundJobsMax) {
+    this(
+        walled,
+        blockCacheBytes,
+        memtableBytes,
+        openFilesMax,
+        backgroundJobsMax,
+        RocksTuning.DEFAULT);
   }
 
   /// Options without a write-ahead log, for a store, which relies on its Raft log.
@@ -42,11 +60,12 @@ public record RocksOptions(
 
   /// A copy with another block cache size.
   public RocksOptions withBlockCacheBytes(long bytes) {
-    return new RocksOptions(walled, bytes, memtableBytes, openFilesMax, backgroundJobsMax);
+    return new RocksOptions(walled, bytes, memtableBytes, openFilesMax, backgroundJobsMax, tuning);
   }
 
   /// A copy with another memtable size.
   public RocksOptions withMemtableBytes(long bytes) {
-    return new RocksOptions(walled, blockCacheBytes, bytes, openFilesMax, backgroundJobsMax);
+    return new RocksOptions(
+        walled, blockCacheBytes, bytes, openFilesMax, backgroundJobsMax, tuning);
   }
 }

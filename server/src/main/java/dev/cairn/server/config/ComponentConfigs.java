@@ -3,9 +3,11 @@ package dev.cairn.server.config;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.raftlog.segment.SegmentRaftLogConfig;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.rocks.RocksOptions;
+import dev.cairn.engine.rocks.RocksTuning;
 import dev.cairn.multiraft.MultiRaftConfig;
 import dev.cairn.multiraft.transport.ByteRateLimiter;
 import dev.cairn.multiraft.transport.grpc.LinkConfig;
@@ -23,6 +25,7 @@ import dev.cairn.store.load.LoadSplitLimits;
 import dev.cairn.store.peer.PeerConfig;
 import dev.cairn.store.peer.SplitLimits;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /// Derives the configuration of each lower module from [StoreServerConfig] and the memory plan.
@@ -39,6 +42,7 @@ public final class ComponentConfigs {
   /// validation. Throws [CairnException] with CONFIG_INVALID.
   static void check(StoreServerConfig config, MemoryPlan memory) {
     try {
+      CrossSectionChecks.check(config);
       var store = store(() -> config, memory);
       var _ = store.flow().get();
       var _ = store.load().get();
@@ -77,7 +81,21 @@ public final class ComponentConfigs {
         cache,
         Math.min(config.rocksdb().writeBufferLimit().bytes(), cache / MEMTABLES_DIVISOR),
         config.rocksdb().maxOpenFiles(),
-        config.rocksdb().maxBackgroundJobs());
+        config.rocksdb().maxBackgroundJobs(),
+        tuning(config.rocksdb()));
+  }
+
+  private static RocksTuning tuning(StoreServerConfig.Rocksdb rocksdb) {
+    return new RocksTuning(
+        rocksdb.maxSubCompactions(),
+        rocksdb.rateBytesPerSec().bytes(),
+        Map.of(
+            ColumnFamily.DEFAULT,
+            rocksdb.defaultcf().tuning(),
+            ColumnFamily.WRITE,
+            rocksdb.writecf().tuning(),
+            ColumnFamily.LOCK,
+            rocksdb.lockcf().tuning()));
   }
 
   /// The Raft store's configuration. Its suppliers follow online changes.
@@ -102,7 +120,8 @@ public final class ComponentConfigs {
             raftLogDirectory(config),
             engineDirectory(config),
             () -> settings.get().disk().thresholds()),
-        () -> settings.get().replication().semiSync(config.server().labels()));
+        () -> settings.get().replication().semiSync(config.server().labels()),
+        raftstore.capacity().bytes());
   }
 
   /// The configuration of connections to other stores.

@@ -12,7 +12,6 @@ final class ConfigChecks {
   private static final ByteSize MAX_KEY_SIZE_MAX = ByteSize.ofMib(1);
 
   private static final Duration DURATION_MAX = Duration.ofDays(365);
-  private static final List<String> LEVELS = List.of("debug", "info", "warn", "error");
 
   private ConfigChecks() {}
 
@@ -131,13 +130,6 @@ final class ConfigChecks {
   static void checkQpsThreshold(long qpsThreshold) {
     if (qpsThreshold < 1) {
       throw new IllegalArgumentException("qps-threshold must be at least 1");
-    }
-  }
-
-  static void checkLogLevel(String level) {
-    if (!LEVELS.contains(level)) {
-      throw new IllegalArgumentException(
-          "level must be debug, info, warn or error, not \"" + level + '"');
     }
   }
 

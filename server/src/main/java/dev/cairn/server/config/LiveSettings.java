@@ -45,6 +45,7 @@ public final class LiveSettings {
           "coprocessor.batch-split-limit",
           "raftstore.split-region-check-tick-interval",
           "raftstore.region-size-refresh-interval",
+          "raftstore.region-split-check-diff",
           "split.",
           "disk.slow-threshold",
           "disk.hang-threshold",
@@ -68,6 +69,9 @@ public final class LiveSettings {
           "security.ca-path",
           "security.cert-",
           "security.key-path",
+          "security.roles-path",
+          "security.audit-log-path",
+          "log.file.",
           "tracing.otlp-endpoint");
 
   private final StoreServerConfig startup;

@@ -1,6 +1,7 @@
 package dev.cairn.server.config;
 
 import dev.cairn.base.config.ByteSize;
+import dev.cairn.engine.rocks.FamilyTuning;
 import dev.cairn.multiraft.transport.grpc.LinkConfig;
 import dev.cairn.server.config.StoreServerConfig.Coprocessor;
 import dev.cairn.server.config.StoreServerConfig.Log;
@@ -21,6 +22,7 @@ import dev.cairn.store.health.DiskThresholds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /// The default value of every key of [StoreServerConfig].
@@ -156,6 +158,20 @@ final class StoreDefaults {
         /* writeBufferLimit= */ ByteSize.ofMib(64),
         /* maxOpenFiles= */ 512,
         /* maxBackgroundJobs= */ 2);
+  }
+
+  static FamilySettings family() {
+    var tuning = FamilyTuning.DEFAULT;
+    return new FamilySettings(
+        /* compressionPerLevel= */ tuning.compression().stream()
+            .map(each -> each.name().toLowerCase(Locale.ROOT))
+            .toList(),
+        /* bottommostLevelCompression= */ FamilySettings.DISABLE,
+        /* bloomFilterBitsPerKey= */ tuning.bloomBitsPerKey(),
+        /* writeBufferSize= */ ByteSize.ofBytes(tuning.memtableBytes()),
+        /* targetFileSizeBase= */ ByteSize.ofBytes(tuning.fileBytes()),
+        /* maxBytesForLevelBase= */ ByteSize.ofBytes(tuning.baseLevelBytes()),
+        /* level0FileNumCompactionTrigger= */ tuning.level0Trigger());
   }
 
   static Readpool readpool() {

@@ -1,6 +1,8 @@
 package dev.cairn.server.config;
 
 import dev.cairn.base.config.ByteSize;
+import dev.cairn.base.config.LogFileConfig;
+import dev.cairn.base.config.LogLevels;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.tls.TlsConfig;
@@ -78,6 +80,12 @@ public record StoreServerConfig(
         DiskSettings.DEFAULT,
         ReplicationSettings.DEFAULT,
         LogBackupSettings.DEFAULT);
+  }
+
+  /// `raftstore.region-split-check-diff` in bytes, with its default resolved. At least 1.
+  public long regionSplitCheckDiffBytes() {
+    long configured = raftstore.regionSplitCheckDiff().bytes();
+    return configured != 0 ? configured : Math.max(1, coprocessor.regionSplitSize().bytes() / 16);
   }
 
   public StoreServerConfig withServer(Server other) {
@@ -339,6 +347,10 @@ public record StoreServerConfig(
   ///   lets the Raft log be truncated.
   /// @param hibernateRegions Whether idle Regions hibernate, which stops their Raft ticks and
   ///   heartbeats.
+  /// @param capacity Disk space that the store may use. It reports this size to PD and rejects
+  ///   writes near it, as on a full disk. 0 means the whole disk.
+  /// @param regionSplitCheckDiff Bytes written to a Region after which its size is checked again. 0
+  ///   means a sixteenth of `coprocessor.region-split-size`.
   public record Raftstore(
       Duration raftBaseTickInterval,
       int raftHeartbeatTicks,
@@ -362,7 +374,9 @@ public record StoreServerConfig(
       Duration splitRegionCheckTickInterval,
       Duration regionSizeRefreshInterval,
       Duration flushInterval,
-      boolean hibernateRegions) {
+      boolean hibernateRegions,
+      ByteSize capacity,
+      ByteSize regionSplitCheckDiff) {
     /// Replaces a crashed leader within seconds.
     public static final Raftstore DEFAULT = StoreDefaults.raftstore();
 
@@ -375,6 +389,59 @@ public record StoreServerConfig(
       ConfigChecks.checkElectionTimeout(raftElectionTimeoutTicks, raftHeartbeatTicks);
       ConfigChecks.checkLeaderLease(
           raftStoreMaxLeaderLease, raftBaseTickInterval, raftElectionTimeoutTicks);
+    }
+
+    /// Uses the whole disk and the default `region-split-check-diff`.
+    public Raftstore(
+        Duration raftBaseTickInterval,
+        int raftHeartbeatTicks,
+        int raftElectionTimeoutTicks,
+        Duration raftStoreMaxLeaderLease,
+        ByteSize raftMaxSizePerMsg,
+        int raftMaxInflightMsgs,
+        ByteSize raftEntryMaxSize,
+        Duration raftLogGcTickInterval,
+        long raftLogGcThreshold,
+        ByteSize raftLogGcSizeLimit,
+        Duration pdHeartbeatTickInterval,
+        Duration pdStoreHeartbeatTickInterval,
+        Duration maxLeaderMissingDuration,
+        Duration maxPeerDownDuration,
+        Duration readTimeout,
+        int storePoolSize,
+        int applyPoolSize,
+        int notifyCapacity,
+        boolean rightDeriveWhenSplit,
+        Duration splitRegionCheckTickInterval,
+        Duration regionSizeRefreshInterval,
+        Duration flushInterval,
+        boolean hibernateRegions) {
+      this(
+          raftBaseTickInterval,
+          raftHeartbeatTicks,
+          raftElectionTimeoutTicks,
+          raftStoreMaxLeaderLease,
+          raftMaxSizePerMsg,
+          raftMaxInflightMsgs,
+          raftEntryMaxSize,
+          raftLogGcTickInterval,
+          raftLogGcThreshold,
+          raftLogGcSizeLimit,
+          pdHeartbeatTickInterval,
+          pdStoreHeartbeatTickInterval,
+          maxLeaderMissingDuration,
+          maxPeerDownDuration,
+          readTimeout,
+          storePoolSize,
+          applyPoolSize,
+          notifyCapacity,
+          rightDeriveWhenSplit,
+          splitRegionCheckTickInterval,
+          regionSizeRefreshInterval,
+          flushInterval,
+          hibernateRegions,
+          ByteSize.ofBytes(0),
+          ByteSize.ofBytes(0));
     }
   }
 
@@ -459,11 +526,43 @@ public record StoreServerConfig(
   ///
   /// @param writeBufferLimit Memory for all memtables, above which they are flushed. Capped at half
   ///   of the block cache.
-  /// @param maxOpenFiles Maximum number of files that RocksDB keeps open.
+  /// @param maxOpenFiles Maximum number of files that RocksDB keeps open. -1 means no limit.
   /// @param maxBackgroundJobs Maximum number of concurrent flushes and compactions.
-  public record Rocksdb(ByteSize writeBufferLimit, int maxOpenFiles, int maxBackgroundJobs) {
+  /// @param maxSubCompactions Number of threads that one compaction may use. 0 means 1.
+  /// @param rateBytesPerSec Bytes per second that flushes and compactions may write. 0 means no
+  ///   limit.
+  /// @param defaultcf The column family of raw pairs and of long transactional values.
+  /// @param writecf The column family of commit records.
+  /// @param lockcf The column family of locks.
+  public record Rocksdb(
+      ByteSize writeBufferLimit,
+      int maxOpenFiles,
+      int maxBackgroundJobs,
+      int maxSubCompactions,
+      ByteSize rateBytesPerSec,
+      FamilySettings defaultcf,
+      FamilySettings writecf,
+      FamilySettings lockcf) {
     /// Suits a small machine.
     public static final Rocksdb DEFAULT = StoreDefaults.rocksdb();
+
+    public Rocksdb {
+      maxSubCompactions = maxSubCompactions == 0 ? 1 : maxSubCompactions;
+      ConfigChecks.requireAtLeastOne("max-sub-compactions", maxSubCompactions);
+    }
+
+    /// Uses the default tuning of compactions and column families.
+    public Rocksdb(ByteSize writeBufferLimit, int maxOpenFiles, int maxBackgroundJobs) {
+      this(
+          writeBufferLimit,
+          maxOpenFiles,
+          maxBackgroundJobs,
+          1,
+          ByteSize.ofBytes(0),
+          FamilySettings.DEFAULT,
+          FamilySettings.DEFAULT,
+          FamilySettings.DEFAULT);
+    }
   }
 
   /// The `[readpool]` section. It sizes two pools: one for scans and batch reads, and one for reads
@@ -504,11 +603,17 @@ public record StoreServerConfig(
   /// The `[log]` section.
   ///
   /// @param level Lowest level that is logged: `debug`, `info`, `warn` or `error`.
-  public record Log(String level) {
+  /// @param file The log file and its rotation.
+  public record Log(String level, LogFileConfig file) {
     public static final Log DEFAULT = StoreDefaults.log();
 
     public Log {
-      ConfigChecks.checkLogLevel(level);
+      level = LogLevels.normalize(level);
+    }
+
+    /// Logs to standard error.
+    public Log(String level) {
+      this(level, LogFileConfig.DEFAULT);
     }
   }
 

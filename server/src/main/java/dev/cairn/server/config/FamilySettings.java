@@ -1,0 +1,63 @@
+package dev.cairn.server.config;
+
+import dev.cairn.base.config.ByteSize;
+import dev.cairn.engine.rocks.Compression;
+import dev.cairn.engine.rocks.FamilyTuning;
+import java.util.List;
+
+/// The section of one column family, such as `[rocksdb.writecf]`.
+///
+/// @param compressionPerLevel Compression of each level: `no`, `snappy`, `zlib`, `bzip2`, `lz4`,
+///   `lz4hc` or `zstd`. The last applies to all lower levels.
+/// @param bottommostLevelCompression Compression of the lowest level. `disable` means that of
+///   `compression-per-level`.
+/// @param bloomFilterBitsPerKey Size of the bloom filters. At least 1.
+/// @param writeBufferSize Size of one memtable, from 1MiB up to `rocksdb.write-buffer-limit`. 0
+///   means half of that limit.
+/// @param targetFileSizeBase Target size of an SST file. Not 0.
+/// @param maxBytesForLevelBase Target size of the first level below level 0. Not 0.
+/// @param level0FileNumCompactionTrigger Number of level-0 files that starts a compaction. At least
+///   1, and at most `storage.flow-control.l0-files-threshold` unless it is the default.
+public record FamilySettings(
+    List<String> compressionPerLevel,
+    String bottommostLevelCompression,
+    int bloomFilterBitsPerKey,
+    ByteSize writeBufferSize,
+    ByteSize targetFileSizeBase,
+    ByteSize maxBytesForLevelBase,
+    int level0FileNumCompactionTrigger) {
+  static final String DISABLE = "disable";
+
+  public static final FamilySettings DEFAULT = StoreDefaults.family();
+
+  public FamilySettings {
+    compressionPerLevel = List.copyOf(compressionPerLevel);
+    if (compressionPerLevel.isEmpty()) {
+      throw new IllegalArgumentException("compression-per-level must not be empty");
+    }
+    for (var name : compressionPerLevel) {
+      var _ = Compression.named(name);
+    }
+    if (!bottommostLevelCompression.equals(DISABLE)) {
+      var _ = Compression.named(bottommostLevelCompression);
+    }
+    ConfigChecks.requireAtLeastOne("bloom-filter-bits-per-key", bloomFilterBitsPerKey);
+    ConfigChecks.requireNonZero("target-file-size-base", targetFileSizeBase);
+    ConfigChecks.requireNonZero("max-bytes-for-level-base", maxBytesForLevelBase);
+    ConfigChecks.requireAtLeastOne(
+        "level0-file-num-compaction-trigger", level0FileNumCompactionTrigger);
+  }
+
+  FamilyTuning tuning() {
+    return new FamilyTuning(
+        compressionPerLevel.stream().map(Compression::named).toList(),
+        bottommostLevelCompression.equals(DISABLE)
+            ? null
+            : Compression.named(bottommostLevelCompression),
+        bloomFilterBitsPerKey,
+        writeBufferSize.bytes(),
+        targetFileSizeBase.bytes(),
+        maxBytesForLevelBase.bytes(),
+        level0FileNumCompactionTrigger);
+  }
+}
