@@ -15,6 +15,7 @@
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-proto</artifactId></dependency>
     <dependency><groupId>dev.cairn</groupId><artifactId>cairn-base</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <!-- The parent's BOMs do not apply in a user's project. There, Armeria and grpc-services would bring older versions
          of these than of the rest of Netty and protobuf. -->

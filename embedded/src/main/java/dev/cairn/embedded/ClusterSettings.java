@@ -2,18 +2,22 @@ package dev.cairn.embedded;
 
 import static java.util.Map.entry;
 
-import dev.cairn.base.config.ConfigBinder;
+import dev.cairn.base.config.ConfigDialect;
 import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.client.ApiVersion;
 import dev.cairn.pd.PdConfig;
+import dev.cairn.pd.PdDialect;
 import dev.cairn.pd.PdSettings;
 import dev.cairn.server.config.StoreServerConfig;
+import dev.cairn.server.config.TikvDialect;
 import dev.cairn.server.memory.MemoryPlan;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
+import org.slf4j.LoggerFactory;
 
 /// The configuration of an embedded cluster's servers: defaults for tests, then the user's
 /// settings, then the addresses and directories.
@@ -97,8 +101,8 @@ record ClusterSettings(int stores, ApiVersion apiVersion, StoreServerConfig stor
     return new ClusterSettings(
         stores,
         apiVersion,
-        bind("store", StoreServerConfig.DEFAULT, storeValues),
-        bind("PD", PdSettings.defaults(), pdValues));
+        bind("store", TikvDialect.INSTANCE, StoreServerConfig.DEFAULT, storeValues),
+        bind("PD", PdDialect.INSTANCE, PdSettings.defaults(), pdValues));
   }
 
   private static void checkNotReserved(
@@ -112,7 +116,8 @@ record ClusterSettings(int stores, ApiVersion apiVersion, StoreServerConfig stor
     }
   }
 
-  private static <T extends Record> T bind(String server, T base, Map<String, String> values) {
+  private static <T extends Record> T bind(
+      String server, ConfigDialect<T> dialect, T base, Map<String, String> values) {
     var flags =
         values.entrySet().stream()
             .map(value ->
@@ -120,7 +125,12 @@ record ClusterSettings(int stores, ApiVersion apiVersion, StoreServerConfig stor
                     server + " setting " + value.getKey(), value.getKey(), value.getValue()))
             .toList();
     try {
-      return ConfigBinder.bind(base, ConfigSource.flags(flags));
+      var withoutEffect = new TreeSet<String>();
+      var bound = dialect.bind(base, withoutEffect, ConfigSource.flags(flags));
+      if (!withoutEffect.isEmpty()) {
+        LoggerFactory.getLogger(ClusterSettings.class).warn(ConfigDialect.warning(withoutEffect));
+      }
+      return bound;
     } catch (CairnException e) {
       throw new IllegalArgumentException(e.getMessage(), e);
     }
@@ -137,7 +147,10 @@ record ClusterSettings(int stores, ApiVersion apiVersion, StoreServerConfig stor
 
   PdConfig pdConfig(Path dataDir) {
     return bind(
-            "PD", pd, Map.of("data-dir", dataDir.toString(), "client-urls", "http://" + HOST + 0))
+            "PD",
+            PdDialect.INSTANCE,
+            pd,
+            Map.of("data-dir", dataDir.toString(), "client-urls", "http://" + HOST + 0))
         .toConfig();
   }
 
@@ -154,7 +167,7 @@ record ClusterSettings(int stores, ApiVersion apiVersion, StoreServerConfig stor
             dataDir.toString(),
             "pd.endpoints",
             pdAddress);
-    return new StoreSettings(bind("store", store, own), memory());
+    return new StoreSettings(bind("store", TikvDialect.INSTANCE, store, own), memory());
   }
 
   /// Upper limits, not allocations. Half of the heap is left to the application.

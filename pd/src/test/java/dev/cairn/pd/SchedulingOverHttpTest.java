@@ -101,6 +101,17 @@ final class SchedulingOverHttpTest {
   }
 
   @Test
+  void changesFollowTheRulesOfTheFile() throws IOException, InterruptedException {
+    // As `cairn ctl config set` sends it.
+    send(200, "POST", "/config", "{\"max-merge-region-size\":\"32\"}");
+    send(400, "POST", "/config", "{\"max-merge-region-size\":\"54B\"}");
+    assertThat(get("/config/schedule").path("max-merge-region-size").intValue()).isEqualTo(32);
+    assertThat(send(200, "POST", "/config", "{\"max-pending-peer-count\":8}").asText())
+        .endsWith("no effect in Cairn: schedule.max-pending-peer-count");
+    send(400, "POST", "/config", "{\"security.encryption.data-encryption-method\":\"sm4-ctr\"}");
+  }
+
+  @Test
   void settingsSurviveARestart() throws IOException, InterruptedException {
     send(
         200,

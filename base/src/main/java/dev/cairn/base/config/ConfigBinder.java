@@ -63,7 +63,7 @@ public final class ConfigBinder {
     }
   }
 
-  private static String unknownKeyMessage(String where, String key, List<String> knownKeys) {
+  static String unknownKeyMessage(String where, String key, List<String> knownKeys) {
     var nearest = KeyNames.nearest(key, knownKeys);
     return where
         + ": unknown key '"
@@ -99,6 +99,7 @@ public final class ConfigBinder {
       var components = base.getClass().getRecordComponents();
       var values = new @Nullable Object[components.length];
       Set<String> unboundKeys = new LinkedHashSet<>(table.keySet());
+      unboundKeys.removeIf(key -> document.skipped().contains(join(append(path, key))));
       for (int i = 0; i < components.length; i++) {
         var key = KeyNames.kebab(components[i].getName());
         var current = ValueTypes.read(components[i], base);
@@ -137,8 +138,7 @@ public final class ConfigBinder {
     }
 
     private String location(List<String> path) {
-      var position = document.root().inputPositionOf(path);
-      return position == null ? document.name() : document.name() + ":" + position.line();
+      return document.location(path);
     }
 
     private static String join(List<String> path) {

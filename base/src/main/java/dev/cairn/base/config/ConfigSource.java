@@ -5,6 +5,7 @@ import dev.cairn.base.error.ErrorCode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.tomlj.Toml;
 import org.tomlj.TomlTable;
@@ -50,7 +51,20 @@ public sealed interface ConfigSource {
   record Flag(String name, String key, String value) {}
 
   /// A parsed document.
-  record Document(String name, TomlTable root) implements ConfigSource {}
+  ///
+  /// @param skipped the dotted keys that [ConfigDialect] has handled, which are not bound
+  record Document(String name, TomlTable root, Set<String> skipped) implements ConfigSource {
+    /// A document of which every key is bound.
+    public Document(String name, TomlTable root) {
+      this(name, root, Set.of());
+    }
+
+    /// The file name and, if known, the line of a key.
+    String location(List<String> path) {
+      var position = root.inputPositionOf(path);
+      return position == null ? name : name + ":" + position.line();
+    }
+  }
 
   /// Flags by key.
   record Flags(Map<String, Flag> byKey) implements ConfigSource {}

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 /// Parses and formats duration settings: `"10s"`, `"250ms"`, `"1h30m"`, `"0.5s"`.
 ///
 /// Units are `d`, `h`, `m`, `s`, `ms`, `us` and `ns`, each at most once and in descending order.
-/// Zero is `"0s"`. Durations cannot be negative.
+/// Zero is `"0s"` or `"0"`. Durations cannot be negative.
 public final class DurationText {
   private static final String NUMBER = "([0-9]+(?:\\.[0-9]+)?)";
   private static final String[] UNITS = {"d", "h", "m", "s", "ms", "us", "ns"};
@@ -21,6 +21,9 @@ public final class DurationText {
 
   /// Parses `text`. The message of the [IllegalArgumentException] describes the expected form.
   public static Duration parse(String text) {
+    if (text.strip().equals("0")) {
+      return Duration.ZERO;
+    }
     var matcher = PATTERN.matcher(text.strip());
     if (!matcher.matches() || text.isBlank()) {
       throw new IllegalArgumentException(

@@ -164,11 +164,8 @@ final class ConfigCtl extends CommandGroup {
       for (var entry : flags().stores(selector.equals("all") ? null : Long.valueOf(selector))) {
         var response = PdHttpClient.parse(entry.post("/config", body));
         boolean needsRestart = !response.path("after_restart").isEmpty();
-        console()
-            .say(
-                "store "
-                    + entry.id()
-                    + (needsRestart ? ": takes effect after a restart" : ": done"));
+        var result = needsRestart ? "takes effect after a restart" : "done";
+        console().say("store " + entry.id() + ": " + response.path("warning").asText(result));
       }
       return Exit.OK;
     }

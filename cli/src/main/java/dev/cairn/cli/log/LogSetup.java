@@ -10,17 +10,19 @@ import ch.qos.logback.core.LayoutBase;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.joran.spi.ConsoleTarget;
-import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.util.Duration;
 import ch.qos.logback.core.util.FileSize;
+import dev.cairn.base.config.LogFileConfig;
+import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,9 +31,6 @@ import org.slf4j.LoggerFactory;
 /// Configures logging for the process. By default only errors are logged, to standard error, which
 /// suits the client commands.
 public final class LogSetup {
-  private static final String FILE_SIZE_MAX = "128MB";
-  private static final int FILES_KEPT = 5;
-
   private static volatile @Nullable NonBlockingAppender serverLog;
 
   private LogSetup() {}
@@ -44,8 +43,18 @@ public final class LogSetup {
     useNonBlocking(context, appender, level(level));
   }
 
-  /// Sends a server's log to `file`, rotating at 128 MB and keeping five old files.
+  /// Sends a server's log to `file`, with the default rotation.
   public static void toFile(Path file, String level) {
+    var defaults = LogFileConfig.DEFAULT;
+    toFile(
+        new LogFileConfig(
+            file.toString(), defaults.maxSize(), defaults.maxDays(), defaults.maxBackups()),
+        level);
+  }
+
+  /// Sends a server's log to the file that `config` names.
+  public static void toFile(LogFileConfig config, String level) {
+    var file = Path.of(config.filename());
     var parsed = level(level);
     var context = context();
     var parent = file.toAbsolutePath().getParent();
@@ -53,6 +62,8 @@ public final class LogSetup {
       if (parent != null) {
         Files.createDirectories(parent);
       }
+      // Logback would not report a file that it cannot open.
+      Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND).close();
     } catch (IOException failed) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID, "--log-file " + file + " cannot be created: " + failed, failed);
@@ -60,19 +71,12 @@ public final class LogSetup {
     var appender = new RollingFileAppender<ILoggingEvent>();
     appender.setContext(context);
     appender.setFile(file.toString());
-    var window = new FixedWindowRollingPolicy();
-    window.setContext(context);
-    window.setParent(appender);
-    window.setFileNamePattern(file.toString().replace("%", "\\%") + ".%i");
-    window.setMinIndex(1);
-    window.setMaxIndex(FILES_KEPT);
-    window.start();
     var trigger = new SizeBasedTriggeringPolicy<ILoggingEvent>();
     trigger.setContext(context);
-    trigger.setMaxFileSize(FileSize.valueOf(FILE_SIZE_MAX));
+    trigger.setMaxFileSize(new FileSize(config.maxSize() * FileSize.MB_COEFFICIENT));
     trigger.setCheckIncrement(Duration.buildBySeconds(1));
     trigger.start();
-    appender.setRollingPolicy(window);
+    appender.setRollingPolicy(new NumberedRotation(config, SystemEnv.create().clock()));
     appender.setTriggeringPolicy(trigger);
     useNonBlocking(context, appender, parsed);
   }

@@ -1,5 +1,6 @@
 package dev.cairn.cli.playground;
 
+import dev.cairn.base.config.ConfigDialect;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.log.LogSetup;
@@ -122,6 +123,9 @@ public final class PlaygroundCommand implements Callable<Integer> {
       var config =
           PlaygroundConfig.of(
               dir, stores, ports, new PlaygroundConfig.ConfigFiles(kvConfig, pdConfig));
+      if (!config.withoutEffect().isEmpty()) {
+        console.note("warning: " + ConfigDialect.warning(config.withoutEffect()));
+      }
       LogSetup.toFile(config.log("playground"), "info");
       var running =
           separateProcesses

@@ -4,17 +4,26 @@ import dev.cairn.base.config.ConfigBinder;
 import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.env.SystemMemory;
 import dev.cairn.cli.server.ConfigSourceBuilder;
+import dev.cairn.pd.PdDialect;
 import dev.cairn.pd.PdSettings;
 import dev.cairn.server.config.StoreServerConfig;
+import dev.cairn.server.config.TikvDialect;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// The configuration of a playground's servers.
 ///
 /// @param stores store n is at index n - 1
-record PlaygroundConfig(Path dir, String pdAddress, PdSettings pd, List<StoreServerConfig> stores) {
+/// @param withoutEffect the keys of the files that have no effect
+record PlaygroundConfig(
+    Path dir,
+    String pdAddress,
+    PdSettings pd,
+    List<StoreServerConfig> stores,
+    List<String> withoutEffect) {
   private static final String HOST = "127.0.0.1:";
 
   /// The block caches of all stores together get one part in this many of the machine's memory.
@@ -32,7 +41,10 @@ record PlaygroundConfig(Path dir, String pdAddress, PdSettings pd, List<StoreSer
         new ConfigSourceBuilder()
             .with("--pd-port", "client-urls", "http://" + pdAddress)
             .with("--data-dir", "data-dir", dir.resolve("pd"));
-    var pd = ConfigBinder.bind(PdSettings.defaults(), sources(files.pd, "--pd.config", pdFlags));
+    var withoutEffect = new TreeSet<String>();
+    var pd =
+        PdDialect.INSTANCE.bind(
+            PdSettings.defaults(), withoutEffect, sources(files.pd, "--pd.config", pdFlags));
     var configs = new ArrayList<StoreServerConfig>();
     for (int n = 0; n < stores; n++) {
       var flags =
@@ -42,11 +54,13 @@ record PlaygroundConfig(Path dir, String pdAddress, PdSettings pd, List<StoreSer
               .with("--data-dir", "storage.data-dir", dir.resolve("store-" + (n + 1)))
               .with("--pd-port", "pd.endpoints", pdAddress);
       configs.add(
-          ConfigBinder.bind(
+          TikvDialect.INSTANCE.bind(
               ConfigBinder.bind(StoreServerConfig.DEFAULT, defaults(stores)),
+              withoutEffect,
               sources(files.kv, "--kv.config", flags)));
     }
-    return new PlaygroundConfig(dir, pdAddress, pd, List.copyOf(configs));
+    return new PlaygroundConfig(
+        dir, pdAddress, pd, List.copyOf(configs), List.copyOf(withoutEffect));
   }
 
   /// The stores share one machine and stop together, so none waits to transfer its leaders.
@@ -62,7 +76,8 @@ record PlaygroundConfig(Path dir, String pdAddress, PdSettings pd, List<StoreSer
   private static ConfigSource[] sources(
       @Nullable Path file, String flag, ConfigSourceBuilder flags) {
     var sources = new ArrayList<>(ConfigSourceBuilder.read(file, flag));
-    sources.addAll(List.of(flags.build(null)));
+    // The playground chooses the log files, as it does the ports and directories.
+    sources.addAll(List.of(flags.with("playground", "log.file.filename", "").build(null)));
     return sources.toArray(ConfigSource[]::new);
   }
 

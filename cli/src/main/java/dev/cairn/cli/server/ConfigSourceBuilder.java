@@ -24,7 +24,9 @@ public final class ConfigSourceBuilder {
       return List.of();
     }
     try {
-      return List.of(ConfigSource.toml(file.toString(), Files.readString(file)));
+      var name = file.toString();
+      return List.of(
+          ConfigSource.toml(name, ConfigEncoding.decode(name, Files.readAllBytes(file))));
     } catch (NoSuchFileException missing) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID, flag + " " + file + " does not exist", missing);
@@ -40,6 +42,11 @@ public final class ConfigSourceBuilder {
       flags.add(new ConfigSource.Flag(flag, key, value.toString()));
     }
     return this;
+  }
+
+  /// Sets `key` to the values of a flag that can be repeated, unless there are none.
+  ConfigSourceBuilder withAll(String flag, String key, List<String> values) {
+    return values.isEmpty() ? this : with(flag, key, String.join(",", values));
   }
 
   /// Adds the `key=value` settings given with `flag`.

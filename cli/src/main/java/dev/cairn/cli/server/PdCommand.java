@@ -1,15 +1,17 @@
 package dev.cairn.cli.server;
 
 import dev.cairn.base.config.ConfigBinder;
-import dev.cairn.base.config.ConfigText;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.cli.log.LogLevelRoute;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.pd.PdConfigCheck;
+import dev.cairn.pd.PdDialect;
 import dev.cairn.pd.PdServer;
 import dev.cairn.pd.PdSettings;
-import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "pd",
     mixinStandardHelpOptions = true,
+    versionProvider = ServerVersion.class,
     sortOptions = false,
     description = {
       "Runs a member of the Placement Driver (PD).",
@@ -57,7 +60,7 @@ public final class PdCommand implements Callable<Integer> {
       names = "--data-dir",
       paramLabel = "DIR",
       description = "Data directory, created if missing. Default: pd.")
-  private @Nullable Path dataDir;
+  private @Nullable String dataDir;
 
   @Option(
       names = "--client-urls",
@@ -100,23 +103,28 @@ public final class PdCommand implements Callable<Integer> {
   private @Nullable String join;
 
   @Option(
-      names = {"--config", "-C"},
+      names = "--cacert",
       paramLabel = "FILE",
-      description = "TOML configuration file. Flags override it; unknown keys are rejected.")
-  private @Nullable Path config;
+      description = "PEM file with the trusted CA certificates.")
+  private @Nullable String cacert;
 
   @Option(
-      names = "--set",
-      paramLabel = "KEY=VALUE",
-      description = "Set any configuration key, such as schedule.max-store-down-time=1h.")
-  private List<String> settings = List.of();
-
-  @Mixin private final LogFlags log = new LogFlags();
+      names = "--cert",
+      paramLabel = "FILE",
+      description = "PEM file with this member's certificate.")
+  private @Nullable String cert;
 
   @Option(
-      names = "--print-config",
-      description = "Print the effective configuration as TOML and exit.")
-  private boolean printConfig;
+      names = "--key",
+      paramLabel = "FILE",
+      description = "PEM file with the certificate's private key.")
+  private @Nullable String key;
+
+  /// Upstream's flag, so that it is refused with the reason.
+  @Option(names = "--force-new-cluster", hidden = true)
+  private @Nullable Boolean forceNewCluster;
+
+  @Mixin private final ServerFlags common = new ServerFlags();
 
   @Option(names = "--end-with-parent", hidden = true)
   private boolean endWithParent;
@@ -127,25 +135,44 @@ public final class PdCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    var effective = ConfigBinder.bind(PdSettings.defaults(), flags().build(config));
-    if (printConfig) {
-      console.say(ConfigText.toToml(effective).stripTrailing());
+    var withoutEffect = new TreeSet<String>();
+    var effective = bind(withoutEffect);
+    var config = effective.toConfig();
+    PdConfigCheck.check(config);
+    if (!common.report(console, effective, config.tls(), withoutEffect)) {
       return Exit.OK;
     }
-    log.apply(effective.log().level(), effective.security().redactInfoLog());
+    var log = effective.log();
+    ServerFlags.startLog(
+        log.level(), log.file(), effective.security().redactInfoLog(), withoutEffect);
     if (endWithParent) {
       ServerLifecycle.exitWithParent();
     }
     var logLevelRoute = LogLevelRoute.of(effective.security().redactInfoLog());
-    var server = PdServer.start(SystemEnv.create(), effective.toConfig(), List.of(logLevelRoute));
+    var server = PdServer.start(SystemEnv.create(), config, List.of(logLevelRoute));
     var fatal = new CompletableFuture<Throwable>();
     var _ = server.failure().whenComplete((_, thrown) -> fatal.complete(thrown));
     return ServerLifecycle.await(server::close, fatal, PdServer::wasRemoved);
   }
 
+  /// With a certificate, the default client URL has the scheme `https`.
+  private PdSettings bind(Collection<String> withoutEffect) {
+    var sources = common.sources(flags());
+    var defaults = PdSettings.defaults();
+    var bound = PdDialect.INSTANCE.bind(defaults, withoutEffect, sources);
+    if (bound.security().certPath().isEmpty()) {
+      return bound;
+    }
+    var https =
+        new ConfigSourceBuilder()
+            .with("--cert", "client-urls", defaults.clientUrls().replace("http:", "https:"))
+            .build(null);
+    return PdDialect.INSTANCE.bind(ConfigBinder.bind(defaults, https), withoutEffect, sources);
+  }
+
   private ConfigSourceBuilder flags() {
-    return new ConfigSourceBuilder()
-        .with("--set", settings)
+    return common
+        .settings()
         .with("--name", "name", name)
         .with("--data-dir", "data-dir", dataDir)
         .with("--client-urls", "client-urls", clientUrls)
@@ -154,6 +181,9 @@ public final class PdCommand implements Callable<Integer> {
         .with("--advertise-peer-urls", "advertise-peer-urls", advertisePeerUrls)
         .with("--initial-cluster", "initial-cluster", initialCluster)
         .with("--join", "join", join)
-        .with("--log-level", "log.level", log.level());
+        .with("--cacert", "security.cacert-path", cacert)
+        .with("--cert", "security.cert-path", cert)
+        .with("--key", "security.key-path", key)
+        .with("--force-new-cluster", "force-new-cluster", forceNewCluster);
   }
 }

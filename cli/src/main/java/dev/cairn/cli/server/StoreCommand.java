@@ -1,7 +1,5 @@
 package dev.cairn.cli.server;
 
-import dev.cairn.base.config.ConfigBinder;
-import dev.cairn.base.config.ConfigText;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.cli.log.LogSetup;
@@ -9,9 +7,12 @@ import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.embedded.internal.StallingDisk;
 import dev.cairn.server.StoreServer;
+import dev.cairn.server.config.LiveSettings;
 import dev.cairn.server.config.StoreServerConfig;
+import dev.cairn.server.config.TikvDialect;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -22,6 +23,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "store",
     mixinStandardHelpOptions = true,
+    versionProvider = ServerVersion.class,
     sortOptions = false,
     description = {
       "Runs a store, which holds Region replicas and serves client requests.",
@@ -65,41 +67,30 @@ public final class StoreCommand implements Callable<Integer> {
   private @Nullable String advertiseStatusAddr;
 
   @Option(
-      names = {"--data-dir", "-s"},
+      names = {"--data-dir", "--store", "-s"},
       paramLabel = "DIR",
       description = "Data directory, created if missing. Default: data.")
-  private @Nullable Path dataDir;
+  private @Nullable String dataDir;
 
   @Option(
-      names = {"--pd-endpoints", "--pd"},
+      names = {"--pd-endpoints", "--pd-endpoint", "--pd"},
       paramLabel = "HOST:PORT[,...]",
       description = "PD addresses. Default: 127.0.0.1:2379.")
-  private @Nullable String pd;
+  private List<String> pd = List.of();
 
   @Option(
-      names = "--labels",
+      names = {"--labels", "--label"},
       paramLabel = "KEY=VALUE[,...]",
       description = "Location labels, which PD uses to place replicas.")
-  private @Nullable String labels;
+  private List<String> labels = List.of();
 
   @Option(
-      names = {"--config", "-C"},
-      paramLabel = "FILE",
-      description = "TOML configuration file. Flags override it; unknown keys are rejected.")
-  private @Nullable Path config;
+      names = "--capacity",
+      paramLabel = "SIZE",
+      description = "Disk space that the store may use. Default: the whole disk.")
+  private @Nullable String capacity;
 
-  @Option(
-      names = "--set",
-      paramLabel = "KEY=VALUE",
-      description = "Set any configuration key, such as storage.block-cache.capacity=1GiB.")
-  private List<String> settings = List.of();
-
-  @Mixin private final LogFlags log = new LogFlags();
-
-  @Option(
-      names = "--print-config",
-      description = "Print the effective configuration as TOML and exit.")
-  private boolean printConfig;
+  @Mixin private final ServerFlags common = new ServerFlags();
 
   @Option(names = "--end-with-parent", hidden = true)
   private boolean endWithParent;
@@ -114,16 +105,23 @@ public final class StoreCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    var effective = ConfigBinder.bind(StoreServerConfig.DEFAULT, flags().build(config));
-    if (printConfig) {
-      console.say(ConfigText.toToml(effective).stripTrailing());
+    var withoutEffect = new TreeSet<String>();
+    var effective =
+        TikvDialect.INSTANCE.bind(
+            StoreServerConfig.DEFAULT, withoutEffect, common.sources(flags()));
+    var env = env();
+    // This is the validation of a start. It includes the stored online changes and writes nothing.
+    var _ = LiveSettings.open(env.disk(), effective, StoreServer.plan(effective));
+    if (!common.report(console, effective, effective.security().tls(), withoutEffect)) {
       return Exit.OK;
     }
-    log.apply(effective.log().level(), effective.security().redactInfoLog());
+    var log = effective.log();
+    ServerFlags.startLog(
+        log.level(), log.file(), effective.security().redactInfoLog(), withoutEffect);
     if (endWithParent) {
       ServerLifecycle.exitWithParent();
     }
-    var server = StoreServer.start(env(), effective);
+    var server = StoreServer.start(env, effective);
     server
         .settings()
         .follow(now -> LogSetup.adjust(now.log().level(), now.security().redactInfoLog()));
@@ -143,15 +141,15 @@ public final class StoreCommand implements Callable<Integer> {
   }
 
   private ConfigSourceBuilder flags() {
-    return new ConfigSourceBuilder()
-        .with("--set", settings)
+    return common
+        .settings()
         .with("--addr", "server.addr", addr)
         .with("--advertise-addr", "server.advertise-addr", advertiseAddr)
         .with("--status-addr", "server.status-addr", statusAddr)
         .with("--advertise-status-addr", "server.advertise-status-addr", advertiseStatusAddr)
         .with("--data-dir", "storage.data-dir", dataDir)
-        .with("--pd-endpoints", "pd.endpoints", pd)
-        .with("--labels", "server.labels", labels)
-        .with("--log-level", "log.level", log.level());
+        .withAll("--pd-endpoints", "pd.endpoints", pd)
+        .withAll("--labels", "server.labels", labels)
+        .with("--capacity", "raftstore.capacity", capacity);
   }
 }

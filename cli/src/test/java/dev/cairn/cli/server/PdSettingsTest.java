@@ -55,8 +55,5 @@ final class PdSettingsTest {
         .hasMessageContaining("max-replicas must lie between 1 and 15, not 16");
     assertThatThrownBy(() -> bound("[schedule]\nregion-shedule-limit = 1"))
         .hasMessageContaining("did you mean 'schedule.region-schedule-limit'?");
-    assertThatThrownBy(() -> bound("[schedule]\nmax-merge-region-size = 20"))
-        .as("upstream's file has MiB there")
-        .hasMessageContaining("give the size with a unit");
   }
 }

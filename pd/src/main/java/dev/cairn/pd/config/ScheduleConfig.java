@@ -11,7 +11,7 @@ import java.time.Duration;
 /// @param maxStoreDownTime Time without a heartbeat after which a store is Down and its replicas
 ///   are replaced. Not 0.
 /// @param maxMergeRegionSize Largest Region that is merged into an adjacent one. 0 disables
-///   merging. In the file, give the unit: a bare number means bytes, not MiB as in upstream PD.
+///   merging. A bare number means MiB, as in upstream PD, but bytes from 16384 up.
 /// @param maxMergeRegionKeys Largest number of keys in a Region that is merged. 0 means 10,000 per
 ///   MiB of `max-merge-region-size`.
 /// @param splitMergeInterval How long a Region is not merged after it splits or PD starts.

@@ -4,11 +4,20 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import dev.cairn.base.config.ConfigDialect;
+import dev.cairn.base.config.ConfigSource;
+import dev.cairn.pd.config.PdKeyRules;
+import dev.cairn.pd.config.ReplicationConfig;
+import dev.cairn.pd.config.ScheduleConfig;
 import dev.cairn.pd.driver.PlacementDriver;
 import dev.cairn.pd.http.HttpApi.JsonResponse;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Routes for the settings that can be changed at runtime: `/config/schedule`, `/config/replicate`,
@@ -16,6 +25,12 @@ import org.jspecify.annotations.Nullable;
 final class ConfigRoutes {
   private static final String REJECT_LEADER = "reject-leader";
   private static final TextNode UPDATED = TextNode.valueOf("The config is updated.");
+
+  private static final ConfigDialect<Sections> DIALECT =
+      new ConfigDialect<>(Sections.class, PdKeyRules.all());
+
+  /// The sections of the file that can be changed online.
+  record Sections(ScheduleConfig schedule, ReplicationConfig replication) {}
 
   private final PlacementDriver driver;
   private final String clusterVersion;
@@ -115,6 +130,21 @@ final class ConfigRoutes {
     return HttpApi.ok(UPDATED);
   }
 
+  /// Applies the rules of the configuration file to the settings in `body`.
+  private static Map<String, String> readChanges(
+      JsonNode body, Map<String, Object> current, Collection<String> withoutEffect) {
+    var values = ConfigJson.fromJson(body, current);
+    var changes = new LinkedHashMap<String, String>();
+    for (var property : body.properties()) {
+      var given = property.getKey();
+      var key = given.substring(given.indexOf('.') + 1);
+      var qualified = current.containsKey(key) || key.equals(given) ? "schedule." + key : given;
+      var flag = new ConfigSource.Flag(given, qualified, Objects.requireNonNull(values.get(key)));
+      DIALECT.translate(flag, withoutEffect).ifPresent(own -> changes.put(key, own.value()));
+    }
+    return changes;
+  }
+
   /// A key's section prefix is optional, as the two sections share no key name.
   ///
   /// @param ttl the TTL, or null for a permanent change
@@ -123,13 +153,18 @@ final class ConfigRoutes {
       var settings = scheduling.settings();
       var current = settings.scheduleValues();
       current.putAll(settings.replicationValues());
-      var changes = ConfigJson.fromJson(body, current);
+      var withoutEffect = new TreeSet<String>();
+      var changes = readChanges(body, current, withoutEffect);
       if (ttl == null) {
         settings.update(changes);
       } else {
         settings.update(changes, ttl);
       }
-      return HttpApi.ok(UPDATED);
+      return HttpApi.ok(
+          withoutEffect.isEmpty()
+              ? UPDATED
+              : TextNode.valueOf(
+                  UPDATED.asText() + " Warning: " + ConfigDialect.warning(withoutEffect)));
     });
   }
 }

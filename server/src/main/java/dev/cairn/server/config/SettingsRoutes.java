@@ -2,15 +2,19 @@ package dev.cairn.server.config;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.cairn.base.config.ConfigDialect;
+import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.config.ConfigText;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.status.StatusReply;
 import dev.cairn.net.status.StatusRoute;
 import dev.cairn.net.status.StatusRoutes;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// The HTTP routes that read and change a store's configuration.
@@ -21,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// | `GET /config/changed` | the online changes |
 /// | `POST /config` with `{"log.level": "debug"}` | the changed keys that need a restart |
 ///
-/// A null value restores the startup value.
+/// A null value restores the startup value. The response's `warning` names any keys without effect.
 public final class SettingsRoutes {
   /// Loaded on first use, to keep Jackson out of the store's start.
   private static final class Json {
@@ -41,16 +45,33 @@ public final class SettingsRoutes {
 
   private static StatusReply change(LiveSettings settings, String body) {
     try {
-      var afterRestart = settings.change(parseChanges(body));
-      return StatusReply.json(
-          Json.MAPPER
-              .createObjectNode()
-              .set("after_restart", Json.MAPPER.valueToTree(afterRestart))
-              .toString());
+      var withoutEffect = new TreeSet<String>();
+      var afterRestart = settings.change(translate(parseChanges(body), withoutEffect));
+      var reply = Json.MAPPER.createObjectNode();
+      reply.set("after_restart", Json.MAPPER.valueToTree(afterRestart));
+      if (!withoutEffect.isEmpty()) {
+        reply.put("warning", ConfigDialect.warning(withoutEffect));
+      }
+      return StatusReply.json(reply.toString());
     } catch (CairnException failure) {
       int status = failure.code() == ErrorCode.CONFIG_INVALID ? 400 : 500;
       return StatusReply.text(status, failure.getMessage() + "\n");
     }
+  }
+
+  private static Map<String, @Nullable String> translate(
+      Map<String, @Nullable String> changes, Collection<String> withoutEffect) {
+    var own = new LinkedHashMap<String, @Nullable String>();
+    changes.forEach((key, value) -> {
+      if (value == null) {
+        own.put(TikvDialect.INSTANCE.ownName(key), null);
+      } else {
+        TikvDialect.INSTANCE
+            .translate(new ConfigSource.Flag(key, key, value), withoutEffect)
+            .ifPresent(setting -> own.put(setting.key(), setting.value()));
+      }
+    });
+    return own;
   }
 
   private static Map<String, @Nullable String> parseChanges(String body) {

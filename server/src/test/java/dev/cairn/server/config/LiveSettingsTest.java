@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -141,6 +142,27 @@ final class LiveSettingsTest {
     assertThat(route("/config").reading().answer("").text()).contains("\"level\":\"warn\"");
     assertThat(route("/config/changed").reading().answer("").text())
         .isEqualTo("{\"log.level\":\"warn\",\"rocksdb.max-open-files\":\"100\"}");
+  }
+
+  @Test
+  void changesFollowTheRulesOfTheFile() {
+    assertThat(post("{\"readpool.unified.max-thread-count\": 6, \"gc.batch-keys\": 1}").text())
+        .contains("[\"readpool.max-thread-count\"]", "no effect in Cairn: gc.batch-keys");
+    assertThat(settings.changed()).containsOnlyKeys("readpool.max-thread-count");
+    assertThat(post("{\"readpool.unified.max-thread-count\": null}").status()).isEqualTo(200);
+    assertThat(settings.changed()).isEmpty();
+    assertThat(post("{\"rocksdb.wal-dir\": \"wal\"}").text()).contains("is not supported");
+    for (var key : List.of("log-file", "security.roles-path", "security.audit-log-path")) {
+      assertThat(post("{\"" + key + "\": \"file\"}").text()).contains("cannot be changed online");
+    }
+  }
+
+  @Test
+  void theSplitCheckFollowsTheSplitSizeUnlessItIsSet() {
+    settings.change(one("coprocessor.region-split-size", "32MiB"));
+    assertThat(settings.get().regionSplitCheckDiffBytes()).isEqualTo(2 << 20);
+    settings.change(one("raftstore.region-split-check-diff", "1B"));
+    assertThat(settings.get().regionSplitCheckDiffBytes()).isEqualTo(1);
   }
 
   @Test

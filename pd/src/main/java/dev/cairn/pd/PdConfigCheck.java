@@ -1,0 +1,47 @@
+package dev.cairn.pd;
+
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import java.nio.file.Files;
+
+/// Checks a member's URLs as its start would, without opening anything.
+public final class PdConfigCheck {
+  private PdConfigCheck() {}
+
+  /// Throws [CairnException] with CONFIG_INVALID.
+  public static void check(PdConfig config) {
+    var listen = ClientUrl.parse("--client-urls", config.clientUrl());
+    if (!config.advertiseClientUrl().isEmpty()) {
+      var _ = ClientUrl.parse("--advertise-client-urls", config.advertiseClientUrl());
+    } else if (listen.isWildcard()) {
+      throw new CairnException(
+          ErrorCode.CONFIG_INVALID,
+          "--client-urls is a wildcard address (%s): set --advertise-client-urls to a URL that clients can reach"
+              .formatted(listen));
+    }
+    checkPeers(config);
+  }
+
+  private static void checkPeers(PdConfig config) {
+    var peers = config.peers();
+    // An existing data directory has the members, and takes precedence.
+    boolean isNew = !Files.exists(config.dataDir());
+    boolean hasOthers = !peers.joinUrls().isEmpty();
+    if (!hasOthers) {
+      var names = peers.initialMembers(config.name()).peerUrls().keySet();
+      if (isNew && !names.contains(config.name())) {
+        throw new CairnException(
+            ErrorCode.CONFIG_INVALID,
+            "--initial-cluster does not include this member's name '%s'; it lists %s"
+                .formatted(config.name(), names));
+      }
+      hasOthers = names.size() > 1;
+    }
+    if (!peers.url().isEmpty() || (isNew && hasOthers)) {
+      var _ = peers.listenUrl();
+    }
+    if (!peers.advertiseUrl().isEmpty() || (isNew && !peers.url().isEmpty())) {
+      var _ = peers.advertisedPeerUrl();
+    }
+  }
+}
