@@ -127,7 +127,13 @@ public final class CairnClientBuilder {
     return this;
   }
 
-  /// An empty path would otherwise turn TLS off.
+  /// An empty path would otherwise turn TLS off. Uses TLS with a client certificate, and verifies
+  /// the servers with the JVM's trusted CAs.
+  public CairnClientBuilder tlsWithDefaultCas(Path certificate, Path privateKey) {
+    this.tls = new TlsConfig("", absolute(certificate), absolute(privateKey), List.of());
+    return this;
+  }
+
   private static String absolute(Path file) {
     return Objects.requireNonNull(file, "a TLS file is null").toAbsolutePath().toString();
   }

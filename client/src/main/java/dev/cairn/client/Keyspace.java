@@ -4,7 +4,9 @@ import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.routing.KeyCodec;
+import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.PdRefusedException;
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -30,7 +32,16 @@ record Keyspace(KeyCodec raw, KeyCodec txn, Supplier<CompletableFuture<Long>> sa
     return new Keyspace(
         KeyCodec.raw(id).inCluster(cluster),
         KeyCodec.txn(id).inCluster(cluster),
-        () -> pd.gcSafePoint(id));
+        () -> safePoint(pd, id));
+  }
+
+  /// PD 8.5 and earlier have no GC state of a keyspace, so the cluster's safe point is used.
+  static CompletableFuture<Long> safePoint(PdClient pd, int id) {
+    return pd.gcSafePoint(id)
+        .exceptionallyCompose(failure ->
+            Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
+                ? pd.gcSafePoint()
+                : CompletableFuture.failedFuture(failure));
   }
 
   private static KeyspaceMeta loadEnabled(

@@ -162,9 +162,18 @@ public final class RawKv {
 
   /// Returns a lazy scan of a range.
   public Scan scan(Range range) {
+    return scan(range, false);
+  }
+
+  /// Returns a lazy scan of a range that fetches only keys; the values of its pairs are empty.
+  public Scan scanKeys(Range range) {
+    return scan(range, true);
+  }
+
+  private Scan scan(Range range, boolean keysOnly) {
     calls.checkOpen();
     return new Scan(
-        (cursor, limit) -> await(commands.scanPage(cursor, limit, false)).consume(cursor),
+        (cursor, limit) -> await(commands.scanPage(cursor, limit, keysOnly)).consume(cursor),
         codec,
         calls,
         range);

@@ -10,6 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import kvproto.metapb.Peer;
 import kvproto.metapb.Region;
 import kvproto.metapb.Store;
+import kvproto.pdpb.GetGCSafePointRequest;
+import kvproto.pdpb.GetGCSafePointResponse;
 import kvproto.pdpb.GetMembersRequest;
 import kvproto.pdpb.GetMembersResponse;
 import kvproto.pdpb.GetStoreRequest;
@@ -25,6 +27,8 @@ import kvproto.pdpb.TsoResponse;
 
 /// A PD that knows store 1, which leads Region 1 (before key `m`) and Region 2.
 final class FakePd extends PDGrpc.PDImplBase {
+  static final long GC_SAFE_POINT = 42;
+
   private static final ResponseHeader HEADER = ResponseHeader.newBuilder().setClusterId(7).build();
 
   /// The number of timestamps in each request.
@@ -45,6 +49,14 @@ final class FakePd extends PDGrpc.PDImplBase {
     FakeServer.respond(
         observer,
         GetMembersResponse.newBuilder().setHeader(HEADER).addMembers(self).setLeader(self).build());
+  }
+
+  @Override
+  public void getGCSafePoint(
+      GetGCSafePointRequest request, StreamObserver<GetGCSafePointResponse> observer) {
+    FakeServer.respond(
+        observer,
+        GetGCSafePointResponse.newBuilder().setHeader(HEADER).setSafePoint(GC_SAFE_POINT).build());
   }
 
   @Override

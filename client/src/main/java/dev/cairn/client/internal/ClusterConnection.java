@@ -77,8 +77,14 @@ public final class ClusterConnection implements AutoCloseable {
   /// Connects on the caller's event loops, which [#close] leaves open.
   public static ClusterConnection connect(
       List<String> endpoints, Duration timeout, EventLoops eventLoops) {
+    return connect(endpoints, timeout, eventLoops, Tls.NONE);
+  }
+
+  /// The same, with TLS.
+  public static ClusterConnection connect(
+      List<String> endpoints, Duration timeout, EventLoops eventLoops, Tls tls) {
     return new ClusterConnection(
-        ConnectionConfig.forTools(endpoints, timeout, Tls.NONE), timeout, eventLoops, false);
+        ConnectionConfig.forTools(endpoints, timeout, tls), timeout, eventLoops, false);
   }
 
   /// Connects on `eventLoops` and takes them over, also if it fails.
