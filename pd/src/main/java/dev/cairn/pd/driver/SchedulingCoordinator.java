@@ -2,6 +2,8 @@ package dev.cairn.pd.driver;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.env.Clock;
+import dev.cairn.pd.checker.CheckerPauses;
+import dev.cairn.pd.checker.CheckerType;
 import dev.cairn.pd.checker.MergeChecker;
 import dev.cairn.pd.checker.MergeLimits;
 import dev.cairn.pd.checker.PlacementChecker;
@@ -67,6 +69,7 @@ public final class SchedulingCoordinator {
   private final HotRegionCache hotCache;
   private Map<Long, FlowRates> hotRates = Map.of();
   private final MergeChecker mergeChecker;
+  private final CheckerPauses pauses;
   private final RegionScatterer scatterer;
   private final SchedulerController schedulers;
   private final StoreHealthTracker health = new StoreHealthTracker();
@@ -107,6 +110,7 @@ public final class SchedulingCoordinator {
             ids);
     this.mergeChecker =
         new MergeChecker(view, placement, ids, clock, () -> MergeLimits.of(settings.schedule()));
+    this.pauses = new CheckerPauses(clock);
     this.scatterer = new RegionScatterer(view, cluster::maxReplicas, ids, clock);
     this.schedulers = new SchedulerController(meta, clock);
     this.hotCache = new HotRegionCache(clock);
@@ -162,6 +166,11 @@ public final class SchedulingCoordinator {
 
   PlacementChecker placement() {
     return placement;
+  }
+
+  /// The paused checkers.
+  public CheckerPauses pauses() {
+    return pauses;
   }
 
   /// The enabled schedulers.
@@ -261,7 +270,7 @@ public final class SchedulingCoordinator {
   private void checkRegion(RegionInfo info) {
     long id = info.id();
     boolean replicated = placement.isReplicated(info);
-    if (!replicated && operators.isMergeTarget(id) && placement.check(info) != null) {
+    if (!replicated && operators.isMergeTarget(id) && unlessPaused(placement.check(info)) != null) {
       operators.cancel(id, "replica repair takes priority");
     }
     // A replica move temporarily adds an extra peer.
@@ -276,15 +285,24 @@ public final class SchedulingCoordinator {
       boolean mayImprove =
           settings.schedule().enableLocationReplacement()
               && operators.hasCapacity(Operator.Kind.REPLICA);
-      var improvement = mayImprove ? placement.improveLocation(info) : null;
+      var improvement = mayImprove ? unlessPaused(placement.improveLocation(info)) : null;
       if (improvement != null) {
         operators.start(improvement);
-      } else if (operators.hasCapacity(Operator.Kind.MERGE)
+      } else if (!pauses.isPaused(CheckerType.MERGE)
+          && operators.hasCapacity(Operator.Kind.MERGE)
           && operators.mergingCount() < MERGING_MAX
           && labels.mayMerge(info.region().range())) {
         mergeChecker.check(info, new AdjacentRegionLookup()).ifPresent(this::startMerge);
       }
     }
+  }
+
+  private @Nullable Operator unlessPaused(@Nullable Operator operator) {
+    return operator == null
+            || pauses.isPaused(
+                CheckerType.of(operator, settings.replication().enablePlacementRules()))
+        ? null
+        : operator;
   }
 
   /// Whether a voter is on a leaving store, in which case repair preempts balancing.
@@ -311,7 +329,8 @@ public final class SchedulingCoordinator {
       }
       var info = cluster.regions().byId(id);
       // A Region without a quorum cannot be repaired and must not block the others.
-      var operator = info == null || quorumMargin(info) < 0 ? null : placement.check(info);
+      var operator =
+          info == null || quorumMargin(info) < 0 ? null : unlessPaused(placement.check(info));
       if (operator != null) {
         operators.start(operator);
       }

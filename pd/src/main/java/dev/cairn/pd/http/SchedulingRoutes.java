@@ -42,6 +42,8 @@ final class SchedulingRoutes {
     router.post("/schedulers/{name}", this::pause);
     router.delete("/schedulers/{name}", this::removeScheduler);
 
+    new CheckerRoutes(driver).register(router);
+
     var settings = "/scheduler-config/{name}";
     router.get(settings, this::settings);
     router.get(settings + "/list", this::settings);

@@ -8,6 +8,7 @@ import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
+import dev.cairn.pd.checker.CheckerType;
 import dev.cairn.pd.checker.MergeLimits;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreStats;
@@ -95,6 +96,20 @@ final class MergeSchedulingTest {
     clock.advance(INTERVAL);
     assertThat(command(report(MIDDLE, 50))).isEqualTo(new ScheduleCommand.Action.Merge(RIGHT));
     assertThat(operator(12).state()).isEqualTo(OperatorStatus.State.RUNNING);
+  }
+
+  @Test
+  void nothingMergesWhileTheCheckerIsPaused() {
+    driver.withCoordinator(scheduling -> {
+      scheduling.pauses().pause(CheckerType.MERGE, INTERVAL.multipliedBy(2));
+      return true;
+    });
+    report(LEFT, 500);
+    report(RIGHT, 80);
+    clock.advance(INTERVAL);
+    assertThat(report(MIDDLE, 50)).isNull();
+    clock.advance(INTERVAL);
+    assertThat(command(report(MIDDLE, 50))).isEqualTo(new ScheduleCommand.Action.Merge(RIGHT));
   }
 
   @Test

@@ -1,0 +1,66 @@
+package dev.cairn.pd.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.TextNode;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.cairn.pd.checker.CheckerType;
+import dev.cairn.pd.driver.PlacementDriver;
+import dev.cairn.pd.http.HttpApi.JsonResponse;
+import java.time.Duration;
+import java.util.Arrays;
+
+/// Routes that pause checkers. Thread-safe.
+final class CheckerRoutes {
+  private final PlacementDriver driver;
+
+  CheckerRoutes(PlacementDriver driver) {
+    this.driver = driver;
+  }
+
+  void register(JsonRouter router) {
+    router.get("/checker/{name}", this::status);
+    router.post("/checker/{name}", this::pause);
+  }
+
+  private JsonResponse status(ServiceRequestContext context) {
+    var type = CheckerType.of(name(context));
+    if (type == null) {
+      return notFound(context);
+    }
+    boolean paused = driver.withCoordinator(scheduling -> scheduling.pauses().isPaused(type));
+    return HttpApi.ok(JsonNodeFactory.instance.objectNode().put("paused", paused));
+  }
+
+  private JsonResponse pause(ServiceRequestContext context, JsonNode body) {
+    var delay = body.path("delay");
+    if (!delay.isIntegralNumber() || delay.bigIntegerValue().signum() < 0) {
+      throw new IllegalArgumentException(
+          "delay must be a whole number of seconds; 0 resumes the checker");
+    }
+    var type = CheckerType.of(name(context));
+    if (type == null) {
+      return notFound(context);
+    }
+    var duration = Duration.ofSeconds(delay.canConvertToInt() ? delay.asInt() : Integer.MAX_VALUE);
+    driver.withCoordinator(scheduling -> {
+      scheduling.pauses().pause(type, duration);
+      return type;
+    });
+    var action = duration.isZero() ? "Resume" : "Pause";
+    return HttpApi.ok(TextNode.valueOf(action + " the checker successfully."));
+  }
+
+  private static String name(ServiceRequestContext context) {
+    return String.valueOf(context.pathParam("name"));
+  }
+
+  /// The status is upstream's.
+  private static JsonResponse notFound(ServiceRequestContext context) {
+    var known = Arrays.stream(CheckerType.values()).map(CheckerType::text).toList();
+    return HttpApi.error(
+        HttpStatus.INTERNAL_SERVER_ERROR,
+        "checker not found: " + name(context) + " is not one of " + known);
+  }
+}
