@@ -1,5 +1,6 @@
 package dev.cairn.cli;
 
+import dev.cairn.base.error.CairnException;
 import dev.cairn.cli.backup.BackupCommand;
 import dev.cairn.cli.backup.LogBackupCommand;
 import dev.cairn.cli.backup.RestoreCommand;
@@ -13,10 +14,15 @@ import dev.cairn.cli.raw.RawCommand;
 import dev.cairn.cli.server.PdCommand;
 import dev.cairn.cli.server.StoreCommand;
 import dev.cairn.cli.sim.SimCommand;
+import dev.cairn.cli.terminal.Arguments;
 import dev.cairn.cli.terminal.CommandGroup;
+import dev.cairn.cli.terminal.CompletionCommand;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.cli.terminal.HelpCommand;
 import dev.cairn.cli.terminal.InheritedOptionProvider;
+import dev.cairn.cli.transfer.ExportCommand;
+import dev.cairn.cli.transfer.ImportCommand;
 import dev.cairn.cli.txn.TxnCommand;
 import java.util.List;
 import picocli.CommandLine;
@@ -52,7 +58,7 @@ import picocli.CommandLine.Spec;
     },
     footer = {
       "",
-      "Run 'cairn COMMAND --help' for details. The ./cairn launcher adds: test, format, build, install.",
+      "Run 'cairn help COMMAND' for details. The ./cairn launcher adds: test, format, build, install.",
       "Exit codes: 0 success, 1 failure, 2 usage error."
     })
 public final class Main implements Runnable {
@@ -63,13 +69,20 @@ public final class Main implements Runnable {
           new Subcommand("store", StoreCommand.class),
           new Subcommand("raw", RawCommand.class),
           new Subcommand("txn", TxnCommand.class),
+          new Subcommand("export", ExportCommand.class),
+          new Subcommand("import", ImportCommand.class),
           new Subcommand("ctl", CtlCommand.class),
           new Subcommand("backup", BackupCommand.class),
           new Subcommand("log", LogBackupCommand.class),
           new Subcommand("restore", RestoreCommand.class),
           new Subcommand("bench", BenchCommand.class),
           new Subcommand("drill", DrillCommand.class),
-          new Subcommand("sim", SimCommand.class));
+          new Subcommand("sim", SimCommand.class),
+          new Subcommand("help", HelpCommand.class),
+          new Subcommand("completion", CompletionCommand.class));
+
+  /// The commands that describe the others, and so need their models.
+  private static final List<String> DESCRIBING = List.of("help", "completion");
 
   /// A subcommand with its name, repeated here because reading the annotation is slow.
   private record Subcommand(String name, Class<?> type) {}
@@ -94,9 +107,20 @@ public final class Main implements Runnable {
 
   /// Runs the command line and exits the process with its exit code.
   public static void main(String[] args) {
-    var code = run(Console.system(), args);
+    var code = runProcess(Console.system(), args);
     LogSetup.flush();
     Runtime.getRuntime().exit(code);
+  }
+
+  private static int runProcess(Console console, String[] args) {
+    String[] restored;
+    try {
+      restored = Arguments.restore(args);
+    } catch (IllegalArgumentException e) {
+      console.note("cairn: " + e.getMessage());
+      return Exit.USAGE;
+    }
+    return run(console, restored);
   }
 
   /// Runs the command line and returns its exit code.
@@ -104,7 +128,17 @@ public final class Main implements Runnable {
     var first = args.length == 0 ? "" : args[0];
     var matching = COMMANDS.stream().filter(command -> command.name.equals(first)).toList();
     // Building the model of every command takes longer than most commands run.
-    return commandLine(console, matching.isEmpty() ? COMMANDS : matching).execute(args);
+    var commands = matching.isEmpty() || DESCRIBING.contains(first) ? COMMANDS : matching;
+    int code = commandLine(console, commands).execute(args);
+    try {
+      if (code == Exit.OK) {
+        console.checkOutput();
+      }
+      return code;
+    } catch (CairnException e) {
+      console.note("cairn: " + e.getMessage());
+      return Exit.FAILED;
+    }
   }
 
   private static CommandLine commandLine(Console console, List<Subcommand> commands) {
@@ -112,6 +146,9 @@ public final class Main implements Runnable {
     var factory = new CommandFactory(console);
     var line = new CommandLine(new Main(exit), factory);
     commands.forEach(command -> line.addSubcommand(new CommandLine(command.type, factory)));
+    line.getSubcommands()
+        .values()
+        .forEach(sub -> sub.getCommandSpec().versionProvider(new Version()));
     addClusterFlagsToGroups(line);
     return line.setDefaultValueProvider(new InheritedOptionProvider())
         .setOut(console.out())
@@ -122,6 +159,8 @@ public final class Main implements Runnable {
           return exit.handleExecutionException(failure, command, parsed);
         })
         .setParameterExceptionHandler(exit)
+        // A key or value may begin with @.
+        .setExpandAtFiles(false)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setUsageHelpAutoWidth(false)
         .setUsageHelpWidth(100);

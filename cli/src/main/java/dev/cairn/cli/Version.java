@@ -5,7 +5,7 @@ import picocli.CommandLine.IVersionProvider;
 
 /// Provides the output of `--version`.
 final class Version implements IVersionProvider {
-  private Version() {}
+  Version() {}
 
   @Override
   public String[] getVersion() {

@@ -175,8 +175,7 @@ final class LauncherTest {
         .endsWith(":my checks.jar\ndev.cairn.cli.Main\nraw\nput\na *\n\n");
   }
 
-  @Test
-  void aReleaseRunsWithoutACompiler() throws IOException, InterruptedException {
+  private void unpackRelease() throws IOException, InterruptedException {
     javaHome("25");
     for (var file :
         List.of(
@@ -189,6 +188,25 @@ final class LauncherTest {
       box.write(file, "");
     }
     box.succeeds("-c", "tar -xzf \"$(./cairn release)\"");
+  }
+
+  @Test
+  void aReleaseHasUpstreamsEntryPoints() throws IOException, InterruptedException {
+    unpackRelease();
+    assertThat(box.succeeds("-c", "cairn-1.2.3/pd-server --name 'a b' ''"))
+        .endsWith("Main\npd\n--name\na b\n\n");
+    assertThat(box.succeeds("cairn-1.2.3/tikv-server")).endsWith("Main\nstore\n");
+    Files.createSymbolicLink(box.path("tools/kv"), Path.of("../cairn-1.2.3/tikv-server"));
+    Files.createSymbolicLink(box.path("link"), box.path("tools/kv"));
+    box.write("store.toml", "memory-usage-limit = \"2GiB\"\n");
+    assertThat(box.succeeds("link", "--config", "store.toml"))
+        .contains("/cairn-1.2.3/lib/", "\n-Xmx768m\n")
+        .endsWith("Main\nstore\n--config\nstore.toml\n");
+  }
+
+  @Test
+  void aReleaseRunsWithoutACompiler() throws IOException, InterruptedException {
+    unpackRelease();
     Files.delete(box.path("25/bin/javac"));
     assertThat(box.succeeds("cairn-1.2.3/cairn", "pd")).contains("/cairn-1.2.3/lib/");
     assertThat(box.fails("cairn-1.2.3/cairn", "test")).contains("needs the source code");

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.base.config.DurationText;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.tools.bench.FakeTopology;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `cairn bench pd`.
@@ -38,13 +40,7 @@ import picocli.CommandLine.Option;
 public final class BenchPdCommand implements Callable<Integer> {
   private final Console console;
 
-  @Option(
-      names = "--pd",
-      paramLabel = "HOST:PORT[,...]",
-      split = ",",
-      hideParamSyntax = true,
-      description = "PD addresses. Default: 127.0.0.1:2379.")
-  private List<String> pd = List.of("127.0.0.1:2379");
+  @Mixin private final ClusterFlags flags = new ClusterFlags();
 
   @Option(
       names = "--regions",
@@ -97,7 +93,7 @@ public final class BenchPdCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw new CairnException(ErrorCode.CONFIG_INVALID, String.valueOf(e.getMessage()), e);
     }
-    try (var load = new PdWorkload(pd, simulated)) {
+    try (var load = new PdWorkload(flags.address(), simulated)) {
       long startNanos = System.nanoTime();
       load.bootstrap();
       console.note(

@@ -3,9 +3,9 @@ package dev.cairn.cli.bench;
 import dev.cairn.base.config.DurationText;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.tools.bench.BatchPutFill;
 import dev.cairn.tools.bench.BatchTarget;
 import dev.cairn.tools.bench.BenchmarkTarget;
@@ -23,6 +23,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `cairn bench raw`.
@@ -45,7 +46,6 @@ import picocli.CommandLine.Option;
       "  cairn bench raw --target etcd --endpoints 127.0.0.1:12379,127.0.0.1:22379,127.0.0.1:32379"
     })
 public final class BenchRawCommand implements Callable<Integer> {
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration DRAIN_MAX = Duration.ofSeconds(10);
 
   enum TargetSystem {
@@ -61,13 +61,7 @@ public final class BenchRawCommand implements Callable<Integer> {
       description = "System to measure: cairn (also for TiKV) or etcd. Default: cairn.")
   private TargetSystem target = TargetSystem.CAIRN;
 
-  @Option(
-      names = "--pd",
-      paramLabel = "HOST:PORT[,...]",
-      split = ",",
-      hideParamSyntax = true,
-      description = "PD addresses. Default: 127.0.0.1:2379.")
-  private List<String> pd = List.of("127.0.0.1:2379");
+  @Mixin private final ClusterFlags flags = new ClusterFlags();
 
   @Option(
       names = "--endpoints",
@@ -201,7 +195,7 @@ public final class BenchRawCommand implements Callable<Integer> {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID, "--fill needs at least 1 pair, 1 caller and --target cairn");
     }
-    try (var cluster = ClusterConnection.connect(pd, TIMEOUT, clientThreads)) {
+    try (var cluster = flags.connect(clientThreads)) {
       var result = BatchPutFill.run(cluster, workload, batchPairs, callers);
       console.say(json ? result.json().toString() : result.line());
     }
@@ -226,10 +220,10 @@ public final class BenchRawCommand implements Callable<Integer> {
   private BenchmarkTarget connect() {
     return switch (target) {
       case CAIRN -> {
-        var cluster = ClusterConnection.connect(pd, TIMEOUT, clientThreads);
+        var cluster = flags.connect(clientThreads);
         yield batch ? new BatchTarget(cluster, connections) : new UnaryTarget(cluster, connections);
       }
-      case ETCD -> new EtcdTarget(endpoints, connections, clientThreads);
+      case ETCD -> new EtcdTarget(endpoints, connections, clientThreads, flags.tls(endpoints));
     };
   }
 

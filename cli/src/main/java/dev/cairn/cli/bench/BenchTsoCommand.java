@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.base.config.DurationText;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.tools.bench.OperationStats;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `cairn bench tso`.
@@ -37,13 +39,7 @@ import picocli.CommandLine.Option;
 public final class BenchTsoCommand implements Callable<Integer> {
   private final Console console;
 
-  @Option(
-      names = "--pd",
-      paramLabel = "HOST:PORT[,...]",
-      split = ",",
-      hideParamSyntax = true,
-      description = "PD addresses. Default: 127.0.0.1:2379.")
-  private List<String> pd = List.of("127.0.0.1:2379");
+  @Mixin private final ClusterFlags flags = new ClusterFlags();
 
   @Option(
       names = "--callers",
@@ -98,7 +94,8 @@ public final class BenchTsoCommand implements Callable<Integer> {
       throw new CairnException(ErrorCode.CONFIG_INVALID, String.valueOf(e.getMessage()), e);
     }
     var stats =
-        new TsoBenchmark(pd, shape, quiet ? _ -> {} : console::note).run(warmUpTime, measured);
+        new TsoBenchmark(flags.address(), shape, quiet ? _ -> {} : console::note)
+            .run(warmUpTime, measured);
     show(shape, stats);
     var recorder = stats.recorder();
     boolean passed = recorder.total().getTotalCount() > 0 && recorder.failureCount() == 0;

@@ -1,7 +1,6 @@
 package dev.cairn.cli.ctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.cairn.base.bytes.Printable;
 import dev.cairn.cli.raw.KeyText;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
@@ -136,7 +135,7 @@ final class RegionCtl implements Callable<Integer> {
   }
 
   private static String key(String hex) {
-    var text = Printable.of(HexFormat.of().parseHex(hex));
+    var text = new KeyText(false).format(HexFormat.of().parseHex(hex));
     return text.isEmpty() ? "(none)" : text;
   }
 

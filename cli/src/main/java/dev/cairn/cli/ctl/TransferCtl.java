@@ -6,7 +6,12 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.net.channel.HostPort;
 import dev.cairn.tools.io.PdHttpClient;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -63,10 +68,29 @@ final class TransferCtl implements Callable<Integer> {
     }
     JsonNode store = http.get("/store/" + leader).path("store");
     var address = store.path("address").asText();
-    if (!address.equals(ctl.host())) {
+    if (!isSameAddress(
+        HostPort.parse(address, "a store's address"), HostPort.parse(ctl.host(), "--host"))) {
       throw failure(
           "the leader of Region %d is store %d at %s, not the store at %s"
               .formatted(region, leader, address, ctl.host()));
+    }
+  }
+
+  private static boolean isSameAddress(HostPort store, HostPort given) {
+    if (store.port() != given.port()) {
+      return false;
+    }
+    try {
+      return store.host().equalsIgnoreCase(given.host())
+          || !Collections.disjoint(
+              List.of(InetAddress.getAllByName(store.host())),
+              List.of(InetAddress.getAllByName(given.host())));
+    } catch (UnknownHostException e) {
+      throw new CairnException(
+          ErrorCode.REQUEST_FAILED,
+          "cannot tell whether %s is the leader's store at %s: %s"
+              .formatted(given, store, e.getMessage()),
+          e);
     }
   }
 

@@ -2,6 +2,7 @@ package dev.cairn.cli.drill;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.server.ChildServer;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
@@ -184,6 +185,7 @@ public final class DrillCommand implements Callable<Integer> {
               + " needs control over the cluster's processes or network; omit --pd to run it on a cluster"
               + " that the drill starts");
     }
+    ClusterFlags.refuseHttps(pd, "drills do not support it");
     return runner().runOnExistingCluster(pd, repeat);
   }
 

@@ -1,10 +1,18 @@
 package dev.cairn.cli.raw;
 
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.client.CairnClient;
+import dev.cairn.client.CairnClientBuilder;
 import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.client.policy.CircuitBreakerPolicy;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.net.tls.TlsConfig;
+import dev.cairn.tools.bench.ClusterAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import picocli.CommandLine.Option;
 
 /// The connection flags of every command that talks to a cluster.
@@ -64,8 +72,55 @@ public final class ClusterFlags {
     return connect(Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
   }
 
-  /// The TLS configuration.
+  /// The cluster, for a benchmark that opens its own connections.
+  public ClusterAddress address() {
+    return new ClusterAddress(pd, timeout(), tls());
+  }
+
+  /// A builder of a client with the settings of these flags.
+  CairnClientBuilder clientBuilder() {
+    var config = tlsConfig(pd);
+    var builder =
+        CairnClient.builder(String.join(",", pd))
+            .timeout(timeout())
+            .connectTimeout(timeout())
+            .circuitBreaker(CircuitBreakerPolicy.DISABLED)
+            .ioThreads(1);
+    if (!config.isOn()) {
+      return builder;
+    }
+    if (caPath.isEmpty()) {
+      return builder.tlsWithDefaultCas(Path.of(certPath), Path.of(keyPath));
+    }
+    return certPath.isEmpty()
+        ? builder.tls(Path.of(caPath))
+        : builder.tls(Path.of(caPath), Path.of(certPath), Path.of(keyPath));
+  }
+
+  /// The TLS configuration for the addresses of `--pd`.
   public Tls tls() {
-    return Tls.once(new TlsConfig(caPath, certPath, keyPath, List.of()));
+    return tls(pd);
+  }
+
+  /// The TLS configuration for `addresses`. Refuses an `https://` address if TLS is off.
+  public Tls tls(List<String> addresses) {
+    return Tls.once(tlsConfig(addresses));
+  }
+
+  private TlsConfig tlsConfig(List<String> addresses) {
+    var config = new TlsConfig(caPath, certPath, keyPath, List.of());
+    if (!config.isOn()) {
+      refuseHttps(addresses, "pass the CA certificate with --ca-path");
+    }
+    return config;
+  }
+
+  /// Throws [CairnException] with `advice` if one of the addresses asks for TLS.
+  public static void refuseHttps(List<String> addresses, String advice) {
+    for (var address : addresses) {
+      if (address.strip().toLowerCase(Locale.ROOT).startsWith("https://")) {
+        throw new CairnException(ErrorCode.CONFIG_INVALID, address + " needs TLS; " + advice);
+      }
+    }
   }
 }

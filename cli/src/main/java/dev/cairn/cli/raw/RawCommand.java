@@ -1,17 +1,18 @@
 package dev.cairn.cli.raw;
 
+import dev.cairn.base.config.DurationText;
 import dev.cairn.cli.terminal.CommandGroup;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.client.internal.raw.RawKvClient;
-import dev.cairn.client.routing.PrefixRange;
+import dev.cairn.client.CairnClient;
+import java.time.Duration;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
 
 /// `cairn raw`.
 @Command(
@@ -22,6 +23,8 @@ import picocli.CommandLine.Parameters;
       "Reads and writes raw keys.",
       "",
       "Keys and values are text in which \\xHH stands for any byte and \\\\ for a backslash.",
+      "",
+      DataFlags.SHARED_KEY_SPACE,
       ""
     },
     footer = {
@@ -29,6 +32,8 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  cairn raw put greeting 'hello, world'",
       "  cairn raw get greeting",
+      "  cairn raw put --keyspace shop --ttl 30m photo --stdin < photo.jpg",
+      "  cairn raw get --keyspace shop photo --plain > photo.jpg",
       "  cairn raw scan --prefix gree --limit 10",
       "  cairn raw put --pd 10.0.1.10:2379 --hex 00ff 0102"
     },
@@ -43,17 +48,13 @@ public final class RawCommand extends CommandGroup {
 
   /// The flags common to all `cairn raw` commands.
   private static final class Flags {
-    @Mixin private final ClusterFlags cluster = new ClusterFlags();
+    @Mixin private final DataFlags data = new DataFlags();
 
     @Option(names = "--hex", description = "Read and print keys and values as hexadecimal.")
     private boolean hex;
 
-    ClusterConnection connect() {
-      return cluster.connect(1);
-    }
-
-    RawKvClient client(ClusterConnection connected) {
-      return new RawKvClient(connected, cluster.timeout());
+    CairnClient connect() {
+      return data.connect();
     }
 
     KeyText text() {
@@ -70,10 +71,7 @@ public final class RawCommand extends CommandGroup {
     private final Console console;
 
     @Mixin private final Flags flags = new Flags();
-
-    @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-    @Parameters(paramLabel = "KEY", description = "Key to read.")
-    private String key = "";
+    @Mixin private final GetArguments arguments = new GetArguments();
 
     Get(Console console) {
       this.console = console;
@@ -81,14 +79,9 @@ public final class RawCommand extends CommandGroup {
 
     @Override
     public Integer call() {
-      try (var cluster = flags.connect()) {
-        var value = flags.client(cluster).get(flags.text().parse(key, "KEY"));
-        if (value.isEmpty()) {
-          console.note("cairn: key not found: \"" + key + "\"");
-          return Exit.FAILED;
-        }
-        console.say(flags.text().format(value.get()));
-        return Exit.OK;
+      var key = arguments.key(flags.text());
+      try (var client = flags.connect()) {
+        return arguments.print(client.raw().get(key).orElse(null), flags.text(), console);
       }
     }
   }
@@ -99,23 +92,48 @@ public final class RawCommand extends CommandGroup {
       mixinStandardHelpOptions = true,
       description = "Sets the value of a key; returns when a quorum has it on disk.")
   static final class Put implements Callable<Integer> {
+    private final Console console;
+
     @Mixin private final Flags flags = new Flags();
+    @Mixin private final PutArguments arguments = new PutArguments();
 
-    @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-    @Parameters(index = "0", paramLabel = "KEY", description = "Key to write.")
-    private String key = "";
+    @Option(
+        names = "--ttl",
+        paramLabel = "TIME",
+        converter = TtlConverter.class,
+        description =
+            "Expire the key after this many seconds, or a time such as 30m. Needs storage.enable-ttl. Default: 0, never.")
+    private Duration ttl = Duration.ZERO;
 
-    @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-    @Parameters(index = "1", paramLabel = "VALUE", description = "Value to write.")
-    private String value = "";
+    Put(Console console) {
+      this.console = console;
+    }
 
     @Override
     public Integer call() {
-      var keyBytes = flags.text().parse(key, "KEY");
-      var valueBytes = flags.text().parse(value, "VALUE");
-      try (var cluster = flags.connect()) {
-        flags.client(cluster).put(keyBytes, valueBytes);
+      var key = arguments.key(flags.text());
+      var value = arguments.value(flags.text(), console);
+      try (var client = flags.connect()) {
+        if (ttl.isZero()) {
+          client.raw().put(key, value);
+        } else {
+          client.raw().put(key, value, ttl);
+        }
         return Exit.OK;
+      }
+    }
+  }
+
+  /// Accepts a number without a unit as seconds, which is how TiKV's clients give a TTL.
+  static final class TtlConverter implements ITypeConverter<Duration> {
+    @Override
+    public Duration convert(String text) {
+      try {
+        return DurationText.parse(text.matches("[0-9]+") ? text + "s" : text);
+      } catch (IllegalArgumentException e) {
+        var invalid = new TypeConversionException("expected seconds or " + e.getMessage());
+        invalid.initCause(e);
+        throw invalid;
       }
     }
   }
@@ -134,8 +152,9 @@ public final class RawCommand extends CommandGroup {
 
     @Override
     public Integer call() {
-      try (var cluster = flags.connect()) {
-        flags.client(cluster).delete(flags.text().parse(key, "KEY"));
+      var keyBytes = flags.text().bytes(key, "KEY");
+      try (var client = flags.connect()) {
+        client.raw().delete(keyBytes);
         return Exit.OK;
       }
     }
@@ -150,33 +169,7 @@ public final class RawCommand extends CommandGroup {
     private final Console console;
 
     @Mixin private final Flags flags = new Flags();
-
-    @Option(
-        names = "--from",
-        paramLabel = "KEY",
-        description = "Start key, inclusive. Default: the first key.")
-    private String from = "";
-
-    @Option(
-        names = "--to",
-        paramLabel = "KEY",
-        description = "End key, exclusive. Default: no limit.")
-    private String to = "";
-
-    @Option(
-        names = "--prefix",
-        paramLabel = "KEY",
-        description = "Only keys with this prefix; overrides --from and --to.")
-    private @Nullable String prefix;
-
-    @Option(
-        names = "--limit",
-        paramLabel = "N",
-        description = "Maximum number of keys. Default: 100.")
-    private int limit = 100;
-
-    @Option(names = "--keys-only", description = "Print keys without values.")
-    private boolean keysOnly;
+    @Mixin private final ScanArguments arguments = new ScanArguments();
 
     Scan(Console console) {
       this.console = console;
@@ -184,15 +177,10 @@ public final class RawCommand extends CommandGroup {
 
     @Override
     public Integer call() {
-      var text = flags.text();
-      var begin = text.parse(prefix == null ? from : prefix, "start key");
-      var end = prefix == null ? text.parse(to, "--to") : PrefixRange.end(begin);
-      try (var cluster = flags.connect()) {
-        for (var pair : flags.client(cluster).scan(begin, end, limit, keysOnly)) {
-          var line = text.format(pair.getKey());
-          console.say(keysOnly ? line : line + "\t" + text.format(pair.getValue()));
-        }
-        return Exit.OK;
+      var range = arguments.range(flags.text());
+      try (var client = flags.connect()) {
+        var scan = arguments.keysOnly() ? client.raw().scanKeys(range) : client.raw().scan(range);
+        return arguments.print(scan, flags.text(), console);
       }
     }
   }

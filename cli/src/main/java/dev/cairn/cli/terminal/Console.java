@@ -1,19 +1,39 @@
 package dev.cairn.cli.terminal;
 
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
-/// A command's output streams. Thread-safe.
+/// A command's standard streams. Thread-safe.
 ///
 /// @param out results
 /// @param err progress, warnings and errors
-public record Console(PrintWriter out, PrintWriter err) {
+/// @param in standard input
+/// @param bytes results that are not text; the same destination as `out`
+public record Console(PrintWriter out, PrintWriter err, InputStream in, OutputStream bytes) {
+  private static final String OUTPUT_FAILED = "cannot write to standard output";
+
+  /// A console with empty input, on which each byte of a result appears as one character.
+  public Console(PrintWriter out, PrintWriter err) {
+    this(out, err, InputStream.nullInputStream(), new Latin1Stream(out));
+  }
+
   /// The process's own standard streams, in UTF-8.
   @SuppressWarnings("SystemOut") // the one place that owns them
   public static Console system() {
     return new Console(
         new PrintWriter(System.out, true, StandardCharsets.UTF_8),
-        new PrintWriter(System.err, true, StandardCharsets.UTF_8));
+        new PrintWriter(System.err, true, StandardCharsets.UTF_8),
+        System.in,
+        // System.out would hide a failed write.
+        new FileOutputStream(FileDescriptor.out));
   }
 
   /// Whether the process reads from and writes to a terminal.
@@ -33,5 +53,40 @@ public record Console(PrintWriter out, PrintWriter err) {
   public void note(String line) {
     err.println(line);
     err.flush();
+  }
+
+  /// Writes a result unchanged.
+  public void write(byte[] result) {
+    try {
+      bytes.write(result);
+      bytes.flush();
+    } catch (IOException e) {
+      throw new UncheckedIOException(OUTPUT_FAILED, e);
+    }
+  }
+
+  /// Throws [CairnException] if text could not be written to `out`, as on a full disk.
+  public void checkOutput() {
+    if (out.checkError()) {
+      throw new CairnException(ErrorCode.REQUEST_FAILED, OUTPUT_FAILED);
+    }
+  }
+
+  private static final class Latin1Stream extends OutputStream {
+    private final PrintWriter out;
+
+    Latin1Stream(PrintWriter out) {
+      this.out = out;
+    }
+
+    @Override
+    public void write(int b) {
+      out.write(b & 0xff);
+    }
+
+    @Override
+    public void write(byte[] source, int offset, int length) {
+      out.write(new String(source, offset, length, StandardCharsets.ISO_8859_1));
+    }
   }
 }

@@ -1,23 +1,20 @@
 package dev.cairn.cli.txn;
 
-import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
-import dev.cairn.cli.raw.ClusterFlags;
+import dev.cairn.cli.raw.DataFlags;
+import dev.cairn.cli.raw.GetArguments;
 import dev.cairn.cli.raw.KeyText;
+import dev.cairn.cli.raw.PutArguments;
+import dev.cairn.cli.raw.ScanArguments;
 import dev.cairn.cli.terminal.CommandGroup;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.client.internal.RemoteTxnCluster;
-import dev.cairn.client.routing.PrefixRange;
-import dev.cairn.client.txn.CommitOutcome;
-import dev.cairn.client.txn.Snapshot;
-import dev.cairn.client.txn.Transaction;
-import dev.cairn.client.txn.TxnClient;
-import dev.cairn.client.txn.TxnConfig;
+import dev.cairn.client.KvSnapshot;
+import dev.cairn.client.KvTransaction;
+import dev.cairn.client.Transactions;
 import dev.cairn.server.trace.OtlpTraceExporter;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,9 +27,11 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     description = {
-      "Reads and writes transactional keys, which are separate from raw keys.",
+      "Reads and writes transactional keys.",
       "",
       "Keys and values are text in which \\xHH stands for any byte and \\\\ for a backslash.",
+      "",
+      DataFlags.SHARED_KEY_SPACE,
       ""
     },
     footer = {
@@ -55,7 +54,7 @@ public final class TxnCommand extends CommandGroup {
 
   /// The flags common to all `cairn txn` commands.
   private static final class Flags {
-    @Mixin private final ClusterFlags cluster = new ClusterFlags();
+    @Mixin private final DataFlags data = new DataFlags();
 
     @Option(names = "--hex", description = "Read and print keys and values as hexadecimal.")
     private boolean hex;
@@ -73,43 +72,27 @@ public final class TxnCommand extends CommandGroup {
       return new KeyText(hex);
     }
 
-    <T> T with(Function<TxnClient, T> work) {
-      var config = TxnConfig.DEFAULT.withPatience(cluster.timeout());
-      try (var connected = cluster.connect(1);
-          var transport = new RemoteTxnCluster(connected)) {
-        return otlpEndpoint.isEmpty()
-            ? work.apply(RemoteTxnCluster.client(transport, config))
-            : traced(transport, config, work);
+    int with(ToIntFunction<Transactions> work) {
+      if (otlpEndpoint.isEmpty()) {
+        try (var client = data.connect()) {
+          return work.applyAsInt(client.txn());
+        }
       }
-    }
-
-    private <T> T traced(
-        RemoteTxnCluster transport, TxnConfig config, Function<TxnClient, T> work) {
-      try (var collector = new OtlpTraceExporter(otlpEndpoint, "cairn-txn", "")) {
+      try (var collector = new OtlpTraceExporter(otlpEndpoint, "cairn-txn", "");
+          var client = data.builder().tracer(collector.tracer()).connect()) {
         var rootSpan = collector.tracer().spanBuilder("cairn txn").startSpan();
         try (var _ = rootSpan.makeCurrent()) {
-          return work.apply(RemoteTxnCluster.client(transport, config, collector.tracer()));
+          return work.applyAsInt(client.txn());
         } finally {
           rootSpan.end();
         }
       }
     }
 
-    int write(Consumer<Transaction> change) {
-      return with(client -> {
-        var transaction = client.begin();
-        change.accept(transaction);
-        return switch (transaction.commit()) {
-          case CommitOutcome.Committed _ -> Exit.OK;
-          case CommitOutcome.RolledBack(var reason) ->
-              throw new CairnException(
-                  ErrorCode.REQUEST_FAILED,
-                  "transaction rolled back, nothing was written: " + reason);
-          case CommitOutcome.Unknown(var reason) ->
-              throw new CairnException(
-                  ErrorCode.REQUEST_FAILED,
-                  "transaction outcome unknown, it may or may not have committed: " + reason);
-        };
+    int write(Consumer<KvTransaction> change) {
+      return with(transactions -> {
+        transactions.execute(change);
+        return Exit.OK;
       });
     }
   }
@@ -124,8 +107,8 @@ public final class TxnCommand extends CommandGroup {
         description = "Read the snapshot at this PD timestamp. Default: now.")
     private @Nullable Long at;
 
-    <T> T with(Function<Snapshot, T> work) {
-      return flags.with(client -> work.apply(client.at(at == null ? client.now() : at)));
+    int with(ToIntFunction<KvSnapshot> work) {
+      return flags.with(txn -> work.applyAsInt(at == null ? txn.snapshot() : txn.snapshotAt(at)));
     }
   }
 
@@ -138,10 +121,7 @@ public final class TxnCommand extends CommandGroup {
     private final Console console;
 
     @Mixin private final ReadFlags reads = new ReadFlags();
-
-    @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-    @Parameters(paramLabel = "KEY", description = "Key to read.")
-    private String key = "";
+    @Mixin private final GetArguments arguments = new GetArguments();
 
     Get(Console console) {
       this.console = console;
@@ -150,14 +130,8 @@ public final class TxnCommand extends CommandGroup {
     @Override
     public Integer call() {
       var text = reads.flags.text();
-      var keyBytes = text.parse(key, "KEY");
-      var value = reads.with(snapshot -> snapshot.get(keyBytes));
-      if (value.isEmpty()) {
-        console.note("cairn: key not found: \"" + key + "\"");
-        return Exit.FAILED;
-      }
-      console.say(text.format(value.get()));
-      return Exit.OK;
+      var key = arguments.key(text);
+      return reads.with(snapshot -> arguments.print(snapshot.get(key).orElse(null), text, console));
     }
   }
 
@@ -167,21 +141,20 @@ public final class TxnCommand extends CommandGroup {
       mixinStandardHelpOptions = true,
       description = "Sets the value of a key in one transaction.")
   static final class Put implements Callable<Integer> {
+    private final Console console;
+
     @Mixin private final Flags flags = new Flags();
+    @Mixin private final PutArguments arguments = new PutArguments();
 
-    @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-    @Parameters(index = "0", paramLabel = "KEY", description = "Key to write.")
-    private String key = "";
-
-    @SuppressWarnings("FieldCanBeFinal") // picocli sets it
-    @Parameters(index = "1", paramLabel = "VALUE", description = "Value to write.")
-    private String value = "";
+    Put(Console console) {
+      this.console = console;
+    }
 
     @Override
     public Integer call() {
-      var keyBytes = flags.text().parse(key, "KEY");
-      var valueBytes = flags.text().parse(value, "VALUE");
-      return flags.write(transaction -> transaction.put(keyBytes, valueBytes));
+      var key = arguments.key(flags.text());
+      var value = arguments.value(flags.text(), console);
+      return flags.write(transaction -> transaction.put(key, value));
     }
   }
 
@@ -199,7 +172,7 @@ public final class TxnCommand extends CommandGroup {
 
     @Override
     public Integer call() {
-      var keyBytes = flags.text().parse(key, "KEY");
+      var keyBytes = flags.text().bytes(key, "KEY");
       return flags.write(transaction -> transaction.delete(keyBytes));
     }
   }
@@ -213,30 +186,7 @@ public final class TxnCommand extends CommandGroup {
     private final Console console;
 
     @Mixin private final ReadFlags reads = new ReadFlags();
-
-    @Option(
-        names = "--from",
-        paramLabel = "KEY",
-        description = "Start key, inclusive. Default: the first key.")
-    private String from = "";
-
-    @Option(
-        names = "--to",
-        paramLabel = "KEY",
-        description = "End key, exclusive. Default: no limit.")
-    private String to = "";
-
-    @Option(
-        names = "--prefix",
-        paramLabel = "KEY",
-        description = "Only keys with this prefix; overrides --from and --to.")
-    private @Nullable String prefix;
-
-    @Option(
-        names = "--limit",
-        paramLabel = "N",
-        description = "Maximum number of keys. Default: 100.")
-    private int limit = 100;
+    @Mixin private final ScanArguments arguments = new ScanArguments();
 
     Scan(Console console) {
       this.console = console;
@@ -245,12 +195,8 @@ public final class TxnCommand extends CommandGroup {
     @Override
     public Integer call() {
       var text = reads.flags.text();
-      var begin = text.parse(prefix == null ? from : prefix, "start key");
-      var end = prefix == null ? text.parse(to, "--to") : PrefixRange.end(begin);
-      for (var pair : reads.with(snapshot -> snapshot.scan(begin, end, limit))) {
-        console.say(text.format(pair.getKey()) + "\t" + text.format(pair.getValue()));
-      }
-      return Exit.OK;
+      var range = arguments.range(text);
+      return reads.with(snapshot -> arguments.print(snapshot.scan(range), text, console));
     }
   }
 }

@@ -39,6 +39,14 @@ final class KeyTextTest {
   }
 
   @ParameterizedTest
+  @ValueSource(
+      strings = {"é\\xC3", "\\xE2\\x82€", "\\xC0\\x80", "\\xED\\xA0\\x80", "a\\xC2\\xA0😀"})
+  void onlyValidAndVisibleCharactersAreLeftUnescaped(String escaped) {
+    var text = new KeyText(false);
+    assertThat(text.format(text.parse(escaped, "KEY"))).isEqualTo(escaped);
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"\\", "\\x1", "\\n", "a\\xZZ"})
   void anInvalidEscapeIsRejectedWithTheArgumentName(String text) {
     assertThatThrownBy(() -> new KeyText(false).parse(text, "KEY"))

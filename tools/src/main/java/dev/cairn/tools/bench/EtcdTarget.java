@@ -5,6 +5,8 @@ import com.google.protobuf.CodedOutputStream;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.EventLoops;
+import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.tls.Tls;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import java.io.ByteArrayInputStream;
@@ -32,11 +34,13 @@ public final class EtcdTarget implements BenchmarkTarget {
   private final List<String> endpoints;
   private final int connections;
 
-  public EtcdTarget(List<String> endpoints, int connections, int eventLoopThreads) {
+  public EtcdTarget(List<String> endpoints, int connections, int eventLoopThreads, Tls tls) {
     this.eventLoops = EventLoops.open("tool", eventLoopThreads);
     this.channels =
-        new ChannelPool(eventLoops, SystemEnv.create().loops(), ChannelPool.Config.DEFAULT);
-    this.endpoints = List.copyOf(endpoints);
+        new ChannelPool(
+            eventLoops, SystemEnv.create().loops(), ChannelPool.Config.DEFAULT.with(tls));
+    this.endpoints =
+        endpoints.stream().map(text -> HostPort.parse(text, "--endpoints").toString()).toList();
     this.connections = connections;
   }
 

@@ -3,8 +3,6 @@ package dev.cairn.tools.bench;
 import dev.cairn.client.internal.ClusterConnection;
 import io.grpc.CallOptions;
 import java.net.URI;
-import java.time.Duration;
-import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import kvproto.pdpb.GetMembersResponse;
@@ -24,7 +22,6 @@ final class PdOverloadWorkload implements AutoCloseable {
   private static final int CONNECTIONS = 8;
   private static final int SCAN_LIMIT = 64;
   private static final long PAUSE_MILLIS = 100;
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final ClusterConnection cluster;
   private final FakeTopology topology;
@@ -36,8 +33,8 @@ final class PdOverloadWorkload implements AutoCloseable {
 
   /// Uses its own connections and thread, so that other load does not queue behind it in this
   /// process.
-  PdOverloadWorkload(List<String> pd, FakeTopology topology, LatencyRecorder recorder) {
-    this.cluster = ClusterConnection.connect(pd, TIMEOUT, 1);
+  PdOverloadWorkload(ClusterAddress pd, FakeTopology topology, LatencyRecorder recorder) {
+    this.cluster = pd.connect();
     this.topology = topology;
     this.recorder = recorder;
   }

@@ -3,7 +3,6 @@ package dev.cairn.tools.bench;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.placement.PdClient;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -14,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 /// Generates the PD traffic of a busy cluster's stores and clients, and measures its latency. Call
 /// it from one thread; the traffic runs on event loops.
 public final class PdWorkload implements AutoCloseable {
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final long HEARTBEAT_BATCH_MILLIS = 10;
   private static final long PROBE_MILLIS = 20;
   private static final long STORE_HEARTBEAT_MILLIS = 10_000;
@@ -33,12 +31,12 @@ public final class PdWorkload implements AutoCloseable {
   private int nextStore;
   private int nextHeartbeatStore;
 
-  public PdWorkload(List<String> pd, FakeTopology regions) {
+  public PdWorkload(ClusterAddress pd, FakeTopology regions) {
     this.regions = regions;
-    this.cluster = ClusterConnection.connect(pd, TIMEOUT, 1);
+    this.cluster = pd.connect();
     this.storm = new PdOverloadWorkload(pd, regions, overload);
     for (int id = 1; id <= regions.stores(); id++) {
-      stores.add(new FakeStore(id, regions, ClusterConnection.connect(pd, TIMEOUT, storeLoops)));
+      stores.add(new FakeStore(id, regions, pd.connect(storeLoops)));
     }
   }
 

@@ -1,10 +1,8 @@
 package dev.cairn.tools.bench;
 
-import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.net.placement.PdClient;
 import java.net.URI;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +18,7 @@ public final class TsoBenchmark {
   /// The most timestamps that PD allocates per request.
   private static final int COUNT_MAX = 1 << 18;
 
-  private final List<String> pd;
+  private final ClusterAddress pd;
   private final RequestLayout shape;
   private final Consumer<String> progress;
 
@@ -44,9 +42,9 @@ public final class TsoBenchmark {
     }
   }
 
-  /// Creates a benchmark of the PD members at the addresses `pd`.
-  public TsoBenchmark(List<String> pd, RequestLayout shape, Consumer<String> progress) {
-    this.pd = List.copyOf(pd);
+  /// Creates a benchmark of the PD members of `pd`.
+  public TsoBenchmark(ClusterAddress pd, RequestLayout shape, Consumer<String> progress) {
+    this.pd = pd;
     this.shape = shape;
     this.progress = progress;
   }
@@ -56,7 +54,7 @@ public final class TsoBenchmark {
     var recorder = new LatencyRecorder();
     var running = new CountDownLatch(shape.streams);
     double seconds;
-    try (var cluster = ClusterConnection.connect(pd, TIMEOUT, 1)) {
+    try (var cluster = pd.connect()) {
       var members = PdClient.await(cluster.pd().members());
       var leader = URI.create(members.getLeader().getClientUrls(0)).getAuthority();
       long id = members.getHeader().getClusterId();

@@ -1,0 +1,145 @@
+package dev.cairn.cli.transfer;
+
+import dev.cairn.cli.raw.DataFlags;
+import dev.cairn.cli.raw.KeyText;
+import dev.cairn.cli.raw.RangeFlags;
+import dev.cairn.cli.terminal.Console;
+import dev.cairn.cli.terminal.Exit;
+import dev.cairn.client.CairnClient;
+import dev.cairn.client.Range;
+import dev.cairn.tools.transfer.DataMode;
+import dev.cairn.tools.transfer.Exporter;
+import dev.cairn.tools.transfer.ServiceSafePoint;
+import dev.cairn.tools.transfer.TransferProgress;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// `cairn export`.
+@Command(
+    name = "export",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Writes the keys of a Cairn or TiKV cluster as JSON Lines.",
+      "",
+      "Transactional keys come from one snapshot. Raw keys have no snapshot: stop their writers"
+          + " first.",
+      "",
+      DataFlags.SHARED_KEY_SPACE,
+      ""
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  cairn export --txn data.jsonl",
+      "  cairn export --raw --keyspace shop --prefix user/ | gzip > users.jsonl.gz",
+      "  cairn export --txn --pd old:2379 | cairn import --pd new:2379"
+    })
+public final class ExportCommand implements Callable<Integer> {
+  private final Console console;
+
+  @SuppressWarnings("FieldCanBeFinal") // picocli sets it
+  @Spec
+  private CommandSpec spec = CommandSpec.create();
+
+  @Mixin private final DataFlags data = new DataFlags();
+  @Mixin private final ModeFlags modes = new ModeFlags();
+  @Mixin private final RangeFlags ranges = new RangeFlags();
+
+  @SuppressWarnings("FieldCanBeFinal") // picocli sets it
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "FILE",
+      description = "File to create. Default: -, standard output.")
+  private String file = "-";
+
+  @Option(names = "--overwrite", description = "Replace FILE once the export is complete.")
+  private boolean overwrite;
+
+  @Option(names = "--hex", description = "Read --from, --to and --prefix as hexadecimal.")
+  private boolean hex;
+
+  @Option(
+      names = "--at",
+      paramLabel = "TIMESTAMP",
+      description = "With --txn: export the snapshot at this PD timestamp. Default: now.")
+  private @Nullable Long at;
+
+  @Option(
+      names = "--with-ttl",
+      arity = "1",
+      paramLabel = "true|false",
+      description =
+          "With --raw: whether to read each key's TTL. Default: if the stores have TTL enabled."
+              + " A TiKV without storage.enable-ttl crashes when it is asked for a TTL.")
+  private @Nullable Boolean withTtl;
+
+  @Option(names = "--quiet", description = "Do not print progress.")
+  private boolean quiet;
+
+  ExportCommand(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() {
+    var mode = mode();
+    var range = ranges.range(new KeyText(hex));
+    var progress = new TransferProgress("exported", quiet ? _ -> {} : console::note);
+    boolean toFile = !file.equals("-");
+    try (var client = data.connect()) {
+      ExportFile.Content content = out -> export(client, mode, range, out, progress);
+      if (toFile) {
+        ExportFile.write(Path.of(file), overwrite, content);
+      } else {
+        content.writeTo(console.bytes());
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot write to " + (toFile ? file : "standard output"), e);
+    }
+    progress.finish();
+    return Exit.OK;
+  }
+
+  private DataMode mode() {
+    var mode = modes.mode(spec);
+    if (mode == null) {
+      throw new ParameterException(spec.commandLine(), "specify --raw or --txn");
+    }
+    if (mode == DataMode.RAW && at != null) {
+      throw new ParameterException(spec.commandLine(), "--at requires --txn");
+    }
+    if (mode == DataMode.TXN && withTtl != null) {
+      throw new ParameterException(spec.commandLine(), "--with-ttl requires --raw");
+    }
+    return mode;
+  }
+
+  private void export(
+      CairnClient client, DataMode mode, Range range, OutputStream out, TransferProgress progress)
+      throws IOException {
+    var exporter = new Exporter(client, out, progress);
+    if (mode == DataMode.RAW) {
+      exporter.exportRaw(
+          range, withTtl != null ? withTtl : data.keyspace() != null || exporter.isV1WithTtl());
+      return;
+    }
+    var snapshot = at == null ? client.txn().snapshot() : client.txn().snapshotAt(at);
+    try (var connection = data.cluster().connect(1);
+        var _ =
+            ServiceSafePoint.hold(
+                connection, data.keyspace(), snapshot.timestamp(), console::note)) {
+      exporter.exportSnapshot(snapshot, range);
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/// `cairn export` and `cairn import`.
+@NullMarked
+package dev.cairn.cli.transfer;
+
+import org.jspecify.annotations.NullMarked;

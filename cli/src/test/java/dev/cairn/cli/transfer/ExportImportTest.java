@@ -1,0 +1,215 @@
+package dev.cairn.cli.transfer;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.client.ApiVersion;
+import dev.cairn.client.CairnClient;
+import dev.cairn.client.KeyValue;
+import dev.cairn.client.Range;
+import dev.cairn.embedded.EmbeddedCluster;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Data moves between a cluster of API V1 and a keyspace of another cluster.
+@Tag("full")
+final class ExportImportTest {
+  private static final String HEADER =
+      "{\"format\":\"cairn-export\",\"version\":1,\"mode\":\"raw\"}\n";
+
+  private static CommandRunner v1;
+  private static CommandRunner v2;
+  private static CairnClient shop;
+
+  @BeforeAll
+  static void start() {
+    v1 = new CommandRunner(EmbeddedCluster.builder().stores(1).start());
+    v2 = new CommandRunner(EmbeddedCluster.builder().stores(1).apiVersion(ApiVersion.V2).start());
+    v2.cluster().createKeyspace("shop");
+    shop = CairnClient.builder(v2.cluster().pdAddresses()).keyspace("shop").connect();
+  }
+
+  @AfterAll
+  static void stop() {
+    shop.close();
+    v1.cluster().close();
+    v2.cluster().close();
+  }
+
+  private static String pair(String key, String value) {
+    return "{\"key\":\"%s\",\"value\":\"%s\"}\n".formatted(key, value);
+  }
+
+  /// More than two batches, in key order, with binary, textual and empty values.
+  private static List<KeyValue> pairs(String prefix) {
+    var random = new Random(1);
+    var pairs = new ArrayList<KeyValue>();
+    for (int i = 0; i < 2500; i++) {
+      var key = "%s%04d?".formatted(prefix, i).getBytes(UTF_8);
+      key[key.length - 1] = (byte) i;
+      var value = new byte[i % 100];
+      random.nextBytes(value);
+      pairs.add(KeyValue.of(key, i % 7 == 1 ? "é\"\\\r\n😀".getBytes(UTF_8) : value));
+    }
+    return pairs;
+  }
+
+  @Test
+  void rawKeysMoveThroughAPipe() {
+    var pairs = pairs("pipe/");
+    v1.cluster().client().raw().batchPut(pairs);
+    v1.cluster().client().raw().put("pipe0", "outside the range");
+    var export = v1.text("export --raw --prefix pipe/");
+    assertThat(export).startsWith(HEADER).endsWith("{\"end\":true,\"count\":2500}\n");
+    assertThat(v2.run(0, "import --keyspace shop", export)).contains("imported 2500 pairs");
+    assertThat(shop.raw().scan(Range.prefix("pipe")).toList()).isEqualTo(pairs);
+    assertThat(v2.text("export --raw --keyspace shop --prefix pipe/")).isEqualTo(export);
+    assertThat(v2.text("raw scan --keyspace DEFAULT --prefix pipe/")).isEmpty();
+  }
+
+  @Test
+  void aTransactionalExportIsOneSnapshotAndHoldsBackGc() {
+    var pairs = pairs("snapshot/");
+    shop.txn().execute(txn -> pairs.forEach(pair -> txn.put(pair.key(), pair.value())));
+    var gcStates = new ArrayList<String>();
+    var out =
+        new ByteArrayOutputStream() {
+          @Override
+          public synchronized void write(byte[] bytes, int offset, int length) {
+            if (size() == 0) {
+              shop.txn().execute(txn -> txn.delete(pairs.getLast().key()));
+              gcStates.add(v2.text("ctl gc --json"));
+            }
+            super.write(bytes, offset, length);
+          }
+        };
+    v2.run(0, "export --txn --keyspace shop --from snapshot/ --to snapshot0", new byte[0], out);
+    assertThat(gcStates).singleElement().asString().contains("cairn-export-");
+    assertThat(v2.text("ctl gc --json")).doesNotContain("cairn-export-");
+    v1.run(0, "import", out.toString(UTF_8));
+    assertThat(v1.cluster().client().txn().snapshot().scan(Range.prefix("snapshot/")).toList())
+        .isEqualTo(pairs);
+  }
+
+  @Test
+  void ttlsSurviveBetweenApiVersionsAndExpiredKeysAreSkipped() {
+    v2.text("raw put --keyspace shop --ttl 2h ttl/long v");
+    v2.text("raw put --keyspace shop --ttl 3600 ttl/short v");
+    v2.text("raw put --keyspace shop ttl/none v");
+    var export = v2.text("export --raw --keyspace shop --prefix ttl/");
+    try (var cluster = EmbeddedCluster.builder().stores(1).ttl(true).start()) {
+      var withTtl = new CommandRunner(cluster);
+      var expired = "{\"key\":\"ttl/old\",\"value\":\"v\",\"expires_at\":1000000000}";
+      assertThat(withTtl.run(0, "import", export + expired)).contains("3 pairs", "skipped 1");
+      v2.run(0, "import --keyspace DEFAULT", withTtl.text("export --raw"));
+    }
+    var raw = v2.cluster().client().raw();
+    assertThat(raw.ttl("ttl/long").orElseThrow().toMinutes()).isBetween(90L, 120L);
+    assertThat(raw.ttl("ttl/short").orElseThrow().toMinutes()).isBetween(30L, 60L);
+    assertThat(raw.ttl("ttl/none")).contains(Duration.ZERO);
+    assertThat(raw.get("ttl/old")).isEmpty();
+    assertThat(v1.run(1, "import", export)).contains("lines 1 to 5", "ttl is not enabled");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {"key":"k","val                                | truncated JSON
+          {"key":"k"}                                    | "value" or "value_base64"
+          {"key":"k","value":1}                          | must be a string
+          {"key":"k","value":"v","ttl":1}                | unknown field "ttl"
+          {"key":"k","key":"l","value":"v"}              | Duplicate field
+          {"key":"k","key_base64":"aw==","value":"v"}    | "key" or "key_base64"
+          {"key":"k","value_base64":"!"}                 | not Base64
+          {"key":"\\ud800","value":"v"}                  | unpaired surrogate
+          {"key":"k","value":"v"}{"key":"l","value":"v"} | exactly one JSON object
+          {"key":"k","value":"v","expires_at":60}        | seconds since 1970
+          {"end":true,"count":2}                         | counts 2 pairs
+          {"format":"cairn-export","version":2}          | version 2
+          """)
+  void aBadLineIsNamedAndEverythingBeforeItIsImported(String line, String reason) {
+    var raw = v1.cluster().client().raw();
+    raw.delete("before");
+    assertThat(
+            v1.run(
+                1,
+                "import --quiet",
+                HEADER + pair("before", "v") + line + "\n" + pair("after", "v")))
+        .contains("line 3: ", reason, "lines 1 to 2 were imported (1 pairs)")
+        .hasLineCount(1);
+    assertThat(raw.batchGet("before", "after")).containsOnlyKeys("before");
+  }
+
+  @Test
+  void incompleteOrMismatchedInputFails() {
+    assertThat(v1.run(1, "import", HEADER + pair("cut", "v")))
+        .contains("truncated", "after line 2", "1 pairs");
+    assertThat(v1.run(1, "import --raw", "")).contains("empty");
+    assertThat(v1.run(1, "import --txn", HEADER)).contains("line 1", "has raw keys");
+    assertThat(v1.run(1, "import", pair("k", "v"))).contains("--raw or --txn");
+    assertThat(v1.run(1, "import", HEADER.getBytes(UTF_16), OutputStream.nullOutputStream()))
+        .contains("line 1: not UTF-8");
+  }
+
+  @Test
+  void handWrittenInputMayHaveABomCrLfBlankLinesAndRepeatedKeys() {
+    var input = "\ufeff" + pair("twice", "1") + "\n" + pair("twice", "2").strip();
+    v1.run(0, "import --raw", input.replace("\n", "\r\n"));
+    assertThat(v1.cluster().client().raw().get("twice")).contains("2");
+  }
+
+  @Test
+  void aFileAppearsOnlyWhenTheExportIsComplete(@TempDir Path dir) throws IOException {
+    v1.cluster().client().raw().put("file/k", "v");
+    var file = dir.resolve("data.jsonl");
+    var export = "export --raw --prefix file/ " + file;
+    var failing = export + " --with-ttl true";
+    assertThat(v1.run(1, failing, "")).contains("non-ttl store");
+    assertThat(dir).isEmptyDirectory();
+    v1.run(0, export, "");
+    assertThat(v1.run(1, export, "")).contains("--overwrite");
+    v1.run(1, failing + " --overwrite", "");
+    assertThat(Files.readString(file)).contains(pair("file/k", "v"));
+    v2.run(0, "import --keyspace shop " + file, "");
+    assertThat(shop.raw().get("file/k")).contains("v");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"export --raw --prefix full", "raw get full --plain"})
+  void aFailedWriteOfBytesFailsTheCommand(String command) throws IOException {
+    v1.cluster().client().raw().put("full", "v");
+    var closed = OutputStream.nullOutputStream();
+    closed.close();
+    assertThat(v1.run(1, command, new byte[0], closed)).contains("cannot write to standard output");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raw", "txn"})
+  void aValuePassesThroughTheStandardStreamsUnchanged(String mode) {
+    byte[] value = {0, (byte) 0xff, '\\', 'x', '\r', '\n'};
+    v2.bytes(mode + " put --keyspace shop bytes --stdin", value);
+    assertThat(v2.bytes(mode + " get --keyspace shop bytes --plain", new byte[0])).isEqualTo(value);
+    assertThat(v2.run(1, mode + " get --keyspace DEFAULT bytes", "")).contains("not found");
+    v2.run(2, mode + " put --keyspace shop bytes v --stdin", "");
+    v2.text(mode + " delete --keyspace shop bytes");
+    v2.run(1, mode + " get --keyspace shop bytes", "");
+  }
+}

@@ -1,0 +1,93 @@
+package dev.cairn.tools.transfer;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.client.CairnClient;
+import dev.cairn.client.KeyValue;
+import dev.cairn.client.error.UndeterminedException;
+import dev.cairn.client.internal.transport.Futures;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/// Pairs that are written together. Of two with the same key, the later one wins.
+final class ImportBatch {
+  private static final int PAIRS_MAX = 1024;
+  private static final int BYTES_MAX = 1 << 20;
+  private static final int ATTEMPTS_MAX = 3;
+
+  private final Map<ByteString, ExportLine.Pair> pairs = new LinkedHashMap<>();
+  private long bytes;
+
+  void add(ExportLine.Pair pair) {
+    pairs.put(ByteString.copyFrom(pair.data().key()), pair);
+    bytes += pair.size();
+  }
+
+  boolean isFull() {
+    return pairs.size() >= PAIRS_MAX || bytes >= BYTES_MAX;
+  }
+
+  /// Writes the pairs that have not expired, and empties the batch.
+  void write(CairnClient client, DataMode mode, TransferProgress progress) {
+    long now = Instant.now().getEpochSecond();
+    var live =
+        pairs.values().stream()
+            .filter(pair -> pair.expiresAt() == ExportLine.Pair.NEVER || pair.expiresAt() > now)
+            .toList();
+    if (!live.isEmpty()) {
+      repeatIfUndetermined(() ->
+          client.retry(() -> {
+            switch (mode) {
+              case RAW -> writeRaw(client, live);
+              case TXN -> writeTransaction(client, live);
+            }
+          }));
+    }
+    live.forEach(progress::add);
+    progress.addExpired(pairs.size() - live.size());
+    pairs.clear();
+    bytes = 0;
+  }
+
+  /// Writing the same pairs twice is harmless, so a change of leader need not end a long import.
+  private static void repeatIfUndetermined(Runnable write) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        write.run();
+        return;
+      } catch (UndeterminedException e) {
+        if (attempt == ATTEMPTS_MAX) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private static void writeTransaction(CairnClient client, List<ExportLine.Pair> live) {
+    client
+        .txn()
+        .execute(txn -> live.forEach(pair -> txn.put(pair.data().key(), pair.data().value())));
+  }
+
+  /// One batch put for each expiry time.
+  private static void writeRaw(CairnClient client, List<ExportLine.Pair> live) {
+    var groups = new HashMap<Long, List<KeyValue>>();
+    for (var pair : live) {
+      groups.computeIfAbsent(pair.expiresAt(), _ -> new ArrayList<>()).add(pair.data());
+    }
+    var raw = client.raw().async();
+    long now = Instant.now().getEpochSecond();
+    var writes = new ArrayList<CompletableFuture<?>>();
+    groups.forEach((expiresAt, group) ->
+        writes.add(
+            expiresAt == ExportLine.Pair.NEVER
+                ? raw.batchPut(group)
+                : raw.batchPut(group, Duration.ofSeconds(Math.max(1, expiresAt - now)))));
+    Futures.await(CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new)));
+  }
+}

@@ -1,0 +1,125 @@
+package dev.cairn.tools.transfer;
+
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.client.CairnClient;
+import dev.cairn.tools.io.ErrorLine;
+import java.io.IOException;
+import java.io.InputStream;
+import org.jspecify.annotations.Nullable;
+
+/// Imports one input in order. It holds exports, each from its header to its end line, or pairs
+/// without a header. At a bad line, everything before it is imported and nothing after it.
+public final class Importer {
+  private final CairnClient client;
+  private final TransferProgress progress;
+  private final ImportBatch batch = new ImportBatch();
+  private @Nullable DataMode mode;
+  private boolean awaitsEnd;
+  private boolean isEmpty = true;
+  private long pairsSinceHeader;
+  private long importedLines;
+
+  /// If `mode` is null, the input's header decides it.
+  public Importer(CairnClient client, @Nullable DataMode mode, TransferProgress progress) {
+    this.client = client;
+    this.mode = mode;
+    this.progress = progress;
+  }
+
+  /// Imports `in`. A [CairnException] names the line and says what has been imported.
+  public void run(InputStream in) {
+    var lines = new LineReader(in);
+    try {
+      for (var line = lines.next(); line != null; line = lines.next()) {
+        if (!line.isBlank()) {
+          accept(ExportFormat.parse(line));
+        }
+        if (batch.isFull()) {
+          flush(lines.number());
+        }
+      }
+    } catch (IllegalArgumentException | IOException e) {
+      flush(lines.number() - 1);
+      throw failure("line " + lines.number() + ": " + e.getMessage(), e);
+    }
+    flush(lines.number());
+    if (isEmpty) {
+      throw new CairnException(ErrorCode.FILE_CORRUPT, "the input is empty; nothing was imported");
+    }
+    if (awaitsEnd) {
+      throw failure(
+          "the export is truncated: its end line is missing after line " + lines.number(), null);
+    }
+  }
+
+  private void accept(ExportLine line) {
+    isEmpty = false;
+    switch (line) {
+      case ExportLine.Header header -> onHeader(header);
+      case ExportLine.Pair pair -> onPair(pair);
+      case ExportLine.End end -> onEnd(end);
+    }
+  }
+
+  private void onHeader(ExportLine.Header header) {
+    if (awaitsEnd) {
+      throw new IllegalArgumentException("a new export begins, but the previous one is truncated");
+    }
+    if (mode != null && mode != header.mode()) {
+      throw new IllegalArgumentException(
+          "the export has %s keys, but %s keys are being imported"
+              .formatted(header.mode().text(), mode.text()));
+    }
+    mode = header.mode();
+    awaitsEnd = true;
+    pairsSinceHeader = 0;
+  }
+
+  private void onPair(ExportLine.Pair pair) {
+    if (mode == null) {
+      throw new IllegalArgumentException("the input has no header, so specify --raw or --txn");
+    }
+    if (mode == DataMode.TXN && pair.expiresAt() != ExportLine.Pair.NEVER) {
+      throw new IllegalArgumentException("a transactional key cannot have \"expires_at\"");
+    }
+    batch.add(pair);
+    pairsSinceHeader++;
+  }
+
+  /// Without a header, as in the remainder of a failed import, the count does not apply.
+  private void onEnd(ExportLine.End end) {
+    if (awaitsEnd && end.count() != pairsSinceHeader) {
+      throw new IllegalArgumentException(
+          "the end line counts %d pairs, but the export has %d"
+              .formatted(end.count(), pairsSinceHeader));
+    }
+    awaitsEnd = false;
+  }
+
+  private void flush(long lastLine) {
+    try {
+      if (mode != null) {
+        batch.write(client, mode, progress);
+      }
+    } catch (CairnException | IllegalArgumentException e) {
+      throw new CairnException(
+          ErrorCode.REQUEST_FAILED,
+          "cannot write lines %d to %d, which may be partly imported: %s; before them, %s"
+              .formatted(importedLines + 1, lastLine, ErrorLine.of(e), imported()),
+          e);
+    }
+    importedLines = lastLine;
+  }
+
+  private CairnException failure(String reason, @Nullable Throwable cause) {
+    return new CairnException(
+        ErrorCode.FILE_CORRUPT, ErrorLine.joinLines(reason) + "; " + imported(), cause);
+  }
+
+  private String imported() {
+    return progress.pairs() == 0
+        ? "nothing was imported"
+        : "lines 1 to %d were imported (%d pairs)".formatted(importedLines, progress.pairs());
+  }
+}
