@@ -44,7 +44,7 @@ public final class PdKeyRules {
             "false", "a member cannot drop the other members of its cluster at startup"));
     rules.put(
         "initial-cluster-state",
-        KeyRule.refusedUnless("new|", "use --join to add a member to an existing cluster"));
+        KeyRule.refusedUnless("(?i)new|", "use --join to add a member to an existing cluster"));
     rules.put(
         "keyspace.pre-alloc",
         KeyRule.refusedUnless("", "create each keyspace with 'cairn ctl keyspace create NAME'"));
