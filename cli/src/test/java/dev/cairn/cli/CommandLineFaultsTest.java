@@ -72,6 +72,12 @@ final class CommandLineFaultsTest {
     assertThat(err.toString()).contains("https://", "--ca-path").hasLineCount(1);
   }
 
+  @Test
+  void aDrillRefusesAnHttpsAddress() {
+    assertThat(cairn("drill region-down --pd https://$PD")).isEqualTo(Exit.FAILED);
+    assertThat(err.toString()).contains("needs TLS");
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {

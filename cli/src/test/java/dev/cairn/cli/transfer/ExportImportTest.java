@@ -153,7 +153,8 @@ final class ExportImportTest {
                 1,
                 "import --quiet",
                 HEADER + pair("before", "v") + line + "\n" + pair("after", "v")))
-        .contains("line 3: ", reason, "lines 1 to 2 were imported (1 pairs)")
+        .contains("line 3: ", reason)
+        .endsWith("lines 1 to 2 were imported (1 pairs)\n")
         .hasLineCount(1);
     assertThat(raw.batchGet("before", "after")).containsOnlyKeys("before");
   }

@@ -45,7 +45,8 @@ public final class Importer {
     }
     flush(lines.number());
     if (isEmpty) {
-      throw new CairnException(ErrorCode.FILE_CORRUPT, "the input is empty; nothing was imported");
+      throw new CairnException(
+          ErrorCode.REQUEST_FAILED, "the input is empty; nothing was imported");
     }
     if (awaitsEnd) {
       throw failure(
@@ -114,7 +115,7 @@ public final class Importer {
 
   private CairnException failure(String reason, @Nullable Throwable cause) {
     return new CairnException(
-        ErrorCode.FILE_CORRUPT, ErrorLine.joinLines(reason) + "; " + imported(), cause);
+        ErrorCode.REQUEST_FAILED, ErrorLine.joinLines(reason) + "; " + imported(), cause);
   }
 
   private String imported() {
