@@ -18,9 +18,11 @@ final class StatusRouter {
 
   private final SortedMap<String, StatusRoute> routes = new TreeMap<>();
   private final Tls tls;
+  private final @Nullable StatusGuard guard;
 
   /// The paths of `routes` must be unique.
-  StatusRouter(List<StatusRoute> routes, Tls tls) {
+  StatusRouter(List<StatusRoute> routes, Tls tls, @Nullable StatusGuard guard) {
+    this.guard = guard;
     this.tls = tls;
     for (StatusRoute route : routes) {
       if (this.routes.put(route.path(), route) != null) {
@@ -59,6 +61,10 @@ final class StatusRouter {
   }
 
   StatusReply handle(Request request) {
+ return guard == null ? dispatch(request) : guard.handle(request, () -> dispatch(request));
+}
+
+ private StatusReply dispatch(Request request) {
     var route = route(request);
     if (route == null) {
       return StatusReply.text(404, "no such path; available paths: " + routes.keySet() + "\n");

@@ -1,5 +1,6 @@
 package dev.cairn.net.status;
 
+import dev.cairn.net.access.PlaintextWarning;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
@@ -51,13 +52,20 @@ public final class StatusServer implements AutoCloseable {
   ///   cannot be bound for another reason
   public static StatusServer start(
       StatusAddress address, Tls tls, List<StatusRoute> routes, Loops loops) {
-    var router = new StatusRouter(routes, tls);
+    return start(address, tls, routes, loops, null);
+  }
+
+  /// Starts a server that also enforces roles, unless `guard` is null.
+  public static StatusServer start(
+      StatusAddress address, Tls tls, List<StatusRoute> routes, Loops loops, @Nullable StatusGuard guard) {
+    var router = new StatusRouter(routes, tls, guard);
     var socket = new InetSocketAddress(address.host(), address.port());
     if (socket.isUnresolved()) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID,
           "status port: cannot resolve host " + address.host() + ", set by " + address.flag());
     }
+    PlaintextWarning.logIfExposed(address.flag(), socket, tls);
     var eventLoops = EventLoops.open("status", 1);
     var bound =
         new ServerBootstrap()

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// @param isHere whether the connection comes from this machine
 /// @param speaksForOthers whether the request came through a proxy or from a web page
 /// @param session the TLS session, or null without TLS
-public record Visitor(boolean isHere, boolean speaksForOthers, @Nullable SSLSession session) {
+/// @param address the caller's end of the connection, if known
+public record Visitor(boolean isHere, boolean speaksForOthers, @Nullable SSLSession session, @Nullable SocketAddress address) {
   /// Headers that proxies add, and that browsers add to requests from web pages.
   private static final List<String> FORWARDING_HEADERS =
       List.of("Forwarded", "X-Forwarded-For", "Via", "Origin");
@@ -34,7 +35,7 @@ public record Visitor(boolean isHere, boolean speaksForOthers, @Nullable SSLSess
             && local instanceof InetSocketAddress localSocket
             && (remoteSocket.getAddress().isLoopbackAddress()
                 || remoteSocket.getAddress().equals(localSocket.getAddress()));
-    return new Visitor(isHere, FORWARDING_HEADERS.stream().anyMatch(headers), session);
+    return new Visitor(isHere, FORWARDING_HEADERS.stream().anyMatch(headers), session, remote);
   }
 
   /// Whether the caller may use POST and guarded routes. With mutual TLS this needs a certificate

@@ -1,0 +1,38 @@
+package dev.cairn.net.access;
+
+/// What a certificate name may do.
+///
+/// @param readable includes `writable`
+public record Role(Kind kind, KeyspaceSet readable, KeyspaceSet writable) {
+  static final Role NONE = new Role(Kind.NONE, KeyspaceSet.NONE, KeyspaceSet.NONE);
+  static final Role ADMIN = new Role(Kind.ADMIN, KeyspaceSet.ALL, KeyspaceSet.ALL);
+  static final Role MEMBER = new Role(Kind.MEMBER, KeyspaceSet.ALL, KeyspaceSet.ALL);
+
+  /// The kinds of caller.
+  public enum Kind {
+    /// A caller that the roles file does not name.
+    NONE,
+    /// An application.
+    CLIENT,
+    /// An operator or a tool.
+    ADMIN,
+    /// A store or a PD member.
+    MEMBER
+  }
+
+  static Role client(KeyspaceSet readOnly, KeyspaceSet readWrite) {
+    return new Role(Kind.CLIENT, readOnly.union(readWrite), readWrite);
+  }
+
+  /// Whether the role may use a route. For READ and WRITE the request's keys remain to be checked.
+  public boolean permits(Permission permission) {
+    return switch (permission) {
+      case PUBLIC -> true;
+      case CLIENT -> kind != Kind.NONE;
+      case READ -> !readable.isEmpty();
+      case WRITE -> !writable.isEmpty();
+      case INSPECT, ADMIN -> kind == Kind.ADMIN || kind == Kind.MEMBER;
+      case MEMBER -> kind == Kind.MEMBER;
+    };
+  }
+}
