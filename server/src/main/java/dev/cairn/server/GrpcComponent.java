@@ -5,7 +5,10 @@ import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.env.QueueLoad;
 import dev.cairn.engine.replicated.DiskUsage;
+import dev.cairn.engine.replicated.Region;
+import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.engine.replicated.ReplicatedKv;
+import dev.cairn.net.access.AccessControl;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.tls.Tls;
@@ -23,6 +26,8 @@ import dev.cairn.server.grpc.InFlightRequests;
 import dev.cairn.server.grpc.ResponseMemoryQuota;
 import dev.cairn.server.grpc.StartupGate;
 import dev.cairn.server.grpc.TikvService;
+import dev.cairn.server.grpc.access.RequestAuthorizer;
+import dev.cairn.server.grpc.access.RequestPolicy;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.importer.Importer;
 import dev.cairn.server.raw.RawHandlers;
@@ -38,7 +43,10 @@ import dev.cairn.server.txn.TxnImportFormat;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Owns a store's gRPC port and the services, read pool and request tracing behind it.
 ///
@@ -65,7 +73,12 @@ final class GrpcComponent implements AutoCloseable {
       ReplicatedKv kv,
       ExtraServices extraServices) {}
 
-  GrpcComponent(ServerContext context, EventLoops eventLoops, Tls tls, Dependencies dependencies)
+  GrpcComponent(
+      ServerContext context,
+      EventLoops eventLoops,
+      Tls tls,
+      @Nullable AccessControl access,
+      Dependencies dependencies)
       throws IOException {
     var env = context.env();
     var config = context.config();
@@ -99,7 +112,10 @@ final class GrpcComponent implements AutoCloseable {
               inbound);
       var listen =
           new GrpcServer.ListenConfig(
-              HostPort.parse(config.server().addr(), "--addr"), "--addr", tls);
+              HostPort.parse(config.server().addr(), "--addr"),
+              "--addr",
+              tls,
+              access == null ? null : authorizer(context, access));
       server =
           GrpcServer.start(
               eventLoops,
@@ -112,6 +128,20 @@ final class GrpcComponent implements AutoCloseable {
       opened.push("gRPC port", server::close);
       teardown = opened.transfer();
     }
+  }
+
+  private static RequestAuthorizer authorizer(ServerContext context, AccessControl access) {
+    var format = context.config().storage().rawFormat();
+    return new RequestAuthorizer(
+        access, new RequestPolicy(format, id -> ledRegion(context.gate(), id)));
+  }
+
+  private static Optional<Region> ledRegion(StartupGate gate, long id) {
+    return Stream.ofNullable(gate.store())
+        .flatMap(store -> store.leaderRegions().stream())
+        .map(RegionView::region)
+        .filter(region -> region.id() == id)
+        .findAny();
   }
 
   private static TikvService tikvService(
@@ -233,6 +263,10 @@ final class GrpcComponent implements AutoCloseable {
   private static long storeIdOrZero(StartupGate gate) {
     var store = gate.store();
     return store == null ? 0 : store.id();
+  }
+
+  List<String> methods() {
+    return server.methods();
   }
 
   HostPort address() {

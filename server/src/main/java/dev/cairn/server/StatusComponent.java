@@ -1,36 +1,45 @@
 package dev.cairn.server;
 
 import dev.cairn.base.env.Env;
+import dev.cairn.net.access.AccessControl;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.debug.DebugRoutes;
 import dev.cairn.net.ready.Readiness;
 import dev.cairn.net.ready.ReadyMetrics;
 import dev.cairn.net.ready.ReadyRoutes;
 import dev.cairn.net.status.StatusAddress;
+import dev.cairn.net.status.StatusGuard;
+import dev.cairn.net.status.StatusRoute;
 import dev.cairn.net.status.StatusRoutes;
 import dev.cairn.net.status.StatusServer;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.server.config.SettingsRoutes;
+import dev.cairn.server.grpc.access.StorePermissions;
 import dev.cairn.server.ready.StoreChecks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Runs a store's readiness checks and its HTTP status port.
 final class StatusComponent implements AutoCloseable {
   private final Readiness readiness;
   private final HostPort address;
+  private final List<StatusRoute> routes = new ArrayList<>();
   private final Teardown teardown;
 
   /// Starts the checks and binds the port.
   ///
   /// @param unwatched runs the checks on a thread that they do not watch themselves
+  /// @param access null without roles
   /// @param livenessProblems why the store is not alive; empty while it is
   StatusComponent(
       ServerContext context,
       Env unwatched,
       StoreChecks.Dependencies checked,
       Tls tls,
+      @Nullable AccessControl access,
       Supplier<List<String>> livenessProblems) {
     try (var opened = new Teardown()) {
       readiness = Readiness.open(unwatched, "ready", StoreChecks.of(checked), context.onFatal());
@@ -38,7 +47,7 @@ final class StatusComponent implements AutoCloseable {
       ReadyMetrics.register(context.metrics(), readiness);
 
       var listen = HostPort.parse(context.config().server().statusAddr(), "--status-addr");
-      var routes = new ArrayList<>(ReadyRoutes.of(readiness));
+      routes.addAll(ReadyRoutes.of(readiness));
       routes.add(StatusRoutes.status());
       routes.addAll(SettingsRoutes.of(context.settings()));
       routes.addAll(DebugRoutes.all());
@@ -49,11 +58,21 @@ final class StatusComponent implements AutoCloseable {
               new StatusAddress(listen.host(), listen.port(), "--status-addr"),
               tls,
               routes,
-              context.env().loops());
+              context.env().loops(),
+              access == null ? null : new StatusGuard(access, StorePermissions.TABLE));
       opened.push("status port", server::close);
       address = new HostPort(server.address().host(), server.address().port());
       teardown = opened.transfer();
     }
+  }
+
+  /// The registered routes, each as an HTTP method and a path.
+  Stream<String> routes() {
+    return Stream.concat(
+        routes.stream().map(route -> "GET " + route.path()),
+        routes.stream()
+            .filter(route -> route.changing() != null)
+            .map(route -> "POST " + route.path()));
   }
 
   HostPort address() {

@@ -11,6 +11,7 @@ import dev.cairn.base.format.ActiveFormatLevel;
 import dev.cairn.base.format.FormatGate;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.rocks.RocksEngine;
+import dev.cairn.net.access.AccessControl;
 import dev.cairn.net.channel.Deadline;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
@@ -44,6 +45,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,6 +88,7 @@ public final class StoreServer implements AutoCloseable {
       DataDir dataDir,
       StoreFormat format,
       ClusterConnections cluster,
+      @Nullable AccessControl access,
       long clusterId,
       PdHeartbeatStatus pdContact,
       HostPort statusAddress) {}
@@ -180,6 +183,7 @@ public final class StoreServer implements AutoCloseable {
     teardown.push("format marker", format::close);
     var cluster = new ClusterConnections(context, eventLoops, proxy);
     teardown.push("cluster connections", cluster::close);
+    var access = openAccessControl(cluster);
 
     // The status port opens early, so that it can report what the start is waiting for.
     var pdContact = new PdHeartbeatStatus(env.clock(), this::recheckReadiness);
@@ -195,14 +199,31 @@ public final class StoreServer implements AutoCloseable {
             REPORTED_VERSION,
             format);
     var statusPort =
-        new StatusComponent(context, unwatched, checked, cluster.tls(), this::livenessProblems);
+        new StatusComponent(
+            context, unwatched, checked, cluster.tls(), access, this::livenessProblems);
     teardown.push("status", statusPort::close);
     status = statusPort;
 
     LOG.atInfo().addKeyValue("pd", config.pd().endpoints()).log("store is connecting to PD");
     long clusterId = PdClient.await(cluster.pd().clusterId());
     dataDir.checkCluster(clusterId);
-    return new ClusterHandles(dataDir, format, cluster, clusterId, pdContact, statusPort.address());
+    return new ClusterHandles(
+        dataDir, format, cluster, access, clusterId, pdContact, statusPort.address());
+  }
+
+  private @Nullable AccessControl openAccessControl(ClusterConnections cluster) {
+    var security = context.config().security();
+    var access =
+        AccessControl.open(
+            cluster.tls(),
+            security.rolesPath(),
+            security.auditLogPath(),
+            context.env(),
+            this::fail);
+    if (access != null) {
+      teardown.push("access control", access::close);
+    }
+    return access;
   }
 
   /// Opens the data and the gRPC port, registers with PD, and starts the Raft store and workers.
@@ -231,6 +252,7 @@ public final class StoreServer implements AutoCloseable {
             context,
             eventLoops,
             cluster.tls(),
+            handles.access,
             new GrpcComponent.Dependencies(
                 handles.clusterId,
                 relay,
@@ -395,6 +417,12 @@ public final class StoreServer implements AutoCloseable {
   /// The bound gRPC address, used by clients and other stores.
   public HostPort address() {
     return running().grpc.address();
+  }
+
+  /// The registered routes: full gRPC method names, and the status port's HTTP methods and paths.
+  public List<String> routes() {
+    var statusRoutes = Stream.ofNullable(status).flatMap(StatusComponent::routes);
+    return Stream.concat(running().grpc.methods().stream(), statusRoutes).toList();
   }
 
   /// The format level that this store may use now.

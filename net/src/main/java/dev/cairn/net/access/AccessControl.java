@@ -165,7 +165,8 @@ public final class AccessControl implements AutoCloseable {
   /// Audits a denial and returns the message for the caller.
   public String deny(Caller caller, String route, Permission required) {
     audit.denial(caller, route);
-    var who = caller.name().isEmpty() ? "a caller without a certificate name" : "'" + caller.name() + "'";
+    var who =
+        caller.name().isEmpty() ? "a caller without a certificate name" : "'" + caller.name() + "'";
     return "permission denied for " + who + ": " + route + " requires " + required.requirement();
   }
 

@@ -6,8 +6,8 @@ import dev.cairn.base.env.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// Appends to the audit log's file and rotates it to `NAME.1`, `NAME.2` and so on. The file is opened
-/// for each append, so another program may also move it. Supports one writer at a time.
+/// Appends to the audit log's file and rotates it to `NAME.1`, `NAME.2` and so on. The file is
+/// opened for each append, so another program may also move it. Supports one writer at a time.
 ///
 /// @param rotateAtBytes the size at which the next append starts a new file
 record AuditFile(Disk disk, Path path, long rotateAtBytes) {

@@ -113,7 +113,9 @@ final class AuditLog {
   }
 
   private static ObjectNode line(long millis) {
-    return JsonNodeFactory.instance.objectNode().put("time", Instant.ofEpochMilli(millis).toString());
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("time", Instant.ofEpochMilli(millis).toString());
   }
 
   private void write(List<ObjectNode> lines) {

@@ -22,8 +22,8 @@ public final class CertificateNames {
     }
   }
 
-  /// The subject's common name. Empty unless there is exactly one, so that a certificate cannot have
-  /// two roles.
+  /// The subject's common name. Empty unless there is exactly one, so that a certificate cannot
+  /// have two roles.
   static String commonName(X509Certificate certificate) {
     try {
       var names =

@@ -52,6 +52,11 @@ public final class PermissionTable {
     return Permission.ADMIN;
   }
 
+  /// Whether some route needs no certificate.
+  public boolean hasPublicRoutes() {
+    return entries.containsValue(Permission.PUBLIC);
+  }
+
   /// The route of an HTTP request. HEAD counts as GET.
   public static String httpRoute(String method, String path) {
     return (method.equals("HEAD") ? "GET" : method) + " " + path;

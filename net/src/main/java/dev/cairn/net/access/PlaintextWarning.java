@@ -17,7 +17,8 @@ public final class PlaintextWarning {
       LOG.atWarn()
           .addKeyValue("flag", flag)
           .addKeyValue("address", listen.getHostString() + ":" + listen.getPort())
-          .log("listening beyond loopback without TLS: anyone who can reach this port can use it; see docs/security.md to set up certificates");
+          .log(
+              "listening beyond loopback without TLS: anyone who can reach this port can use it; see docs/security.md to set up certificates");
     }
   }
 

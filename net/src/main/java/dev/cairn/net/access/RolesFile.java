@@ -48,7 +48,9 @@ final class RolesFile {
       return parse(path, UTF_8.decode(bytes.flip()).toString());
     } catch (IOException e) {
       throw new CairnException(
-          ErrorCode.CONFIG_INVALID, "cannot read " + path + ", set by security.roles-path: " + e, e);
+          ErrorCode.CONFIG_INVALID,
+          "cannot read " + path + ", set by security.roles-path: " + e,
+          e);
     }
   }
 

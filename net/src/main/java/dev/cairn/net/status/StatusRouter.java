@@ -61,10 +61,10 @@ final class StatusRouter {
   }
 
   StatusReply handle(Request request) {
- return guard == null ? dispatch(request) : guard.handle(request, () -> dispatch(request));
-}
+    return guard == null ? dispatch(request) : guard.handle(request, () -> dispatch(request));
+  }
 
- private StatusReply dispatch(Request request) {
+  private StatusReply dispatch(Request request) {
     var route = route(request);
     if (route == null) {
       return StatusReply.text(404, "no such path; available paths: " + routes.keySet() + "\n");

@@ -1,9 +1,9 @@
 package dev.cairn.net.status;
 
-import dev.cairn.net.access.PlaintextWarning;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.net.access.PlaintextWarning;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.tls.Tls;
 import io.netty.bootstrap.ServerBootstrap;
@@ -57,7 +57,11 @@ public final class StatusServer implements AutoCloseable {
 
   /// Starts a server that also enforces roles, unless `guard` is null.
   public static StatusServer start(
-      StatusAddress address, Tls tls, List<StatusRoute> routes, Loops loops, @Nullable StatusGuard guard) {
+      StatusAddress address,
+      Tls tls,
+      List<StatusRoute> routes,
+      Loops loops,
+      @Nullable StatusGuard guard) {
     var router = new StatusRouter(routes, tls, guard);
     var socket = new InetSocketAddress(address.host(), address.port());
     if (socket.isUnresolved()) {

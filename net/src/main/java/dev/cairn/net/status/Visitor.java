@@ -16,7 +16,11 @@ import org.jspecify.annotations.Nullable;
 /// @param speaksForOthers whether the request came through a proxy or from a web page
 /// @param session the TLS session, or null without TLS
 /// @param address the caller's end of the connection, if known
-public record Visitor(boolean isHere, boolean speaksForOthers, @Nullable SSLSession session, @Nullable SocketAddress address) {
+public record Visitor(
+    boolean isHere,
+    boolean speaksForOthers,
+    @Nullable SSLSession session,
+    @Nullable SocketAddress address) {
   /// Headers that proxies add, and that browsers add to requests from web pages.
   private static final List<String> FORWARDING_HEADERS =
       List.of("Forwarded", "X-Forwarded-For", "Via", "Origin");

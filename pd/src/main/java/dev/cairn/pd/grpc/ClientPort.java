@@ -102,7 +102,13 @@ public final class ClientPort implements AutoCloseable {
     var follower = new FollowerServices(membership, health, statusRoutes, tls, version);
     var config =
         new ReconfigurableServer.Config(
-            "--client-urls", listen.host(), listen.port(), "pd", EVENT_LOOPS, tls);
+            "--client-urls",
+            listen.host(),
+            listen.port(),
+            "pd",
+            EVENT_LOOPS,
+            tls,
+            PdPermissions.CLIENT_PORT);
     return new ClientPort(
         ReconfigurableServer.open(config, follower::addTo),
         health,
@@ -148,6 +154,11 @@ public final class ClientPort implements AutoCloseable {
 
   public void serveAsFollower() {
     port.replaceServices(follower::addTo);
+  }
+
+  /// The routes that are registered now, each as an HTTP method and a path pattern.
+  public List<String> routes() {
+    return port.routes();
   }
 
   public int portNumber() {

@@ -164,7 +164,13 @@ public final class PeerConnections implements AutoCloseable {
     closeActions.push(receiver::close);
     var portConfig =
         new ReconfigurableServer.Config(
-            "--peer-urls", listen.getHost(), listen.getPort(), "pd-peer", EVENT_LOOPS, tls);
+            "--peer-urls",
+            listen.getHost(),
+            listen.getPort(),
+            "pd-peer",
+            EVENT_LOOPS,
+            tls,
+            PdPermissions.PEER_PORT);
     var port =
         ReconfigurableServer.open(
             portConfig,

@@ -7,17 +7,22 @@ import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.Server;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServerPort;
+import com.linecorp.armeria.server.ServiceConfig;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import com.linecorp.armeria.server.grpc.GrpcService;
 import com.linecorp.armeria.server.grpc.GrpcServiceBuilder;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.net.access.PermissionTable;
+import dev.cairn.net.access.PlaintextWarning;
 import dev.cairn.pd.tls.PdTls;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.FixedRecvByteBufAllocator;
+import io.netty.handler.ssl.ClientAuth;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -44,12 +49,12 @@ final class ReconfigurableServer implements AutoCloseable {
 
   private final Server server;
   private final EventLoopGroup eventLoops;
-  private final PdTls tls;
+  private final Config config;
 
-  private ReconfigurableServer(Server server, EventLoopGroup eventLoops, PdTls tls) {
+  private ReconfigurableServer(Server server, EventLoopGroup eventLoops, Config config) {
     this.server = server;
     this.eventLoops = eventLoops;
-    this.tls = tls;
+    this.config = config;
   }
 
   /// The address and threads of a server.
@@ -59,8 +64,15 @@ final class ReconfigurableServer implements AutoCloseable {
   /// @param port 0 for any free port
   /// @param threadPrefix the thread name prefix
   /// @param tls owned by the caller
+  /// @param permissions what each route requires with mutual TLS
   record Config(
-      String flag, String host, int port, String threadPrefix, int threadCount, PdTls tls) {}
+      String flag,
+      String host,
+      int port,
+      String threadPrefix,
+      int threadCount,
+      PdTls tls,
+      PermissionTable permissions) {}
 
   /// Starts listening. Throws [CairnException]: ADDRESS_IN_USE, or CONFIG_INVALID if the address is
   /// not local.
@@ -71,6 +83,7 @@ final class ReconfigurableServer implements AutoCloseable {
           ErrorCode.CONFIG_INVALID,
           config.flag() + ": cannot resolve host '" + config.host() + "'");
     }
+    PlaintextWarning.logIfExposed(config.flag(), address, config.tls().tls());
     var eventLoops =
         new FastShutdownEventLoopGroup(config.threadPrefix() + "-io", config.threadCount());
     var acceptor = new FastShutdownEventLoopGroup(config.threadPrefix() + "-accept", 1);
@@ -79,7 +92,7 @@ final class ReconfigurableServer implements AutoCloseable {
             .port(new ServerPort(address, config.tls().protocol()))
             .workerGroup(eventLoops, false)
             .bossGroupFactory(_ -> acceptor);
-    configure(builder, config.tls(), services);
+    configure(builder, config, services);
     var server = builder.build();
     try {
       server.start().join();
@@ -88,12 +101,15 @@ final class ReconfigurableServer implements AutoCloseable {
       shutDown(eventLoops);
       throw cannotListen(config, e);
     }
-    return new ReconfigurableServer(server, eventLoops, config.tls());
+    return new ReconfigurableServer(server, eventLoops, config);
   }
 
   private static void configure(
-      ServerBuilder builder, PdTls tls, Consumer<ServerBuilder> services) {
-    tls.secure(builder);
+      ServerBuilder builder, Config config, Consumer<ServerBuilder> services) {
+    var tls = config.tls();
+    // Probes have no certificate, so on their port AccessDecorator demands it for each request.
+    tls.secure(
+        builder, config.permissions().hasPublicRoutes() ? ClientAuth.OPTIONAL : ClientAuth.REQUIRE);
     builder
         // An empty registry: nothing scrapes it, and servers in one process do not share it.
         .meterRegistry(new CompositeMeterRegistry())
@@ -111,6 +127,9 @@ final class ReconfigurableServer implements AutoCloseable {
         .decorator(ReconfigurableServer::allowUnboundedGrpcStream)
         // Armeria would log each of these with its stack trace.
         .unloggedExceptionsReportIntervalMillis(0);
+    if (tls.tls().isMutual()) {
+      builder.decorator(new AccessDecorator(config.permissions(), tls.access()));
+    }
     services.accept(builder);
   }
 
@@ -133,7 +152,17 @@ final class ReconfigurableServer implements AutoCloseable {
 
   /// Replaces the services. Calls in flight continue on the old ones.
   void replaceServices(Consumer<ServerBuilder> services) {
-    server.reconfigure(builder -> configure(builder, tls, services));
+    server.reconfigure(builder -> configure(builder, config, services));
+  }
+
+  /// The registered routes, each as an HTTP method and a path pattern.
+  List<String> routes() {
+    return server.serviceConfigs().stream()
+        .map(ServiceConfig::route)
+        .flatMap(
+            route -> route.methods().stream().map(method -> method + " " + route.patternString()))
+        .distinct()
+        .toList();
   }
 
   int portNumber() {

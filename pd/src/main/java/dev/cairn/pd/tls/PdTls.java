@@ -9,6 +9,7 @@ import com.linecorp.armeria.common.TlsKeyPair;
 import com.linecorp.armeria.common.TlsProvider;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServerTlsConfig;
+import dev.cairn.net.access.AccessControl;
 import dev.cairn.net.tls.Credentials;
 import dev.cairn.net.tls.Tls;
 import io.netty.handler.ssl.ClientAuth;
@@ -21,11 +22,13 @@ import org.jspecify.annotations.Nullable;
 /// connection. Thread-safe.
 public final class PdTls implements AutoCloseable {
   private final Tls tls;
+  private final @Nullable AccessControl access;
   private final Certificates certificates;
   private final @Nullable ClientFactory clients;
 
-  /// The caller keeps ownership of `tls`.
-  public PdTls(Tls tls) {
+  /// The caller keeps ownership of `tls` and of `access`, which is null without roles.
+  public PdTls(Tls tls, @Nullable AccessControl access) {
+    this.access = access;
     this.tls = tls;
     this.certificates = new Certificates(tls);
     this.clients = tls.isOn() ? ClientFactory.builder().tlsProvider(certificates).build() : null;
@@ -35,15 +38,22 @@ public final class PdTls implements AutoCloseable {
     return tls;
   }
 
+  /// The roles that the ports enforce; null if there are none.
+  public @Nullable AccessControl access() {
+    return access;
+  }
+
   /// The protocol for PD's ports and for requests to other members.
   public SessionProtocol protocol() {
     return tls.isOn() ? SessionProtocol.HTTPS : SessionProtocol.HTTP;
   }
 
   /// Configures TLS, if enabled, on a server that uses [#protocol].
-  public void secure(ServerBuilder server) {
+  ///
+  /// @param withMutualTls OPTIONAL only if the server itself refuses requests without a certificate
+  public void secure(ServerBuilder server, ClientAuth withMutualTls) {
     if (tls.isOn()) {
-      var clientAuth = tls.isMutual() ? ClientAuth.REQUIRE : ClientAuth.NONE;
+      var clientAuth = tls.isMutual() ? withMutualTls : ClientAuth.NONE;
       server.tlsProvider(
           certificates,
           ServerTlsConfig.builder()

@@ -2,12 +2,16 @@ package dev.cairn.server.grpc;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.net.access.PlaintextWarning;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.server.admission.MemoryQuota;
+import dev.cairn.server.grpc.access.RequestAuthorizer;
+import dev.cairn.server.grpc.access.RouteAuthorizer;
 import io.grpc.BindableService;
 import io.grpc.Server;
+import io.grpc.ServerInterceptor;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
@@ -20,6 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /// A gRPC server with grpc.health.v1 and the given services. Handlers run on the event loops.
 ///
@@ -58,7 +63,14 @@ public final class GrpcServer implements AutoCloseable {
   /// @param address port 0 picks a free port
   /// @param flag the setting that chose the address, for error messages
   /// @param tls owned by the caller
-  public record ListenConfig(HostPort address, String flag, Tls tls) {}
+  /// @param authorizer null without roles
+  public record ListenConfig(
+      HostPort address, String flag, Tls tls, @Nullable RequestAuthorizer authorizer) {
+    /// A port without roles.
+    public ListenConfig(HostPort address, String flag, Tls tls) {
+      this(address, flag, tls, null);
+    }
+  }
 
   /// Limits on incoming traffic.
   ///
@@ -82,6 +94,7 @@ public final class GrpcServer implements AutoCloseable {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID, "cannot resolve host " + listen.host() + ", set by " + flag);
     }
+    PlaintextWarning.logIfExposed(flag, socket, config.tls);
     var connections = new ConnectionTracker(eventLoops.serverChannelType());
     var interceptor = new InboundMemoryInterceptor(limits.inboundQuota, connections);
     var builder =
@@ -102,9 +115,9 @@ public final class GrpcServer implements AutoCloseable {
             .maxConcurrentCallsPerConnection(limits.streamsMax)
             .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
             .maxInboundMessageSize(limits.messageBytesMax)
-            .intercept(interceptor)
             .addStreamTracerFactory(interceptor)
             .addService(health.getHealthService());
+    interceptors(interceptor, config.authorizer).forEach(builder::intercept);
     if (config.tls.isOn()) {
       builder.sslContext(config.tls.forServer());
     }
@@ -119,6 +132,23 @@ public final class GrpcServer implements AutoCloseable {
           failure);
     }
     return new GrpcServer(server, health, new HostPort(listen.host(), server.getPort()));
+  }
+
+  /// The last one runs first. A denied route must reserve no memory, and a request that was refused
+  /// for lack of memory must not be answered again.
+  private static List<ServerInterceptor> interceptors(
+      InboundMemoryInterceptor memory, @Nullable RequestAuthorizer authorizer) {
+    return authorizer == null
+        ? List.of(memory)
+        : List.of(authorizer, memory, new RouteAuthorizer(authorizer.access()));
+  }
+
+  /// The full names of the registered methods.
+  public List<String> methods() {
+    return server.getServices().stream()
+        .flatMap(service -> service.getMethods().stream())
+        .map(method -> method.getMethodDescriptor().getFullMethodName())
+        .toList();
   }
 
   private static String reason(IOException failure) {

@@ -1,0 +1,97 @@
+package dev.cairn.pd.grpc;
+
+import dev.cairn.net.access.Permission;
+import dev.cairn.net.access.PermissionTable;
+
+/// What each route of PD requires. Unlisted routes require ADMIN.
+final class PdPermissions {
+  private static final String PD = "pdpb.PD/";
+  private static final String GET_API = "GET /pd/api/v1/";
+
+  /// The routes of the client port.
+  static final PermissionTable CLIENT_PORT =
+      PermissionTable.EMPTY
+          .with(Permission.PUBLIC, "GET /", "livez", "ready")
+          .with(Permission.CLIENT, "GET /", "ready/*", "metrics", "pd/ping")
+          .with(
+              Permission.CLIENT,
+              GET_API,
+              "ping",
+              "health",
+              "version",
+              "status",
+              "members",
+              "leader")
+          .with(
+              Permission.CLIENT,
+              GET_API,
+              "config/replicate",
+              "min-resolved-ts",
+              "min-resolved-ts/*")
+          .with(Permission.CLIENT, "grpc.health.v1.Health/", "Check", "Watch")
+          .with(
+              Permission.CLIENT,
+              PD,
+              "GetMembers",
+              "GetClusterInfo",
+              "GetClusterConfig",
+              "IsBootstrapped",
+              "GetStore",
+              "GetAllStores")
+          .with(Permission.CLIENT, PD, "Tso", "GetMinTS", "GetExternalTimestamp")
+          .with(
+              Permission.CLIENT,
+              PD,
+              "GetRegion",
+              "GetPrevRegion",
+              "GetRegionByID",
+              "QueryRegion",
+              "ScanRegions",
+              "BatchScanRegions",
+              "GetOperator")
+          .with(Permission.CLIENT, PD, "GetGCSafePoint", "GetGCSafePointV2", "GetGCState")
+          .with(
+              Permission.CLIENT,
+              "keyspacepb.Keyspace/",
+              "LoadKeyspace",
+              "LoadKeyspaceByID",
+              "LookupKeyspace")
+          // client-go reads the GC safe point with an etcd client, which also lists the members.
+          .with(Permission.CLIENT, "etcdserverpb.", "KV/Range", "Cluster/MemberList")
+          .with(Permission.CLIENT, "meta_storagepb.MetaStorage/", "Get")
+          .with(Permission.INSPECT, "GET /", "pd/api/*")
+          .with(Permission.INSPECT, PD, "GetAllGCSafePointV2", "GetAllKeyspacesGCStates")
+          .with(Permission.INSPECT, "keyspacepb.Keyspace/", "GetAllKeyspaces")
+          .with(Permission.INSPECT, "cairnpb.LogBackupTask/", "GetLogTaskStatus")
+          .with(
+              Permission.INSPECT,
+              "etcdserverpb.",
+              "Watch/Watch",
+              "Maintenance/Status",
+              "Lease/LeaseTimeToLive",
+              "Lease/LeaseLeases")
+          .with(Permission.INSPECT, "meta_storagepb.MetaStorage/", "Watch")
+          .with(
+              Permission.MEMBER,
+              PD,
+              "Bootstrap",
+              "AllocID",
+              "PutStore",
+              "StoreHeartbeat",
+              "RegionHeartbeat")
+          .with(
+              Permission.MEMBER,
+              PD,
+              "AskSplit",
+              "AskBatchSplit",
+              "ReportSplit",
+              "ReportBatchSplit",
+              "ReportBuckets",
+              "ReportMinResolvedTS")
+          .with(Permission.MEMBER, "cairnpb.LogBackupTask/", "LogTaskHeartbeat");
+
+  /// The routes of the peer port.
+  static final PermissionTable PEER_PORT = PermissionTable.EMPTY.with(Permission.MEMBER, "", "*");
+
+  private PdPermissions() {}
+}

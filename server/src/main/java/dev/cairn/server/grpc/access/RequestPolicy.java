@@ -1,0 +1,112 @@
+package dev.cairn.server.grpc.access;
+
+import com.google.protobuf.Message;
+import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.engine.replicated.Region;
+import dev.cairn.mvcc.record.Timestamps;
+import dev.cairn.net.access.KeyspaceSet;
+import dev.cairn.net.access.Permission;
+import dev.cairn.net.access.Role;
+import java.util.Optional;
+import java.util.function.LongFunction;
+import kvproto.errorpb.Error;
+import kvproto.errorpb.RegionNotFound;
+import kvproto.kvrpcpb.CheckTxnStatusRequest;
+import kvproto.kvrpcpb.Context;
+import kvproto.kvrpcpb.PessimisticRollbackRequest;
+import kvproto.kvrpcpb.ResolveLockRequest;
+import kvproto.kvrpcpb.ResolveLockResponse;
+
+/// Decides what becomes of one request from a caller with a given role. Thread-safe.
+///
+/// A reader that meets a lock must learn the transaction's status, but the requests for that can
+/// also end the transaction. For a caller that may only read the keys, CheckTxnStatus is therefore
+/// reduced to a query, and ResolveLock is acknowledged without effect. The reader then retries
+/// until someone else removes the lock.
+///
+/// @param format only API V2 has keyspaces; otherwise a role needs access to all data
+/// @param ledRegions finds a Region that this store leads
+public record RequestPolicy(RawFormat format, LongFunction<Optional<Region>> ledRegions) {
+  private static final Verdict IGNORE_RESOLVE =
+      new Verdict.Respond(ResolveLockResponse.getDefaultInstance());
+
+  /// What to do with a request.
+  sealed interface Verdict {
+    /// Serve or forward this request, which may differ from the one received.
+    record Serve(Message request) implements Verdict {}
+
+    /// Send this response instead.
+    record Respond(Message response) implements Verdict {}
+
+    /// Send this Region error, so that the client retries with current routing.
+    record Retry(Error error) implements Verdict {}
+
+    /// Deny the request.
+    record Deny() implements Verdict {}
+  }
+
+  Verdict decide(Role role, Permission required, Message request) {
+    if (!role.permits(required)) {
+      return new Verdict.Deny();
+    }
+    boolean needsKeys = required == Permission.READ || required == Permission.WRITE;
+    if (!needsKeys || covers(role.writable(), request)) {
+      return new Verdict.Serve(request);
+    }
+    return switch (request) {
+      case ResolveLockRequest resolve when resolve.getKeysCount() == 0 ->
+          decideForRegion(role, resolve.getContext(), request, IGNORE_RESOLVE);
+      case PessimisticRollbackRequest rollback when rollback.getKeysCount() == 0 ->
+          decideForRegion(role, rollback.getContext(), request, new Verdict.Deny());
+      default ->
+          required == Permission.READ && covers(role.readable(), request)
+              ? withoutEffects(request)
+              : new Verdict.Deny();
+    };
+  }
+
+  private boolean covers(KeyspaceSet keyspaces, Message request) {
+    return keyspaces.isAll() || (format == RawFormat.V2 && new KeyScope(keyspaces).covers(request));
+  }
+
+  /// A request without keys applies to its whole Region. The handler refuses it if the Region's
+  /// version has changed, so the range that is checked here is the one that it acts on.
+  private Verdict decideForRegion(Role role, Context context, Message request, Verdict otherwise) {
+    if (format != RawFormat.V2 || role.writable().isEmpty()) {
+      return otherwise;
+    }
+    var region =
+        ledRegions
+            .apply(context.getRegionId())
+            .filter(found -> found.epoch().version() == context.getRegionEpoch().getVersion());
+    if (region.isEmpty()) {
+      return new Verdict.Retry(
+          Error.newBuilder()
+              .setMessage("this store does not lead the requested version of the Region")
+              .setRegionNotFound(RegionNotFound.newBuilder().setRegionId(context.getRegionId()))
+              .build());
+    }
+    return new KeyScope(role.writable()).coversRegion(region.get().range())
+        ? new Verdict.Serve(request)
+        : otherwise;
+  }
+
+  private static Verdict withoutEffects(Message request) {
+    return switch (request) {
+      case CheckTxnStatusRequest check -> new Verdict.Serve(statusQuery(check));
+      case ResolveLockRequest _ -> IGNORE_RESOLVE;
+      default -> new Verdict.Serve(request);
+    };
+  }
+
+  /// Without a current ts no lock has expired, and without a caller's ts no commit is pushed.
+  private static CheckTxnStatusRequest statusQuery(CheckTxnStatusRequest check) {
+    long callerTs = check.getCallerStartTs();
+    return CheckTxnStatusRequest.newBuilder()
+        .setContext(check.getContext())
+        .setPrimaryKey(check.getPrimaryKey())
+        .setLockTs(check.getLockTs())
+        .setCallerStartTs(Timestamps.isConcrete(callerTs) ? 0 : callerTs)
+        .build();
+  }
+}
