@@ -1,0 +1,56 @@
+package dev.cairn.it.access;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The only routes that a read-only certificate may use. Add one only after checking that its
+/// handler changes no data, lock, setting or schedule.
+final class ReviewedReads {
+  /// CheckTxnStatus and ResolveLock lose their effects; `RolesIT` tests that.
+  static final List<String> STORE =
+      Stream.of(
+              names("grpc.health.v1.Health/", "Check Watch"),
+              names("tikvpb.Tikv/", "BatchCommands GetHealthFeedback GetStoreSafeTS MvccGetByKey"),
+              names(
+                  "tikvpb.Tikv/Kv",
+                  "Get BatchGet BufferBatchGet Scan ScanLock CheckTxnStatus ResolveLock"),
+              names("tikvpb.Tikv/Raw", "Get BatchGet GetKeyTTL Scan BatchScan Checksum"),
+              names("GET /", "status livez ready metrics"))
+          .flatMap(List::stream)
+          .toList();
+
+  static final List<String> BATCH_COMMANDS =
+      names(
+          "",
+          "Get BatchGet BufferBatchGet Scan ScanLock CheckTxnStatus ResolveLock RawGet RawBatchGet RawScan RawBatchScan GetHealthFeedback Empty");
+
+  /// Tso advances the timestamp, and the first load of a keyspace splits Regions at its bounds.
+  /// Every reader needs both.
+  static final List<String> PD =
+      Stream.of(
+              names("grpc.health.v1.Health/", "Check Watch"),
+              names("pdpb.PD/", "Tso IsBootstrapped QueryRegion ScanRegions BatchScanRegions"),
+              names(
+                  "pdpb.PD/Get",
+                  "Members ClusterInfo ClusterConfig Store AllStores MinTS ExternalTimestamp"),
+              names(
+                  "pdpb.PD/Get",
+                  "Region PrevRegion RegionByID Operator GCSafePoint GCSafePointV2 GCState"),
+              names("keyspacepb.Keyspace/", "LoadKeyspace LoadKeyspaceByID LookupKeyspace"),
+              names(
+                  "",
+                  "etcdserverpb.KV/Range etcdserverpb.Cluster/MemberList meta_storagepb.MetaStorage/Get"),
+              names("GET /", "livez ready metrics pd/ping"),
+              names(
+                  "GET /pd/api/v1/",
+                  "ping health version status members leader config/replicate min-resolved-ts min-resolved-ts/1"))
+          .flatMap(List::stream)
+          .toList();
+
+  private ReviewedReads() {}
+
+  private static List<String> names(String prefix, String names) {
+    return Arrays.stream(names.split(" ")).map(name -> prefix + name).toList();
+  }
+}

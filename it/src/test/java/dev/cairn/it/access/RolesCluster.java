@@ -1,0 +1,302 @@
+package dev.cairn.it.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.base.config.ConfigBinder;
+import dev.cairn.base.config.ConfigSource;
+import dev.cairn.base.env.Env;
+import dev.cairn.base.env.SystemEnv;
+import dev.cairn.cli.Main;
+import dev.cairn.cli.terminal.Console;
+import dev.cairn.client.ApiVersion;
+import dev.cairn.client.CairnClient;
+import dev.cairn.it.cluster.Openssl;
+import dev.cairn.it.cluster.Ports;
+import dev.cairn.mvcc.record.StoredKeys;
+import dev.cairn.net.channel.ChannelPool;
+import dev.cairn.net.channel.EventLoops;
+import dev.cairn.net.tls.Tls;
+import dev.cairn.net.tls.TlsConfig;
+import dev.cairn.pd.PdConfig;
+import dev.cairn.pd.PdPeers;
+import dev.cairn.pd.PdServer;
+import dev.cairn.server.StoreServer;
+import dev.cairn.server.config.StoreServerConfig;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import kvproto.kvrpcpb.APIVersion;
+import kvproto.kvrpcpb.Context;
+import kvproto.pdpb.GetRegionRequest;
+import kvproto.pdpb.GetRegionResponse;
+import kvproto.pdpb.PDGrpc;
+import kvproto.pdpb.RequestHeader;
+
+/// Two PD members and an API V2 store with roles, and connections to them under each name. The
+/// keyspaces `one` and `two` have the ids 1 and 2.
+final class RolesCluster implements AutoCloseable {
+  /// Stands for a caller without a certificate.
+  static final String ANONYMOUS = "";
+
+  static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  private static final String ROLES =
+      """
+      [roles]
+      member = "member"
+      admin = "admin"
+      reader = "read-only"
+      one = { read-write = [1] }
+      two = { read-write = [2], read-only = [1] }
+      """;
+
+  final StoreServer store;
+  final String peerAddress = "127.0.0.1:" + Ports.free();
+
+  private final Path home;
+  private final Env env = SystemEnv.create();
+  private final EventLoops eventLoops = EventLoops.open("test-client", 1);
+  private final List<PdServer> pds = new ArrayList<>();
+  private final Map<String, ChannelPool> channels = new HashMap<>();
+  private final Map<String, HttpClient> httpClients = new HashMap<>();
+
+  RolesCluster(Path home) throws IOException, InterruptedException {
+    this.home = home;
+    var openssl = new Openssl(home);
+    for (var name : List.of("member", "admin", "reader", "one", "two", "stranger")) {
+      openssl.issue(name, name);
+    }
+    Files.writeString(home.resolve("roles.toml"), ROLES);
+    var peers = List.of("https://" + peerAddress, "https://127.0.0.1:" + Ports.free());
+    for (int i = 0; i < peers.size(); i++) {
+      var members = "pd0=" + peers.get(0) + ",pd1=" + peers.get(1);
+      var config = pdConfig("pd" + i, new PdPeers(peers.get(i), "", members, ""));
+      pds.add(PdServer.start(env, config));
+    }
+    store = StoreServer.start(env, storeConfig());
+    for (var name : List.of("one", "two")) {
+      var body = "{\"name\": \"" + name + "\"}";
+      var created = http("admin", leader().clientAddress(), "POST /pd/api/v2/keyspaces", body);
+      assertThat(created.statusCode()).as(created.body()).isEqualTo(200);
+      try (var client = client(name, name)) {
+        client.raw().put("raw", name);
+        client.transact(txn -> {
+          txn.put("txn", name);
+          return true;
+        });
+      }
+    }
+    for (int keyspace = 1; keyspace <= 2; keyspace++) {
+      awaitOwnRegion(key('r', keyspace, ""), key('r', keyspace + 1, ""));
+      awaitOwnRegion(key('x', keyspace, ""), key('x', keyspace + 1, ""));
+    }
+  }
+
+  private PdConfig pdConfig(String name, PdPeers peers) {
+    var defaults = PdConfig.of(home.resolve(name), "http://127.0.0.1:0");
+    return new PdConfig(
+            name,
+            defaults.dataDir(),
+            "https://127.0.0.1:0",
+            "",
+            peers,
+            defaults.schedule(),
+            defaults.replication(),
+            defaults.health(),
+            defaults.tsoWindow(),
+            tls("member"))
+        .withRolesPath(file("roles.toml"))
+        .withAuditLogPath(file(name + ".audit"));
+  }
+
+  private StoreServerConfig storeConfig() {
+    var toml =
+        """
+        [server]
+        addr = "127.0.0.1:0"
+        status-addr = "127.0.0.1:0"
+        shutdown-wait = "0s"
+        [storage]
+        api-version = 2
+        enable-ttl = true
+        [raft-engine]
+        target-file-size = "1MiB"
+        [security]
+        ca-path = 'HOME/ca.pem'
+        cert-path = 'HOME/member.pem'
+        key-path = 'HOME/member.key'
+        roles-path = 'HOME/roles.toml'
+        audit-log-path = 'HOME/store.audit'
+        """
+            .replace("HOME", home.toString());
+    return ConfigBinder.bind(StoreServerConfig.DEFAULT, ConfigSource.toml("store.toml", toml))
+        .withDataDir(home.resolve("store"))
+        .withPdEndpoints(pds.stream().map(PdServer::clientAddress).toList());
+  }
+
+  private void awaitOwnRegion(ByteString start, ByteString end) {
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> {
+          var found = region(start);
+          return found.hasLeader()
+              && found.getRegion().getStartKey().equals(stored(start))
+              && found.getRegion().getEndKey().equals(stored(end));
+        });
+  }
+
+  String file(String name) {
+    return home.resolve(name).toString();
+  }
+
+  private TlsConfig tls(String name) {
+    return name.equals(ANONYMOUS)
+        ? new TlsConfig(file("ca.pem"), "", "", List.of())
+        : new TlsConfig(file("ca.pem"), file(name + ".pem"), file(name + ".key"), List.of());
+  }
+
+  PdServer leader() {
+    return pds.stream().filter(PdServer::leads).findAny().orElseThrow();
+  }
+
+  PdServer follower() {
+    return pds.stream().filter(pd -> !pd.leads()).findAny().orElseThrow();
+  }
+
+  List<String> auditLines(PdServer pd) throws IOException {
+    return Files.readAllLines(home.resolve("pd" + pds.indexOf(pd) + ".audit"));
+  }
+
+  List<String> storeAuditLines() throws IOException {
+    return Files.readAllLines(home.resolve("store.audit"));
+  }
+
+  synchronized Channel channel(String name, String address) {
+    return channels
+        .computeIfAbsent(
+            name,
+            _ ->
+                new ChannelPool(
+                    eventLoops, env.loops(), ChannelPool.Config.DEFAULT.with(Tls.once(tls(name)))))
+        .channel(address);
+  }
+
+  /// A channel to the store. If `forwarded`, the store relays each call to itself as a member.
+  Channel storeChannel(String name, boolean forwarded) {
+    var address = store.address().toString();
+    var channel = channel(name, address);
+    return forwarded ? withHeader(channel, "tikv-forwarded-host", address) : channel;
+  }
+
+  /// A channel to the PD leader. If `forwarded`, it leads through the follower.
+  Channel pdChannel(String name, boolean forwarded) {
+    var leader = leader().clientAddress();
+    return forwarded
+        ? withHeader(
+            channel(name, follower().clientAddress()), "pd-forwarded-host", "https://" + leader)
+        : channel(name, leader);
+  }
+
+  private static Channel withHeader(Channel channel, String name, String value) {
+    var headers = new Metadata();
+    headers.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value);
+    return ClientInterceptors.intercept(
+        channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+  }
+
+  /// Sends a request for a route such as `GET /ready`.
+  HttpResponse<String> http(String name, String address, String route, String body)
+      throws IOException, InterruptedException {
+    var parts = route.split(" ", 2);
+    var request =
+        HttpRequest.newBuilder(URI.create("https://" + address + parts[1]))
+            .method(parts[0], HttpRequest.BodyPublishers.ofString(body))
+            .header("Content-Type", "application/json")
+            .timeout(TIMEOUT);
+    return httpClients
+        .computeIfAbsent(
+            name,
+            _ ->
+                HttpClient.newBuilder()
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .sslContext(Tls.once(tls(name)).forHttp())
+                    .build())
+        .send(request.build(), HttpResponse.BodyHandlers.ofString());
+  }
+
+  CairnClient client(String name, String keyspace) {
+    return CairnClient.builder(leader().clientAddress())
+        .tls(home.resolve("ca.pem"), home.resolve(name + ".pem"), home.resolve(name + ".key"))
+        .apiVersion(ApiVersion.V2)
+        .keyspace(keyspace)
+        .connect();
+  }
+
+  /// Runs the `cairn` command and returns its exit status, a space and its output.
+  String cairn(String name, String... arguments) {
+    var line = new ArrayList<>(List.of(arguments));
+    line.addAll(List.of("--pd", leader().clientAddress(), "--ca-path", file("ca.pem")));
+    line.addAll(List.of("--cert-path", file(name + ".pem"), "--key-path", file(name + ".key")));
+    var output = new StringWriter();
+    var writer = new PrintWriter(output, true);
+    return Main.run(new Console(writer, writer), line.toArray(String[]::new)) + " " + output;
+  }
+
+  RequestHeader pdHeader() {
+    return RequestHeader.newBuilder().setClusterId(leader().clusterId()).build();
+  }
+
+  /// An API V2 key; `mode` is `r` or `x`.
+  static ByteString key(char mode, int keyspace, String rest) {
+    return ByteString.copyFrom(new byte[] {(byte) mode, 0, 0, (byte) keyspace})
+        .concat(ByteString.copyFromUtf8(rest));
+  }
+
+  private static ByteString stored(ByteString key) {
+    return ByteString.copyFrom(StoredKeys.of(key.toByteArray()).bytes());
+  }
+
+  private GetRegionResponse region(ByteString key) {
+    return PDGrpc.newBlockingStub(pdChannel("admin", false))
+        .getRegion(
+            GetRegionRequest.newBuilder().setHeader(pdHeader()).setRegionKey(stored(key)).build());
+  }
+
+  /// The context for the Region of `key`. It always claims keyspace 1.
+  Context context(ByteString key) {
+    var found = region(key);
+    return Context.newBuilder()
+        .setApiVersion(APIVersion.V2)
+        .setKeyspaceId(1)
+        .setRegionId(found.getRegion().getId())
+        .setRegionEpoch(found.getRegion().getRegionEpoch())
+        .setPeer(found.getLeader())
+        .build();
+  }
+
+  @Override
+  public void close() {
+    httpClients.values().forEach(HttpClient::shutdownNow);
+    channels.values().forEach(ChannelPool::close);
+    eventLoops.close();
+    store.close();
+    pds.forEach(PdServer::close);
+  }
+}

@@ -1,0 +1,368 @@
+package dev.cairn.it.access;
+
+import static dev.cairn.it.access.RolesCluster.ANONYMOUS;
+import static dev.cairn.it.access.RolesCluster.key;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import dev.cairn.client.CairnClient;
+import dev.cairn.pd.PdServer;
+import io.grpc.Channel;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import kvproto.kvrpcpb.CheckTxnStatusRequest;
+import kvproto.kvrpcpb.CommitRequest;
+import kvproto.kvrpcpb.Mutation;
+import kvproto.kvrpcpb.MvccGetByKeyRequest;
+import kvproto.kvrpcpb.MvccInfo;
+import kvproto.kvrpcpb.PrewriteRequest;
+import kvproto.kvrpcpb.RawGetRequest;
+import kvproto.kvrpcpb.RawPutRequest;
+import kvproto.kvrpcpb.RawPutResponse;
+import kvproto.kvrpcpb.ResolveLockRequest;
+import kvproto.tikvpb.BatchCommandsRequest.Request;
+import kvproto.tikvpb.TikvGrpc;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Tests what each role may do on a running cluster, directly, in batches and through forwarding.
+@Tag("full")
+final class RolesIT {
+  private static final String DENIED = "permission denied for";
+  private static final ByteString VALUE = ByteString.copyFromUtf8("secret-value");
+
+  @TempDir private static Path home;
+  private static RolesCluster cluster;
+
+  @BeforeAll
+  static void start() throws IOException, InterruptedException {
+    cluster = new RolesCluster(home);
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  /// The routes that do not deny `name`. Paths of single readiness checks are left out.
+  private static Set<String> permitted(String name, List<String> routes, Channel grpc, String http)
+      throws IOException, InterruptedException {
+    var permitted = new TreeSet<String>();
+    for (var route : routes) {
+      var outcome =
+          route.contains(" ")
+              ? cluster.http(name, http, route, "").body()
+              : Calls.sendEmpty(grpc, route);
+      if (!outcome.contains(DENIED) && !route.startsWith("GET /ready/")) {
+        permitted.add(route);
+      }
+    }
+    return permitted;
+  }
+
+  /// The leader's routes, with a value for each path parameter. HEAD has the permission of GET, and
+  /// no response body to tell a denial by.
+  private static List<String> pdRoutes() {
+    return cluster.leader().routes().stream()
+        .filter(route -> route.matches("(GET|POST|PUT|PATCH|DELETE) .*"))
+        .map(route -> route.replaceAll(":\\w+|\\*", "1").replaceFirst("^\\w+ /(\\w+\\.)", "$1"))
+        .distinct()
+        .toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReadOnlyCertificateIsDeniedEveryStoreRouteButTheReviewedReads(boolean forwarded)
+      throws Exception {
+    var routes = cluster.store.routes();
+    assertThat(routes).contains("tikvpb.Tikv/Raft", "backup.Backup/backup", "POST /config");
+    var status = cluster.store.statusAddress().toString();
+    assertThat(permitted("reader", routes, cluster.storeChannel("reader", forwarded), status))
+        .containsExactlyInAnyOrderElementsOf(ReviewedReads.STORE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReadOnlyCertificateIsDeniedEveryPdRouteButTheReviewedReads(boolean forwarded)
+      throws Exception {
+    var routes = pdRoutes();
+    assertThat(routes)
+        .contains("pdpb.PD/PutStore", "etcdserverpb.KV/Put", "DELETE /pd/api/v1/store/1");
+    var http = (forwarded ? cluster.follower() : cluster.leader()).clientAddress();
+    assertThat(permitted("reader", routes, cluster.pdChannel("reader", forwarded), http))
+        .containsExactlyInAnyOrderElementsOf(ReviewedReads.PD);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReadOnlyCertificateIsDeniedEveryBatchCommandButTheReviewedReads(boolean forwarded) {
+    var fields = Request.getDescriptor().getFields();
+    var commands =
+        fields.stream()
+            .map(field -> (Message) Request.getDefaultInstance().getField(field))
+            .toList();
+    var responses = Calls.batch(cluster.storeChannel("reader", forwarded), commands);
+    assertThat(responses).hasSameSizeAs(fields);
+    var permitted = new ArrayList<String>();
+    for (int i = 0; i < fields.size(); i++) {
+      // A denied BroadcastTxnStatus, which does nothing anyway, has no field for an error.
+      if (!responses.get(i).toString().contains(DENIED)
+          && !responses.get(i).hasBroadcastTxnStatus()) {
+        permitted.add(fields.get(i).getName());
+      }
+    }
+    assertThat(permitted).containsExactlyInAnyOrderElementsOf(ReviewedReads.BATCH_COMMANDS);
+  }
+
+  @Test
+  void aNameWithoutARoleMayOnlyProbe() throws Exception {
+    var status = cluster.store.statusAddress().toString();
+    assertThat(
+            permitted(
+                "stranger",
+                cluster.store.routes(),
+                cluster.storeChannel("stranger", false),
+                status))
+        .containsExactlyInAnyOrder("GET /status", "GET /livez", "GET /ready");
+    var pd = cluster.leader().clientAddress();
+    assertThat(permitted("stranger", pdRoutes(), cluster.pdChannel("stranger", false), pd))
+        .containsExactlyInAnyOrder("GET /livez", "GET /ready");
+  }
+
+  @Test
+  void onlyProbesWorkWithoutACertificate() throws Exception {
+    var status = cluster.store.statusAddress().toString();
+    for (var address :
+        List.of(cluster.leader().clientAddress(), cluster.follower().clientAddress(), status)) {
+      assertThat(cluster.http(ANONYMOUS, address, "GET /livez", "").statusCode()).isEqualTo(200);
+      assertThat(cluster.http(ANONYMOUS, address, "GET /ready", "").statusCode()).isIn(200, 503);
+      for (var route : List.of("GET /metrics", "POST /livez", "GET /pd/api/v1/members")) {
+        assertThat(cluster.http(ANONYMOUS, address, route, "").statusCode()).isEqualTo(403);
+      }
+    }
+    assertThat(Calls.sendEmpty(cluster.pdChannel(ANONYMOUS, true), "pdpb.PD/GetMembers"))
+        .isEqualTo("UNAUTHENTICATED PD requires a client certificate");
+    var client = CairnClient.builder(cluster.leader().clientAddress()).tls(home.resolve("ca.pem"));
+    assertThatThrownBy(client.connectTimeout(Duration.ofSeconds(2))::connect)
+        .hasMessageContaining("certificate");
+  }
+
+  @Test
+  void anAdminCannotActAsAMember() {
+    var peerPort = cluster.channel("admin", cluster.peerAddress);
+    for (var method : List.of("tikvpb.Tikv/BatchRaft", "tikvpb.Tikv/Snapshot")) {
+      assertThat(Calls.sendEmpty(peerPort, method)).contains(DENIED, "member role");
+      assertThat(Calls.sendEmpty(cluster.storeChannel("admin", true), method)).contains(DENIED);
+    }
+    assertThat(Calls.sendEmpty(peerPort, "pdpb.PD/GetMembers")).contains(DENIED);
+    assertThat(Calls.sendEmpty(cluster.pdChannel("admin", true), "pdpb.PD/PutStore"))
+        .contains(DENIED);
+  }
+
+  private static RawPutRequest put(int keyspace, String name) {
+    var key = key('r', keyspace, name);
+    return RawPutRequest.newBuilder()
+        .setContext(cluster.context(key))
+        .setKey(key)
+        .setValue(VALUE)
+        .build();
+  }
+
+  private static RawGetRequest get(int keyspace, String name) {
+    var key = key('r', keyspace, name);
+    return RawGetRequest.newBuilder().setContext(cluster.context(key)).setKey(key).build();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDeniedCommandDoesNotRunAndLeavesItsBatchIntact(boolean forwarded) {
+    var name = "batch-" + forwarded;
+    var channel = cluster.storeChannel("one", forwarded);
+    var responses = Calls.batch(channel, List.of(put(2, name), put(1, name), get(2, "raw")));
+    assertThat(responses.get(0).getRawPut().getError()).contains(DENIED);
+    assertThat(responses.get(1).getRawPut()).isEqualTo(RawPutResponse.getDefaultInstance());
+    assertThat(responses.get(2).getRawGet().getError()).contains(DENIED);
+    assertThat(Calls.unary(channel, put(2, name)).toString()).contains(DENIED);
+
+    var store = TikvGrpc.newBlockingStub(cluster.storeChannel("two", forwarded));
+    assertThat(store.rawGet(get(1, name)).getValue()).isEqualTo(VALUE);
+    assertThat(store.rawGet(get(2, name)).getNotFound()).isTrue();
+    assertThat(store.rawPut(put(1, name)).getError()).contains(DENIED);
+  }
+
+  private static long timestamp() {
+    try (var client = cluster.client("one", "one");
+        var txn = client.txn().begin()) {
+      return txn.startTimestamp();
+    }
+  }
+
+  /// Leaves a lock that has already expired, and returns its start ts.
+  private static long lock(ByteString key) {
+    long startTs = timestamp();
+    var prewrite =
+        PrewriteRequest.newBuilder()
+            .setContext(cluster.context(key))
+            .addMutations(Mutation.newBuilder().setKey(key).setValue(VALUE))
+            .setPrimaryLock(key)
+            .setStartVersion(startTs)
+            .setMinCommitTs(startTs + 1)
+            .setLockTtl(1);
+    assertThat(Calls.unary(cluster.storeChannel("admin", false), prewrite.build()).toString())
+        .doesNotContain("error");
+    return startTs;
+  }
+
+  private static MvccInfo versions(ByteString key) {
+    return TikvGrpc.newBlockingStub(cluster.storeChannel("admin", false))
+        .mvccGetByKey(
+            MvccGetByKeyRequest.newBuilder().setContext(cluster.context(key)).setKey(key).build())
+        .getInfo();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReaderLearnsTheStatusOfATransactionButCannotEndIt(boolean forwarded) {
+    var key = key('x', 1, "locked-" + forwarded);
+    long startTs = lock(key);
+    long now = timestamp();
+    var before = versions(key);
+    var context = cluster.context(key);
+    var check =
+        CheckTxnStatusRequest.newBuilder()
+            .setContext(context)
+            .setPrimaryKey(key)
+            .setLockTs(startTs)
+            .setCallerStartTs(now)
+            .setCurrentTs(Long.MAX_VALUE)
+            .setRollbackIfNotExist(true)
+            .build();
+    var rollback =
+        ResolveLockRequest.newBuilder().setContext(context).setStartVersion(startTs).build();
+    var commit = rollback.toBuilder().setCommitVersion(now).addKeys(key).build();
+    var attempts = List.of(check, check.toBuilder().setLockTs(now).build(), rollback, commit);
+    for (var name : List.of("reader", "two")) {
+      var channel = cluster.storeChannel(name, forwarded);
+      attempts.forEach(request -> Calls.unary(channel, request));
+      var status = Calls.batch(channel, attempts).getFirst().getCheckTxnStatus();
+      assertThat(status.getLockInfo().getLockVersion()).isEqualTo(startTs);
+      assertThat(status.getLockInfo().getMinCommitTs()).isEqualTo(startTs + 1);
+      assertThat(versions(key)).isEqualTo(before);
+    }
+    // The request without keys works for the keyspace's own writer.
+    Calls.unary(cluster.storeChannel("one", forwarded), rollback);
+    assertThat(versions(key).hasLock()).isFalse();
+  }
+
+  @Test
+  void aReadOnlyClientReadsPastACommittedTransactionsLock() {
+    var primary = key('x', 2, "primary");
+    var secondary = key('x', 2, "secondary");
+    long startTs = lock(primary);
+    var context = cluster.context(primary);
+    var writer = cluster.storeChannel("two", false);
+    var mutation = Mutation.newBuilder().setKey(secondary).setValue(VALUE);
+    Calls.unary(
+        writer,
+        PrewriteRequest.newBuilder()
+            .setContext(context)
+            .addMutations(mutation)
+            .setPrimaryLock(primary)
+            .setStartVersion(startTs)
+            .build());
+    Calls.unary(
+        writer,
+        CommitRequest.newBuilder()
+            .setContext(context)
+            .addKeys(primary)
+            .setStartVersion(startTs)
+            .setCommitVersion(timestamp())
+            .build());
+    try (var client = cluster.client("reader", "two");
+        var txn = client.txn().begin()) {
+      assertThat(txn.get("secondary")).hasValue(VALUE.toStringUtf8());
+      assertThat(client.raw().get("raw")).hasValue("two");
+      assertThatThrownBy(() -> client.raw().put("raw", "changed")).hasMessageContaining(DENIED);
+      txn.put("txn", "changed");
+      assertThatThrownBy(txn::commit).hasMessageContaining(DENIED);
+    }
+    assertThat(versions(secondary).hasLock()).isTrue();
+  }
+
+  @Test
+  void aClientIsConfinedToItsKeyspaces() {
+    try (var own = cluster.client("one", "one");
+        var other = cluster.client("one", "two")) {
+      own.transact(txn -> {
+        txn.put("copy", txn.getForUpdate("txn").orElseThrow());
+        return true;
+      });
+      assertThat(own.raw().batchGet("raw")).containsEntry("raw", "one");
+      assertThatThrownBy(() -> other.raw().get("raw")).hasMessageContaining(DENIED);
+      assertThatThrownBy(() -> other.transact(txn -> txn.get("txn"))).hasMessageContaining(DENIED);
+    }
+  }
+
+  @Test
+  void anAdminRunsCtlAndBackupAndIsAudited() throws Exception {
+    assertThat(cluster.cairn("admin", "ctl", "store")).startsWith("0 ");
+    assertThat(cluster.cairn("one", "ctl", "store")).doesNotStartWith("0 ").contains(DENIED);
+    assertThat(
+            cluster.cairn("admin", "ctl", "config", "set", "--store", "all", "log.level", "warn"))
+        .startsWith("0 ");
+    assertThat(
+            cluster.cairn(
+                "admin", "backup", "full", "--storage", "local://" + cluster.file("backup")))
+        .startsWith("0 ");
+    Calls.unary(cluster.storeChannel("two", false), put(1, "audited"));
+    await()
+        .atMost(RolesCluster.TIMEOUT)
+        .untilAsserted(() ->
+            assertThat(cluster.storeAuditLines())
+                .anyMatch(line -> line.matches(auditLine("admin", "POST /config", "200")))
+                .anyMatch(line -> line.matches(auditLine("admin", "backup.Backup/backup", "OK")))
+                .anyMatch(line -> line.matches(auditLine("two", "tikvpb.Tikv/RawPut", "denied")))
+                .noneMatch(
+                    line -> line.contains(VALUE.toStringUtf8()) || line.contains("audited")));
+  }
+
+  @Test
+  void aPdFollowerAuditsForwardedActionsUnderTheCallersName() throws Exception {
+    PdServer follower = cluster.follower();
+    var created =
+        cluster.http(
+            "admin",
+            follower.clientAddress(),
+            "POST /pd/api/v2/keyspaces",
+            "{\"name\": \"three\"}");
+    assertThat(created.statusCode()).isEqualTo(200);
+    Calls.sendEmpty(cluster.pdChannel("admin", true), "etcdserverpb.KV/Put");
+    await()
+        .atMost(RolesCluster.TIMEOUT)
+        .untilAsserted(() ->
+            assertThat(cluster.auditLines(follower))
+                .anyMatch(
+                    line -> line.matches(auditLine("admin", "POST /pd/api/v2/keyspaces", "200")))
+                .anyMatch(line ->
+                    line.matches(auditLine("admin", "etcdserverpb.KV/Put", "INVALID_ARGUMENT"))));
+  }
+
+  private static String auditLine(String name, String route, String result) {
+    return "\\{'time':'.+Z','name':'%s','peer':'127.0.0.1:\\d+','route':'%s','result':'%s'}"
+        .formatted(name, route, result)
+        .replace('\'', '"');
+  }
+}
