@@ -48,6 +48,8 @@ import kvproto.pdpb.GetRegionRequest;
 import kvproto.pdpb.GetRegionResponse;
 import kvproto.pdpb.PDGrpc;
 import kvproto.pdpb.RequestHeader;
+import org.tikv.common.TiConfiguration;
+import org.tikv.common.TiSession;
 
 /// Two PD members and an API V2 store with roles, and connections to them under each name. The
 /// keyspaces `one` and `two` have the ids 1 and 2.
@@ -63,7 +65,7 @@ final class RolesCluster implements AutoCloseable {
       member = "member"
       admin = "admin"
       reader = "read-only"
-      one = { read-write = [1] }
+      one = { read-write = [0, 1] }
       two = { read-write = [2], read-only = [1] }
       """;
 
@@ -107,6 +109,12 @@ final class RolesCluster implements AutoCloseable {
       awaitOwnRegion(key('r', keyspace, ""), key('r', keyspace + 1, ""));
       awaitOwnRegion(key('x', keyspace, ""), key('x', keyspace + 1, ""));
     }
+  }
+
+  /// Starts a standalone PD with mutual TLS and no roles.
+  PdServer startPdWithoutRoles() {
+    return PdServer.start(
+        env, pdConfig("plain", PdPeers.NONE).withAuditLogPath("").withRolesPath(""));
   }
 
   private PdConfig pdConfig(String name, PdPeers peers) {
@@ -247,6 +255,21 @@ final class RolesCluster implements AutoCloseable {
         .apiVersion(ApiVersion.V2)
         .keyspace(keyspace)
         .connect();
+  }
+
+  /// A session of client-java, which uses the default keyspace.
+  TiSession officialClient(String name) {
+    var config = TiConfiguration.createRawDefault(leader().clientAddress());
+    config.setApiVersion(TiConfiguration.ApiVersion.V2);
+    config.setWarmUpEnable(false);
+    config.setTimeout(TIMEOUT.toMillis());
+    config.setRawKVReadTimeoutInMS((int) TIMEOUT.toMillis());
+    config.setRawKVWriteTimeoutInMS((int) TIMEOUT.toMillis());
+    config.setTlsEnable(true);
+    config.setTrustCertCollectionFile(file("ca.pem"));
+    config.setKeyCertChainFile(file(name + ".pem"));
+    config.setKeyFile(file(name + ".key"));
+    return TiSession.create(config);
   }
 
   /// Runs the `cairn` command and returns its exit status, a space and its output.

@@ -161,6 +161,36 @@ final class RolesIT {
   }
 
   @Test
+  void withoutRolesPdNeedsACertificateForEverythingButProbes() throws Exception {
+    try (var pd = cluster.startPdWithoutRoles()) {
+      var address = pd.clientAddress();
+      assertThat(cluster.http(ANONYMOUS, address, "GET /livez", "").statusCode()).isEqualTo(200);
+      assertThat(Calls.sendEmpty(cluster.channel(ANONYMOUS, address), "etcdserverpb.KV/Put"))
+          .startsWith("UNAUTHENTICATED");
+      var create = "POST /pd/api/v2/keyspaces";
+      assertThat(cluster.http(ANONYMOUS, address, create, "{\"name\": \"a\"}").statusCode())
+          .isEqualTo(403);
+      assertThat(cluster.http("stranger", address, create, "{\"name\": \"a\"}").statusCode())
+          .isEqualTo(200);
+    }
+  }
+
+  @Test
+  void theOfficialClientWorksWithinItsRole() throws Exception {
+    var key = org.tikv.shade.com.google.protobuf.ByteString.copyFromUtf8("official");
+    try (var session = cluster.officialClient("one");
+        var raw = session.createRawClient()) {
+      raw.put(key, key);
+      assertThat(raw.scan(key, 10)).hasSize(1);
+    }
+    try (var session = cluster.officialClient("reader");
+        var raw = session.createRawClient()) {
+      assertThatThrownBy(() -> raw.delete(key)).hasMessageContaining(DENIED);
+      assertThat(raw.get(key)).hasValue(key);
+    }
+  }
+
+  @Test
   void anAdminCannotActAsAMember() {
     var peerPort = cluster.channel("admin", cluster.peerAddress);
     for (var method : List.of("tikvpb.Tikv/BatchRaft", "tikvpb.Tikv/Snapshot")) {
