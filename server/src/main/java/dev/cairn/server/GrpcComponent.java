@@ -45,7 +45,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Owns a store's gRPC port and the services, read pool and request tracing behind it.
@@ -137,8 +136,11 @@ final class GrpcComponent implements AutoCloseable {
   }
 
   private static Optional<Region> ledRegion(StartupGate gate, long id) {
-    return Stream.ofNullable(gate.store())
-        .flatMap(store -> store.leaderRegions().stream())
+    var store = gate.store();
+    if (store == null) {
+      return Optional.empty();
+    }
+    return store.leaderRegions().stream()
         .map(RegionView::region)
         .filter(region -> region.id() == id)
         .findAny();

@@ -421,7 +421,8 @@ public final class StoreServer implements AutoCloseable {
 
   /// The registered routes: full gRPC method names, and the status port's HTTP methods and paths.
   public List<String> routes() {
-    var statusRoutes = Stream.ofNullable(status).flatMap(StatusComponent::routes);
+    var statusPort = status;
+    Stream<String> statusRoutes = statusPort == null ? Stream.empty() : statusPort.routes();
     return Stream.concat(running().grpc.methods().stream(), statusRoutes).toList();
   }
 

@@ -258,13 +258,13 @@ final class RolesCluster implements AutoCloseable {
   }
 
   /// A session of client-java, which uses the default keyspace.
-  TiSession officialClient(String name) {
+  TiSession officialClient(String name, Duration writeTimeout) {
     var config = TiConfiguration.createRawDefault(leader().clientAddress());
     config.setApiVersion(TiConfiguration.ApiVersion.V2);
     config.setWarmUpEnable(false);
     config.setTimeout(TIMEOUT.toMillis());
     config.setRawKVReadTimeoutInMS((int) TIMEOUT.toMillis());
-    config.setRawKVWriteTimeoutInMS((int) TIMEOUT.toMillis());
+    config.setRawKVWriteTimeoutInMS((int) writeTimeout.toMillis());
     config.setTlsEnable(true);
     config.setTrustCertCollectionFile(file("ca.pem"));
     config.setKeyCertChainFile(file(name + ".pem"));

@@ -10,6 +10,7 @@ import dev.cairn.net.tls.TlsConfig;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,7 +97,9 @@ final class AccessControlTest {
     var wildcard = new InetSocketAddress(0);
     assertThat(PlaintextWarning.isExposed(wildcard, Tls.NONE)).isTrue();
     assertThat(PlaintextWarning.isExposed(wildcard, Tls.once(mutual))).isFalse();
-    assertThat(PlaintextWarning.isExposed(new InetSocketAddress("127.0.0.1", 0), Tls.NONE))
+    assertThat(
+            PlaintextWarning.isExposed(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), Tls.NONE))
         .isFalse();
   }
 }

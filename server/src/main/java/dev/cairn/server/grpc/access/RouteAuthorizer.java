@@ -66,7 +66,7 @@ public record RouteAuthorizer(AccessControl access) implements ServerInterceptor
         super.onCancel();
       }
 
-      /// Follows a close that did not pass through this interceptor, as after an exception.
+      // Follows a close that did not pass through this interceptor, as after an exception.
       @Override
       public void onComplete() {
         onEnd.accept(Status.Code.UNKNOWN);
