@@ -250,12 +250,10 @@ public final class TxnScheduler {
         var txn = new MvccTxn(reader, concurrencyManager, lockGuard, new RegionMemoryState(view));
         R response = runCommand(txn);
         var viewError = view.confirm();
-        var blockingLock = txn.blockingLock();
-        long timeout = waitDeadlineNanos - clock.monotonicNanos();
         if (viewError != null) {
           reject(viewError);
-        } else if (blockingLock != null && timeout > 0) {
-          waitForLock(blockingLock, Duration.ofNanos(timeout), response);
+        } else if (txn.mutations().isEmpty() && shouldWait(txn)) {
+          waitForLock(txn.waits(), response);
         } else if (txn.mutations().isEmpty()
             && pessimisticLocks.tryUpdate(view, txn.changedLockKeys(), txn.pessimisticLocks())) {
           finish(new TxnOutcome.Completed<>(response), txn.releasedKeys());
@@ -295,7 +293,8 @@ public final class TxnScheduler {
     }
 
     private void write(RegionView view, MvccTxn txn, R response) {
-      boolean isPipelined = command.canBePipelined() && pessimisticLocks.isPipelined(view);
+      boolean isPipelined =
+          command.canBePipelined() && txn.waits().isEmpty() && pessimisticLocks.isPipelined(view);
       var guardedContext = context.restingOn(view);
       kv.write(
           isPipelined ? guardedContext.unobserved() : guardedContext,
@@ -323,16 +322,25 @@ public final class TxnScheduler {
         reject(error);
       } else {
         var _ = pessimisticLocks.tryUpdate(view, txn.changedLockKeys(), Map.of());
-        finish(new TxnOutcome.Completed<>(response), txn.releasedKeys());
+        if (shouldWait(txn)) {
+          // The write has made a shared lock shrink-only.
+          waitForLock(txn.waits(), response);
+        } else {
+          finish(new TxnOutcome.Completed<>(response), txn.releasedKeys());
+        }
       }
+    }
+
+    private boolean shouldWait(MvccTxn txn) {
+      return !txn.waits().isEmpty() && waitDeadlineNanos - clock.monotonicNanos() > 0;
     }
 
     /// Registers the waiter before releasing the latches, so that it cannot miss the lock's
     /// release.
-    private void waitForLock(WaiterManager.Edge blockingLock, Duration timeout, R lockedResponse) {
+    private void waitForLock(List<WaiterManager.Edge> waits, R lockedResponse) {
       waiterManager.await(
-          blockingLock,
-          timeout,
+          waits,
+          Duration.ofNanos(Math.max(1, waitDeadlineNanos - clock.monotonicNanos())),
           () -> {
             recordLockWaitEnd();
             reacquireLatches();

@@ -51,6 +51,15 @@ final class FlashbackTest {
   }
 
   @Test
+  void allHoldersOfASharedLockAreRolledBack() {
+    var prewritten = region.txn(12).shares("a").keepShared("a").prewrites();
+    region.txn(14).shares("a");
+    flashBack(20, 21);
+    assertThat(region.lockOn("a")).isNull();
+    assertThat(prewritten.commit(25)).isEqualTo("no lock on a");
+  }
+
+  @Test
   void runningTransactionsAreRolledBack() {
     region.txn(5).prewrites("a", "1").commitsAt(6);
     var late = region.txn(12).prewrites("a", LONG, "b", "2");

@@ -39,6 +39,9 @@ final class KeyErrorText {
     if (error.hasPrimaryMismatch()) {
       return "primary is " + text(error.getPrimaryMismatch().getLockInfo().getPrimaryLock());
     }
+    if (error.hasSharedLockLost()) {
+      return "shared lock lost on " + text(error.getSharedLockLost().getKey());
+    }
     if (error.hasDeadlock()) {
       var cycle = new StringBuilder("deadlock");
       error
@@ -51,7 +54,10 @@ final class KeyErrorText {
   }
 
   static String locked(LockInfo lock) {
-    return "locked by " + lock.getLockVersion();
+    return lock.getSharedLockInfosCount() == 0
+        ? "locked by " + lock.getLockVersion()
+        : "shared by "
+            + lock.getSharedLockInfosList().stream().map(LockInfo::getLockVersion).toList();
   }
 
   static String text(ByteString bytes) {

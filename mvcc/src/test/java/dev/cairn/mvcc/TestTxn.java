@@ -314,6 +314,34 @@ final class TestTxn {
     return region.send(new AcquirePessimisticLock(lock.build()));
   }
 
+  /// Requests shared locks. The primary key defaults to one that no test locks.
+  PendingResponse<PessimisticLockResponse> lockShared(long waitMillis, String... keys) {
+    if (request.getPrimaryLock().isEmpty()) {
+      primary("primary of " + startTs);
+    }
+    return lockForUpdate(
+        lock ->
+            lock.setWaitTimeout(waitMillis)
+                .getMutationsBuilderList()
+                .forEach(mutation -> mutation.setOp(Op.SharedPessimisticLock)),
+        keys);
+  }
+
+  /// Does not wait.
+  String shareError(String... keys) {
+    return describe(lockShared(-1, keys).get().getErrorsList());
+  }
+
+  TestTxn shares(String... keys) {
+    assertThat(shareError(keys)).isEmpty();
+    return this;
+  }
+
+  /// Adds a key that already has the transaction's shared lock to the next prewrite.
+  TestTxn keepShared(String key) {
+    return write(Op.SharedLock, key, "").withAction(PessimisticAction.DO_PESSIMISTIC_CHECK);
+  }
+
   private ByteString primaryKey() {
     return request.getPrimaryLock();
   }

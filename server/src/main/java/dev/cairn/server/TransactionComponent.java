@@ -3,6 +3,8 @@ package dev.cairn.server;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
+import dev.cairn.base.format.FormatGate;
+import dev.cairn.base.format.FormatLevel;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.PutListener;
@@ -33,6 +35,7 @@ final class TransactionComponent implements AutoCloseable {
   private final DeadlockDetector detector;
   private final TxnHandlers.Dependencies dependencies;
   private final Teardown teardown;
+  private volatile FormatGate formatGate = () -> FormatLevel.LEVEL_1;
 
   /// Attaches the key indexes to `engine` and starts the scheduler.
   ///
@@ -77,7 +80,9 @@ final class TransactionComponent implements AutoCloseable {
                   pd::timestamp));
       detectorClient.attach(transactions);
       var maxTsLimit = new MaxTsLimit(env.clock(), pd::timestamp);
-      dependencies = new TxnHandlers.Dependencies(transactions, locks, pool, maxTsLimit);
+      dependencies =
+          new TxnHandlers.Dependencies(
+              transactions, locks, pool, maxTsLimit, () -> formatGate.active());
       teardown = opened.transfer();
     }
   }
@@ -94,6 +99,11 @@ final class TransactionComponent implements AutoCloseable {
   /// Creates the task that indexes the write records already in `engine` at start.
   LatestWriteCacheLoader newIndexLoader(Engine engine, Loop loop) {
     return new LatestWriteCacheLoader(engine, writeRecordListener(newest), newest, loop);
+  }
+
+  /// Sets the store's format gate. Until then, only the formats of level 1 are written.
+  void attach(FormatGate gate) {
+    formatGate = gate;
   }
 
   TxnScheduler transactions() {

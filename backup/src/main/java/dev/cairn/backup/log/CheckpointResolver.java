@@ -91,7 +91,9 @@ final class CheckpointResolver {
     try (var cursor = view.reads().cursor(ColumnFamily.LOCK, range)) {
       for (boolean more = cursor.seekToFirst(); more; more = cursor.next()) {
         if (classifier.hasTxnShape(ColumnFamily.LOCK, cursor.key())) {
-          ts = limit(ts, Lock.decode(Key.of(cursor.key()), cursor.value()));
+          for (var holder : Lock.decode(Key.of(cursor.key()), cursor.value()).holders()) {
+            ts = limit(ts, holder);
+          }
         }
       }
     }

@@ -9,8 +9,8 @@ public record FormatLevel(int number) implements Comparable<FormatLevel> {
   /// The formats of the first release, which announces no level.
   public static final FormatLevel LEVEL_1 = new FormatLevel(1);
 
-  /// Adds the GC safe point to Raft write commands, a store's local keys and snapshots, and
-  /// keyspace-level GC to PD.
+  /// Adds the GC safe point to Raft write commands, a store's local keys and snapshots,
+  /// keyspace-level GC to PD, and shared locks to the `lock` column family.
   public static final FormatLevel LEVEL_2 = new FormatLevel(2);
 
   /// The highest level that this binary can read and write.

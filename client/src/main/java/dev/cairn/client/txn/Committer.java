@@ -31,7 +31,6 @@ import kvproto.kvrpcpb.CommitResponse;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.LockInfo;
-import kvproto.kvrpcpb.Op;
 import kvproto.kvrpcpb.PrewriteRequest;
 import kvproto.kvrpcpb.PrewriteRequest.PessimisticAction;
 import kvproto.kvrpcpb.PrewriteResponse;
@@ -356,8 +355,10 @@ final class Committer {
       }
     }
     for (var error : response.getErrorsList()) {
-      if (mustYield(error.getLocked(), resolver.resolve(error.getLocked(), 0, deadline))) {
-        return fail(error);
+      for (var lock : LockResolver.holders(error.getLocked())) {
+        if (mustYield(lock, resolver.resolve(lock, 0, deadline))) {
+          return fail(error);
+        }
       }
     }
     if (response.getErrorsCount() > 0) {
@@ -379,7 +380,7 @@ final class Committer {
   private boolean mustYield(LockInfo lock, LockResolver.TxnStatus status) {
     boolean mayDeadlock =
         lock.getLockVersion() > plan.startTs()
-            || (lock.getLockType() == Op.PessimisticLock && plan.mutations().size() > 1);
+            || (LockResolver.isPessimistic(lock) && plan.mutations().size() > 1);
     return status instanceof LockResolver.TxnStatus.Alive && mayDeadlock && !hasLostResponse;
   }
 

@@ -3,6 +3,7 @@ package dev.cairn.client.txn;
 import dev.cairn.client.routing.CallDeadline;
 import dev.cairn.client.txn.RegionGroups.Next;
 import java.time.Duration;
+import java.util.List;
 import kvproto.kvrpcpb.Action;
 import kvproto.kvrpcpb.CheckSecondaryLocksRequest;
 import kvproto.kvrpcpb.CheckSecondaryLocksResponse;
@@ -54,6 +55,12 @@ final class LockResolver {
 
     /// The transaction is alive for at least this long.
     record Alive(Duration remainingTtl) implements TxnStatus {}
+  }
+
+  /// One lock for each transaction that holds `lock`: itself, unless it is shared. Shared locks
+  /// block only writers.
+  static List<LockInfo> holders(LockInfo lock) {
+    return lock.getSharedLockInfosCount() == 0 ? List.of(lock) : lock.getSharedLockInfosList();
   }
 
   /// Resolves a lock. For a reader the lock is removed in the background, since the status is
@@ -126,8 +133,9 @@ final class LockResolver {
         deadline);
   }
 
-  private static boolean isPessimistic(LockInfo lock) {
-    return lock.getLockType() == Op.PessimisticLock;
+  static boolean isPessimistic(LockInfo lock) {
+    return lock.getLockType() == Op.PessimisticLock
+        || lock.getLockType() == Op.SharedPessimisticLock;
   }
 
   /// The remaining TTL by the physical time of PD timestamps; zero once expired.

@@ -148,7 +148,9 @@ final class PessimisticLocker {
   private Next onKeyError(
       KeyError error, AtomicReference<@Nullable CairnException> failure, CallDeadline deadline) {
     if (error.hasLocked()) {
-      var unused = resolver.resolve(error.getLocked(), 0, deadline);
+      for (var lock : LockResolver.holders(error.getLocked())) {
+        var unused = resolver.resolve(lock, 0, deadline);
+      }
       return Next.RETRY;
     }
     if (error.hasConflict()) {

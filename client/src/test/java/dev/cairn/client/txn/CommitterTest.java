@@ -61,6 +61,32 @@ final class CommitterTest {
   }
 
   @Test
+  void everyHolderOfASharedLockIsChecked() {
+    put("a", 1);
+    var key = ByteString.copyFromUtf8("a");
+    var holder =
+        LockInfo.newBuilder()
+            .setKey(key)
+            .setPrimaryLock(key)
+            .setLockType(Op.Lock)
+            .setLockTtl(60_000);
+    var older = holder.setLockVersion(transaction.startTs() - 1).build();
+    var younger = holder.setLockVersion(transaction.startTs() + 1).build();
+    var lock =
+        older.toBuilder()
+            .setLockType(Op.SharedLock)
+            .addSharedLockInfos(older)
+            .addSharedLockInfos(younger);
+    prewritesGet(
+        List.of(
+            new Reply.Answered<>(
+                PrewriteResponse.newBuilder()
+                    .addErrors(KeyError.newBuilder().setLocked(lock))
+                    .build())));
+    assertThatThrownBy(transaction::commitOrThrow).isInstanceOf(ConflictException.class);
+  }
+
+  @Test
   void youngerTransactionWaits() {
     put("a", 1);
     prewritesGet(List.of(lockedBy(-1), lockedBy(-1)));

@@ -5,6 +5,7 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.mvcc.concurrency.WaiterManager;
 import dev.cairn.mvcc.read.Version;
 import dev.cairn.mvcc.record.Lock;
+import dev.cairn.mvcc.record.SharedLock;
 import dev.cairn.mvcc.record.Timestamps;
 import dev.cairn.mvcc.record.WriteRecord;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.Set;
 import kvproto.kvrpcpb.Assertion;
 import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.Mutation;
+import kvproto.kvrpcpb.Op;
 import kvproto.kvrpcpb.PessimisticLockKeyResult;
 import kvproto.kvrpcpb.PessimisticLockKeyResultType;
 import kvproto.kvrpcpb.PessimisticLockRequest;
@@ -26,12 +28,23 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A commit after `for_update_ts` is a write conflict, and the client retries with a newer ts. In
 /// force-lock mode a single key is locked anyway and the response reports the conflict.
+///
+/// | the key has | shared request | exclusive request |
+/// |---|---|---|
+/// | another's exclusive lock | waits | waits |
+/// | its own exclusive lock | keeps it | keeps it |
+/// | a shared lock of others | joins it; waits if it is shrink-only | makes it shrink-only and waits |
+/// | a shared lock that it holds | keeps it | waits likewise for the other holders, then upgrades it |
 public final class AcquirePessimisticLock implements Command<PessimisticLockResponse> {
+  static final String SHARED_PRIMARY = "the primary key cannot have a shared lock";
   private static final long WAIT_TIMEOUT_MILLIS_MAX = WaiterManager.WAIT_TIMEOUT_MAX.toMillis();
 
   private final PessimisticLockRequest request;
   private final List<Key> keys;
   private final boolean forceLock;
+
+  /// The key whose upgrade the previous run waited for. Guarded by the latches.
+  private @Nullable Key pendingUpgrade;
 
   public AcquirePessimisticLock(PessimisticLockRequest request) {
     this.request = request;
@@ -51,6 +64,9 @@ public final class AcquirePessimisticLock implements Command<PessimisticLockResp
     record Locked(boolean exists, @Nullable ByteString value, long conflictTs) implements Result {}
 
     record Failed(KeyError error) implements Result {}
+
+    /// Other transactions hold `lock`.
+    record Blocked(Lock lock) implements Result {}
   }
 
   @Override
@@ -66,10 +82,25 @@ public final class AcquirePessimisticLock implements Command<PessimisticLockResp
     return Math.clamp(requested, 0, WAIT_TIMEOUT_MILLIS_MAX);
   }
 
-  /// A transaction whose lock was lost can still commit if the key was not written meanwhile.
+  /// A transaction whose lock was lost can still commit if the key was not written meanwhile. That
+  /// does not hold for a shared lock, which others may have taken.
   @Override
   public boolean canBePipelined() {
-    return true;
+    return !createsSharedLock();
+  }
+
+  @Override
+  public boolean createsSharedLock() {
+    for (int i = 0; i < keys.size(); i++) {
+      if (isShared(request.getMutations(i))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean isShared(Mutation mutation) {
+    return mutation.getOpValue() == Op.SharedPessimisticLock_VALUE;
   }
 
   @Override
@@ -89,12 +120,20 @@ public final class AcquirePessimisticLock implements Command<PessimisticLockResp
     if (request.getLockOnlyIfExists() && !request.getReturnValues()) {
       return errorResponse(KeyErrors.abort("lock_only_if_exists requires return_values"));
     }
+    String invalid = createsSharedLock() ? validateShared() : null;
+    if (invalid != null) {
+      return errorResponse(KeyErrors.abort(invalid));
+    }
     var results = new ArrayList<Result.Locked>();
     for (int i = 0; i < keys.size(); i++) {
       var result = lock(txn, keys.get(i), request.getMutations(i));
       var safePointError = txn.checkSafePoint(keys.get(i), request.getStartVersion());
       switch (safePointError == null ? result : new Result.Failed(safePointError)) {
         case Result.Locked locked -> results.add(locked);
+        case Result.Blocked(var lock) -> {
+          txn.discardChanges();
+          return block(txn, keys.get(i), request.getMutations(i), lock);
+        }
         case Result.Failed(var error) -> {
           txn.discardChanges();
           return errorResponse(error);
@@ -102,6 +141,38 @@ public final class AcquirePessimisticLock implements Command<PessimisticLockResp
       }
     }
     return buildResponse(results);
+  }
+
+  private @Nullable String validateShared() {
+    if (forceLock) {
+      return "force-lock mode does not support shared locks";
+    }
+    for (var mutation : request.getMutationsList()) {
+      if (!isShared(mutation)) {
+        return "shared and exclusive locks cannot be mixed in one request";
+      }
+      if (mutation.getKey().equals(request.getPrimaryLock())) {
+        return SHARED_PRIMARY;
+      }
+    }
+    return null;
+  }
+
+  /// Waits for all other holders of `lock`.
+  private PessimisticLockResponse block(MvccTxn txn, Key key, Mutation mutation, Lock lock) {
+    long startTs = request.getStartVersion();
+    if (lock.isShared() && !isShared(mutation) && !lock.shared().shrinkOnly()) {
+      txn.putSharedLock(key, new SharedLock(lock.holders(), true));
+    }
+    var others = lock.isShared() ? lock.shared().without(startTs).toLock() : lock;
+    var tag = request.getContext().getResourceGroupTag();
+    txn.setWaits(
+        others.holders().stream()
+            .map(holder ->
+                new WaiterManager.Edge(
+                    startTs, holder.startTs(), key, request.getIsFirstLock(), tag))
+            .toList());
+    return errorResponse(KeyErrors.locked(key, others));
   }
 
   private boolean needsRead() {
@@ -113,22 +184,32 @@ public final class AcquirePessimisticLock implements Command<PessimisticLockResp
     if (mustNotExist || forceLock || needsRead()) {
       txn.concurrencyManager().updateMaxTs(request.getForUpdateTs());
     }
-    var lock = txn.lock(key);
-    if (lock == null) {
-      return acquire(txn, key, mustNotExist);
+    var lock = txn.lock(key, request.getStartVersion());
+    var shared = txn.sharedLock(key);
+    if (lock == null || lock.startTs() != request.getStartVersion()) {
+      if (key.equals(pendingUpgrade)) {
+        return new Result.Failed(KeyErrors.sharedLockLost(key, request.getStartVersion()));
+      }
+      boolean canJoin = isShared(mutation) && shared != null && !shared.shrinkOnly();
+      return lock == null || canJoin
+          ? acquire(txn, key, mustNotExist, isShared(mutation))
+          : new Result.Blocked(lock);
     }
-    if (lock.startTs() != request.getStartVersion()) {
-      txn.setBlockingLock(
-          new WaiterManager.Edge(
-              request.getStartVersion(), lock.startTs(), key, request.getIsFirstLock()));
-      return new Result.Failed(KeyErrors.locked(key, lock));
+    if (!lock.isPessimistic()) {
+      return new Result.Failed(KeyErrors.lockTypeNotMatch(key, lock, "a pessimistic lock"));
     }
-    return lock.isPessimistic()
-        ? reacquire(txn, key, lock, mustNotExist)
-        : new Result.Failed(KeyErrors.lockTypeNotMatch(key, lock, "a pessimistic lock"));
+    boolean isUpgrade = shared != null && !isShared(mutation);
+    if (shared != null && isUpgrade && shared.holders().size() > 1) {
+      pendingUpgrade = key;
+      return new Result.Blocked(shared.toLock());
+    }
+    if (isUpgrade) {
+      txn.upgradeLock(key, lock);
+    }
+    return reacquire(txn, key, lock, mustNotExist);
   }
 
-  private Result acquire(MvccTxn txn, Key key, boolean mustNotExist) {
+  private Result acquire(MvccTxn txn, Key key, boolean mustNotExist, boolean shared) {
     var newest = txn.reader().seekWrite(key, Timestamps.MAX);
     var conflicting =
         newest != null && Timestamps.isAfter(newest.commitTs(), request.getForUpdateTs())
@@ -160,7 +241,11 @@ public final class AcquirePessimisticLock implements Command<PessimisticLockResp
               .minCommitTs(request.getMinCommitTs())
               .lockedWithConflict(conflicting != null)
               .lastChange(txn.reader().lastChange(key, newest));
-      txn.putLock(key, builder.build());
+      if (shared) {
+        txn.putHolder(key, builder.build());
+      } else {
+        txn.putLock(key, builder.build());
+      }
     }
     return lockedResult(txn, key, change, conflictTs);
   }

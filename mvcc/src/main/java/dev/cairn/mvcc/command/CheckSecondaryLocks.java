@@ -34,13 +34,13 @@ public final class CheckSecondaryLocks implements Command<CheckSecondaryLocksRes
     txn.concurrencyManager().updateMaxTs(startTs);
     var response = CheckSecondaryLocksResponse.newBuilder();
     for (Key key : keys) {
-      var lock = txn.lock(key);
+      var lock = txn.lock(key, startTs);
       if (lock != null && lock.startTs() == startTs) {
         if (!lock.isPessimistic()) {
           response.addLocks(TxnProtoConverter.lockInfo(key, lock));
           continue;
         }
-        txn.removeLock(key);
+        txn.removeLock(key, startTs);
         lock = null;
       }
       var status = TxnCommitRecord.find(txn.reader(), key, startTs);

@@ -49,7 +49,7 @@ public final class CheckTxnStatus implements Command<CheckTxnStatusResponse> {
   public CheckTxnStatusResponse run(MvccTxn txn) {
     txn.concurrencyManager().updateMaxTs(startTs);
     txn.concurrencyManager().updateMaxTs(request.getCallerStartTs());
-    var lock = txn.lock(primary);
+    var lock = txn.lock(primary, startTs);
     return lock != null && lock.startTs() == startTs
         ? checkLock(txn, lock)
         : checkMissingLock(txn, lock);
@@ -58,7 +58,7 @@ public final class CheckTxnStatus implements Command<CheckTxnStatusResponse> {
   private CheckTxnStatusResponse checkLock(MvccTxn txn, Lock lock) {
     boolean isPrimary = StoredKeys.of(lock.primary().bytes()).equals(primary);
     if (isStalePessimisticLock(txn, lock, isPrimary)) {
-      txn.removeLock(primary);
+      txn.removeLock(primary, startTs);
       return checkMissingLock(txn, null);
     }
     if (request.getVerifyIsPrimary() && !isPrimary) {
@@ -105,7 +105,7 @@ public final class CheckTxnStatus implements Command<CheckTxnStatusResponse> {
 
   private CheckTxnStatusResponse rollBackExpired(MvccTxn txn, Lock lock) {
     if (request.getResolvingPessimisticLock() && lock.isPessimistic()) {
-      txn.removeLock(primary);
+      txn.removeLock(primary, startTs);
       return actionResponse(Action.TTLExpirePessimisticRollback);
     }
     new RollbackWriter(txn, startTs).rollBackLock(primary, lock, true);

@@ -30,11 +30,11 @@ public final class Cleanup implements Command<CleanupResponse> {
   public CleanupResponse run(MvccTxn txn) {
     // Keeps async commits from choosing this rollback record's ts as their commit ts.
     txn.concurrencyManager().updateMaxTs(request.getStartVersion());
-    var late = txn.lock(key);
+    var late = txn.lock(key, request.getStartVersion());
     if (late != null
         && late.startTs() == request.getStartVersion()
         && TxnCommitRecord.finishedBeforeLock(late, txn.reader(), key)) {
-      txn.removeLock(key);
+      txn.removeLock(key, late.startTs());
       return TxnCommitRecord.find(txn.reader(), key, late.startTs())
               instanceof TxnCommitRecord.Committed(var version)
           ? CleanupResponse.newBuilder().setCommitVersion(version.commitTs()).build()

@@ -28,6 +28,11 @@ public interface Command<R> {
     return 0;
   }
 
+  /// Whether it may create a shared lock, which needs format level 2.
+  default boolean createsSharedLock() {
+    return false;
+  }
+
   /// The start ts of the flashback it belongs to, or 0.
   default long flashback() {
     return 0;

@@ -16,7 +16,7 @@ record CommitAction(MvccTxn txn, long startTs, long commitTs) {
           "invalid commit_ts %s: must be greater than start_ts %s"
               .formatted(Long.toUnsignedString(commitTs), Long.toUnsignedString(startTs)));
     }
-    var lock = txn.lock(key);
+    var lock = txn.lock(key, startTs);
     if (lock == null || lock.startTs() != startTs) {
       if (TxnCommitRecord.find(txn.reader(), key, startTs) instanceof TxnCommitRecord.Committed) {
         return null;
@@ -35,7 +35,7 @@ record CommitAction(MvccTxn txn, long startTs, long commitTs) {
     if (!lock.isPessimistic()) {
       txn.putWrite(key, commitTs, toWriteRecord(lock, commitTs));
     }
-    txn.removeLock(key);
+    txn.removeLock(key, startTs);
     return null;
   }
 
@@ -46,8 +46,8 @@ record CommitAction(MvccTxn txn, long startTs, long commitTs) {
           case PUT -> WriteRecord.Kind.PUT;
           case DELETE -> WriteRecord.Kind.DELETE;
           case LOCK -> WriteRecord.Kind.LOCK;
-          case PESSIMISTIC ->
-              throw new IllegalArgumentException("a pessimistic lock cannot be committed");
+          case PESSIMISTIC, SHARED ->
+              throw new IllegalArgumentException("a " + lock.kind() + " lock cannot be committed");
         };
     var record =
         WriteRecord.of(kind, lock.startTs(), lock.shortValue())

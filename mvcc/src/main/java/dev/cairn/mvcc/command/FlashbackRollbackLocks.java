@@ -19,7 +19,9 @@ public record FlashbackRollbackLocks(List<Key> keys, long flashback) implements 
     for (Key key : keys) {
       var lock = txn.lock(key);
       if (lock != null) {
-        new RollbackWriter(txn, lock.startTs()).rollBackLock(key, lock, true);
+        for (var holder : lock.holders()) {
+          new RollbackWriter(txn, holder.startTs()).rollBackLock(key, holder, true);
+        }
       }
     }
     return "";

@@ -12,6 +12,7 @@ import kvproto.kvrpcpb.CommitTsExpired;
 import kvproto.kvrpcpb.Deadlock;
 import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.PrimaryMismatch;
+import kvproto.kvrpcpb.SharedLockLost;
 import kvproto.kvrpcpb.TxnLockNotFound;
 import kvproto.kvrpcpb.TxnNotFound;
 import kvproto.kvrpcpb.WriteConflict;
@@ -118,6 +119,16 @@ public final class KeyErrors {
     return abort(
         "Txn(Mvcc(PessimisticLockNotFound { start_ts: %s, key: %s, reason: %s }))"
             .formatted(Long.toUnsignedString(startTs), key, message));
+  }
+
+  /// The transaction's shared lock was removed while it waited to make the lock exclusive.
+  static KeyError sharedLockLost(Key key, long startTs) {
+    return KeyError.newBuilder()
+        .setSharedLockLost(
+            SharedLockLost.newBuilder()
+                .setKey(TxnProtoConverter.toClientKey(key))
+                .setStartTs(startTs))
+        .build();
   }
 
   static KeyError lockTypeNotMatch(Key key, Lock lock, String expected) {

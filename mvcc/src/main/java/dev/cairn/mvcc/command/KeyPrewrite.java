@@ -4,6 +4,7 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.mvcc.read.Version;
 import dev.cairn.mvcc.record.LastChange;
 import dev.cairn.mvcc.record.Lock;
+import dev.cairn.mvcc.record.SharedLock;
 import dev.cairn.mvcc.record.Timestamps;
 import dev.cairn.mvcc.record.WriteRecord;
 import java.util.List;
@@ -90,7 +91,7 @@ final class KeyPrewrite {
     if (mustNotExist()) {
       txn.concurrencyManager().updateMaxTs(startTs);
     }
-    ownLock = txn.lock(key);
+    ownLock = txn.lock(key, startTs);
     var result = ownLock == null ? amendPessimisticLock() : checkLock(ownLock);
     if (result == null) {
       result = skipsConstraints() ? checkAlreadyFinished() : checkForNewerVersion();
@@ -124,6 +125,12 @@ final class KeyPrewrite {
       return action == PessimisticAction.DO_PESSIMISTIC_CHECK
           ? pessimisticLockNotFound("LockTsMismatch")
           : unlessCommitted(new Outcome.Blocked(lockedError(lock)));
+    }
+    if (mutation.getOp() != Op.SharedLock && txn.sharedLock(key) != null) {
+      return new Outcome.Failed(
+          KeyErrors.abort(
+              "cannot prewrite %s on key %s: the transaction holds only a shared lock on it"
+                  .formatted(mutation.getOp(), key)));
     }
     if (!lock.isPessimistic()) {
       return generation > lock.generation() ? onHigherGeneration(lock) : onDuplicate(lock);
@@ -183,10 +190,12 @@ final class KeyPrewrite {
         : outcome;
   }
 
-  /// Whether the write record lookup can be skipped: no conflict, commit or rollback can exist.
-  /// `Op.Lock` always looks, because it must record the last change.
+  /// Whether the write record lookup can be skipped: no conflict, commit or rollback can exist. A
+  /// lock-only mutation always looks, because it must record the last change.
   private boolean hasNoWriteSinceStart() {
-    return mutation.getOp() != Op.Lock && txn.hasNoWriteSince(key, startTs);
+    return mutation.getOp() != Op.Lock
+        && mutation.getOp() != Op.SharedLock
+        && txn.hasNoWriteSince(key, startTs);
   }
 
   private @Nullable Version loadLatestWrite() {
@@ -347,7 +356,7 @@ final class KeyPrewrite {
     var kind =
         switch (mutation.getOp()) {
           case Del -> Lock.Kind.DELETE;
-          case Lock -> Lock.Kind.LOCK;
+          case Lock, SharedLock -> Lock.Kind.LOCK;
           default -> Lock.Kind.PUT;
         };
     var lock =

@@ -7,9 +7,11 @@ import dev.cairn.mvcc.concurrency.WaiterManager;
 import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.mvcc.read.MvccReader;
 import dev.cairn.mvcc.record.Lock;
+import dev.cairn.mvcc.record.SharedLock;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.mvcc.record.WriteRecord;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,8 +20,8 @@ import java.util.Set;
 import kvproto.kvrpcpb.KeyError;
 import org.jspecify.annotations.Nullable;
 
-/// Gives one command its reads and buffers its writes. A command does not see its own writes. Not
-/// thread-safe.
+/// Gives one command its reads and buffers its writes. A command does not see its own writes,
+/// except to shared locks. Not thread-safe.
 public final class MvccTxn {
   private final MvccReader reader;
   private final ConcurrencyManager concurrencyManager;
@@ -30,7 +32,13 @@ public final class MvccTxn {
   private final Map<Key, Lock> pessimisticLocks = new LinkedHashMap<>();
   private final List<Key> changedLockKeys = new ArrayList<>();
   private final List<Key> releasedKeys = new ArrayList<>();
-  private WaiterManager.@Nullable Edge blockingLock;
+  private final Map<Key, SharedLockState> sharedLocks = new HashMap<>();
+  private List<WaiterManager.Edge> waits = List.of();
+
+  /// A shared lock with this command's changes.
+  ///
+  /// @param mutationIndex the position of its one mutation, or -1 if it is unchanged
+  private record SharedLockState(SharedLock lock, int mutationIndex) {}
 
   /// A Region's in-memory state, available without reading the engine.
   public interface MemoryState {
@@ -78,17 +86,77 @@ public final class MvccTxn {
 
   /// The key's lock in the engine or in memory, or null. Call this before changing the lock.
   @Nullable Lock lock(Key key) {
+    var state = sharedLocks.get(key);
+    if (state != null) {
+      return state.lock.holders().isEmpty() ? null : state.lock.toLock();
+    }
     var lock = concurrencyManager.lockedKeyFilter().mayBeLocked(key) ? reader.loadLock(key) : null;
     if (lock != null) {
       keysLockedInEngine.add(key);
+      if (lock.isShared()) {
+        sharedLocks.put(key, new SharedLockState(lock.shared(), -1));
+      }
       return lock;
     }
     return memoryState.lock(key);
   }
 
-  /// Buffers a lock. A pessimistic one may stay in memory unless the engine has a lock on the key.
+  /// Like [#lock(Key)], but of a shared lock that the transaction holds, only its own part.
+  @Nullable Lock lock(Key key, long startTs) {
+    var lock = lock(key);
+    if (lock != null && lock.isShared()) {
+      for (var holder : lock.holders()) {
+        if (holder.startTs() == startTs) {
+          return holder;
+        }
+      }
+    }
+    return lock;
+  }
+
+  /// The shared lock on a key whose lock was read, or null.
+  @Nullable SharedLock sharedLock(Key key) {
+    var state = sharedLocks.get(key);
+    return state == null ? null : state.lock;
+  }
+
+  /// Buffers a lock as a holder of the key's shared lock. The key must have no exclusive lock.
+  void putHolder(Key key, Lock holder) {
+    var shared = sharedLock(key);
+    putSharedLock(key, (shared == null ? SharedLock.EMPTY : shared).with(holder));
+  }
+
+  /// Buffers a shared lock for the engine; it never stays in memory. One without holders is
+  /// removed.
+  void putSharedLock(Key key, SharedLock shared) {
+    Mutation mutation =
+        shared.holders().isEmpty()
+            ? new Mutation.Delete(ColumnFamily.LOCK, key.bytes())
+            : new Mutation.Put(ColumnFamily.LOCK, key.bytes(), shared.toLock().encode());
+    var state = sharedLocks.get(key);
+    int index = state == null ? -1 : state.mutationIndex;
+    if (index < 0) {
+      index = mutations.size();
+      mutations.add(mutation);
+      changedLockKeys.add(key);
+    } else {
+      mutations.set(index, mutation);
+    }
+    sharedLocks.put(key, new SharedLockState(shared, index));
+  }
+
+  /// Replaces a shared lock by an exclusive lock of its only holder.
+  void upgradeLock(Key key, Lock lock) {
+    sharedLocks.remove(key);
+    writeLock(key, lock);
+  }
+
+  /// Buffers a lock, or a change to one holder of a shared lock. An exclusive pessimistic lock may
+  /// stay in memory unless the engine has a lock on the key.
   void putLock(Key key, Lock lock) {
-    if (lock.isPessimistic() && !keysLockedInEngine.contains(key)) {
+    if (sharedLocks.containsKey(key)) {
+      putHolder(key, lock);
+    } else if (lock.isPessimistic() && !keysLockedInEngine.contains(key)) {
       changedLockKeys.add(key);
       pessimisticLocks.put(key, lock);
     } else {
@@ -102,9 +170,15 @@ public final class MvccTxn {
     mutations.add(new Mutation.Put(ColumnFamily.LOCK, key.bytes(), lock.encode()));
   }
 
-  void removeLock(Key key) {
-    changedLockKeys.add(key);
+  /// Removes the transaction's lock. The other holders of a shared lock keep it.
+  void removeLock(Key key, long startTs) {
     releasedKeys.add(key);
+    var shared = sharedLock(key);
+    if (shared != null) {
+      putSharedLock(key, shared.without(startTs));
+      return;
+    }
+    changedLockKeys.add(key);
     if (keysLockedInEngine.contains(key)) {
       mutations.add(new Mutation.Delete(ColumnFamily.LOCK, key.bytes()));
     }
@@ -133,10 +207,11 @@ public final class MvccTxn {
     pessimisticLocks.clear();
     changedLockKeys.clear();
     releasedKeys.clear();
+    sharedLocks.clear();
   }
 
-  void setBlockingLock(WaiterManager.Edge lock) {
-    blockingLock = lock;
+  void setWaits(List<WaiterManager.Edge> edges) {
+    waits = edges;
   }
 
   /// The buffered engine mutations, in order.
@@ -165,8 +240,8 @@ public final class MvccTxn {
     return releasedKeys;
   }
 
-  /// The lock wait that blocks the command, or null.
-  public WaiterManager.@Nullable Edge blockingLock() {
-    return blockingLock;
+  /// A wait for each holder of the lock that blocks the command; empty if none does.
+  public List<WaiterManager.Edge> waits() {
+    return waits;
   }
 }

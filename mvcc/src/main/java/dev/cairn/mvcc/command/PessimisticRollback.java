@@ -40,9 +40,9 @@ public final class PessimisticRollback implements Command<PessimisticRollbackRes
   @Override
   public PessimisticRollbackResponse run(MvccTxn txn) {
     for (Key key : keys) {
-      var lock = txn.lock(key);
+      var lock = txn.lock(key, request.getStartVersion());
       if (lock != null && matches(request, lock)) {
-        txn.removeLock(key);
+        txn.removeLock(key, lock.startTs());
       }
     }
     return PessimisticRollbackResponse.getDefaultInstance();

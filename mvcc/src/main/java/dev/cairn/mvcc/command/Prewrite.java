@@ -2,12 +2,14 @@ package dev.cairn.mvcc.command;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.mvcc.record.Lock;
+import dev.cairn.mvcc.record.SharedLock;
 import dev.cairn.mvcc.record.Timestamps;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import kvproto.kvrpcpb.KeyError;
+import kvproto.kvrpcpb.Op;
 import kvproto.kvrpcpb.PrewriteRequest;
 import kvproto.kvrpcpb.PrewriteResponse;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// | 2PC | writes locks; the client gets a commit ts from PD and sends `KvCommit` |
 /// | async commit | the primary lock lists the secondaries; the transaction is committed once all locks exist, at their highest min_commit_ts |
 /// | 1PC | the request holds all keys and commits them directly |
+///
+/// A request with a shared lock uses 2PC, since two holders must not commit at the same ts.
 ///
 /// If a min_commit_ts would exceed `max_commit_ts`, async commit and 1PC fall back to 2PC and the
 /// response has no timestamp. All conflicting locks are reported. Any other error ends the request
@@ -60,6 +64,20 @@ public final class Prewrite implements Command<PrewriteResponse> {
   }
 
   @Override
+  public boolean createsSharedLock() {
+    for (int i = 0; i < keys.size(); i++) {
+      if (isShared(i)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean isShared(int index) {
+    return request.getMutations(index).getOpValue() == Op.SharedLock_VALUE;
+  }
+
+  @Override
   public long maxTs() {
     long readTs = Timestamps.maxConcrete(request.getStartVersion(), request.getForUpdateTs());
     return Timestamps.maxConcrete(readTs, needsMaxTsSync() ? request.getMinCommitTs() : 0);
@@ -71,14 +89,14 @@ public final class Prewrite implements Command<PrewriteResponse> {
     if (invalid != null) {
       return errorResponse(KeyErrors.abort(invalid));
     }
-    var minCommitTs = new MinCommitTs(needsMaxTsSync());
+    var minCommitTs = new MinCommitTs(needsMaxTsSync() && !createsSharedLock());
     var prewritten = new ArrayList<PrewrittenKey>();
     var lockErrors = new ArrayList<KeyError>();
     KeyError assertionError = null;
     for (int i = 0; i < keys.size(); i++) {
       switch (new KeyPrewrite(request, i, keys.get(i), txn, minCommitTs, generation).run()) {
         case KeyPrewrite.Outcome.Locked(var lock, var replacesOwnLock) ->
-            prewritten.add(new PrewrittenKey(keys.get(i), lock, replacesOwnLock));
+            prewritten.add(new PrewrittenKey(keys.get(i), lock, replacesOwnLock, isShared(i)));
         case KeyPrewrite.Outcome.Done() -> {}
         case KeyPrewrite.Outcome.Blocked(var error) -> lockErrors.add(error);
         case KeyPrewrite.Outcome.AssertionViolated(var error) ->
@@ -121,6 +139,14 @@ public final class Prewrite implements Command<PrewriteResponse> {
             return "CheckNotExists is invalid in a pessimistic prewrite";
           }
         }
+        case SharedLock -> {
+          if (request.getForUpdateTs() == 0) {
+            return "unsupported mutation type SharedLock in an optimistic prewrite";
+          }
+          if (mutation.getKey().equals(request.getPrimaryLock())) {
+            return AcquirePessimisticLock.SHARED_PRIMARY;
+          }
+        }
         default -> {
           return "unsupported mutation type " + mutation.getOp() + " in prewrite";
         }
@@ -142,15 +168,17 @@ public final class Prewrite implements Command<PrewriteResponse> {
   }
 
   /// A key whose lock is built but not yet written.
-  private record PrewrittenKey(Key key, Lock lock, boolean replacesOwnLock) {
+  private record PrewrittenKey(Key key, Lock lock, boolean replacesOwnLock, boolean isShared) {
     /// Writes the lock, or for 1PC (nonzero `commitTs`) the write record.
     void write(MvccTxn txn, long commitTs) {
-      if (commitTs == 0) {
+      if (isShared && !replacesOwnLock) {
+        txn.putHolder(key, lock);
+      } else if (commitTs == 0) {
         txn.putLock(key, lock);
       } else {
         txn.putWrite(key, commitTs, CommitAction.toWriteRecord(lock, commitTs));
         if (replacesOwnLock) {
-          txn.removeLock(key);
+          txn.removeLock(key, lock.startTs());
         }
       }
     }

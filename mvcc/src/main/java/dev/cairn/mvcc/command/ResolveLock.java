@@ -68,8 +68,17 @@ public final class ResolveLock implements Command<ResolveLockResponse> {
 
   private @Nullable KeyError resolveScanned(MvccTxn txn, Key key) {
     var lock = txn.lock(key);
-    Long commitTs = lock == null ? null : commits.get(lock.startTs());
-    return lock == null || commitTs == null ? null : resolve(txn, key, lock.startTs(), commitTs);
+    if (lock == null) {
+      return null;
+    }
+    for (var holder : lock.holders()) {
+      Long commitTs = commits.get(holder.startTs());
+      var error = commitTs == null ? null : resolve(txn, key, holder.startTs(), commitTs);
+      if (error != null) {
+        return error;
+      }
+    }
+    return null;
   }
 
   private static @Nullable KeyError resolve(MvccTxn txn, Key key, long startTs, long commitTs) {

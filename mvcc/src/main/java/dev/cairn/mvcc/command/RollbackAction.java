@@ -22,7 +22,7 @@ record RollbackAction(MvccTxn txn, long startTs) {
   /// @param currentTs roll back only if the lock has expired by this ts; 0 for unconditionally
   /// @param isProtected whether to protect the rollback record if there is no lock
   Outcome rollBack(Key key, long currentTs, boolean isProtected) {
-    var lock = txn.lock(key);
+    var lock = txn.lock(key, startTs);
     var writer = new RollbackWriter(txn, startTs);
     if (lock != null && lock.startTs() == startTs) {
       if (currentTs != 0 && !lock.hasExpiredBy(currentTs)) {

@@ -28,7 +28,7 @@ record RollbackWriter(MvccTxn txn, long startTs) {
         collapsePreviousRollback(key);
       }
     }
-    txn.removeLock(key);
+    txn.removeLock(key, startTs);
   }
 
   /// Rolls back a key that the transaction has not locked, so that a late prewrite fails.

@@ -24,7 +24,7 @@ public final class TxnHeartBeat implements Command<TxnHeartBeatResponse> {
 
   @Override
   public TxnHeartBeatResponse run(MvccTxn txn) {
-    var lock = txn.lock(primary);
+    var lock = txn.lock(primary, request.getStartVersion());
     if (lock == null || lock.startTs() != request.getStartVersion()) {
       return errorResponse(KeyErrors.txnNotFound(primary, request.getStartVersion()));
     }

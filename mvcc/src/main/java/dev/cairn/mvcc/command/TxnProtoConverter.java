@@ -40,8 +40,16 @@ public final class TxnProtoConverter {
     return UnsafeByteOperations.unsafeWrap(array);
   }
 
-  /// The lock information that a client needs to resolve it.
+  /// The lock information that a client needs to resolve it. A shared lock lists its holders. Its
+  /// other fields describe the oldest one, for clients that do not know shared locks.
   public static LockInfo lockInfo(Key key, Lock lock) {
+    if (lock.isShared()) {
+      var holders = lock.holders().stream().map(holder -> lockInfo(key, holder)).toList();
+      return holders.getFirst().toBuilder()
+          .setLockType(Op.SharedLock)
+          .addAllSharedLockInfos(holders)
+          .build();
+    }
     var info =
         LockInfo.newBuilder()
             .setPrimaryLock(wrap(lock.primary().bytes()))
@@ -67,12 +75,18 @@ public final class TxnProtoConverter {
         .setWaitForTxn(edge.holder())
         .setKey(toClientKey(edge.key()))
         .setKeyHash(keyHash(edge.key()))
+        .setResourceGroupTag(edge.tag())
         .build();
   }
 
   /// Decodes a wait-for edge from another store.
   public static WaiterManager.Edge convertWait(WaitForEntry entry) {
-    return new WaiterManager.Edge(entry.getTxn(), entry.getWaitForTxn(), toStored(entry.getKey()));
+    return new WaiterManager.Edge(
+        entry.getTxn(),
+        entry.getWaitForTxn(),
+        toStored(entry.getKey()),
+        false,
+        entry.getResourceGroupTag());
   }
 
   /// The hash by which clients identify the key in a deadlock error.
@@ -87,6 +101,7 @@ public final class TxnProtoConverter {
       case DELETE -> Op.Del;
       case LOCK -> Op.Lock;
       case PESSIMISTIC -> Op.PessimisticLock;
+      case SHARED -> Op.SharedLock;
     };
   }
 }

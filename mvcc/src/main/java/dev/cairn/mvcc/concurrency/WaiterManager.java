@@ -1,5 +1,6 @@
 package dev.cairn.mvcc.concurrency;
 
+import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loop;
@@ -41,10 +42,16 @@ public final class WaiterManager {
   /// @param waiter start ts of the waiting transaction
   /// @param holder start ts of the transaction that has locked `key`
   /// @param isFirstLock whether the waiter holds no lock yet, and so cannot be part of a cycle
-  public record Edge(long waiter, long holder, Key key, boolean isFirstLock) {
+  /// @param tag the waiting request's `resource_group_tag`, by which TiDB finds its statement
+  public record Edge(long waiter, long holder, Key key, boolean isFirstLock, ByteString tag) {
     /// For a waiter that may hold locks.
     public Edge(long waiter, long holder, Key key) {
-      this(waiter, holder, key, false);
+      this(waiter, holder, key, false, ByteString.EMPTY);
+    }
+
+    /// Ignores the tag, which a detector of an older release does not return.
+    private boolean isSameWait(Edge other) {
+      return waiter == other.waiter && holder == other.holder && key.equals(other.key);
     }
   }
 
@@ -68,13 +75,17 @@ public final class WaiterManager {
   }
 
   private static final class Waiter {
-    private final Edge edge;
+    private final long startTs;
+    private final Key key;
+    private final List<Edge> edges;
     private final Runnable onWakeUp;
     private final Consumer<List<Edge>> onAbort;
     private Loop.@Nullable Timer timer;
 
-    Waiter(Edge edge, Runnable onWakeUp, Consumer<List<Edge>> onAbort) {
-      this.edge = edge;
+    Waiter(List<Edge> edges, Runnable onWakeUp, Consumer<List<Edge>> onAbort) {
+      this.startTs = edges.getFirst().waiter();
+      this.key = edges.getFirst().key();
+      this.edges = edges;
       this.onWakeUp = onWakeUp;
       this.onAbort = onAbort;
     }
@@ -82,22 +93,39 @@ public final class WaiterManager {
 
   /// Registers a wait. Exactly one callback runs, once, and must not block: `onWakeUp` when the
   /// lock is released; `onAbort` with an empty list on timeout, or with the cycle on deadlock.
-  public void await(Edge edge, Duration timeout, Runnable onWakeUp, Consumer<List<Edge>> onAbort) {
-    var waiter = new Waiter(edge, onWakeUp, onAbort);
+  ///
+  /// @param edges one for each holder of the lock
+  public void await(
+      List<Edge> edges, Duration timeout, Runnable onWakeUp, Consumer<List<Edge>> onAbort) {
+    var waiter = new Waiter(edges, onWakeUp, onAbort);
     List<Edge> cycle;
     synchronized (this) {
-      cycle = graph.add(edge);
+      cycle = addToGraph(edges);
       if (cycle.isEmpty()) {
-        waitersByKey.computeIfAbsent(edge.key(), _ -> new LinkedHashSet<>()).add(waiter);
+        waitersByKey.computeIfAbsent(waiter.key, _ -> new LinkedHashSet<>()).add(waiter);
         waiter.timer = timers.schedule(timeout, () -> abort(waiter, List.of()));
-        if (!edge.isFirstLock()) {
-          deadlockListener.onWaitStart(edge);
+        for (var edge : edges) {
+          if (!edge.isFirstLock()) {
+            deadlockListener.onWaitStart(edge);
+          }
         }
       }
     }
     if (!cycle.isEmpty()) {
       onAbort.accept(cycle);
     }
+  }
+
+  /// Adds all edges, or none if one would close a cycle. Returns that cycle.
+  private List<Edge> addToGraph(List<Edge> edges) {
+    for (int i = 0; i < edges.size(); i++) {
+      var cycle = graph.add(edges.get(i));
+      if (!cycle.isEmpty()) {
+        edges.subList(0, i).forEach(graph::remove);
+        return cycle;
+      }
+    }
+    return List.of();
   }
 
   private void abort(Waiter waiter, List<Edge> cycle) {
@@ -113,7 +141,7 @@ public final class WaiterManager {
     synchronized (this) {
       waiters =
           waitersByKey.getOrDefault(victim.key(), Set.of()).stream()
-              .filter(waiter -> waiter.edge.equals(victim))
+              .filter(waiter -> waiter.edges.stream().anyMatch(victim::isSameWait))
               .toList();
     }
     waiters.forEach(waiter -> abort(waiter, cycle));
@@ -131,23 +159,24 @@ public final class WaiterManager {
       }
       woken.removeIf(waiter -> !removeWaiter(waiter));
     }
-    woken.sort((one, other) -> Long.compareUnsigned(one.edge.waiter(), other.edge.waiter()));
+    woken.sort((one, other) -> Long.compareUnsigned(one.startTs, other.startTs));
     woken.forEach(waiter -> waiter.onWakeUp.run());
   }
 
   /// Returns false if the waiter was already removed.
   private synchronized boolean removeWaiter(Waiter waiter) {
-    var edge = waiter.edge;
-    var keyWaiters = waitersByKey.get(edge.key());
+    var keyWaiters = waitersByKey.get(waiter.key);
     if (keyWaiters == null || !keyWaiters.remove(waiter)) {
       return false;
     }
     if (keyWaiters.isEmpty()) {
-      waitersByKey.remove(edge.key());
+      waitersByKey.remove(waiter.key);
     }
-    graph.remove(edge);
-    if (!edge.isFirstLock()) {
-      deadlockListener.onWaitEnd(edge);
+    for (var edge : waiter.edges) {
+      graph.remove(edge);
+      if (!edge.isFirstLock()) {
+        deadlockListener.onWaitEnd(edge);
+      }
     }
     if (waiter.timer != null) {
       waiter.timer.cancel();
@@ -157,6 +186,9 @@ public final class WaiterManager {
 
   /// The current waits.
   public synchronized List<Edge> edges() {
-    return waitersByKey.values().stream().flatMap(Set::stream).map(waiter -> waiter.edge).toList();
+    return waitersByKey.values().stream()
+        .flatMap(Set::stream)
+        .flatMap(waiter -> waiter.edges.stream())
+        .toList();
   }
 }

@@ -43,7 +43,7 @@ public final class LockScan {
     }
   }
 
-  /// Returns the first `limit` locks in a range that match `filter`, in key order.
+  /// Returns the first `limit` locks in a range with a holder that matches `filter`, in key order.
   ///
   /// @param inMemory in-memory locks, collected before `reads` is accessed
   public static NavigableMap<Key, Lock> first(
@@ -53,13 +53,13 @@ public final class LockScan {
         reads,
         range,
         (key, lock) -> {
-          if (filter.test(lock)) {
+          if (lock.hasHolder(filter)) {
             found.put(key, lock);
           }
           return found.size() < limit;
         });
     inMemory.forEach((key, lock) -> {
-      if (filter.test(lock)) {
+      if (lock.hasHolder(filter)) {
         found.putIfAbsent(key, lock);
       }
     });

@@ -51,7 +51,8 @@ public record MvccReadOptions(
 
   /// Decides how the lock on `key` affects this read.
   public LockEffect checkLock(Key key, Lock lock) {
-    boolean changesNothing = lock.isPessimistic() || lock.kind() == Lock.Kind.LOCK;
+    boolean changesNothing =
+        lock.isPessimistic() || lock.isShared() || lock.kind() == Lock.Kind.LOCK;
     boolean isChecked = isolation == Isolation.READ_COMMITTED_CHECKED;
     boolean isLater = !isChecked && Timestamps.isAfter(lock.startTs(), timestamp);
     if (!checksLocks() || changesNothing || isLater) {

@@ -149,7 +149,7 @@ public final class MvccReader implements AutoCloseable {
     return switch (lock.kind()) {
       case PUT -> value(key, lock);
       case DELETE -> NO_BYTES;
-      case LOCK, PESSIMISTIC -> null;
+      case LOCK, PESSIMISTIC, SHARED -> null;
     };
   }
 

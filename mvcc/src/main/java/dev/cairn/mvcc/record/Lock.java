@@ -3,6 +3,7 @@ package dev.cairn.mvcc.record;
 import dev.cairn.base.bytes.Key;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// An uncommitted transaction's lock on a key, stored in the `lock` column family.
@@ -24,8 +25,11 @@ import org.jspecify.annotations.Nullable;
 /// compact bytes = length as a signed varint, the bytes
 /// ```
 ///
+/// A lock that several transactions hold has the format of [SharedLock].
+///
 /// @param primary the primary key, as a client key
 /// @param secondaries client keys; null unless the transaction uses async commit
+/// @param shared the holders if the kind is [Kind#SHARED], otherwise empty
 @SuppressWarnings("ArrayRecordComponent") // read once, from the engine into a response
 public record Lock(
     Kind kind,
@@ -41,7 +45,8 @@ public record Lock(
     LastChange lastChange,
     long source,
     boolean lockedWithConflict,
-    long generation) {
+    long generation,
+    SharedLock shared) {
 
   public Lock {
     secondaries = secondaries == null ? null : List.copyOf(secondaries);
@@ -53,7 +58,8 @@ public record Lock(
     PUT('P'),
     DELETE('D'),
     LOCK('L'),
-    PESSIMISTIC('S');
+    PESSIMISTIC('S'),
+    SHARED('H');
 
     private final byte code;
 
@@ -69,6 +75,20 @@ public record Lock(
   /// Whether this is a pessimistic lock, which carries no write.
   public boolean isPessimistic() {
     return kind == Kind.PESSIMISTIC;
+  }
+
+  public boolean isShared() {
+    return kind == Kind.SHARED;
+  }
+
+  /// One lock for each transaction that holds this one: itself, unless it is shared.
+  public List<Lock> holders() {
+    return isShared() ? shared.holders() : List.of(this);
+  }
+
+  /// Whether any of [#holders] matches `filter`.
+  public boolean hasHolder(Predicate<Lock> filter) {
+    return isShared() ? shared.holders().stream().anyMatch(filter) : filter.test(this);
   }
 
   /// Whether its transaction is pessimistic.
@@ -96,6 +116,10 @@ public record Lock(
 
   public byte[] encode() {
     var out = new RecordOutput(64 + (shortValue == null ? 0 : shortValue.length));
+    if (isShared()) {
+      shared.encode(out.putByte(kind.code));
+      return out.toArray();
+    }
     out.putByte(kind.code).putCompact(primary.bytes()).putVarint(startTs).putVarint(ttlMillis);
     if (shortValue != null) {
       out.putByte('v').putShort(shortValue);
@@ -134,6 +158,9 @@ public record Lock(
   public static Lock decode(Key key, byte[] bytes) {
     var in = new RecordInput("lock", key.bytes(), bytes);
     var kind = kind(in);
+    if (kind == Kind.SHARED) {
+      return SharedLock.decode(key, in).toLock();
+    }
     var lock = new Builder(kind, Key.of(in.compactBytes()), in.varint());
     lock.ttlMillis(in.hasMore() ? in.varint() : 0);
     while (in.hasMore()) {
@@ -197,6 +224,7 @@ public record Lock(
     private long source;
     private boolean lockedWithConflict;
     private long generation;
+    private SharedLock shared = SharedLock.EMPTY;
 
     private Builder(Kind kind, Key primary, long startTs) {
       this.kind = kind;
@@ -217,6 +245,7 @@ public record Lock(
       source = lock.source;
       lockedWithConflict = lock.lockedWithConflict;
       generation = lock.generation;
+      shared = lock.shared;
     }
 
     public Builder ttlMillis(long millis) {
@@ -274,6 +303,11 @@ public record Lock(
       return this;
     }
 
+    Builder shared(SharedLock holders) {
+      shared = holders;
+      return this;
+    }
+
     public Lock build() {
       return new Lock(
           kind,
@@ -289,7 +323,8 @@ public record Lock(
           lastChange,
           source,
           lockedWithConflict,
-          generation);
+          generation,
+          shared);
     }
   }
 }

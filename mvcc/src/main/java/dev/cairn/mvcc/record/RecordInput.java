@@ -73,7 +73,7 @@ final class RecordInput {
     return corrupt("has an unknown tag '" + (char) tag + "'");
   }
 
-  private RecordException corrupt(String problem) {
+  RecordException corrupt(String problem) {
     return new RecordException(
         "%s at %s %s, at byte %d of %s"
             .formatted(

@@ -185,8 +185,10 @@ public final class ResolvedTsAdvancer implements AutoCloseable {
   /// replaces them.
   private static void trackLock(
       Lock lock, @Nullable RegionView owner, Map<RegionView, Long> minTs) {
-    if (owner != null && !lock.isPessimistic()) {
-      minTs.merge(owner, lock.startTs(), ResolvedTsAdvancer::min);
+    for (var holder : lock.holders()) {
+      if (owner != null && !holder.isPessimistic()) {
+        minTs.merge(owner, holder.startTs(), ResolvedTsAdvancer::min);
+      }
     }
   }
 

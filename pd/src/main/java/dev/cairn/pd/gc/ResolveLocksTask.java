@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.LockInfo;
 import kvproto.kvrpcpb.Op;
@@ -91,7 +92,8 @@ final class ResolveLocksTask {
               .build();
       var response = client.scanLock(location, request);
       throwOnError(response.hasError(), response.getError());
-      resolveLocks(location, response.getLocksList());
+      resolveLocks(
+          location, response.getLocksList().stream().flatMap(ResolveLocksTask::holders).toList());
       found = response.getLocksCount();
       if (found > 0) {
         var last = Key.of(response.getLocks(found - 1).getKey().toByteArray());
@@ -126,6 +128,12 @@ final class ResolveLocksTask {
       var response = client.resolveLock(location, request.build());
       throwOnError(response.hasError(), response.getError());
     }
+  }
+
+  private static Stream<LockInfo> holders(LockInfo lock) {
+    return lock.getSharedLockInfosCount() == 0
+        ? Stream.of(lock)
+        : lock.getSharedLockInfosList().stream();
   }
 
   private static void throwOnError(boolean hasError, KeyError error) throws IOException {

@@ -95,6 +95,20 @@ final class ResolveLocksTaskTest {
   }
 
   @Test
+  void aPrewrittenHolderOfASharedLockHoldsBackTheSafePoint() throws IOException {
+    cluster.put("b", lock("b", at(600), 999_999_000));
+    var oldest = lock("a", at(500), 999_999_000).setLockType(Op.PessimisticLock).build();
+    var prewritten = lock("b", at(600), 999_999_000).setKey(oldest.getKey()).setLockType(Op.Lock);
+    cluster.put(
+        "a",
+        oldest.toBuilder()
+            .setLockType(Op.SharedLock)
+            .addSharedLockInfos(oldest)
+            .addSharedLockInfos(prewritten));
+    assertThat(resolveLocks(900_000).resolvedUpTo()).isEqualTo(at(600) - 1);
+  }
+
+  @Test
   void manyLocksInARegionAreScannedInBatches() throws IOException {
     for (int i = 0; i < 1_000; i++) {
       var key = "b%04d".formatted(i);

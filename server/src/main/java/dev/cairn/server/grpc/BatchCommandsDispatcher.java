@@ -15,8 +15,8 @@ import kvproto.tikvpb.BatchCommandsResponse;
 import kvproto.tikvpb.BatchCommandsResponse.Response;
 import org.jspecify.annotations.Nullable;
 
-/// Dispatches the commands of BatchCommands streams. An unsupported command gets an empty response,
-/// so that the stream continues.
+/// Dispatches the commands of BatchCommands streams. An unsupported command gets an error from
+/// [UnservedCommands], and the stream continues.
 ///
 /// @param commands the supported commands
 /// @param cluster rejects a command for another cluster, which ends its stream
@@ -47,7 +47,7 @@ record BatchCommandsDispatcher(
       var response = Response.newBuilder().setEmpty(empty).build();
       stream.respondAfter(request.getEmpty().getDelayTime(), id, response);
     } else {
-      stream.respond(id, Response.getDefaultInstance());
+      stream.respond(id, UnservedCommands.response(request.getCmdCase()));
     }
     return null;
   }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import kvproto.deadlock.DeadlockGrpc;
 import kvproto.deadlock.DeadlockRequest;
+import kvproto.deadlock.DeadlockRequestType;
 import kvproto.deadlock.DeadlockResponse;
 import kvproto.deadlock.WaitForEntriesRequest;
 import kvproto.deadlock.WaitForEntriesResponse;
@@ -50,6 +51,18 @@ public final class DeadlockService extends DeadlockGrpc.DeadlockImplBase {
           responses.onError(
               Status.FAILED_PRECONDITION
                   .withDescription("this store is not the deadlock detector")
+                  .asRuntimeException());
+          return;
+        }
+        if (request.getTp() == DeadlockRequestType.UNRECOGNIZED
+            || request.hasReplaceLocksByKeys()) {
+          ended = true;
+          responses.onError(
+              Status.INVALID_ARGUMENT
+                  .withDescription(
+                      request.hasReplaceLocksByKeys()
+                          ? "replace_locks_by_keys is not supported"
+                          : "unknown request type " + request.getTpValue())
                   .asRuntimeException());
           return;
         }

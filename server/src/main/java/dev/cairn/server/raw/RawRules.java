@@ -7,6 +7,7 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.server.handler.ApiVersions;
+import dev.cairn.server.handler.ContextEnums;
 import dev.cairn.server.handler.KeyPrefix;
 import dev.cairn.server.handler.WireBytes;
 import kvproto.kvrpcpb.APIVersion;
@@ -43,7 +44,7 @@ public record RawRules(RawFormat format, int keyBytesMax, long responseBytesMax,
   @Nullable String validateApiVersion(String command, Context context) {
     int expected = format == RawFormat.V2 ? APIVersion.V2_VALUE : APIVersion.V1_VALUE;
     return context.getApiVersionValue() == expected
-        ? null
+        ? ContextEnums.check(context)
         : ApiVersions.mismatch(command, format, context);
   }
 

@@ -99,7 +99,7 @@ final class KvScanLock implements RequestHandler<ScanLockRequest, ScanLockRespon
           if (response.getLocksCount() == limit()) {
             break;
           }
-          var info = TxnProtoConverter.lockInfo(entry.getKey(), entry.getValue());
+          var info = TxnProtoConverter.lockInfo(entry.getKey(), oldHolders(entry.getValue()));
           if (!permit.tryAdd(info.getSerializedSize() + MEMORY_BYTES)) {
             return regionErrorResponse(ErrorMapper.regionError(permit.busyError()));
           }
@@ -122,6 +122,11 @@ final class KvScanLock implements RequestHandler<ScanLockRequest, ScanLockRespon
       var locks = LockScan.first(view.reads(), part, inMemory, this::isOldEnough, limit());
       locks.putAll(newer);
       return locks;
+    }
+
+    /// GC rolls back what the scan reports, so newer holders of a shared lock are left out.
+    private Lock oldHolders(Lock lock) {
+      return lock.isShared() ? lock.shared().retain(this::isOldEnough).toLock() : lock;
     }
 
     private boolean isOldEnough(Lock lock) {

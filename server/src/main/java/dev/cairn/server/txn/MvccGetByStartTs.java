@@ -83,7 +83,7 @@ final class MvccGetByStartTs
           snapshot,
           range,
           (key, lock) -> {
-            if (lock.startTs() == startTs) {
+            if (lock.hasHolder(holder -> holder.startTs() == startTs)) {
               found.set(key);
             }
             return found.get() == null;

@@ -49,10 +49,12 @@ final class MvccInfoReader {
     return info.build();
   }
 
-  private static MvccLock lock(Lock lock) {
+  /// The message has room for one transaction, so a shared lock shows its oldest holder.
+  private static MvccLock lock(Lock stored) {
+    var lock = stored.holders().getFirst();
     var message =
         MvccLock.newBuilder()
-            .setType(TxnProtoConverter.lockType(lock))
+            .setType(TxnProtoConverter.lockType(stored))
             .setStartTs(lock.startTs())
             .setPrimary(TxnProtoConverter.wrap(lock.primary().bytes()))
             .setTtl(lock.ttlMillis())

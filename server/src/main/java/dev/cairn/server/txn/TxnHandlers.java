@@ -1,6 +1,7 @@
 package dev.cairn.server.txn;
 
 import dev.cairn.base.env.Loops;
+import dev.cairn.base.format.FormatGate;
 import dev.cairn.mvcc.Flashback;
 import dev.cairn.mvcc.RegionLockResolver;
 import dev.cairn.mvcc.TxnScheduler;
@@ -99,11 +100,13 @@ public record TxnHandlers(
   /// @param memoryLocks the scheduler's in-memory locks
   /// @param pool runs commands that scan a whole Region for locks
   /// @param maxTsLimit bounds the timestamps of requests
+  /// @param format decides whether shared locks may be written
   public record Dependencies(
       TxnScheduler transactions,
       ConcurrencyManager memoryLocks,
       Loops.Pool pool,
-      MaxTsLimit maxTsLimit) {}
+      MaxTsLimit maxTsLimit,
+      FormatGate format) {}
 
   /// Creates the handlers. Writes share the Regions and the memory quota of `readExecutor`.
   public static TxnHandlers create(
@@ -119,7 +122,12 @@ public record TxnHandlers(
             guard);
     var write =
         new TxnWriteAdmission(
-            dependencies.transactions(), readExecutor.quota(), rules, dependencies.pool(), guard);
+            dependencies.transactions(),
+            readExecutor.quota(),
+            rules,
+            dependencies.pool(),
+            guard,
+            dependencies.format());
     var lockResolver = new RegionLockResolver(readExecutor.kv(), dependencies.transactions());
     var flashback = new Flashback(readExecutor.kv(), dependencies.transactions());
     return new TxnHandlers(

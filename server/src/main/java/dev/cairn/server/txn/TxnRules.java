@@ -7,6 +7,7 @@ import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.server.handler.ApiVersions;
+import dev.cairn.server.handler.ContextEnums;
 import dev.cairn.server.handler.KeyPrefix;
 import dev.cairn.server.handler.ScanRange;
 import java.util.Collection;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public record TxnRules(RawFormat format, int keyBytesMax, long responseBytesMax) {
   private static final int GROUP_BYTES = 8;
 
-  /// Checks the request's API version.
+  /// Checks the request's API version and the other enums of its context.
   @Nullable String validateApiVersion(String command, Context context) {
     boolean isV1 = context.getApiVersionValue() == APIVersion.V1_VALUE;
     boolean isV2 = context.getApiVersionValue() == APIVersion.V2_VALUE;
@@ -43,7 +44,7 @@ public record TxnRules(RawFormat format, int keyBytesMax, long responseBytesMax)
           case V1TTL -> false;
           case V2 -> isV1 || isV2;
         };
-    return accepted ? null : ApiVersions.mismatch(command, format, context);
+    return accepted ? ContextEnums.check(context) : ApiVersions.mismatch(command, format, context);
   }
 
   /// Checks the encoded keys of a read.

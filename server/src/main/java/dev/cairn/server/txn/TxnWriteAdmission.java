@@ -1,10 +1,14 @@
 package dev.cairn.server.txn;
 
 import dev.cairn.base.env.Loops;
+import dev.cairn.base.format.FormatGate;
+import dev.cairn.base.format.FormatLevel;
 import dev.cairn.mvcc.TxnOutcome;
 import dev.cairn.mvcc.TxnScheduler;
+import dev.cairn.mvcc.command.Command;
 import dev.cairn.server.admission.MemoryQuota;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Admits transactional writes within the store's memory quota, and holds what their handlers
 /// share.
@@ -16,11 +20,21 @@ record TxnWriteAdmission(
     MemoryQuota quota,
     TxnRules rules,
     Loops.Pool pool,
-    MaxTsGuard guard) {
+    MaxTsGuard guard,
+    FormatGate format) {
   /// An admitted request.
   interface Work<R> {
     /// Starts the work. `done` must be called exactly once.
     void begin(Consumer<TxnOutcome<R>> done);
+  }
+
+  /// Returns an error message if the command would write a format that is not active yet.
+  @Nullable String validateFormat(Command<?> command) {
+    return command.createsSharedLock() && !format.allows(FormatLevel.LEVEL_2)
+        ? "shared locks need format level 2, but the cluster is at level "
+            + format.active()
+            + "; upgrade all members and release any hold (see cairn ctl format-level)"
+        : null;
   }
 
   /// Runs `work` if `bytes` fit into the quota; otherwise completes with ServerIsBusy.

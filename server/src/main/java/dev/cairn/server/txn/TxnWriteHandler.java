@@ -75,6 +75,8 @@ final class TxnWriteHandler<Q extends MessageLite, R> implements RequestHandler<
     var txnCommand = command.apply(request);
     var requestContext = context.apply(request);
     String invalid = writer.rules().validateWrites(name, requestContext, txnCommand.keys());
+    invalid = invalid != null ? invalid : UnsupportedFields.check(request);
+    invalid = invalid != null ? invalid : writer.validateFormat(txnCommand);
     if (invalid != null) {
       callback.send(txnCommand.errorResponse(KeyErrors.abort(invalid)));
       return;

@@ -153,7 +153,7 @@ final class BatchCommandsDispatcherTest {
   }
 
   @Test
-  void anUnsupportedCommandGetsAnEmptyResponseAndTheStreamContinues() throws InterruptedException {
+  void anUnsupportedCommandGetsAnErrorAndTheStreamContinues() throws InterruptedException {
     requests.onNext(
         BatchCommandsRequest.newBuilder()
             .addRequests(Request.newBuilder().setGC(GCRequest.getDefaultInstance()))
@@ -162,7 +162,8 @@ final class BatchCommandsDispatcherTest {
             .addRequestIds(6)
             .build());
     var nothing = responses.take(2);
-    assertThat(Objects.requireNonNull(nothing.get(5L))).isEqualTo(Response.getDefaultInstance());
+    assertThat(Objects.requireNonNull(nothing.get(5L)).getGC().getError().getAbort())
+        .isEqualTo("Cairn does not support the command KvGC");
     assertThat(Objects.requireNonNull(nothing.get(6L))).isEqualTo(Response.getDefaultInstance());
     requests.onNext(
         BatchCommandsRequest.newBuilder()
@@ -170,6 +171,18 @@ final class BatchCommandsDispatcherTest {
             .addRequestIds(7)
             .build());
     assertThat(responses.take(1).get(7L)).satisfies(one -> assertThat(one.hasRawGet()).isTrue());
+  }
+
+  @Test
+  void everyCommandGetsAResponseOfItsOwnType() throws InterruptedException {
+    for (var field : Request.getDescriptor().getFields()) {
+      var command = Request.newBuilder();
+      command.setField(field, command.newBuilderForField(field).build());
+      requests.onNext(
+          BatchCommandsRequest.newBuilder().addRequests(command).addRequestIds(1).build());
+      var response = Objects.requireNonNull(responses.take(1).get(1L));
+      assertThat(response.getCmdCase().name()).isEqualTo(command.getCmdCase().name());
+    }
   }
 
   @Test

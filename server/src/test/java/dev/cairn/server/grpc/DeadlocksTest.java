@@ -46,7 +46,9 @@ final class DeadlocksTest {
   private Deadlock lock(GrpcTestServer store, long startTs, String key) {
     var request =
         PessimisticLockRequest.newBuilder()
-            .setContext(GrpcTestServer.context())
+            .setContext(
+                GrpcTestServer.context().toBuilder()
+                    .setResourceGroupTag(GrpcTestServer.bytes(startTs + key)))
             .setStartVersion(startTs)
             .setForUpdateTs(startTs)
             .setPrimaryLock(GrpcTestServer.bytes(key))
@@ -99,6 +101,9 @@ final class DeadlocksTest {
     assertThat(deadlock.getWaitChainList())
         .map(entry -> entry.getTxn() + "→" + entry.getWaitForTxn())
         .containsExactly(isOlder ? "20→10" : "10→20", isOlder ? "10→20" : "20→10");
+    assertThat(deadlock.getWaitChainList())
+        .map(entry -> entry.getResourceGroupTag().toStringUtf8())
+        .containsExactly(isOlder ? "20k" : "10l", isOlder ? "10l" : "20k");
     unlock(one, 20);
     unlock(two, 10);
     unlock(one, 10);

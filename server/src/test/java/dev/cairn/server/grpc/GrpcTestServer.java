@@ -8,6 +8,7 @@ import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.env.QueueLoad;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.format.FormatLevel;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.mvcc.TxnScheduler;
 import dev.cairn.mvcc.concurrency.MaxTsLimit;
@@ -88,6 +89,8 @@ final class GrpcTestServer implements AutoCloseable {
   /// The term in which this store is the deadlock detector; 0 if it is not.
   volatile long detectorTerm;
 
+  volatile FormatLevel formatLevel = FormatLevel.SUPPORTED;
+
   volatile boolean hasRoom = true;
   volatile int slowScore = 1;
   final InFlightRequests inFlight = new InFlightRequests();
@@ -137,7 +140,8 @@ final class GrpcTestServer implements AutoCloseable {
                         memoryLocks,
                         readPool,
                         new MaxTsLimit(
-                            env.clock(), () -> CompletableFuture.completedFuture(timestamp))),
+                            env.clock(), () -> CompletableFuture.completedFuture(timestamp)),
+                        () -> formatLevel),
                     new TxnRules(format, KEY_BYTES_MAX, ANSWER_BYTES_MAX)),
                 RegionHandlers.create(splitting, destroyer, format, () -> safeTimestamp, feedback)),
             new NoRaft(),

@@ -3,6 +3,7 @@ package dev.cairn.server.grpc;
 import static dev.cairn.server.grpc.TxnRequestSender.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.base.format.FormatLevel;
 import dev.cairn.engine.replicated.RegionError;
 import java.time.Duration;
 import kvproto.kvrpcpb.Action;
@@ -271,6 +272,44 @@ final class TransactionsTest {
         .setWaitTimeout(waitMillis)
         .addMutations(Mutation.newBuilder().setOp(Op.PessimisticLock).setKey(bytes("k")))
         .build();
+  }
+
+  private static PessimisticLockRequest shared(long startTs) {
+    var request = pessimistic(startTs, -1).toBuilder().setPrimaryLock(bytes("p"));
+    request.getMutationsBuilder(0).setOp(Op.SharedPessimisticLock);
+    return request.build();
+  }
+
+  @Test
+  void sharedLocksAreRefusedBelowFormatLevel2() {
+    store.formatLevel = FormatLevel.LEVEL_1;
+    assertThat(calls.kvPessimisticLock(shared(10)).getErrors(0).getAbort())
+        .contains("need format level 2");
+    var prewrite =
+        PrewriteRequest.newBuilder()
+            .setContext(CONTEXT)
+            .setStartVersion(10)
+            .setForUpdateTs(10)
+            .setPrimaryLock(bytes("p"))
+            .addMutations(Mutation.newBuilder().setOp(Op.SharedLock).setKey(bytes("k")));
+    assertThat(calls.kvPrewrite(prewrite.build()).getErrors(0).getAbort())
+        .contains("need format level 2");
+    assertThat(calls.kvPessimisticLock(pessimistic(20, -1)).getErrorsList()).isEmpty();
+  }
+
+  @Test
+  void aLockScanListsOnlyTheOldHoldersOfASharedLock() {
+    for (long startTs : new long[] {30, 10, 20}) {
+      assertThat(calls.kvPessimisticLock(shared(startTs)).getErrorsList()).isEmpty();
+    }
+    var scan = ScanLockRequest.newBuilder().setContext(CONTEXT);
+    assertThat(calls.kvScanLock(scan.setMaxVersion(9).build()).getLocksList()).isEmpty();
+    assertThat(
+            calls.kvScanLock(scan.setMaxVersion(20).build()).getLocks(0).getSharedLockInfosList())
+        .map(LockInfo::getLockVersion)
+        .containsExactly(10L, 20L);
+    var search = MvccGetByStartTsRequest.newBuilder().setContext(CONTEXT).setStartTs(30);
+    assertThat(calls.mvccGetByStartTs(search.build()).getKey()).isEqualTo(bytes("k"));
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.cairn.sim.node;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.QueueLoad;
+import dev.cairn.base.format.FormatLevel;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.engine.replicated.ReplicatedKv;
@@ -106,7 +107,8 @@ public final class SimTxnService {
     this.operations =
         TxnHandlers.create(
             new ReadExecutor(regions, pool, pool, new QueueLoad(clock, THREADS), admission, clock),
-            new TxnHandlers.Dependencies(transactions, readerLocks, pool, maxTsLimit),
+            new TxnHandlers.Dependencies(
+                transactions, readerLocks, pool, maxTsLimit, () -> FormatLevel.SUPPORTED),
             new TxnRules(RawFormat.V1, KEY_BYTES_MAX, RESPONSE_BYTES_MAX));
     if (mutant != Mutant.GUARD_NOT_ASKED) {
       store.setReadGuard(new ReplicaReadLockChecker(readerLocks));
