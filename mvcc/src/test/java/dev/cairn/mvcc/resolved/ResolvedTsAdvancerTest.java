@@ -19,6 +19,7 @@ import dev.cairn.mvcc.concurrency.PessimisticLockTable;
 import dev.cairn.mvcc.gc.SteppedLoop;
 import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.mvcc.record.Lock;
+import dev.cairn.mvcc.record.SharedLock;
 import dev.cairn.mvcc.record.StoredKeys;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -182,6 +183,13 @@ final class ResolvedTsAdvancerTest {
     put(stored("n"), lock(Lock.Kind.PUT, 40).encode());
     put(Key.of("raw"), Key.of("pair").bytes());
     assertThat(advance()).isEqualTo(100);
+  }
+
+  @Test
+  void onlyPrewrittenHoldersOfASharedLockCount() {
+    var shared = SharedLock.EMPTY.with(lock(Lock.Kind.PESSIMISTIC, 50));
+    put(stored("a"), shared.with(lock(Lock.Kind.LOCK, 70)).toLock().encode());
+    assertThat(advance()).isEqualTo(70);
   }
 
   @Test

@@ -15,6 +15,11 @@ import org.jspecify.annotations.Nullable;
 public record RawImportFormat(RawRules rules) implements ImportFormat<RawWriteBatch> {
   @Override
   public @Nullable String validate(Context context, RawWriteBatch batch) {
+    for (var pair : batch.getPairsList()) {
+      if (pair.getOp() == Pair.OP.UNRECOGNIZED) {
+        return "unknown op " + pair.getOpValue() + " in an import batch";
+      }
+    }
     var keys = batch.getPairsList().stream().map(Pair::getKey).toList();
     String invalid = rules.validateWrites("raw_write", context, keys);
     return invalid != null ? invalid : rules.validateTtl(batch.getTtl());

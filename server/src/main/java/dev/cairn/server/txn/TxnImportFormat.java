@@ -22,6 +22,11 @@ import org.jspecify.annotations.Nullable;
 public record TxnImportFormat(TxnRules rules) implements ImportFormat<WriteBatch> {
   @Override
   public @Nullable String validate(Context context, WriteBatch batch) {
+    for (var pair : batch.getPairsList()) {
+      if (pair.getOp() == Pair.OP.UNRECOGNIZED) {
+        return "unknown op " + pair.getOpValue() + " in an import batch";
+      }
+    }
     var keys =
         batch.getPairsList().stream()
             .map(pair -> TxnProtoConverter.toStored(pair.getKey()))
