@@ -187,7 +187,7 @@ public final class AcquirePessimisticLock implements Command<PessimisticLockResp
     var lock = txn.lock(key, request.getStartVersion());
     var shared = txn.sharedLock(key);
     if (lock == null || lock.startTs() != request.getStartVersion()) {
-      if (key.equals(pendingUpgrade)) {
+      if (pendingUpgrade != null && pendingUpgrade.equals(key)) {
         return new Result.Failed(KeyErrors.sharedLockLost(key, request.getStartVersion()));
       }
       boolean canJoin = isShared(mutation) && shared != null && !shared.shrinkOnly();
