@@ -214,7 +214,8 @@ public final class ComponentConfigs {
         maxBytes == 0 ? oneAndAHalf(splitBytes) : maxBytes,
         splitKeys,
         maxKeys == 0 ? oneAndAHalf(splitKeys) : maxKeys,
-        coprocessor.batchSplitLimit());
+        coprocessor.batchSplitLimit(),
+        config.regionSplitCheckDiffBytes());
   }
 
   private static long oneAndAHalf(long value) {

@@ -450,9 +450,10 @@ public record StoreServerConfig(
   /// @param regionSplitSize Target size of the Regions that a split produces. Not 0.
   /// @param regionMaxSize Size at which a Region is split. At least `region-split-size`, or 0 for
   ///   1.5 times that.
-  /// @param regionSplitKeys Target number of keys in the Regions that a split produces. At least 1.
-  /// @param regionMaxKeys Number of keys at which a Region is split. At least `region-split-keys`,
-  ///   or 0 for 1.5 times that.
+  /// @param regionSplitKeys Target number of transactional versions in the Regions that a split
+  ///   produces. At least 1.
+  /// @param regionMaxKeys Number of transactional versions at which a Region is split. At least
+  ///   `region-split-keys`, or 0 for 1.5 times that.
   /// @param batchSplitLimit Maximum number of split keys in one split. At least 1.
   /// @param enableRegionBucket Whether to report buckets, the sub-ranges of a Region, to PD for
   ///   clients.

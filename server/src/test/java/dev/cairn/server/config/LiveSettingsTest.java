@@ -162,7 +162,8 @@ final class LiveSettingsTest {
     settings.change(one("coprocessor.region-split-size", "32MiB"));
     assertThat(settings.get().regionSplitCheckDiffBytes()).isEqualTo(2 << 20);
     settings.change(one("raftstore.region-split-check-diff", "1B"));
-    assertThat(settings.get().regionSplitCheckDiffBytes()).isEqualTo(1);
+    var limits = ComponentConfigs.store(settings::get, MEMORY).peer().split().get();
+    assertThat(limits.checkDiffBytes()).isEqualTo(1);
   }
 
   @Test
