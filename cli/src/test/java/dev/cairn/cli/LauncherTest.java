@@ -3,12 +3,15 @@ package dev.cairn.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -163,6 +166,33 @@ final class LauncherTest {
         .contains("\n-Xmx768m\n");
     box.write("store.toml", "memory-usage-limit = \"" + limit + "\" # comment\n");
     assertThat(box.succeeds("cairn", "store", "-C", "store.toml")).contains("\n-Xmx768m\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void theMemoryLimitIsReadAfterAByteOrderMark(String encoding)
+      throws IOException, InterruptedException {
+    javaHome("25");
+    Files.writeString(
+        box.path("store.toml"),
+        "\uFEFFmemory-usage-limit = \"2GiB\"\r\n",
+        Charset.forName(encoding));
+    assertThat(box.succeeds("cairn", "store", "-C", "store.toml")).contains("\n-Xmx768m\n");
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void theHeapFollowsTheLimitOfASystemdSlice() throws IOException, InterruptedException {
+    javaHome("25");
+    box.script(
+        "cairn",
+        ScriptSandbox.source("cairn")
+            .replace("/sys/fs/cgroup", "cgroups")
+            .replace("/proc/self/cgroup", "own"));
+    box.write("own", "0::/system.slice/cairn-store.service\n");
+    box.write("cgroups/system.slice/cairn-store.service/memory.max", "max\n");
+    box.write("cgroups/system.slice/memory.max", (1L << 30) + "\n");
+    assertThat(box.succeeds("cairn", "store")).contains("\n-Xmx288m\n");
   }
 
   @Test
