@@ -1,7 +1,6 @@
 package dev.cairn.client.txn;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.base.error.CairnException;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.policy.ReadMode;
 import dev.cairn.client.routing.Attempt;
@@ -32,7 +31,7 @@ import kvproto.kvrpcpb.ScanResponse;
 import org.jspecify.annotations.Nullable;
 
 /// A consistent view of everything committed at or before one timestamp. A read throws
-/// [CairnException] if it times out or the timestamp is below the GC safe point. Thread-safe.
+/// `CairnException` if it times out or the timestamp is below the GC safe point. Thread-safe.
 public final class Snapshot {
   /// The minimum GC life time; a younger snapshot needs no safe point check.
   static final Duration GC_LIFE_TIME_MIN = Duration.ofSeconds(10);

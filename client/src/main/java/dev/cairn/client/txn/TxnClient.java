@@ -3,7 +3,6 @@ package dev.cairn.client.txn;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Dice;
-import dev.cairn.base.error.CairnException;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.routing.Router;
@@ -22,7 +21,7 @@ import kvproto.kvrpcpb.DeleteRangeRequest;
 /// switch (transaction.commit()) { ... }
 /// ```
 ///
-/// An operation that times out throws [CairnException].
+/// An operation that times out throws `CairnException`.
 public final class TxnClient {
   private final TxnConfig config;
   private final RegionRequestSender sender;
