@@ -52,8 +52,11 @@ final class IoLoopTest {
   void aTimerRunsUnlessItIsCancelled() {
     var loop = threads.loop(fatal::complete);
     var ran = new CompletableFuture<Void>();
-    loop.schedule(Duration.ofMillis(5), () -> done.add("cancelled")).cancel();
-    loop.schedule(Duration.ofMillis(10), () -> ran.complete(null));
+    // On the loop, so that the first timer cannot fire before it is cancelled.
+    loop.execute(() -> {
+      loop.schedule(Duration.ofMillis(5), () -> done.add("cancelled")).cancel();
+      loop.schedule(Duration.ofMillis(10), () -> ran.complete(null));
+    });
     ran.join();
     assertThat(done).isEmpty();
   }
