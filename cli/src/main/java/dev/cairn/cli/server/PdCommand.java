@@ -139,7 +139,13 @@ public final class PdCommand implements Callable<Integer> {
     var effective = bind(withoutEffect);
     var config = effective.toConfig();
     PdConfigCheck.check(config);
-    if (!common.report(console, effective, config.tls(), withoutEffect)) {
+    if (!common.report(
+        console,
+        effective,
+        config.tls(),
+        config.rolesPath(),
+        config.auditLogPath(),
+        withoutEffect)) {
       return Exit.OK;
     }
     var log = effective.log();

@@ -7,6 +7,7 @@ import dev.cairn.base.config.LogFileConfig;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.cli.log.LogSetup;
 import dev.cairn.cli.terminal.Console;
+import dev.cairn.net.access.AccessControl;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.net.tls.TlsConfig;
 import java.nio.file.Path;
@@ -55,7 +56,7 @@ final class ServerFlags {
 
   @Option(
       names = "--config-check",
-      description = "Check the configuration and the TLS files that it names, and exit.")
+      description = "Check the configuration and the TLS and roles files that it names, and exit.")
   private boolean configCheck;
 
   ServerFlags() {}
@@ -76,13 +77,19 @@ final class ServerFlags {
 
   /// Reports on a valid configuration as the flags ask, and returns whether to start the server.
   boolean report(
-      Console console, Record effective, TlsConfig tls, Collection<String> withoutEffect) {
+      Console console,
+      Record effective,
+      TlsConfig tls,
+      String rolesPath,
+      String auditLogPath,
+      Collection<String> withoutEffect) {
     if (!withoutEffect.isEmpty()) {
       // Not through the log, whose level may hide warnings.
       console.note("warning: " + ConfigDialect.warning(withoutEffect));
     }
     if (configCheck) {
       Tls.open(tls, SystemEnv.create(), failure -> LOG.error("TLS check failed", failure)).close();
+      AccessControl.check(tls, rolesPath, auditLogPath, SystemEnv.create().disk());
     }
     if (printConfig) {
       console.say(ConfigText.toToml(effective).stripTrailing());

@@ -112,12 +112,18 @@ public final class StoreCommand implements Callable<Integer> {
     var env = env();
     // This is the validation of a start. It includes the stored online changes and writes nothing.
     var _ = LiveSettings.open(env.disk(), effective, StoreServer.plan(effective));
-    if (!common.report(console, effective, effective.security().tls(), withoutEffect)) {
+    var security = effective.security();
+    if (!common.report(
+        console,
+        effective,
+        security.tls(),
+        security.rolesPath(),
+        security.auditLogPath(),
+        withoutEffect)) {
       return Exit.OK;
     }
     var log = effective.log();
-    ServerFlags.startLog(
-        log.level(), log.file(), effective.security().redactInfoLog(), withoutEffect);
+    ServerFlags.startLog(log.level(), log.file(), security.redactInfoLog(), withoutEffect);
     if (endWithParent) {
       ServerLifecycle.exitWithParent();
     }
