@@ -1,6 +1,7 @@
 package dev.cairn.pd;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.base.env.SystemEnv;
 import io.grpc.ManagedChannel;
@@ -13,13 +14,18 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import kvproto.apipb.KeyspaceIdentity;
 import kvproto.keyspacepb.GetAllKeyspacesRequest;
 import kvproto.keyspacepb.KeyspaceGrpc;
 import kvproto.keyspacepb.KeyspaceState;
 import kvproto.keyspacepb.LoadKeyspaceByIDRequest;
 import kvproto.keyspacepb.LoadKeyspaceRequest;
+import kvproto.keyspacepb.NamespaceRef;
 import kvproto.keyspacepb.UpdateKeyspaceStateRequest;
 import kvproto.pdpb.ErrorType;
+import kvproto.pdpb.GetGCStateRequest;
+import kvproto.pdpb.KeyspaceScope;
+import kvproto.pdpb.PDGrpc;
 import kvproto.pdpb.RequestHeader;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -55,6 +61,24 @@ final class KeyspaceApiTest {
       var request = HttpRequest.newBuilder(uri).method(method, BodyPublishers.ofString(body));
       return client.send(request.build(), BodyHandlers.ofString());
     }
+  }
+
+  @Test
+  void aKeyspaceInANamespaceIsNotTakenForAnother() {
+    var byName =
+        LoadKeyspaceRequest.newBuilder()
+            .setHeader(header)
+            .setName("DEFAULT")
+            .setNamespace(NamespaceRef.newBuilder().setNamespaceName("other"));
+    assertThatThrownBy(() -> calls.loadKeyspace(byName.build()))
+        .hasMessageContaining("does not support namespaces");
+
+    var scope =
+        KeyspaceScope.newBuilder()
+            .setKeyspaceIdentity(KeyspaceIdentity.newBuilder().setNamespaceId(7));
+    var state = GetGCStateRequest.newBuilder().setHeader(header).setKeyspaceScope(scope).build();
+    assertThatThrownBy(() -> PDGrpc.newBlockingStub(channel).getGCState(state))
+        .hasMessageContaining("does not support namespaces");
   }
 
   @Test

@@ -142,6 +142,7 @@ public final class ClientPort implements AutoCloseable {
     port.replaceServices(server -> {
       server.service(
           ReconfigurableServer.grpcServiceBuilder()
+              .intercept(new NamespaceInterceptor())
               .addService(pd)
               .addServices(extraServices.toArray(BindableService[]::new))
               .addService(health.getHealthService())

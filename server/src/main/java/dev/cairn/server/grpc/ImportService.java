@@ -7,6 +7,7 @@ import dev.cairn.server.handler.RegionRequests;
 import dev.cairn.server.importer.Importer;
 import dev.cairn.server.raw.RawImportFormat;
 import dev.cairn.server.txn.TxnImportFormat;
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.function.Consumer;
@@ -65,6 +66,13 @@ public final class ImportService extends ImportSSTGrpc.ImportSSTImplBase {
 
   @Override
   public void switchMode(SwitchModeRequest request, StreamObserver<SwitchModeResponse> observer) {
+    if (request.getMode() == SwitchMode.UNRECOGNIZED) {
+      observer.onError(
+          Status.INVALID_ARGUMENT
+              .withDescription("unknown import mode " + request.getModeValue())
+              .asRuntimeException());
+      return;
+    }
     mode = request.getMode();
     respond(observer, SwitchModeResponse.getDefaultInstance());
   }

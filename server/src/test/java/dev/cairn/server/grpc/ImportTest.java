@@ -240,6 +240,9 @@ final class ImportTest {
     var ask = GetModeRequest.getDefaultInstance();
     assertThat(calls.getMode(ask).getMode()).isEqualTo(SwitchMode.Normal);
     var _ = calls.switchMode(SwitchModeRequest.newBuilder().setMode(SwitchMode.Import).build());
+    assertThatThrownBy(
+            () -> calls.switchMode(SwitchModeRequest.newBuilder().setModeValue(9).build()))
+        .hasMessageContaining("unknown import mode 9");
     assertThat(calls.getMode(ask).getMode()).isEqualTo(SwitchMode.Import);
   }
 }
