@@ -156,6 +156,8 @@ final class UpstreamConfigTest {
           store --set security.cert-path=cert.pem                     | key-path
           store --addr 0.0.0.0:20160                                  | --advertise-addr
           store --pd nowhere                                          | pd.endpoints
+          store --set security.roles-path=roles.toml                  | requires mutual TLS
+          pd --set security.roles-path=roles.toml                     | requires mutual TLS
           pd --force-new-cluster                                      | is not supported
           pd --set initial-cluster-state=existing                     | --join
           pd --set schedule.max-merge-region-size=54B                 | at least 1KiB
