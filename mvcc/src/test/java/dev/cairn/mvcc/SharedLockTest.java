@@ -109,6 +109,23 @@ final class SharedLockTest {
   }
 
   @Test
+  void upgradedHolderCommitsAfterTheOtherHolders() {
+    region.txn(5).prewrites("a", "1").commitsAt(6);
+    // After this many lock-only records, a reader seeks straight to the last change.
+    for (long startTs = 10; startTs < 40; startTs += 2) {
+      region.txn(startTs).shares("a").keepShared("a").prewrites().commitsAt(startTs + 1);
+    }
+    var writer = region.txn(50).locks("p").shares("a");
+    var other = region.txn(51).shares("a");
+    var upgrade = awaitExclusive(writer.forUpdate(52), "a");
+    other.keepShared("a").prewrites().commitsAt(5000);
+    assertThat(describe(upgrade)).isEmpty();
+    var response = writer.putLocked("p", "2").putLocked("a", "2").inOnePhase().prewrite();
+    region.readAt(6000).finds("a", "2");
+    assertThat(response.getOnePcCommitTs()).isGreaterThan(5000);
+  }
+
+  @Test
   void waitingUpgradeFailsIfItsSharedLockIsRemoved() {
     var first = region.txn(10).shares("a");
     region.txn(11).shares("a");

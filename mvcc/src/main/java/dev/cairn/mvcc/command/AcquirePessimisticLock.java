@@ -203,10 +203,20 @@ public final class AcquirePessimisticLock implements Command<PessimisticLockResp
       pendingUpgrade = key;
       return new Result.Blocked(shared.toLock());
     }
-    if (isUpgrade) {
-      txn.upgradeLock(key, lock);
+    return reacquire(txn, key, isUpgrade ? upgrade(txn, key, lock) : lock, mustNotExist);
+  }
+
+  /// Other holders may have committed after `for_update_ts`. Async commit and 1PC must choose a
+  /// later ts, or readers would follow the last change in those records past the new value.
+  private static Lock upgrade(MvccTxn txn, Key key, Lock holder) {
+    var newest = txn.reader().seekWrite(key, Timestamps.MAX);
+    var lock = holder;
+    if (newest != null && Timestamps.isAfter(newest.commitTs(), holder.forUpdateTs())) {
+      long minCommitTs = Timestamps.max(holder.minCommitTs(), newest.commitTs() + 1);
+      lock = holder.toBuilder().minCommitTs(minCommitTs).build();
     }
-    return reacquire(txn, key, lock, mustNotExist);
+    txn.upgradeLock(key, lock);
+    return lock;
   }
 
   private Result acquire(MvccTxn txn, Key key, boolean mustNotExist, boolean shared) {
