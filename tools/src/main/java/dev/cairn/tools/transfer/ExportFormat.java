@@ -38,7 +38,7 @@ final class ExportFormat {
   private static final long EXPIRES_AT_MIN = 1_000_000_000L;
 
   /// In 2286. A larger number is probably in milliseconds.
-  private static final long EXPIRES_AT_MAX = 9_999_999_999L;
+  static final long EXPIRES_AT_MAX = 9_999_999_999L;
 
   private static final ObjectMapper JSON =
       new ObjectMapper(

@@ -86,8 +86,14 @@ public final class Exporter {
     end();
   }
 
-  private static long expiresAt(Duration ttl) {
-    return ttl.isZero() ? ExportLine.Pair.NEVER : Instant.now().plus(ttl).getEpochSecond();
+  /// Some applications use a huge TTL to mean "never", and an import would refuse that time. A
+  /// negative TTL is an unsigned one of 2^63 seconds or more.
+  static long expiresAt(Duration ttl) {
+    long now = Instant.now().getEpochSecond();
+    long seconds = ttl.toSeconds();
+    return seconds <= 0 || seconds > ExportFormat.EXPIRES_AT_MAX - now
+        ? ExportLine.Pair.NEVER
+        : now + seconds;
   }
 
   private void complete(TtlRead read) throws IOException {
