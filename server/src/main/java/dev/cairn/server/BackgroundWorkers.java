@@ -27,7 +27,6 @@ final class BackgroundWorkers implements AutoCloseable {
 
   BackgroundWorkers(ServerContext context, Dependencies dependencies) {
     store = dependencies.store();
-    dependencies.txn().attach(dependencies.formatGate());
     try (var opened = new Teardown()) {
       startTtlChecker(context, store, opened);
       if (context.config().storage().rawFormat() == RawFormat.V1TTL) {

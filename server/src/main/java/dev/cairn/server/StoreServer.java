@@ -233,7 +233,7 @@ public final class StoreServer implements AutoCloseable {
     var storage = new StorageComponent(context, handles.dataDir, fatal::isDone);
     teardown.push("storage", storage::close);
     var diskPool = openDiskPool();
-    var txn = new TransactionComponent(context, cluster, storage.engine(), diskPool);
+    var txn = new TransactionComponent(context, cluster, storage.engine(), diskPool, formatLevel);
     teardown.push("transactions", txn::close);
 
     var quota =

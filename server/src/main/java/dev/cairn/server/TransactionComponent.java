@@ -4,7 +4,6 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.format.FormatGate;
-import dev.cairn.base.format.FormatLevel;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.PutListener;
@@ -35,13 +34,16 @@ final class TransactionComponent implements AutoCloseable {
   private final DeadlockDetector detector;
   private final TxnHandlers.Dependencies dependencies;
   private final Teardown teardown;
-  private volatile FormatGate formatGate = () -> FormatLevel.LEVEL_1;
 
   /// Attaches the key indexes to `engine` and starts the scheduler.
   ///
   /// @param diskPool runs commands that miss the block cache
   TransactionComponent(
-      ServerContext context, ClusterConnections cluster, Engine engine, Loops.Pool diskPool) {
+      ServerContext context,
+      ClusterConnections cluster,
+      Engine engine,
+      Loops.Pool diskPool,
+      FormatGate formatGate) {
     var env = context.env();
     var config = context.config();
     var memory = context.memory();
@@ -81,8 +83,7 @@ final class TransactionComponent implements AutoCloseable {
       detectorClient.attach(transactions);
       var maxTsLimit = new MaxTsLimit(env.clock(), pd::timestamp);
       dependencies =
-          new TxnHandlers.Dependencies(
-              transactions, locks, pool, maxTsLimit, () -> formatGate.active());
+          new TxnHandlers.Dependencies(transactions, locks, pool, maxTsLimit, formatGate);
       teardown = opened.transfer();
     }
   }
@@ -99,11 +100,6 @@ final class TransactionComponent implements AutoCloseable {
   /// Creates the task that indexes the write records already in `engine` at start.
   LatestWriteCacheLoader newIndexLoader(Engine engine, Loop loop) {
     return new LatestWriteCacheLoader(engine, writeRecordListener(newest), newest, loop);
-  }
-
-  /// Sets the store's format gate. Until then, only the formats of level 1 are written.
-  void attach(FormatGate gate) {
-    formatGate = gate;
   }
 
   TxnScheduler transactions() {
