@@ -1,15 +1,15 @@
 package dev.cairn.pd;
 
+import dev.cairn.base.env.Disk;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import java.nio.file.Files;
 
 /// Checks a member's URLs as its start would, without opening anything.
 public final class PdConfigCheck {
   private PdConfigCheck() {}
 
   /// Throws [CairnException] with CONFIG_INVALID.
-  public static void check(PdConfig config) {
+  public static void check(PdConfig config, Disk disk) {
     var listen = ClientUrl.parse("--client-urls", config.clientUrl());
     if (!config.advertiseClientUrl().isEmpty()) {
       var _ = ClientUrl.parse("--advertise-client-urls", config.advertiseClientUrl());
@@ -19,13 +19,13 @@ public final class PdConfigCheck {
           "--client-urls is a wildcard address (%s): set --advertise-client-urls to a URL that clients can reach"
               .formatted(listen));
     }
-    checkPeers(config);
+    checkPeers(config, disk);
   }
 
-  private static void checkPeers(PdConfig config) {
+  private static void checkPeers(PdConfig config, Disk disk) {
     var peers = config.peers();
     // An existing data directory has the members, and takes precedence.
-    boolean isNew = !Files.exists(config.dataDir());
+    boolean isNew = !disk.exists(config.dataDir());
     boolean hasOthers = !peers.joinUrls().isEmpty();
     if (!hasOthers) {
       var names = peers.initialMembers(config.name()).peerUrls().keySet();

@@ -138,7 +138,7 @@ public final class PdCommand implements Callable<Integer> {
     var withoutEffect = new TreeSet<String>();
     var effective = bind(withoutEffect);
     var config = effective.toConfig();
-    PdConfigCheck.check(config);
+    PdConfigCheck.check(config, SystemEnv.create().disk());
     if (!common.report(
         console,
         effective,
