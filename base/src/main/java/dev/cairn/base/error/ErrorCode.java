@@ -26,7 +26,7 @@ public enum ErrorCode {
   /// PD cannot be reached.
   PD_UNREACHABLE(
       Hint.APPENDED,
-      "check that PD is running, that this is its client address, and that both sides or neither use TLS"),
+      "check that PD is running, that --pd, --join or your client names its client address, and that both sides or neither use TLS"),
   /// This PD member is not the leader, or has just lost leadership.
   PD_NOT_LEADING(Hint.OMITTED, "send the request to the PD leader, which GetMembers returns"),
   /// This PD member was removed from its cluster.
