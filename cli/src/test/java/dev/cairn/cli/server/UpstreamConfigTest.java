@@ -286,6 +286,7 @@ final class UpstreamConfigTest {
   /// Other projects' files are not in this repository. The property names a directory of them, in
   /// which the names of PD's files contain `pd`.
   @Test
+  @Tag("soak")
   @EnabledIfSystemProperty(named = FILES_PROPERTY, matches = ".+")
   void realFilesLoad() throws IOException {
     try (Stream<Path> files = Files.list(Path.of(System.getProperty(FILES_PROPERTY)))) {
