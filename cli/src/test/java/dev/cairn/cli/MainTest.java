@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.net.port.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -170,13 +171,8 @@ final class MainTest {
   }
 
   @Test
-  void anUnreachablePdIsNamed() throws IOException {
-    int port;
-    try (var free = new ServerSocket()) {
-      free.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-      port = free.getLocalPort();
-    }
-    var pd = "127.0.0.1:" + port;
+  void anUnreachablePdIsNamed() {
+    var pd = "127.0.0.1:" + FreePorts.next();
     assertThat(cairn("raw", "get", "--pd", pd, "--timeout", "1", "k")).isEqualTo(Exit.FAILED);
     assertThat(err.toString()).startsWith("cairn: ").contains(pd).hasLineCount(1);
     assertThat(cairn("ctl", "store", "--pd", pd, "--timeout", "1")).isEqualTo(Exit.FAILED);

@@ -10,10 +10,9 @@ import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.net.port.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -50,16 +49,8 @@ final class MembershipChangeTest {
     web.close();
   }
 
-  private static String freeUrl() {
-    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return "http://127.0.0.1:" + socket.getLocalPort();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   private PdConfig config(String name) {
-    return PdConfig.of(dir.resolve(name), freeUrl()).withName(name);
+    return PdConfig.of(dir.resolve(name), FreePorts.nextUrl()).withName(name);
   }
 
   private PdServer start(String name, PdConfig config) {
@@ -78,11 +69,11 @@ final class MembershipChangeTest {
   }
 
   private PdServer bootstrap(String name) {
-    return start(name, config(name).withPeers(new PdPeers(freeUrl(), "", "", "")));
+    return start(name, config(name).withPeers(new PdPeers(FreePorts.nextUrl(), "", "", "")));
   }
 
   private static PdPeers joining(String pds) {
-    return new PdPeers(freeUrl(), "", "", pds);
+    return new PdPeers(FreePorts.nextUrl(), "", "", pds);
   }
 
   private PdServer join(String name, String... others) {

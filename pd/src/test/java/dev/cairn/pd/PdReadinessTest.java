@@ -7,9 +7,8 @@ import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.net.port.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -45,11 +44,12 @@ final class PdReadinessTest {
   PdReadinessTest(@TempDir Path dir) throws IOException {
     var system = SystemEnv.create();
     var founder =
-        PdConfig.of(dir.resolve("a"), freeUrl()).withPeers(new PdPeers(freeUrl(), "", "", ""));
+        PdConfig.of(dir.resolve("a"), FreePorts.nextUrl())
+            .withPeers(new PdPeers(FreePorts.nextUrl(), "", "", ""));
     first = PdServer.start(system, founder.withName("a"));
     var joining =
-        PdConfig.of(dir.resolve("b"), freeUrl())
-            .withPeers(new PdPeers(freeUrl(), "", "", founder.clientUrl()));
+        PdConfig.of(dir.resolve("b"), FreePorts.nextUrl())
+            .withPeers(new PdPeers(FreePorts.nextUrl(), "", "", founder.clientUrl()));
     second =
         PdServer.start(
             new Env(system.clock(), system.dice(), system.disk(), threads), joining.withName("b"));
@@ -61,12 +61,6 @@ final class PdReadinessTest {
     second.close();
     first.close();
     web.close();
-  }
-
-  private static String freeUrl() throws IOException {
-    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return "http://127.0.0.1:" + socket.getLocalPort();
-    }
   }
 
   /// Real loops that a test can stall.

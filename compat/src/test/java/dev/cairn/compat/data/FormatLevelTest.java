@@ -12,12 +12,11 @@ import dev.cairn.base.env.SystemEnv;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.net.placement.PdClient;
+import dev.cairn.net.port.FreePorts;
 import dev.cairn.pd.PdPeers;
 import dev.cairn.pd.PdServer;
 import dev.cairn.server.StoreServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -54,7 +53,7 @@ final class FormatLevelTest {
                   URI.create("http://" + first.clientAddress() + "/pd/api/v1/members"))
               .POST(
                   HttpRequest.BodyPublishers.ofString(
-                      "{\"name\": \"old\", \"peer-urls\": [\"" + freeUrl() + "\"]}"));
+                      "{\"name\": \"old\", \"peer-urls\": [\"" + FreePorts.nextUrl() + "\"]}"));
       assertThat(send(join)).contains("PD 'old' supports format level 1");
       assertThatThrownBy(() -> ctl(first, "format-level hold 1"))
           .hasMessageContaining("never lowered");
@@ -115,7 +114,7 @@ final class FormatLevelTest {
   }
 
   private PdServer startPd(String name, String join) throws IOException {
-    var url = freeUrl();
+    var url = FreePorts.nextUrl();
     return PdServer.start(
         env,
         LocalServers.pd(root.resolve(name))
@@ -130,7 +129,8 @@ final class FormatLevelTest {
   private static void registerOldStore(PdServer pd) throws IOException {
     try (var client =
         ClusterConnection.connect(List.of(pd.clientAddress()), LocalServers.TIMEOUT, 1)) {
-      var store = Store.newBuilder().setId(900).setAddress(URI.create(freeUrl()).getAuthority());
+      var store =
+          Store.newBuilder().setId(900).setAddress(URI.create(FreePorts.nextUrl()).getAuthority());
       var _ = PdClient.await(client.pd().putStore(store.build()));
     }
   }
@@ -138,12 +138,6 @@ final class FormatLevelTest {
   private static String send(HttpRequest.Builder request) throws IOException, InterruptedException {
     try (var http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
       return http.send(request.build(), HttpResponse.BodyHandlers.ofString()).body();
-    }
-  }
-
-  private static String freeUrl() throws IOException {
-    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return "http://127.0.0.1:" + socket.getLocalPort();
     }
   }
 }

@@ -1,82 +1,19 @@
 package dev.cairn.it.cluster;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.util.ArrayList;
-import java.util.List;
+import dev.cairn.net.port.FreePorts;
 
-/// Allocates free ports on 127.0.0.1, each only once.
-///
-/// They are below the ephemeral range (32768 and up on Linux), so a port stays free while the
-/// process that owns it is down.
-///
-/// Concurrent test JVMs take their ports from different blocks. A JVM reserves a block by listening
-/// on its first port until it exits.
 public final class Ports {
-  private static final int FIRST = 21_000;
-  private static final int BLOCK_SIZE = 100;
-  private static final int BLOCKS = 110;
-  private static final List<ServerSocket> RESERVATIONS = new ArrayList<>();
-
-  private static int next;
-
   private Ports() {}
 
-  /// The next free port.
-  public static synchronized int free() {
-    while (true) {
-      if (RESERVATIONS.isEmpty() || next == RESERVATIONS.getLast().getLocalPort() + BLOCK_SIZE) {
-        RESERVATIONS.add(reserveBlock());
-        next = RESERVATIONS.getLast().getLocalPort() + 1;
-      }
-      int port = next++;
-      if (isFree(port)) {
-        return port;
-      }
-    }
+  public static int free() {
+    return FreePorts.next();
   }
 
-  private static ServerSocket reserveBlock() {
-    long start = ProcessHandle.current().pid();
-    for (int tried = 0; tried < BLOCKS; tried++) {
-      try {
-        int port = FIRST + Math.floorMod(start + tried, BLOCKS) * BLOCK_SIZE;
-        return new ServerSocket(port, 1, InetAddress.ofLiteral("127.0.0.1"));
-      } catch (BindException _) {
-        // Reserved already: try the next block.
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-    }
-    throw new IllegalStateException(
-        "no free port from " + FIRST + " to " + (FIRST + BLOCKS * BLOCK_SIZE));
+  public static int freeRange(int count) {
+    return FreePorts.nextRange(count);
   }
 
-  /// The first of `count` consecutive free ports.
-  public static synchronized int freeRange(int count) {
-    int first = free();
-    for (int port = first; port < first + count - 1; ) {
-      int another = free();
-      first = another == port + 1 ? first : another;
-      port = another;
-    }
-    return first;
-  }
-
-  /// Whether the port can be bound.
   public static boolean isFree(int port) {
-    try (var socket = new ServerSocket()) {
-      socket.setReuseAddress(true);
-      socket.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port));
-      return true;
-    } catch (BindException _) {
-      return false;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return FreePorts.isFree(port);
   }
 }

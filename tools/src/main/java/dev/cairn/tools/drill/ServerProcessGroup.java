@@ -2,14 +2,10 @@ package dev.cairn.tools.drill;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.net.port.FreePorts;
 import dev.cairn.net.proxy.PartitionProxy;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +19,6 @@ final class ServerProcessGroup implements AutoCloseable {
 
   private final ServerLauncher launcher;
   private final Path dir;
-  private final Deque<Integer> ports;
   private final List<ServerProcess> pds = new ArrayList<>();
   private final List<ServerProcess> stores = new ArrayList<>();
   private final List<String> statusAddresses = new ArrayList<>();
@@ -39,29 +34,9 @@ final class ServerProcessGroup implements AutoCloseable {
       ServerLauncher launcher, Path dir, DrillKind kind, int storeCount, @Nullable Path preload) {
     this.launcher = launcher;
     this.dir = dir;
-    this.ports = freePorts(3 * kind.pds() + 2 * storeCount);
     addPds(kind);
     for (int n = 1; n <= storeCount; n++) {
       addStore(kind, n, preload);
-    }
-  }
-
-  /// Holds all ports at once, so that none is returned twice.
-  private static Deque<Integer> freePorts(int count) {
-    var held = new ArrayList<ServerSocket>();
-    var free = new ArrayDeque<Integer>();
-    try {
-      for (int i = 0; i < count; i++) {
-        var socket = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"));
-        held.add(socket);
-        free.add(socket.getLocalPort());
-      }
-      for (var socket : held) {
-        socket.close();
-      }
-      return free;
-    } catch (IOException failed) {
-      throw new CairnException(ErrorCode.REQUEST_FAILED, "no free local ports", failed);
     }
   }
 
@@ -69,12 +44,12 @@ final class ServerProcessGroup implements AutoCloseable {
     var initialCluster = new ArrayList<String>();
     var peerUrls = new ArrayList<String>();
     for (int n = 1; n <= kind.pds(); n++) {
-      peerUrls.add("http://" + HOST + ports.pop());
+      peerUrls.add("http://" + HOST + FreePorts.next());
       initialCluster.add("pd-" + n + "=" + peerUrls.getLast());
     }
     for (int n = 1; n <= kind.pds(); n++) {
       var name = "pd-" + n;
-      var address = HOST + ports.pop();
+      var address = HOST + FreePorts.next();
       var arguments = new ArrayList<>(List.of("pd", "--name", name));
       arguments.addAll(List.of("--data-dir", dir.resolve(name).toString()));
       arguments.addAll(List.of("--client-urls", "http://" + address));
@@ -82,7 +57,7 @@ final class ServerProcessGroup implements AutoCloseable {
         arguments.addAll(List.of("--peer-urls", peerUrls.get(n - 1)));
         arguments.addAll(List.of("--initial-cluster", String.join(",", initialCluster)));
       }
-      var disk = kind == DrillKind.PD_DISK_HANG ? new LogWriterSuspender(ports.pop()) : null;
+      var disk = kind == DrillKind.PD_DISK_HANG ? new LogWriterSuspender(FreePorts.next()) : null;
       var options = disk == null ? List.<String>of() : disk.jvmOptions();
       var pd = new ServerProcess(launcher, name, address, log(name), options, arguments, Map.of());
       if (disk != null) {
@@ -94,9 +69,9 @@ final class ServerProcessGroup implements AutoCloseable {
 
   private void addStore(DrillKind kind, int n, @Nullable Path preload) {
     var name = "store-" + n;
-    var address = HOST + ports.pop();
+    var address = HOST + FreePorts.next();
     var arguments = new ArrayList<>(List.of("store", "--addr", address));
-    var statusAddress = HOST + ports.pop();
+    var statusAddress = HOST + FreePorts.next();
     statusAddresses.add(statusAddress);
     arguments.addAll(List.of("--status-addr", statusAddress));
     arguments.addAll(List.of("--data-dir", dir.resolve(name).toString()));
