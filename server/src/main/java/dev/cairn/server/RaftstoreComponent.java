@@ -4,6 +4,7 @@ import dev.cairn.engine.replicated.GcSafePoints;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.multiraft.transport.grpc.GrpcTransport;
 import dev.cairn.multiraft.transport.grpc.RaftReceiver;
+import dev.cairn.multiraft.transport.grpc.Recipient;
 import dev.cairn.mvcc.replica.ReplicaReadLockChecker;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.server.config.ComponentConfigs;
@@ -35,11 +36,13 @@ final class RaftstoreComponent implements AutoCloseable {
     var env = context.env();
     var settings = context.settings();
     var pd = dependencies.cluster().pd();
+    long clusterId = PdClient.await(pd.clusterId());
     var storage = dependencies.storage();
     try (var opened = new Teardown()) {
       var snapshots = ComponentConfigs.snapshots(settings::get);
       var transport =
           new GrpcTransport(
+              () -> clusterId,
               new PdAddressBook(pd, env.clock()),
               dependencies.cluster().channels(),
               snapshots.rateLimiter(),
@@ -62,7 +65,13 @@ final class RaftstoreComponent implements AutoCloseable {
       transport.attach(store.inbound());
       var receiveDir = context.config().storage().dataDir().resolve("snap").resolve("receive");
       var receiver =
-          new RaftReceiver(store.inbound(), snapshots, env, receiveDir, context.onFatal());
+          new RaftReceiver(
+              new Recipient(() -> clusterId, storeId),
+              store.inbound(),
+              snapshots,
+              env,
+              receiveDir,
+              context.onFatal());
       opened.push("Raft receiver", receiver::close);
       // GC at format level 1 stored no safe point. If this fetch fails, the GC worker retries.
       var _ = fetchSafePoints(pd, store).exceptionally(_ -> GcSafePoints.NONE).join();

@@ -29,6 +29,7 @@ import dev.cairn.server.grpc.RestoreService;
 import dev.cairn.server.grpc.StartupGate;
 import dev.cairn.server.memory.MemoryPlan;
 import dev.cairn.server.pd.PdHeartbeatStatus;
+import dev.cairn.server.pd.RunningStoreCheck;
 import dev.cairn.server.pd.StoreAddressCache;
 import dev.cairn.server.pd.StoreFormat;
 import dev.cairn.server.pd.StorePdClient;
@@ -312,6 +313,8 @@ public final class StoreServer implements AutoCloseable {
     long storeId = new Bootstrap(storage.engine(), storage.raftLog(), placement).run();
     handles.dataDir.claim(handles.clusterId, storeId);
     StoreRegistration.checkNotRemoved(context.config(), handles.cluster.pd(), storeId);
+    new RunningStoreCheck(handles.cluster.pd(), handles.cluster.channels())
+        .check(handles.clusterId, storeId);
     placement.putStore(storeId);
     return storeId;
   }

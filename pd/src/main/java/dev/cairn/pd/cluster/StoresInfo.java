@@ -7,6 +7,7 @@ import dev.cairn.pd.meta.MetaKeys;
 import dev.cairn.pd.meta.MetaStore;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -27,6 +28,9 @@ import org.slf4j.LoggerFactory;
 /// `max-store-down-time`. If it was only partitioned from PD, it learns that it is a tombstone. Its
 /// replicas are removed by conf changes, which need a quorum, so a wrong guess loses no
 /// acknowledged write. (Upstream rejects the address until the old store is deleted manually.)
+///
+/// A known store that moves to the address of a disconnected one replaces nothing: the other may be
+/// moving too. That one keeps the address in its record until it registers again.
 ///
 /// The ids of purged stores are kept forever, at a few bytes each, so that such a store is reported
 /// as removed and cannot register again.
@@ -137,25 +141,40 @@ public final class StoresInfo {
         return new PutStoreResult.DuplicateStoreId(store, known.meta.address(), remainingMillis);
       }
     }
-    var replaced = new ArrayList<Long>();
-    for (Entry other : entries.values()) {
-      if (other.meta.id() == store.id()
-          || other.meta.state() == StoreMeta.State.TOMBSTONE
-          || other.meta.physicallyDestroyed()
-          || !other.meta.address().equals(store.address())) {
-        continue;
-      }
+    var owners = othersAt(store);
+    for (Entry other : owners) {
+      // A store that restarts at its own address need not wait for one that it displaced earlier.
+      boolean displaced =
+          known != null && known.meta.address().equals(store.address()) && !other.heartbeatSeen;
       long remainingMillis = DISCONNECTED_AFTER.toMillis() - millisSinceHeartbeat(other);
-      if (remainingMillis > 0) {
+      if (remainingMillis > 0 && !displaced) {
         return new PutStoreResult.AddressTaken(store, other.meta.id(), remainingMillis);
       }
-      replaced.add(other.meta.id());
     }
+    // A known store has its own data, so its address says nothing about the previous owner's.
+    var replaced =
+        owners.stream()
+            .filter(_ -> known == null)
+            .map(other -> toStoreInfo(other).meta())
+            .max(Comparator.comparingLong(StoreMeta::lastHeartbeatMillis))
+            .map(last -> List.of(last.id()))
+            .orElse(List.of());
     var labels = known == null ? store.labels() : mergeLabels(known.meta.labels(), store.labels());
     var error = validateLabels(store.id(), labels);
     return error == null
-        ? new PutStoreResult.Accepted(List.copyOf(replaced))
+        ? new PutStoreResult.Accepted(replaced)
         : new PutStoreResult.Invalid("invalid put store: " + error);
+  }
+
+  /// The other stores whose last known address is that of `store`.
+  private List<Entry> othersAt(StoreMeta store) {
+    return entries.values().stream()
+        .filter(other ->
+            other.meta.id() != store.id()
+                && other.meta.state() != StoreMeta.State.TOMBSTONE
+                && !other.meta.physicallyDestroyed()
+                && other.meta.address().equals(store.address()))
+        .toList();
   }
 
   /// Registers a store that [#checkPut] accepted. The caller must persist `batch` before

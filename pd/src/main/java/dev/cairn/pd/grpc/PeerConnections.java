@@ -9,6 +9,7 @@ import dev.cairn.multiraft.transport.Transport;
 import dev.cairn.multiraft.transport.TransportListener;
 import dev.cairn.multiraft.transport.grpc.GrpcTransport;
 import dev.cairn.multiraft.transport.grpc.RaftReceiver;
+import dev.cairn.multiraft.transport.grpc.Recipient;
 import dev.cairn.multiraft.transport.grpc.SnapshotLimits;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.EventLoops;
@@ -65,7 +66,11 @@ public final class PeerConnections implements AutoCloseable {
       closeActions.push(channels::close);
       this.transport =
           new GrpcTransport(
-              new MemberAddressResolver(this, membership), channels, new ByteRateLimiter(0), env);
+              membership::clusterId,
+              new MemberAddressResolver(this, membership),
+              channels,
+              new ByteRateLimiter(0),
+              env);
       closeActions.push(transport::close);
     }
   }
@@ -160,7 +165,14 @@ public final class PeerConnections implements AutoCloseable {
     }
     transport.attach(inbound);
     var limits = new SnapshotLimits(new ByteRateLimiter(0), SNAPSHOTS_MAX);
-    var receiver = new RaftReceiver(inbound, limits, env, incoming, onFatal);
+    var receiver =
+        new RaftReceiver(
+            new Recipient(membership::clusterId, self.id()),
+            inbound,
+            limits,
+            env,
+            incoming,
+            onFatal);
     closeActions.push(receiver::close);
     var portConfig =
         new ReconfigurableServer.Config(

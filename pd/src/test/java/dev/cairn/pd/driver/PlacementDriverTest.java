@@ -132,6 +132,30 @@ final class PlacementDriverTest {
   }
 
   @Test
+  void storesSwapAddressesAndNeitherIsRemoved() {
+    var stores = threeStores();
+    cluster.kill(stores[1]).kill(stores[2]).run(Duration.ofSeconds(30));
+    var replacesNothing = new PutStoreResult.Accepted(List.of());
+    assertThat(cluster.tryJoin(stores[1], "h3:20160")).isEqualTo(replacesNothing);
+    assertThat(cluster.tryJoin(stores[2], "h3:20160"))
+        .isInstanceOf(PutStoreResult.AddressTaken.class);
+    assertThat(cluster.tryJoin(stores[2], "h2:20160")).isEqualTo(replacesNothing);
+  }
+
+  @Test
+  void aNewStoreReplacesOnlyTheLastStoreAtItsAddress() {
+    var stores = threeStores();
+    long spare = cluster.join("h4:20160");
+    cluster.kill(spare).run(Duration.ofSeconds(30));
+    cluster.kill(stores[2]).run(Duration.ofSeconds(30));
+    assertThat(cluster.tryJoin(stores[2], "h4:20160"))
+        .isEqualTo(new PutStoreResult.Accepted(List.of()));
+    cluster.kill(stores[2]).run(Duration.ofSeconds(30));
+    assertThat(cluster.tryJoin(cluster.newId(), "h4:20160"))
+        .isEqualTo(new PutStoreResult.Accepted(List.of(stores[2])));
+  }
+
+  @Test
   void aStoreNeededForAQuorumKeepsItsAddress() {
     cluster.kill(1).run(A_WHILE);
     long wrongDirectory = cluster.newId();

@@ -12,6 +12,7 @@ import dev.cairn.net.channel.ChannelPool;
 import java.time.Duration;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,13 +33,19 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   private volatile @Nullable TransportListener inbound;
 
   /// Creates a transport with the default link settings. `snapshotLimiter` limits snapshot traffic.
+  /// `cluster` supplies the cluster id, or 0 while it is unknown.
   public GrpcTransport(
-      AddressBook addresses, ChannelPool channels, ByteRateLimiter snapshotLimiter, Env env) {
-    this(addresses, channels, snapshotLimiter, env, LinkConfig.DEFAULT);
+      LongSupplier cluster,
+      AddressBook addresses,
+      ChannelPool channels,
+      ByteRateLimiter snapshotLimiter,
+      Env env) {
+    this(cluster, addresses, channels, snapshotLimiter, env, LinkConfig.DEFAULT);
   }
 
   /// Creates a transport with the given link settings.
   public GrpcTransport(
+      LongSupplier cluster,
       AddressBook addresses,
       ChannelPool channels,
       ByteRateLimiter snapshotLimiter,
@@ -53,7 +60,8 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     this.loop = env.loops().open("store-links", onBug);
     this.fileReader = env.loops().open("snap-read", onBug);
     this.dependencies =
-        new StoreLink.Dependencies(addresses, channels, this::releaseAddress, env, config, loop);
+        new StoreLink.Dependencies(
+            cluster, addresses, channels, this::releaseAddress, env, config, loop);
     this.snapshots = new SnapshotSender(dependencies, snapshotLimiter, fileReader, this::link);
     loop.schedule(IDLE_CHECK_INTERVAL, this::checkIdleLinks);
   }

@@ -18,13 +18,18 @@ import kvproto.raft_serverpb.Done;
 import kvproto.raft_serverpb.RaftMessage;
 import kvproto.raft_serverpb.SnapshotChunk;
 import kvproto.tikvpb.BatchRaftMessage;
+import org.jspecify.annotations.Nullable;
 
 /// The receiving side of the transport: implements `Raft`, `BatchRaft` and `Snapshot` of
 /// `tikvpb.Tikv`.
 ///
+/// A stream that is meant for another [Recipient] fails, so that its sender looks up the address
+/// again.
+///
 /// Thread-safe. Messages are delivered on the gRPC thread. Snapshot chunks are written on a single
 /// loop, with one chunk in flight per snapshot.
 public final class RaftReceiver implements AutoCloseable {
+  private final Recipient recipient;
   private final TransportListener inbound;
   private final SnapshotLimits limits;
   private final Clock clock;
@@ -37,12 +42,14 @@ public final class RaftReceiver implements AutoCloseable {
   /// Delivers messages to `inbound` and stores snapshot files under `root`, which it first clears
   /// of crash leftovers.
   public RaftReceiver(
+      Recipient recipient,
       TransportListener inbound,
       SnapshotLimits limits,
       Env env,
       Path root,
       Consumer<Throwable> onFatal)
       throws IOException {
+    this.recipient = recipient;
     this.inbound = inbound;
     this.limits = limits;
     this.clock = env.clock();
@@ -63,7 +70,8 @@ public final class RaftReceiver implements AutoCloseable {
     return new MessageObserver<>(responses) {
       @Override
       public void onNext(BatchRaftMessage batch) {
-        batch.getMsgsList().forEach(RaftReceiver.this::deliver);
+        failWith(recipient.checkCluster(batch));
+        batch.getMsgsList().forEach(this::deliver);
       }
     };
   }
@@ -78,18 +86,32 @@ public final class RaftReceiver implements AutoCloseable {
     };
   }
 
-  private void deliver(RaftMessage proto) {
-    var message = MessageCodec.decode(proto, null);
-    if (message != null) {
-      inbound.deliver(message);
-    }
-  }
-
-  private abstract static class MessageObserver<T> implements StreamObserver<T> {
+  private abstract class MessageObserver<T> implements StreamObserver<T> {
     private final StreamObserver<Done> responses;
+    private boolean failed;
 
     MessageObserver(StreamObserver<Done> responses) {
       this.responses = responses;
+    }
+
+    /// The listener also gets the first message for another store, and discards it: PD notices a
+    /// removed member by it.
+    final void deliver(RaftMessage proto) {
+      if (failed) {
+        return;
+      }
+      var message = MessageCodec.decode(proto, null);
+      if (message != null) {
+        inbound.deliver(message);
+        failWith(recipient.checkStore(proto));
+      }
+    }
+
+    final void failWith(@Nullable Status error) {
+      if (error != null && !failed) {
+        failed = true;
+        responses.onError(error.asRuntimeException());
+      }
     }
 
     @Override
@@ -99,8 +121,10 @@ public final class RaftReceiver implements AutoCloseable {
 
     @Override
     public void onCompleted() {
-      responses.onNext(Done.getDefaultInstance());
-      responses.onCompleted();
+      if (!failed) {
+        responses.onNext(Done.getDefaultInstance());
+        responses.onCompleted();
+      }
     }
   }
 
@@ -134,6 +158,7 @@ public final class RaftReceiver implements AutoCloseable {
   private final class ChunkObserver implements StreamObserver<SnapshotChunk> {
     private final ServerCallStreamObserver<Done> call;
     private final SnapshotReceiver receiver;
+    private boolean rejected;
 
     ChunkObserver(ServerCallStreamObserver<Done> call, SnapshotReceiver receiver) {
       this.call = call;
@@ -142,6 +167,15 @@ public final class RaftReceiver implements AutoCloseable {
 
     @Override
     public void onNext(SnapshotChunk chunk) {
+      var mismatch = chunk.hasMessage() ? checkRecipient(chunk) : null;
+      if (mismatch != null) {
+        rejected = true;
+        loop.execute(() -> {
+          receiver.abort();
+          call.onError(mismatch.asRuntimeException());
+        });
+        return;
+      }
       loop.execute(() -> {
         var error = receiver.add(chunk);
         if (error == null) {
@@ -150,6 +184,11 @@ public final class RaftReceiver implements AutoCloseable {
           call.onError(Status.DATA_LOSS.withDescription(error).asRuntimeException());
         }
       });
+    }
+
+    private @Nullable Status checkRecipient(SnapshotChunk first) {
+      var error = recipient.checkCluster(first);
+      return error == null ? recipient.checkStore(first.getMessage()) : error;
     }
 
     /// HTTP/2 flow control blocks the sender until then.
@@ -169,6 +208,9 @@ public final class RaftReceiver implements AutoCloseable {
 
     @Override
     public void onCompleted() {
+      if (rejected) {
+        return;
+      }
       loop.execute(() -> {
         var error = receiver.complete();
         if (error == null) {

@@ -26,6 +26,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 import kvproto.raft_serverpb.Done;
 import kvproto.raft_serverpb.SnapshotChunk;
 import kvproto.tikvpb.TikvGrpc;
@@ -44,6 +45,7 @@ final class SnapshotSender {
   /// limit.
   private static final int IDLE_TIMEOUT_MINUTES = 10;
 
+  private final LongSupplier cluster;
   private final AddressBook addresses;
   private final ChannelPool channels;
   private final ByteRateLimiter rateLimiter;
@@ -61,6 +63,7 @@ final class SnapshotSender {
       ByteRateLimiter rateLimiter,
       Loop fileReader,
       LongFunction<@Nullable StoreLink> links) {
+    this.cluster = dependencies.cluster();
     this.addresses = dependencies.addresses();
     this.channels = dependencies.channels();
     this.rateLimiter = rateLimiter;
@@ -138,13 +141,16 @@ final class SnapshotSender {
     }
   }
 
-  private static SnapshotChunk headerChunk(GroupMessage.OfRaft message, OutgoingSnapshot snapshot) {
+  private SnapshotChunk headerChunk(GroupMessage.OfRaft message, OutgoingSnapshot snapshot) {
     var proto = MessageCodec.encode(message).toBuilder();
     proto
         .getMessageBuilder()
         .getSnapshotBuilder()
         .setData(UnsafeByteOperations.unsafeWrap(snapshot.header()));
-    return SnapshotChunk.newBuilder().setMessage(proto).build();
+    return SnapshotChunk.newBuilder()
+        .setMessage(proto)
+        .setUnknownFields(ClusterIdField.of(cluster.getAsLong()))
+        .build();
   }
 
   private void sendFile(long store, int fileIndex, OutgoingSnapshot snapshot, SnapshotCall call)

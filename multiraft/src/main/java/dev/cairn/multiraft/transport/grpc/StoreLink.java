@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import kvproto.raft_serverpb.Done;
 import kvproto.tikvpb.BatchRaftMessage;
 import kvproto.tikvpb.TikvGrpc;
@@ -40,6 +41,7 @@ final class StoreLink {
   private static final int IDLE_CHECKS_MAX = 10;
 
   private final long store;
+  private final LongSupplier cluster;
   private final AddressBook addresses;
   private final ChannelPool channels;
   private final Consumer<String> release;
@@ -72,10 +74,14 @@ final class StoreLink {
   private volatile @Nullable ClientCallStreamObserver<BatchRaftMessage> stream;
   private volatile boolean removed;
 
+  /// The last stream that was sent the cluster id. Used only by the draining thread.
+  private @Nullable ClientCallStreamObserver<BatchRaftMessage> identifiedStream;
+
   /// Shared by all links.
   ///
   /// @param release releases the connections to an address
   record Dependencies(
+      LongSupplier cluster,
       AddressBook addresses,
       ChannelPool channels,
       Consumer<String> release,
@@ -85,6 +91,7 @@ final class StoreLink {
 
   StoreLink(long store, Dependencies dependencies, TransportListener inbound) {
     this.store = store;
+    this.cluster = dependencies.cluster();
     this.addresses = dependencies.addresses();
     this.channels = dependencies.channels();
     this.release = dependencies.release();
@@ -153,6 +160,10 @@ final class StoreLink {
   /// not propagate, because the flushing thread is often the log writer or a poller.
   private void send(ClientCallStreamObserver<BatchRaftMessage> open, List<GroupMessage> messages) {
     var batch = BatchRaftMessage.newBuilder();
+    if (identifiedStream != open) {
+      identifiedStream = open;
+      batch.setUnknownFields(ClusterIdField.of(cluster.getAsLong()));
+    }
     messages.forEach(message -> batch.addMsgs(MessageCodec.encode(message)));
     try {
       open.onNext(batch.build());
