@@ -75,6 +75,7 @@ record ClusterSettings(int stores, ApiVersion apiVersion, StoreServerConfig stor
           "advertise-",
           "initial-cluster",
           "join",
+          "force-new-cluster",
           "security.cacert-path",
           "security.cert-",
           "security.key-path");

@@ -22,10 +22,20 @@ public final class PdConfigCheck {
     checkPeers(config, disk);
   }
 
+  static CairnException nothingToForce(PdConfig config) {
+    return new CairnException(
+        ErrorCode.CONFIG_INVALID,
+        "--force-new-cluster needs the data directory of a surviving member, but %s has no data; if no member survives, start without the flag and run 'cairn pd-recover'"
+            .formatted(config.dataDir()));
+  }
+
   private static void checkPeers(PdConfig config, Disk disk) {
     var peers = config.peers();
     // An existing data directory has the members, and takes precedence.
     boolean isNew = !disk.exists(config.dataDir());
+    if (isNew && peers.forceNewCluster()) {
+      throw nothingToForce(config);
+    }
     boolean hasOthers = !peers.joinUrls().isEmpty();
     if (!hasOthers) {
       var names = peers.initialMembers(config.name()).peerUrls().keySet();

@@ -291,8 +291,7 @@ final class PdLeaderServices implements LeadershipListener {
     driver.tickUnsafeRecovery();
     dependencies
         .memberInfoFetcher()
-        .fetchMembers(
-            reported -> timer.execute(() -> membershipService.updateAttributes(reported)));
+        .fetchMembers(reported -> timer.execute(() -> membershipService.updateLocation(reported)));
     membershipService.tick();
   }
 
@@ -318,7 +317,9 @@ final class PdLeaderServices implements LeadershipListener {
     var membershipService =
         new MembershipService(leaderTerm, dependencies.membership(), dependencies.env().dice());
     membershipService.updateAttributes(self);
-    if (membershipService.isPeerUrlTaken(self.id(), self.peerUrls())) {
+    if (dependencies.memberInfoFetcher().isSelfLocated()) {
+      dependencies.memberInfoFetcher().fetchMembers(membershipService::updateLocation);
+    } else if (membershipService.isPeerUrlTaken(self.id(), self.peerUrls())) {
       log.atWarn()
           .addKeyValue("peer_urls", self.peerUrls())
           .log(

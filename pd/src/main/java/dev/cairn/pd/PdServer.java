@@ -165,7 +165,9 @@ public final class PdServer implements AutoCloseable {
         stored
             .withClientUrls(List.of(boundUrl.toString()))
             .withPeerUrls(newPeerUrls(stored, config.peers()));
-    servePeers(env, local, self, directory, onFatal, resources);
+    var incoming = directory.snapshotDir().resolve("receive");
+    local.links().serve(local.replica().inbound(), self, incoming, onFatal);
+    local.admission().watch();
     var probes = new StoreHealthProber(env, tls.tls());
     resources.add(probes::close);
     var leaderServices =
@@ -195,23 +197,19 @@ public final class PdServer implements AutoCloseable {
 
   /// The leader asks every second for this member's format levels. Each time, the member compares
   /// its directory with the required level in its own copy of the metadata.
-  private static void servePeers(
+  private static Supplier<MemberFormat> formatReporter(
       Env env,
-      LocalReplica local,
-      Member self,
+      Engine engine,
       DataDirectory directory,
       Consumer<Throwable> onFatal,
-      CloseStack resources)
-      throws IOException {
+      CloseStack resources) {
     var marker = new BackgroundMarker(directory, env.loops(), onFatal);
     resources.add(marker::close);
-    var levels = new StoredFormatLevels(local.replica().view());
-    Supplier<MemberFormat> format =
-        () -> {
-          marker.require(levels.required());
-          return MemberFormat.of(directory);
-        };
-    local.links().serve(local.replica().inbound(), self, format, onFatal);
+    var levels = new StoredFormatLevels(new EngineView(engine));
+    return () -> {
+      marker.require(levels.required());
+      return MemberFormat.of(directory);
+    };
   }
 
   private static PdTls openTls(
@@ -306,7 +304,12 @@ public final class PdServer implements AutoCloseable {
   }
 
   /// This member's metadata replica and its connections to the other members.
-  private record LocalReplica(MetaReplica replica, PeerConnections links, Membership membership) {}
+  private record LocalReplica(
+      MetaReplica replica, MemberAdmission admission, Membership membership) {
+    PeerConnections links() {
+      return admission.links();
+    }
+  }
 
   private static LocalReplica openReplica(
       Env env,
@@ -321,21 +324,21 @@ public final class PdServer implements AutoCloseable {
     var segments = SegmentRaftLogConfig.defaults().withSegmentBytes(LOG_SEGMENT_BYTES);
     var raftLog = SegmentRaftLog.open(env.disk(), directory.raftLogDir(), segments);
     resources.add(raftLog::close);
-    var identity = loadOrCreateIdentity(env, config, tls, engine, raftLog, directory);
+    var stored = loadOrCreateIdentity(env, config, tls, engine, raftLog, directory);
     var snapshots = directory.snapshotDir();
-    // The stored membership takes precedence over --initial-cluster.
-    var storedMembership = new Membership(new EngineView(engine), identity.self(), () -> 0);
-    boolean alone = storedMembership.allMembers().size() == 1;
-    var listen = alone && config.peers().url().isEmpty() ? null : config.peers().listenUrl();
-    var links =
-        PeerConnections.open(env, storedMembership, tls, listen, snapshots.resolve("receive"));
-    resources.add(links::close);
+    var format = formatReporter(env, engine, directory, onFatal, resources);
+    var admission = new MemberAdmission(env, config, tls, engine, raftLog, stored, onFatal);
+    resources.add(admission::close);
+    var links = admission.links();
+    links.openPort(format);
+    var identity = admission.admit();
     var dependencies =
         new MetaReplica.Dependencies(env, engine, raftLog, links.transport(), snapshots, onFatal);
     var replica = new MetaReplica(dependencies, identity, RaftTimingConfig.DEFAULT);
     resources.add(replica::close);
-    var membership = new Membership(replica.view(), identity.self(), replica::leader);
-    return new LocalReplica(replica, links, membership);
+    var membership =
+        new Membership(replica.view(), identity.self(), replica::leader, admission.peerAddresses());
+    return new LocalReplica(replica, admission, membership);
   }
 
   private static MemberIdentity loadOrCreateIdentity(
@@ -345,6 +348,9 @@ public final class PdServer implements AutoCloseable {
       Engine engine,
       RaftLog raftLog,
       DataDirectory directory) {
+    if (config.peers().forceNewCluster() && MemberIdentity.read(engine, config.name()) == null) {
+      throw PdConfigCheck.nothingToForce(config);
+    }
     var joinUrls = config.peers().joinUrls();
     if (joinUrls.isEmpty()) {
       return config

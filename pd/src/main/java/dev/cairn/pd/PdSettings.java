@@ -23,9 +23,12 @@ import java.util.List;
 /// @param advertisePeerUrls Peer URL that is given to other members. Empty means `peer-urls`;
 ///   required if that is a wildcard address.
 /// @param initialCluster Names and peer URLs of all members of a new cluster, as `name=URL,...`.
-///   Empty means only this member. Ignored once the data directory is initialized.
+///   Empty means only this member. Once the data directory is initialized, it only says where to
+///   look for members that have moved.
 /// @param join Client URLs of a running cluster to join, separated by commas. Cannot be combined
 ///   with `initial-cluster`.
+/// @param forceNewCluster Whether to continue the cluster with only this member, after a majority
+///   of the members is lost for good. Applied once, and refused while another member is running.
 /// @param tsoSaveInterval How far ahead of the clock the upper bound of timestamps is persisted. At
 ///   least 1ms.
 /// @param replication How Regions are replicated where no placement rule overrides it.
@@ -41,12 +44,47 @@ public record PdSettings(
     String advertisePeerUrls,
     String initialCluster,
     String join,
+    boolean forceNewCluster,
     Duration tsoSaveInterval,
     ReplicationConfig replication,
     ScheduleConfig schedule,
     HealthConfig healthCheck,
     Log log,
     Security security) {
+
+  /// Without `force-new-cluster`.
+  public PdSettings(
+      String name,
+      Path dataDir,
+      String clientUrls,
+      String advertiseClientUrls,
+      String peerUrls,
+      String advertisePeerUrls,
+      String initialCluster,
+      String join,
+      Duration tsoSaveInterval,
+      ReplicationConfig replication,
+      ScheduleConfig schedule,
+      HealthConfig healthCheck,
+      Log log,
+      Security security) {
+    this(
+        name,
+        dataDir,
+        clientUrls,
+        advertiseClientUrls,
+        peerUrls,
+        advertisePeerUrls,
+        initialCluster,
+        join,
+        false,
+        tsoSaveInterval,
+        replication,
+        schedule,
+        healthCheck,
+        log,
+        security);
+  }
 
   /// Logging.
   ///
@@ -134,7 +172,7 @@ public record PdSettings(
         dataDir,
         clientUrls,
         advertiseClientUrls,
-        new PdPeers(peerUrls, advertisePeerUrls, initialCluster, join),
+        new PdPeers(peerUrls, advertisePeerUrls, initialCluster, join, forceNewCluster),
         schedule,
         replication,
         healthCheck,

@@ -90,7 +90,8 @@ public final class PdCommand implements Callable<Integer> {
       names = "--initial-cluster",
       paramLabel = "NAME=URL[,...]",
       description =
-          "Names and peer URLs of the members of a new cluster. Default: only this member.")
+          "Names and peer URLs of the members of a new cluster, or of members that have moved."
+              + " Default: only this member.")
   private @Nullable String initialCluster;
 
   @Option(
@@ -120,8 +121,11 @@ public final class PdCommand implements Callable<Integer> {
       description = "PEM file with the certificate's private key.")
   private @Nullable String key;
 
-  /// Upstream's flag, so that it is refused with the reason.
-  @Option(names = "--force-new-cluster", hidden = true)
+  @Option(
+      names = "--force-new-cluster",
+      description =
+          "Continue the cluster with only this member, after a majority of the members is lost"
+              + " for good. Applied once; refused while another member is running.")
   private @Nullable Boolean forceNewCluster;
 
   @Mixin private final ServerFlags common = new ServerFlags();

@@ -158,7 +158,7 @@ final class UpstreamConfigTest {
           store --pd nowhere                                          | pd.endpoints
           store --set security.roles-path=roles.toml                  | requires mutual TLS
           pd --set security.roles-path=roles.toml                     | requires mutual TLS
-          pd --force-new-cluster                                      | is not supported
+          pd --force-new-cluster --data-dir no-such-directory         | surviving member
           pd --set initial-cluster-state=existing                     | --join
           pd --set schedule.max-merge-region-size=54B                 | at least 1KiB
           pd --client-urls http://0.0.0.0:2379                        | --advertise-client-urls

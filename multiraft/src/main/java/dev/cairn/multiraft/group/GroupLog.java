@@ -114,7 +114,7 @@ final class GroupLog implements LogView {
     };
   }
 
-  private static EntryKind kind(LogEntry entry) {
+  static EntryKind kind(LogEntry entry) {
     return switch (entry.kind()) {
       case NORMAL -> EntryKind.NORMAL;
       case CHANGE -> EntryKind.CHANGE;

@@ -39,10 +39,6 @@ public final class PdKeyRules {
 
   private static void addSafetySettings(Map<String, KeyRule> rules) {
     rules.put(
-        "force-new-cluster",
-        KeyRule.refusedUnless(
-            "false", "a member cannot drop the other members of its cluster at startup"));
-    rules.put(
         "initial-cluster-state",
         KeyRule.refusedUnless("(?i)new|", "use --join to add a member to an existing cluster"));
     rules.put(

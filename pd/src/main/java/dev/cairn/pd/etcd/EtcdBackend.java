@@ -26,7 +26,7 @@ final class EtcdBackend {
 
   private EtcdBackend() {}
 
-  static RevisionedMap loadIndex(MetaStore meta) {
+  static RevisionedMap loadIndex(MetaView meta) {
     long compacted =
         MetaNumberCodec.read(meta, MetaKeys.ETCD_COMPACTED, RevisionedMap.NOT_COMPACTED);
     var map = new RevisionedMap(compacted);
@@ -65,8 +65,7 @@ final class EtcdBackend {
     return batches;
   }
 
-  private static void forEachEntry(
-      MetaStore meta, KeyRange range, Consumer<MetaView.Entry> action) {
+  private static void forEachEntry(MetaView meta, KeyRange range, Consumer<MetaView.Entry> action) {
     Key from = range.start();
     List<MetaView.Entry> page;
     do {

@@ -35,7 +35,7 @@ record MemberDiscoveryHandler(Membership membership, String version) {
       var proto = PdpbCodec.toProto(leader, version);
       out.setLeader(proto).setEtcdLeader(proto);
     }
-    return out.build();
+    return out.setUnknownFields(GreetingFields.ofAddresses(membership.peerAddresses())).build();
   }
 
   GetClusterInfoResponse getClusterInfo() {

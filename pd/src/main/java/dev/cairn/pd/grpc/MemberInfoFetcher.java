@@ -5,16 +5,10 @@ import dev.cairn.pd.member.Member;
 import dev.cairn.pd.member.Membership;
 import java.util.function.Consumer;
 
-/// Polls the other members, on the leader, for their names, client URLs and format levels.
-///
-/// Not thread-safe.
+/// Supplies the leader with the members' names, URLs and format levels.
 public final class MemberInfoFetcher {
-  /// Members with known client URLs are polled only once in this many rounds, in case they moved.
-  private static final int REFRESH_ROUNDS = 10;
-
   private final PeerConnections links;
   private final Membership membership;
-  private int round;
 
   public MemberInfoFetcher(PeerConnections links, Membership membership) {
     this.links = links;
@@ -31,22 +25,14 @@ public final class MemberInfoFetcher {
     }
   }
 
-  /// Runs one polling round; call periodically. `callback` receives each responding member's own
-  /// record and must not block.
+  /// Passes `callback` the own record of each member that answers, this one included, with the peer
+  /// URL at which it does.
   public void fetchMembers(Consumer<Member> callback) {
-    long self = membership.self().id();
-    boolean refreshAll = round % REFRESH_ROUNDS == 0;
-    round++;
-    for (var member : membership.allMembers()) {
-      if (member.id() != self && (refreshAll || member.clientUrls().isEmpty())) {
-        links.fetchMembers(
-            member,
-            reported ->
-                reported.stream()
-                    .limit(1)
-                    .filter(first -> first.id() == member.id())
-                    .forEach(callback));
-      }
-    }
+    links.locatedMembers().forEach(callback);
+  }
+
+  /// Whether this member has reached its own peer port.
+  public boolean isSelfLocated() {
+    return links.locator().isLocated(membership.self().id());
   }
 }

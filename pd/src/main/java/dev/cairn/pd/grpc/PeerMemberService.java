@@ -4,34 +4,67 @@ import dev.cairn.base.format.MemberFormat;
 import dev.cairn.net.placement.FormatFields;
 import dev.cairn.pd.member.Member;
 import dev.cairn.pd.member.Membership;
+import dev.cairn.pd.member.PeerLocator;
+import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import kvproto.pdpb.GetMembersRequest;
 import kvproto.pdpb.GetMembersResponse;
 import kvproto.pdpb.PDGrpc;
 
-/// Serves `GetMembers` on the peer port: this member first, then the others it knows. See
-/// [PeerConnections#fetchMembers].
+/// Serves `GetMembers` on the peer port: this member first, then the others it knows, with its
+/// greeting and its format levels.
 final class PeerMemberService extends PDGrpc.PDImplBase {
-  private final Member self;
+  private final Supplier<Member> self;
   private final Membership membership;
+  private final PeerLocator locator;
+  private final String scheme;
   private final Supplier<MemberFormat> format;
 
-  PeerMemberService(Member self, Membership membership, Supplier<MemberFormat> format) {
+  PeerMemberService(
+      Supplier<Member> self,
+      Membership membership,
+      PeerLocator locator,
+      String scheme,
+      Supplier<MemberFormat> format) {
     this.self = self;
     this.membership = membership;
+    this.locator = locator;
+    this.scheme = scheme;
     this.format = format;
   }
 
   @Override
   public void getMembers(GetMembersRequest request, StreamObserver<GetMembersResponse> out) {
-    var response = GetMembersResponse.newBuilder().addMembers(PdpbCodec.toProto(self, ""));
+    var caller = GreetingFields.greeting(request);
+    // The calls that the greeting causes must outlive this one.
+    Context.ROOT.run(() -> {
+      var duplicate =
+          caller == null ? CompletableFuture.completedFuture("") : locator.onGreeting(caller);
+      var _ =
+          duplicate.thenAccept(address -> {
+            out.onNext(response(address));
+            out.onCompleted();
+          });
+    });
+  }
+
+  private GetMembersResponse response(String duplicateAddress) {
+    var own = self.get();
+    var response = GetMembersResponse.newBuilder().addMembers(PdpbCodec.toProto(own, ""));
     for (var other : membership.allMembers()) {
-      if (other.id() != self.id()) {
-        response.addMembers(PdpbCodec.toProto(other, ""));
+      var address = locator.address(other.id());
+      if (other.id() != own.id()) {
+        var urls = address == null ? List.<String>of() : List.of(scheme + "://" + address);
+        response.addMembers(PdpbCodec.toProto(other.withPeerUrls(urls), ""));
       }
     }
-    out.onNext(response.setUnknownFields(FormatFields.of(format.get())).build());
-    out.onCompleted();
+    return response
+        .setUnknownFields(FormatFields.of(format.get()))
+        .mergeUnknownFields(GreetingFields.of(locator.greeting()))
+        .mergeUnknownFields(GreetingFields.ofDuplicateAddress(duplicateAddress))
+        .build();
   }
 }

@@ -3,7 +3,9 @@ package dev.cairn.pd.member;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import java.net.URI;
 import java.util.List;
+import java.util.Optional;
 
 /// A PD member. Stored as `pdpb.Member`.
 ///
@@ -22,6 +24,11 @@ public record Member(
   /// A member with no client URLs and the default priority.
   public Member(long id, String name, List<String> peerUrls) {
     this(id, name, peerUrls, List.of(), 0);
+  }
+
+  /// The first peer URL as `host:port`.
+  public Optional<String> peerAddress() {
+    return peerUrls.stream().findFirst().map(url -> URI.create(url).getAuthority());
   }
 
   public Member withName(String newName) {

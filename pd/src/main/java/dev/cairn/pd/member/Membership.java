@@ -4,7 +4,10 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.pd.meta.MetaKeys;
 import dev.cairn.pd.meta.MetaNumberCodec;
 import dev.cairn.pd.meta.MetaView;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -14,9 +17,16 @@ public final class Membership {
   private final MetaView view;
   private final long self;
   private final LongSupplier leader;
+  private final List<String> peerAddresses;
 
   /// `self` is this member's id; `leader` supplies the leader's id, or 0 if unknown.
   public Membership(MetaView view, long self, LongSupplier leader) {
+    this(view, self, leader, List.of());
+  }
+
+  /// With the addresses at which this process's peer port may be reachable.
+  public Membership(MetaView view, long self, LongSupplier leader, List<String> peerAddresses) {
+    this.peerAddresses = List.copyOf(peerAddresses);
     this.view = view;
     this.self = self;
     this.leader = leader;
@@ -40,6 +50,23 @@ public final class Membership {
   /// Voters and learners.
   public List<Member> allMembers() {
     return Stream.concat(readMembers(MetaKeys.MEMBERS), readMembers(MetaKeys.LEARNERS)).toList();
+  }
+
+  /// Where this process's peer port may be reachable, which its record may not say yet.
+  public List<String> peerAddresses() {
+    return peerAddresses;
+  }
+
+  /// The Raft groups that `--force-new-cluster` has replaced, with their members' peer addresses.
+  Map<Long, List<String>> formerGroups() {
+    var groups = new TreeMap<Long, List<String>>();
+    for (var entry : view.range(MetaKeys.FORMER_GROUPS, Integer.MAX_VALUE)) {
+      var addresses = new String(entry.value(), StandardCharsets.UTF_8);
+      groups.put(
+          MetaKeys.id(entry.key()),
+          addresses.isEmpty() ? List.of() : List.of(addresses.split(",", -1)));
+    }
+    return groups;
   }
 
   private Stream<Member> readMembers(KeyRange range) {

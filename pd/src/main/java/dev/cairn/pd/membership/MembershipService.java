@@ -265,6 +265,24 @@ public final class MembershipService {
                 .withClientUrls(reported.clientUrls()));
   }
 
+  /// Records the URLs at which a member has answered, and its name if it had none. The peer URL may
+  /// also be the last known one of another member, which is then not running there.
+  public void updateLocation(Member located) {
+    update(
+        located.id(),
+        current -> {
+          var named = current.name().isEmpty() ? current.withName(located.name()) : current;
+          var next =
+              located.clientUrls().isEmpty() ? named : named.withClientUrls(located.clientUrls());
+          if (current.peerUrls().containsAll(located.peerUrls())) {
+            return next;
+          }
+          next = next.withPeerUrls(located.peerUrls());
+          logChange(next, "PD member has a new peer URL");
+          return next;
+        });
+  }
+
   /// Whether a member other than `id` uses one of these peer URLs.
   public boolean isPeerUrlTaken(long id, List<String> peerUrls) {
     return membership.allMembers().stream()

@@ -15,6 +15,7 @@ import java.util.HexFormat;
 /// member/<id>             pdpb.Member   a voter
 /// learner/<id>            pdpb.Member   a joining member
 /// former-member/<id>      pdpb.Member   a removed member's last record
+/// former-member/group/<id>   text   a Raft group that was forced to end: its peer addresses
 /// id/bound                number   lower ids may have been allocated
 /// tso/bound               number   timestamps with a lower physical part may have been issued
 /// tso/external            number   see tso.ExternalTimestamp
@@ -69,6 +70,9 @@ public final class MetaKeys {
   public static final KeyRange MEMBERS = prefixRange("member");
 
   public static final KeyRange LEARNERS = prefixRange("learner");
+
+  /// The Raft groups that `--force-new-cluster` has replaced.
+  public static final KeyRange FORMER_GROUPS = prefixRange("former-member/group");
 
   public static final KeyRange STORES = prefixRange("store");
 
@@ -172,6 +176,10 @@ public final class MetaKeys {
   /// A removed member.
   public static Key formerMember(long id) {
     return Key.of("former-member/" + HexFormat.of().toHexDigits(id));
+  }
+
+  public static Key formerGroup(long id) {
+    return Key.of("former-member/group/" + HexFormat.of().toHexDigits(id));
   }
 
   public static Key store(long id) {

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.SortedMap;
 
 /// Bootstraps an initial member from `--initial-cluster`. Every initial member derives the same
-/// state from the same list, independently. After that the stored state takes precedence over the
-/// list. Later members start from an [JoinState].
+/// state from the same list, independently. After that the list only suggests addresses. Later
+/// members start from a [JoinState].
 ///
 /// Ids are hashes of names and URLs, so the initial members agree on them without communicating,
 /// and members of different clusters reject each other's messages.

@@ -5,6 +5,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Engine;
+import dev.cairn.engine.WriteBatch;
 import dev.cairn.pd.member.Member;
 import dev.cairn.pd.member.Membership;
 import dev.cairn.pd.meta.EngineView;
@@ -60,14 +61,18 @@ public record MemberIdentity(long group, long self) {
   /// Must be written before the metadata: a crash in between then leaves the storage uninitialized.
   void write(Engine engine) {
     try (var batch = engine.batch()) {
-      var buffer = ByteBuffer.allocate(2 * Long.BYTES).putLong(group).putLong(self);
-      batch.put(LOCAL, IDENTITY, buffer.array());
+      put(batch);
       engine.write(batch);
     }
   }
 
+  void put(WriteBatch batch) {
+    var buffer = ByteBuffer.allocate(2 * Long.BYTES).putLong(group).putLong(self);
+    batch.put(LOCAL, IDENTITY, buffer.array());
+  }
+
   /// Durably records that this member was removed. Returns the exception to stop with.
-  CairnException markRemoved(Engine engine) {
+  public CairnException markRemoved(Engine engine) {
     try (var batch = engine.batch()) {
       batch.put(LOCAL, REMOVED, new byte[0]);
       engine.write(batch);

@@ -90,7 +90,17 @@ final class ReplicaStorage {
       }
       resetLog(group, applied);
     }
+    deleteOtherLogs(group);
     return applied;
+  }
+
+  /// [ForcedCluster] leaves the log of the previous group behind.
+  private void deleteOtherLogs(long group) {
+    var batch = log.batch();
+    log.groups().stream().filter(other -> other != group).forEach(batch::delete);
+    if (!batch.isEmpty()) {
+      log.write(batch);
+    }
   }
 
   private void resetLog(long group, AppliedPosition position) {
@@ -121,6 +131,12 @@ final class ReplicaStorage {
 
   static void putApplied(dev.cairn.engine.WriteBatch batch, AppliedPosition position) {
     batch.put(LOCAL, APPLIED, position.encode());
+  }
+
+  /// Sets the applied position to one that the log may not contain; [#recover] then resets the log.
+  static void putRestored(dev.cairn.engine.WriteBatch batch, AppliedPosition position) {
+    putApplied(batch, position);
+    batch.put(LOCAL, RESTORED, position.encode());
   }
 
   /// Writes all metadata in `view` to a file, in the format of [MetaBatchCodec].
@@ -157,8 +173,7 @@ final class ReplicaStorage {
         batch.deleteRange(FAMILY, KeyRange.ALL);
       }
       MetaBatchCodec.apply(changes, batch);
-      putApplied(batch, position);
-      batch.put(LOCAL, RESTORED, position.encode());
+      putRestored(batch, position);
       engine.write(batch);
     }
     engine.flush();

@@ -1,0 +1,15 @@
+package dev.cairn.pd.member;
+
+import java.util.List;
+
+/// The response to a [Greeting].
+///
+/// @param self the responder's own record, with its current client URLs
+/// @param others the other members, with the peer URLs at which the responder knows them
+/// @param duplicateAddress where another process runs with the caller's member id; empty if none
+public record PeerAnswer(
+    Greeting greeting, Member self, List<Member> others, String duplicateAddress) {
+  public PeerAnswer {
+    others = List.copyOf(others);
+  }
+}

@@ -1,0 +1,10 @@
+package dev.cairn.pd.member;
+
+/// Why a PD process must not take part in its Raft group.
+public sealed interface Refusal {
+  /// Another process runs with this member id at `address`.
+  record Duplicate(String address) implements Refusal {}
+
+  /// The cluster has continued without this member, after `--force-new-cluster`.
+  record Superseded() implements Refusal {}
+}

@@ -1,0 +1,102 @@
+package dev.cairn.pd.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.pd.meta.MapMetaStore;
+import dev.cairn.pd.meta.MetaBatch;
+import dev.cairn.pd.meta.MetaKeys;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/// Member 1 of a cluster of two, recorded at `one:1` and `two:1`, with a hint for `hint:1`.
+final class PeerLocatorTest {
+  private static final long CLUSTER = 7;
+  private static final long GROUP = 70;
+
+  private final Map<String, Greeting> network = new HashMap<>();
+  private final PeerLocator locator;
+
+  PeerLocatorTest() {
+    var meta = new MapMetaStore();
+    meta.apply(
+        new MetaBatch()
+            .put(MetaKeys.CLUSTER_ID, CLUSTER)
+            .put(MetaKeys.member(1), new Member(1, "a", List.of("http://one:1")).encode())
+            .put(MetaKeys.member(2), new Member(2, "b", List.of("http://two:1")).encode()));
+    var hints = new PeerHints(List.of(), List.of("hint:1"), List.of());
+    locator =
+        new PeerLocator(new Membership(meta, 1, () -> 0), () -> GROUP, 11, hints, new Probe());
+  }
+
+  private final class Probe implements PeerProbe {
+    @Override
+    public CompletableFuture<Optional<PeerAnswer>> greet(String address, Greeting caller) {
+      return identify(address);
+    }
+
+    @Override
+    public CompletableFuture<Optional<PeerAnswer>> identify(String address) {
+      return CompletableFuture.completedFuture(
+          Optional.ofNullable(network.get(address))
+              .map(
+                  at -> new PeerAnswer(at, new Member(at.member(), "", List.of()), List.of(), "")));
+    }
+
+    @Override
+    public CompletableFuture<List<String>> peerAddresses(String clientAddress) {
+      return CompletableFuture.completedFuture(List.of());
+    }
+  }
+
+  private Greeting run(String address, long cluster, long member, long incarnation) {
+    var greeting =
+        new Greeting(cluster, GROUP, List.of(), member, incarnation, List.of(address), true);
+    network.put(address, greeting);
+    return greeting;
+  }
+
+  @Test
+  void aHintIsUsedOnlyIfTheMemberOfThisClusterAnswersThere() {
+    for (long otherCluster : new long[] {8, 0}) {
+      run("hint:1", otherCluster, 2, 22);
+      locator.tick();
+      assertThat(locator.address(2)).isEqualTo("two:1");
+    }
+    run("hint:1", CLUSTER, 2, 22);
+    locator.tick();
+    assertThat(locator.address(2)).isEqualTo("hint:1");
+  }
+
+  @Test
+  void aMemberOfAnotherClusterWithTheSameIdIsNoCopy() {
+    run("one:1", 8, 1, 12);
+    assertThat(locator.survey()).isEmpty();
+    run("one:1", CLUSTER, 1, 12);
+    assertThat(locator.survey()).contains(new Refusal.Duplicate("one:1"));
+  }
+
+  @Test
+  void aCopyGetsNoMessagesWhileTheOriginalAnswers() {
+    run("two:1", CLUSTER, 2, 22);
+    var copy = run("hint:1", CLUSTER, 2, 23);
+    locator.tick();
+    assertThat(locator.onGreeting(copy)).isCompletedWithValue("two:1");
+    assertThat(locator.address(2)).isEqualTo("two:1");
+
+    network.remove("two:1");
+    locator.tick();
+    assertThat(locator.onGreeting(copy)).isCompletedWithValue("");
+    assertThat(locator.address(2)).isEqualTo("hint:1");
+  }
+
+  @Test
+  void aMemberOfTheFirstReleaseIsLocatedByItsId() {
+    network.put("two:1", Greeting.ofFirstRelease(2));
+    locator.tick();
+    assertThat(locator.isLocated(2)).isTrue();
+  }
+}

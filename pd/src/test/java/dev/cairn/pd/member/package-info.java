@@ -1,0 +1,4 @@
+@NullMarked
+package dev.cairn.pd.member;
+
+import org.jspecify.annotations.NullMarked;
