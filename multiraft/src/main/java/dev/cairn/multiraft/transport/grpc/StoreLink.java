@@ -160,7 +160,7 @@ final class StoreLink {
   /// not propagate, because the flushing thread is often the log writer or a poller.
   private void send(ClientCallStreamObserver<BatchRaftMessage> open, List<GroupMessage> messages) {
     var batch = BatchRaftMessage.newBuilder();
-    if (identifiedStream != open) {
+    if (!open.equals(identifiedStream)) {
       identifiedStream = open;
       batch.setUnknownFields(ClusterIdField.of(cluster.getAsLong()));
     }
