@@ -316,6 +316,7 @@ final class PdLeaderServices implements LeadershipListener {
     var self = dependencies.self();
     var membershipService =
         new MembershipService(leaderTerm, dependencies.membership(), dependencies.env().dice());
+    membershipService.recordFirstClusterId();
     membershipService.updateAttributes(self);
     if (dependencies.memberInfoFetcher().isSelfLocated()) {
       dependencies.memberInfoFetcher().fetchMembers(membershipService::updateLocation);

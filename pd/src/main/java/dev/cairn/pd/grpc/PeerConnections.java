@@ -78,7 +78,7 @@ public final class PeerConnections implements AutoCloseable {
       closeActions.push(channels::close);
       this.transport =
           new GrpcTransport(
-              membership::clusterId, this::findAddress, channels, new ByteRateLimiter(0), env);
+              membership::firstClusterId, this::findAddress, channels, new ByteRateLimiter(0), env);
       closeActions.push(transport::close);
     }
   }
@@ -166,7 +166,7 @@ public final class PeerConnections implements AutoCloseable {
     }
     transport.attach(inbound);
     var limits = new SnapshotLimits(new ByteRateLimiter(0), SNAPSHOTS_MAX);
-    var recipient = new Recipient(membership::clusterId, current.id());
+    var recipient = new Recipient(membership::firstClusterId, current.id());
     var receiver = new RaftReceiver(recipient, inbound, limits, env, incoming, onFatal);
     // Closed after the port, which hands it chunks until then.
     closeActions.addLast(receiver::close);

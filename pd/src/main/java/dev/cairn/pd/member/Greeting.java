@@ -4,7 +4,7 @@ import java.util.List;
 
 /// What a PD process says about itself to another.
 ///
-/// @param cluster the cluster id; 0 until the process has learned it
+/// @param cluster [Membership#firstClusterId]; 0 until the process has learned it
 /// @param group the Raft group id; 0 from the first release, which tells only `member`
 /// @param formerGroups the groups that `--force-new-cluster` has replaced with this one
 /// @param member the member id

@@ -37,6 +37,14 @@ public final class Membership {
     return MetaNumberCodec.read(view, MetaKeys.CLUSTER_ID, 0);
   }
 
+  /// The id by which the members recognize each other; 0 until it is known. A recovery replaces
+  /// [#clusterId], and a member that misses that must still be able to catch up.
+  public long firstClusterId() {
+    // Read in this order, as the first id is recorded before the other can change.
+    long current = clusterId();
+    return MetaNumberCodec.read(view, MetaKeys.FIRST_CLUSTER_ID, current);
+  }
+
   /// The voters.
   public List<Member> voters() {
     return readMembers(MetaKeys.MEMBERS).toList();

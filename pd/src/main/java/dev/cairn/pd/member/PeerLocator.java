@@ -59,7 +59,7 @@ public final class PeerLocator {
   /// This process's greeting.
   public Greeting greeting() {
     return new Greeting(
-        membership.clusterId(),
+        membership.firstClusterId(),
         group.getAsLong(),
         List.copyOf(membership.formerGroups().keySet()),
         self,

@@ -47,6 +47,13 @@ public final class MembershipService {
     this.random = random;
   }
 
+  /// Records [Membership#firstClusterId] unless it is recorded. Call once there is a cluster id.
+  public void recordFirstClusterId() {
+    if (admin.get(MetaKeys.FIRST_CLUSTER_ID) == null) {
+      admin.apply(new MetaBatch().put(MetaKeys.FIRST_CLUSTER_ID, membership.clusterId()));
+    }
+  }
+
   // Joining
 
   /// Adds a joining member as a learner. A learner that joins again has lost its data or the

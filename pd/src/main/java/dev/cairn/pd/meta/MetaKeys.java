@@ -16,6 +16,7 @@ import java.util.HexFormat;
 /// learner/<id>            pdpb.Member   a joining member
 /// former-member/<id>      pdpb.Member   a removed member's last record
 /// former-member/group/<id>   text   a Raft group that was forced to end: its peer addresses
+/// former-member/cluster-id   number   the first cluster id of these members
 /// id/bound                number   lower ids may have been allocated
 /// tso/bound               number   timestamps with a lower physical part may have been issued
 /// tso/external            number   see tso.ExternalTimestamp
@@ -73,6 +74,9 @@ public final class MetaKeys {
 
   /// The Raft groups that `--force-new-cluster` has replaced.
   public static final KeyRange FORMER_GROUPS = prefixRange("former-member/group");
+
+  /// The cluster id that the members started with, which a recovery does not change.
+  public static final Key FIRST_CLUSTER_ID = Key.of("former-member/cluster-id");
 
   public static final KeyRange STORES = prefixRange("store");
 

@@ -18,10 +18,10 @@ final class PeerLocatorTest {
   private static final long GROUP = 70;
 
   private final Map<String, Greeting> network = new HashMap<>();
+  private final MapMetaStore meta = new MapMetaStore();
   private final PeerLocator locator;
 
   PeerLocatorTest() {
-    var meta = new MapMetaStore();
     meta.apply(
         new MetaBatch()
             .put(MetaKeys.CLUSTER_ID, CLUSTER)
@@ -91,6 +91,14 @@ final class PeerLocatorTest {
     locator.tick();
     assertThat(locator.onGreeting(copy)).isCompletedWithValue("");
     assertThat(locator.address(2)).isEqualTo("hint:1");
+  }
+
+  @Test
+  void aMemberThatMissedARecoveryIsStillRecognized() {
+    meta.apply(new MetaBatch().put(MetaKeys.FIRST_CLUSTER_ID, CLUSTER).put(MetaKeys.CLUSTER_ID, 8));
+    run("two:1", CLUSTER, 2, 22);
+    locator.tick();
+    assertThat(locator.isLocated(2)).isTrue();
   }
 
   @Test
