@@ -52,6 +52,20 @@ groups:
         annotations:
           summary: "{{ $labels.job }} {{ $labels.instance }} is not ready"
           action: "GET /ready?level=full shows the failing checks."
+      - alert: PdClockBehindTimestamps
+        expr: cairn_tso_clock_skew_seconds > 5
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of PD {{ $labels.instance }} is {{ $value | humanizeDuration }} behind the timestamps"
+          action: "Correct the clocks of all PD members. The cluster keeps working, and the skew shrinks by 3 minutes an hour; see recovery.md."
+      - alert: StoreClockSkewed
+        expr: cairn_check_ready{check="clock"} == 0 unless on () cairn_tso_clock_skew_seconds > 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of {{ $labels.instance }} differs from PD's, so raw keys with a TTL expire at the wrong time"
+          action: "GET /ready/clock shows the difference. Correct the clock that is wrong."
       - alert: ReplicasMissing
         expr: pd_regions_status{job=~"cairn.*", type=~"miss-peer-region-count|down-peer-region-count"} > 0
         for: 30m

@@ -18,3 +18,17 @@ tests:
         exp_samples:
           - {labels: '{alertname="NoPdLeads"}', value: 1}
           - {labels: '{alertname="ProcessDown", job="cairn-store"}', value: 1}
+  # PD's clock is behind for 20 minutes, which fails the stores' clock checks too. One store's check fails afterwards as well.
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_tso_clock_skew_seconds{job="cairn-pd", instance="pd"}', values: 3600x20 0x20}
+      - {series: 'cairn_check_ready{job="cairn-store", instance="store", check="clock"}', values: 0x40}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing", alertname=~".*Clock.*"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="PdClockBehindTimestamps"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertstate="firing", alertname=~".*Clock.*"})
+        eval_time: 35m
+        exp_samples:
+          - {labels: '{alertname="StoreClockSkewed"}', value: 1}

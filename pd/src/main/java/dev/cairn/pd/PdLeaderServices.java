@@ -35,6 +35,7 @@ import dev.cairn.pd.safepoint.GcState;
 import dev.cairn.pd.safepoint.GcStateManager;
 import dev.cairn.pd.tso.ExternalTimestamp;
 import dev.cairn.pd.tso.TsoAllocator;
+import dev.cairn.pd.tso.TsoClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,6 +63,7 @@ final class PdLeaderServices implements LeadershipListener {
   /// Non-null while this member is the leader; read by other threads.
   private volatile @Nullable PlacementDriver currentDriver;
 
+  private volatile @Nullable TsoClock tsoClock;
   private volatile @Nullable GcStateManager gcStates;
   private volatile @Nullable LogBackupTasks logBackupTasks;
 
@@ -116,6 +118,11 @@ final class PdLeaderServices implements LeadershipListener {
     return currentDriver;
   }
 
+  /// The clock that timestamps follow, or null unless this member is the leader. Any thread.
+  @Nullable TsoClock tsoClock() {
+    return tsoClock;
+  }
+
   /// The state of every GC scope; empty unless this member is the leader. Any thread.
   List<GcState> gcStates() {
     var current = gcStates;
@@ -138,16 +145,18 @@ final class PdLeaderServices implements LeadershipListener {
     var oracle =
         new TsoAllocator(leaderTerm, env.clock(), config.tsoWindow(), leaderTerm::hasLease);
     oracle.updateBoundIfNeeded();
+    tsoClock = oracle.clock();
     var threads = new PdService.Threads(dependencies.commitPool(), dependencies.slowQueryPool());
     dependencies.port().serveTimestamps(oracle, threads, dependencies.onFatal());
     log.atInfo().addKeyValue("term", leaderTerm.term()).log("PD leader is serving timestamps");
     var driver =
-        new PlacementDriver(leaderTerm, env.clock(), ids, config.schedule(), config.replication());
+        new PlacementDriver(
+            leaderTerm, oracle.clock(), ids, config.schedule(), config.replication());
     currentDriver = driver;
     var formats = openFormats(leaderTerm, driver);
     var keyspaces = new KeyspaceManager(leaderTerm, env.clock());
     var etcd = EtcdRuntime.open(env, leaderTerm, membership, this::onFailure);
-    var gc = openGc(leaderTerm, keyspaces, etcd);
+    var gc = openGc(leaderTerm, oracle.clock(), keyspaces, etcd);
     var logTasks = new LogBackupTasks(leaderTerm, env.clock(), gc, () -> oracle.next(1).value());
     logBackupTasks = logTasks;
 
@@ -248,12 +257,11 @@ final class PdLeaderServices implements LeadershipListener {
   }
 
   private GcStateManager openGc(
-      LeaderTerm leaderTerm, KeyspaceManager keyspaces, EtcdRuntime etcd) {
+      LeaderTerm leaderTerm, TsoClock clock, KeyspaceManager keyspaces, EtcdRuntime etcd) {
     var gate = new StoredFormatLevels(leaderTerm);
     var keys = new EtcdGcKeys(etcd.store());
     try {
-      var opened =
-          new GcStateManager(leaderTerm, dependencies.env().clock(), keyspaces, gate, keys);
+      var opened = new GcStateManager(leaderTerm, clock, keyspaces, gate, keys);
       gcStates = opened;
       return opened;
     } catch (CairnException e) {
@@ -354,6 +362,7 @@ final class PdLeaderServices implements LeadershipListener {
   public void onStepDown() {
     dependencies.port().serveAsFollower();
     currentDriver = null;
+    tsoClock = null;
     gcStates = null;
     logBackupTasks = null;
     var stopping = running;

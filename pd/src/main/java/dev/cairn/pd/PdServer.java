@@ -42,12 +42,14 @@ import dev.cairn.pd.meta.MetaNumberCodec;
 import dev.cairn.pd.metrics.GcMetrics;
 import dev.cairn.pd.metrics.LogBackupMetrics;
 import dev.cairn.pd.metrics.PdMetrics;
+import dev.cairn.pd.metrics.TsoMetrics;
 import dev.cairn.pd.raft.MemberIdentity;
 import dev.cairn.pd.raft.MetaReplica;
 import dev.cairn.pd.raft.RaftTimingConfig;
 import dev.cairn.pd.ready.PdReadinessChecks;
 import dev.cairn.pd.safepoint.GcState;
 import dev.cairn.pd.tls.PdTls;
+import dev.cairn.pd.tso.TsoClock;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -154,7 +156,7 @@ public final class PdServer implements AutoCloseable {
         new LocalStatusRoutes.Dependencies(slowQueryPool, env.loops(), tls.tls());
     var metrics = new PrometheusRegistry();
     var routes =
-        statusRoutes(failure, readiness, leaderServicesRef::get, routeDependencies, metrics, env)
+        statusRoutes(failure, readiness, leaderServicesRef::get, routeDependencies, metrics)
             .withSlowRoutes(extraRoutes);
     var times = new RpcLatencyMetrics(metrics, env.clock());
     var port = ClientPort.open(listenAddress, membership, routes, tls, VERSION, times, env.clock());
@@ -245,6 +247,7 @@ public final class PdServer implements AutoCloseable {
             local.replica()::leader,
             local.replica()::lag,
             () -> knowsRegions(leaderServices.get()),
+            () -> tsoClock(leaderServices.get()),
             threads));
   }
 
@@ -261,6 +264,10 @@ public final class PdServer implements AutoCloseable {
   private static @Nullable LogBackupTasks logBackupTasks(
       @Nullable PdLeaderServices leaderServices) {
     return leaderServices == null ? null : leaderServices.logBackupTasks();
+  }
+
+  private static @Nullable TsoClock tsoClock(@Nullable PdLeaderServices leaderServices) {
+    return leaderServices == null ? null : leaderServices.tsoClock();
   }
 
   private static @Nullable PlacementDriver driver(@Nullable PdLeaderServices leaderServices) {
@@ -280,13 +287,14 @@ public final class PdServer implements AutoCloseable {
       Readiness readiness,
       Supplier<@Nullable PdLeaderServices> leaderServices,
       LocalStatusRoutes.Dependencies routeDependencies,
-      PrometheusRegistry metrics,
-      Env env) {
+      PrometheusRegistry metrics) {
     RuntimeMetrics.register(metrics);
     ReadyMetrics.register(metrics, readiness);
     GcMetrics.register(
         metrics, () -> gcStates(leaderServices.get()), () -> driver(leaderServices.get()));
-    LogBackupMetrics.register(metrics, env.clock(), () -> logBackupTasks(leaderServices.get()));
+    TsoMetrics.register(metrics, () -> tsoClock(leaderServices.get()));
+    LogBackupMetrics.register(
+        metrics, () -> tsoClock(leaderServices.get()), () -> logBackupTasks(leaderServices.get()));
     PdMetrics.register(metrics, () -> driver(leaderServices.get()));
     var cheapRoutes = new ArrayList<>(ReadyRoutes.of(readiness));
     cheapRoutes.add(StatusRoutes.live(() -> livenessProblems(failureCause(failure))));

@@ -28,7 +28,7 @@ final class BackgroundWorkers implements AutoCloseable {
   BackgroundWorkers(ServerContext context, Dependencies dependencies) {
     store = dependencies.store();
     try (var opened = new Teardown()) {
-      startTtlChecker(context, store, opened);
+      startTtlChecker(context, dependencies, opened);
       if (context.config().storage().rawFormat() == RawFormat.V1TTL) {
         resolvedTs = null;
       } else {
@@ -39,12 +39,19 @@ final class BackgroundWorkers implements AutoCloseable {
     }
   }
 
-  private static void startTtlChecker(ServerContext context, Store store, Teardown opened) {
+  private static void startTtlChecker(
+      ServerContext context, Dependencies dependencies, Teardown opened) {
+    var store = dependencies.store();
     var storage = context.config().storage();
     var loop = openLoop(context, store, "expiry");
     var checker =
         new TtlChecker(
-            new TtlChecker.Dependencies(store::leaderRegions, store, context.env().clock(), loop),
+            new TtlChecker.Dependencies(
+                store::leaderRegions,
+                store,
+                context.env().clock(),
+                dependencies.txn().maxTsLimit()::refresh,
+                loop),
             storage.rawFormat(),
             storage.ttlCheckPollInterval());
     opened.push("TTL checker", checker::close);

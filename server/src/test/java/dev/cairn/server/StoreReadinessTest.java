@@ -200,14 +200,16 @@ final class StoreReadinessTest {
   }
 
   @Test
-  void aClockThatDiffersFromPds() {
-    assertFailsAndRecovers(
-        "clock",
-        "differs from PD's by",
-        () -> {
-          pd.skewMillis = 60_000;
-          return () -> pd.skewMillis = 0;
-        });
+  void aClockThatDiffersFromPdsIsReportedButKeepsTheStoreInService() {
+    awaitStatus("/ready/clock", 200);
+    pd.skewMillis = 60_000;
+    awaitStatus("/ready/clock", 503);
+    awaitStatus("/ready?level=full", 200);
+    assertThat(httpGet("/ready?level=full").body())
+        .startsWith("ok\nwarning: clock: the clock differs from PD's by");
+    assertThat(httpGet("/ready?level=advisory").statusCode()).isEqualTo(503);
+    pd.skewMillis = 0;
+    awaitStatus("/ready?level=advisory", 200);
   }
 
   @Test

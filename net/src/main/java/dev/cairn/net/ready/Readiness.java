@@ -108,7 +108,11 @@ public final class Readiness implements AutoCloseable {
   /// Whether all checks up to that grade are ready.
   public boolean isReady(Grade grade) {
     var now = state;
-    return grade == Grade.BASIC ? now.isBasic : now.isFull;
+    return switch (grade) {
+      case BASIC -> now.isBasic;
+      case FULL -> now.isFull;
+      case ADVISORY -> State.isReady(grade, now.checks);
+    };
   }
 
   /// The latest report of each check, sorted by name.

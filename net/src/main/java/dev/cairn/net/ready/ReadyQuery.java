@@ -9,7 +9,7 @@ import java.util.Set;
 /// The query parameters of `/ready`:
 ///
 /// ```
-/// level=basic|full    the required readiness level; default basic
+/// level=LEVEL         the required readiness level: basic (default), full or advisory
 /// verbose             respond with details as JSON; verbose=false turns it off
 /// live                startup checks that have passed once can fail again
 /// exclude=NAME        ignore this check; may be repeated
@@ -50,8 +50,10 @@ record ReadyQuery(Grade grade, boolean verbose, boolean live, Set<String> exclud
     return switch (value) {
       case "basic" -> Grade.BASIC;
       case "full" -> Grade.FULL;
+      case "advisory" -> Grade.ADVISORY;
       default ->
-          throw new IllegalArgumentException("level must be basic or full, not '" + value + "'");
+          throw new IllegalArgumentException(
+              "level must be basic, full or advisory, not '" + value + "'");
     };
   }
 
@@ -62,6 +64,13 @@ record ReadyQuery(Grade grade, boolean verbose, boolean live, Set<String> exclud
       default ->
           throw new IllegalArgumentException(key + " must be true or false, not '" + value + "'");
     };
+  }
+
+  /// Whether a failure of the check is shown as a warning, without affecting the result.
+  boolean warnsOf(CheckReport report) {
+    return grade == Grade.FULL
+        && report.check().grade() == Grade.ADVISORY
+        && !excluded.contains(report.check().name());
   }
 
   /// Whether the check affects the result of this query.

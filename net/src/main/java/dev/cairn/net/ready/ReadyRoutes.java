@@ -68,7 +68,8 @@ public final class ReadyRoutes {
                   .toList();
           return respond(
               selected,
-              new ReadyQuery(Grade.FULL, request.verbose(), request.live(), request.excluded()));
+              new ReadyQuery(
+                  Grade.ADVISORY, request.verbose(), request.live(), request.excluded()));
         });
   }
 
@@ -85,16 +86,24 @@ public final class ReadyRoutes {
 
   private static StatusReply respond(List<CheckReport> checks, ReadyQuery request) {
     var reasons = new ArrayList<String>();
+    var warnings = new ArrayList<String>();
     for (var report : checks) {
       if (request.counts(report) && !report.isReady(request.live())) {
         reasons.add(report.check().name() + ": " + report.message());
+      } else if (request.warnsOf(report) && report.lastLookMillis() != 0 && !report.isReadyNow()) {
+        warnings.add("warning: " + report.check().name() + ": " + report.message());
       }
     }
     int status = reasons.isEmpty() ? 200 : 503;
     if (request.verbose()) {
       return new StatusReply(status, "application/json", json(checks, request, reasons.isEmpty()));
     }
-    return reasons.isEmpty() ? OK : StatusReply.text(status, String.join("\n", reasons) + "\n");
+    if (reasons.isEmpty() && warnings.isEmpty()) {
+      return OK;
+    }
+    var lines = new ArrayList<>(reasons.isEmpty() ? List.of("ok") : reasons);
+    lines.addAll(warnings);
+    return StatusReply.text(status, String.join("\n", lines) + "\n");
   }
 
   private static String json(List<CheckReport> checks, ReadyQuery request, boolean ready) {

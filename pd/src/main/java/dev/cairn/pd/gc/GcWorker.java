@@ -7,7 +7,6 @@ import dev.cairn.pd.safepoint.GcOwner;
 import dev.cairn.pd.safepoint.GcScope;
 import dev.cairn.pd.safepoint.GcState;
 import dev.cairn.pd.safepoint.GcStateManager;
-import dev.cairn.pd.tso.Timestamp;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -98,6 +97,8 @@ public final class GcWorker implements AutoCloseable {
     private long lastRoundNanos = startNanos;
     private @Nullable ResolveLocksTask round;
     private int failedBatches;
+    private final GcHorizon horizon =
+        new GcHorizon(dependencies.timestamps().getAsLong(), dependencies.clock().monotonicNanos());
 
     void runBatch(GcState state) {
       try {
@@ -129,8 +130,8 @@ public final class GcWorker implements AutoCloseable {
         return null;
       }
       var scope = state.scope();
-      long target =
-          dependencies.timestamps().getAsLong() - (lifeTime.toMillis() << Timestamp.LOGICAL_BITS);
+      long timestamp = dependencies.timestamps().getAsLong();
+      long target = horizon.advance(timestamp, dependencies.clock().monotonicNanos(), lifeTime);
       long reachable =
           dependencies.states().update(scope, points -> points.limitByBarriers(target));
       lastRoundNanos = now;

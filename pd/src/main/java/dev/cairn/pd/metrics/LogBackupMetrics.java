@@ -1,8 +1,8 @@
 package dev.cairn.pd.metrics;
 
-import dev.cairn.base.env.Clock;
 import dev.cairn.pd.logbackup.LogBackupTasks;
 import dev.cairn.pd.tso.Timestamp;
+import dev.cairn.pd.tso.TsoClock;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.function.Supplier;
@@ -21,15 +21,17 @@ public final class LogBackupMetrics {
     this.leaderTasks = leaderTasks;
   }
 
-  /// Adds the metrics to `registry`. `leaderTasks` gives null while this PD is not the leader.
+  /// Adds the metrics to `registry`. The suppliers give null while this PD is not the leader.
   public static void register(
-      PrometheusRegistry registry, Clock clock, Supplier<@Nullable LogBackupTasks> leaderTasks) {
+      PrometheusRegistry registry,
+      Supplier<@Nullable TsoClock> leaderClock,
+      Supplier<@Nullable LogBackupTasks> leaderTasks) {
     var metrics = new LogBackupMetrics(registry, leaderTasks);
     metrics.gauge("cairn_log_backup_tasks", "1 if the cluster has a log backup task", _ -> 1);
     metrics.gauge(
         "cairn_log_backup_checkpoint_lag_seconds",
         "The age of the log backup's checkpoint; later changes may not be in external storage",
-        task -> lagSeconds(task, clock));
+        task -> lagSeconds(task, leaderClock.get()));
     metrics.gauge(
         "cairn_log_backup_flush_interval_seconds",
         "The flush interval of the log backup task",
@@ -44,9 +46,9 @@ public final class LogBackupMetrics {
         task -> task.getError().isEmpty() ? 0 : 1);
   }
 
-  private static double lagSeconds(LogTaskInfo task, Clock clock) {
+  private static double lagSeconds(LogTaskInfo task, @Nullable TsoClock clock) {
     long checkpointMillis = task.getCheckpoint() >>> Timestamp.LOGICAL_BITS;
-    return Math.max(0, clock.wallMillis() - checkpointMillis) / 1000.0;
+    return clock == null ? 0 : Math.max(0, clock.wallMillis() - checkpointMillis) / 1000.0;
   }
 
   private void gauge(String name, String help, ToDoubleFunction<LogTaskInfo> value) {

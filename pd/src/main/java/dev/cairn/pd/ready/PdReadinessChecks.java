@@ -1,5 +1,6 @@
 package dev.cairn.pd.ready;
 
+import static dev.cairn.net.ready.Grade.ADVISORY;
 import static dev.cairn.net.ready.Grade.BASIC;
 import static dev.cairn.net.ready.Grade.FULL;
 import static dev.cairn.net.ready.Subsystem.RAFT;
@@ -12,8 +13,10 @@ import dev.cairn.net.ready.MachineChecks;
 import dev.cairn.net.ready.NamedCheck;
 import dev.cairn.net.ready.ReadyCheck;
 import dev.cairn.net.ready.ThreadsCheck;
+import dev.cairn.pd.tso.TsoClock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -29,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// | `regions` | full | it is the leader and lacks heartbeats from most Regions |
 /// | `threads` | full | a thread is stalled |
 /// | `file-descriptors`, `heap` | full | the resource is nearly exhausted |
+/// | `clock` | advisory | it is the leader and its wall clock is behind the timestamps |
 public final class PdReadinessChecks {
   /// A smaller lag is normal.
   private static final int LAG_ENTRIES_MAX = 128;
@@ -41,11 +45,13 @@ public final class PdReadinessChecks {
   /// @param leader the leader's id, 0 if unknown
   /// @param lag how many entries this member has yet to apply
   /// @param knowsRegions false if this member is the leader and lacks heartbeats from most Regions
+  /// @param tsoClock null unless this member is the leader
   public record Dependencies(
       Supplier<@Nullable Throwable> stopped,
       LongSupplier leader,
       LongSupplier lag,
       BooleanSupplier knowsRegions,
+      Supplier<@Nullable TsoClock> tsoClock,
       WatchedLoops threads) {}
 
   public static List<ReadyCheck> of(Dependencies dependencies) {
@@ -76,12 +82,27 @@ public final class PdReadinessChecks {
                 readyIf(
                     dependencies.knowsRegions.getAsBoolean(),
                     "the new PD leader is still waiting for heartbeats from most Regions")));
+    checks.add(
+        new NamedCheck("clock", SCHEDULING, ADVISORY, () -> clock(dependencies.tsoClock.get())));
     checks.add(ThreadsCheck.of(dependencies.threads));
     return checks;
   }
 
   private static Finding service(@Nullable Throwable stopped) {
     return readyIf(stopped == null, "PD has stopped: " + stopped);
+  }
+
+  private static Finding clock(@Nullable TsoClock clock) {
+    if (clock == null) {
+      return Finding.READY;
+    }
+    var skew = clock.skew();
+    return Finding.unless(
+        skew.compareTo(TsoClock.SKEW_MAX) <= 0
+            ? ""
+            : "the wall clock is %d s behind the timestamps, which advance with elapsed time; check the clocks of all PD members"
+                .formatted(skew.toSeconds()),
+        Map.of("skew_ms", skew.toMillis()));
   }
 
   private static Finding readyIf(boolean isReady, String reason) {

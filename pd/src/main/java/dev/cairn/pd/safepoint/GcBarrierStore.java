@@ -12,16 +12,21 @@ import dev.cairn.pd.meta.MetaStore;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The stored barriers of one scope. Not thread-safe; a change is durable when its call returns.
+/// The stored barriers of one scope. Their TTLs run in monotonic time, so a clock jump neither ends
+/// nor extends them; the stored expiry time serves only the next leader.
+///
+/// Not thread-safe; a change is durable when its call returns.
 final class GcBarrierStore {
   private final MetaStore meta;
   private final Clock clock;
   private final MetaKeys.Gc keys;
   private final TreeMap<String, Stored> barriers = new TreeMap<>();
 
-  private record Stored(String id, long timestamp, long expiryMillis) {}
+  /// @param deadlineMillis the expiry in monotonic time
+  private record Stored(String id, long timestamp, long expiryMillis, long deadlineMillis) {}
 
   GcBarrierStore(MetaStore meta, Clock clock, MetaKeys.Gc keys) {
     this.meta = meta;
@@ -36,15 +41,14 @@ final class GcBarrierStore {
 
   /// The unexpired barriers.
   List<GcBarrier> live() {
-    long now = clock.wallMillis();
     return barriers.values().stream()
-        .filter(barrier -> barrier.expiryMillis() > now)
+        .filter(barrier -> remainingMillis(barrier) > 0)
         .map(this::toBarrier)
         .toList();
   }
 
   GcBarrier put(String id, long timestamp, long ttlSeconds) {
-    var stored = new Stored(id, timestamp, expiry(ttlSeconds));
+    var stored = withDeadline(id, timestamp, expiry(ttlSeconds));
     meta.apply(new MetaBatch().put(keys.barrier(id), encode(stored)));
     barriers.put(id, stored);
     return toBarrier(stored);
@@ -61,9 +65,8 @@ final class GcBarrierStore {
   }
 
   void removeExpired() {
-    long now = clock.wallMillis();
     var expired =
-        barriers.values().stream().filter(barrier -> barrier.expiryMillis() <= now).toList();
+        barriers.values().stream().filter(barrier -> remainingMillis(barrier) <= 0).toList();
     expired.forEach(barrier -> remove(barrier.id()));
   }
 
@@ -81,11 +84,25 @@ final class GcBarrierStore {
         : now + ttlSeconds * 1000;
   }
 
+  private Stored withDeadline(String id, long timestamp, long expiryMillis) {
+    // The sum may wrap for a distant expiry; the difference in remainingMillis undoes that.
+    long deadline = expiryMillis - clock.wallMillis() + monotonicMillis();
+    return new Stored(id, timestamp, expiryMillis, deadline);
+  }
+
+  private long remainingMillis(Stored stored) {
+    return stored.deadlineMillis() - monotonicMillis();
+  }
+
+  private long monotonicMillis() {
+    return TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos());
+  }
+
   private GcBarrier toBarrier(Stored stored) {
     long seconds =
         stored.expiryMillis() == GcBarrier.FOREVER
             ? GcBarrier.FOREVER
-            : Math.max(0, stored.expiryMillis() - clock.wallMillis()) / 1000;
+            : Math.max(0, remainingMillis(stored)) / 1000;
     return new GcBarrier(stored.id(), seconds, stored.timestamp());
   }
 
@@ -96,12 +113,12 @@ final class GcBarrierStore {
         .array();
   }
 
-  private static Stored decode(String id, Key metaKey, byte[] value) {
+  private Stored decode(String id, Key metaKey, byte[] value) {
     if (value.length != 2 * Long.BYTES) {
       throw new CairnException(
           ErrorCode.FILE_CORRUPT, "corrupt GC barrier in PD metadata at '" + metaKey + "'");
     }
     var numbers = ByteBuffer.wrap(value);
-    return new Stored(id, numbers.getLong(), numbers.getLong());
+    return withDeadline(id, numbers.getLong(), numbers.getLong());
   }
 }

@@ -11,6 +11,9 @@ public record Timestamp(long physical, long logical) {
   /// The number of logical values per millisecond.
   public static final long LOGICAL_LIMIT = 1L << LOGICAL_BITS;
 
+  /// The first physical time that a timestamp cannot hold.
+  static final long PHYSICAL_LIMIT = 1L << (Long.SIZE - 1 - LOGICAL_BITS);
+
   /// Both parts composed into one number that sorts the same way.
   public long value() {
     return (physical << LOGICAL_BITS) | logical;

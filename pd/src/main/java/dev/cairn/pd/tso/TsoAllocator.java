@@ -12,29 +12,30 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The TSO allocator. Its timestamps strictly increase across restarts, PD leader changes and wall
 /// clock jumps.
 ///
-/// A physical time is used only while it is below a durable bound, which is kept a window ahead. A
-/// new allocator starts at the bound. While the wall clock is behind (after a restart or a step
-/// backwards), the physical part stays fixed and the logical part increases; when that overflows,
-/// the physical part is incremented.
+/// The physical part follows a [TsoClock], and is used only while it is below a durable bound,
+/// which is kept a window ahead of that clock. When the logical part overflows, the physical part
+/// is incremented.
+///
+/// A new allocator starts at the bound, but its clock starts a window earlier, where the previous
+/// one was when it saved the bound. The physical part stays fixed until the clock reaches it, so
+/// restarts and leader changes do not each add a window to the skew.
 ///
 /// Two PDs therefore never allocate the same timestamp. Ordering also needs a leadership check
 /// after each allocation, so that a deposed leader returns nothing once its successor may have
 /// started at the bound. Thread-safe.
 public final class TsoAllocator {
-  private static final Logger log = LoggerFactory.getLogger(TsoAllocator.class);
-
-  private static final long PHYSICAL_LIMIT = 1L << (Long.SIZE - 1 - Timestamp.LOGICAL_BITS);
   private static final Duration RESET_GAP_MAX = Duration.ofDays(1);
-  private static final long CLOCK_LAG_WARN_MILLIS = 10_000;
+
+  /// The bound's least lead over a physical part that is ahead of the clock; five million
+  /// timestamps.
+  private static final long LEAD_MILLIS = 20;
 
   private final MetaStore meta;
-  private final Clock clock;
+  private final TsoClock clock;
   private final long windowMillis;
   private final BooleanSupplier isLeader;
 
@@ -42,17 +43,22 @@ public final class TsoAllocator {
   private long nextLogical;
   private long bound;
   private CompletableFuture<Void> boundUpdate = CompletableFuture.completedFuture(null);
-  private boolean aheadLogged;
 
   /// Creates an allocator that starts above all earlier timestamps. `window` is how far ahead the
   /// bound is kept, and `isLeader` returns whether this PD is certainly still the leader.
   public TsoAllocator(MetaStore meta, Clock clock, Duration window, BooleanSupplier isLeader) {
     this.meta = meta;
-    this.clock = clock;
     this.windowMillis = Math.max(1, window.toMillis());
     this.isLeader = isLeader;
     this.bound = MetaNumberCodec.read(meta, MetaKeys.TSO_BOUND, 0);
     this.physical = bound;
+    this.clock = new TsoClock(clock, bound - windowMillis);
+  }
+
+  /// The clock that the timestamps follow. Expiry times that PD stores should use it too, because
+  /// the next leader continues it whatever its own wall clock reads.
+  public TsoClock clock() {
+    return clock;
   }
 
   /// Allocates `count` consecutive timestamps and returns the last. They share the physical part,
@@ -118,7 +124,7 @@ public final class TsoAllocator {
               "timestamp " + timestamp + " has already passed; all new timestamps are greater");
     }
     long physicalMillis = timestamp >>> Timestamp.LOGICAL_BITS;
-    if (physicalMillis + 1 >= PHYSICAL_LIMIT - windowMillis) {
+    if (physicalMillis + 1 >= Timestamp.PHYSICAL_LIMIT - windowMillis) {
       return Optional.of("no timestamps are left after " + Long.toUnsignedString(timestamp));
     }
     var ahead = Duration.ofMillis(physicalMillis - latest.physical());
@@ -137,13 +143,18 @@ public final class TsoAllocator {
     if (physicalMillis > physical || (physicalMillis == physical && logical >= nextLogical)) {
       physical = physicalMillis;
       nextLogical = logical + 1;
+      clock.skipTo(physicalMillis);
     }
   }
 
   /// Advances the bound before it is reached, so that allocations do not block. Call several times
   /// per window.
   public synchronized void updateBoundIfNeeded() {
-    if (bound - Math.max(physical, clock.wallMillis()) < windowMillis / 2) {
+    long now = clock.wallMillis();
+    // While the physical part waits for the clock, every advance is saved. Otherwise time would
+    // stand still under leaders that each last less than half a window.
+    long reserve = physical > now ? windowMillis : windowMillis / 2;
+    if (bound - now < reserve || bound - physical < leadMillis() / 2) {
       var _ = advanceBound();
     }
   }
@@ -155,7 +166,7 @@ public final class TsoAllocator {
     long now = clock.wallMillis();
     // A logical overflow needs the next millisecond.
     long physicalMillis = Math.max(physical + 1, now);
-    if (physicalMillis >= PHYSICAL_LIMIT - windowMillis) {
+    if (physicalMillis >= Timestamp.PHYSICAL_LIMIT - windowMillis) {
       return CompletableFuture.failedFuture(
           new CairnException(
               ErrorCode.REQUEST_FAILED,
@@ -163,28 +174,19 @@ public final class TsoAllocator {
                   + now
                   + " ms since the Unix epoch"));
     }
-    long newBound = Math.max(bound, physicalMillis + windowMillis);
+    long newBound = Math.max(bound, Math.max(now + windowMillis, physicalMillis + leadMillis()));
     boundUpdate =
         meta.submit(new MetaBatch().put(MetaKeys.TSO_BOUND, newBound))
             .thenRun(() -> onBoundSaved(newBound))
             .toCompletableFuture();
-    warnIfAhead(physicalMillis - now);
     return boundUpdate;
+  }
+
+  private long leadMillis() {
+    return Math.min(LEAD_MILLIS, windowMillis);
   }
 
   private synchronized void onBoundSaved(long newBound) {
     bound = newBound;
-  }
-
-  private void warnIfAhead(long millis) {
-    boolean ahead = millis > CLOCK_LAG_WARN_MILLIS;
-    if (ahead && !aheadLogged) {
-      log.atWarn()
-          .addKeyValue("ahead_ms", millis)
-          .log(
-              "the wall clock is behind the allocated timestamps; they still increase, but check this"
-                  + " machine's clock");
-    }
-    aheadLogged = ahead;
   }
 }

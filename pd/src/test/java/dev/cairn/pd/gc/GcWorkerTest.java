@@ -160,4 +160,16 @@ final class GcWorkerTest {
     advanceTime(Duration.ofSeconds(1));
     assertThat(states.state(GcScope.CLUSTER).txnSafePoint()).isEqualTo(ago(LIFE));
   }
+
+  @Test
+  void historyStaysReadableForTheLifeTimeAfterTheClockJumpsForward() {
+    advanceTime(LIFE);
+    long beforeJump = now();
+    clock.jump(Duration.ofDays(1).toMillis());
+    advanceTime(LIFE.dividedBy(2));
+    advanceTime(LIFE.dividedBy(2));
+    assertThat(states.state(GcScope.CLUSTER).txnSafePoint()).isEqualTo(beforeJump);
+    advanceTime(LIFE.dividedBy(2));
+    assertThat(states.state(GcScope.CLUSTER).txnSafePoint()).isEqualTo(ago(LIFE));
+  }
 }

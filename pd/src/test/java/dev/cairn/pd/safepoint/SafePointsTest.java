@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class SafePointsTest {
   private final MapMetaStore meta = new MapMetaStore();
@@ -150,5 +152,18 @@ final class SafePointsTest {
     points.advanceTxnSafePoint(0);
     points.updateServiceSafePoint(SafePoints.GC_WORKER, 0, Long.MAX_VALUE);
     assertThat(points.state().owner()).isEqualTo(GcOwner.PD);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {86_400_000, -86_400_000})
+  void aClockJumpNeitherEndsNorExtendsABarrier(long jumpMillis) {
+    points.updateServiceSafePoint(SafePoints.GC_WORKER, 10, Long.MAX_VALUE);
+    points.updateServiceSafePoint("backup", 15, 60);
+    clock.jump(jumpMillis);
+    assertThat(points.updateServiceSafePoint(SafePoints.GC_WORKER, 20, Long.MAX_VALUE))
+        .isEqualTo(new GcBarrier("backup", 60, 15));
+    clock.advance(Duration.ofSeconds(61));
+    assertThat(points.updateServiceSafePoint(SafePoints.GC_WORKER, 21, Long.MAX_VALUE).timestamp())
+        .isEqualTo(21);
   }
 }

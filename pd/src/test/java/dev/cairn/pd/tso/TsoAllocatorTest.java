@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class TsoAllocatorTest {
   private static final Duration WINDOW = Duration.ofSeconds(3);
+  private static final Duration DAY = Duration.ofDays(1);
 
   private final MapMetaStore meta = new MapMetaStore();
   private final TestClock clock = new TestClock();
@@ -153,5 +154,79 @@ final class TsoAllocatorTest {
     assertThatThrownBy(() -> oracle.next(1)).hasMessageContaining("exhausted");
     clock.jump(-(1L << 46));
     assertThat(oracle.next(1).value()).isEqualTo(before.value() + 1);
+  }
+
+  private TsoAllocator newLeader() {
+    var oracle = new TsoAllocator(meta, clock, WINDOW, () -> leads);
+    oracle.updateBoundIfNeeded();
+    return oracle;
+  }
+
+  /// Lets time pass, and returns how far the physical part advanced.
+  private long run(TsoAllocator oracle, Duration time) {
+    long start = oracle.next(1).physical();
+    for (long passed = 0; passed < time.toMillis(); passed += 500) {
+      clock.advance(Duration.ofMillis(500));
+      oracle.updateBoundIfNeeded();
+      assertThat(oracle.tryNext(1)).isNotNull();
+    }
+    return oracle.next(1).physical() - start;
+  }
+
+  @Test
+  void timestampsAdvanceWithElapsedTimeAfterTheClockIsSetBack() {
+    var oracle = newLeader();
+    clock.jump(-DAY.toMillis());
+    assertThat(oracle.clock().skew()).isEqualTo(DAY);
+    assertThat(run(oracle, Duration.ofSeconds(100))).isEqualTo(95_000);
+    assertThat(oracle.clock().skew()).isEqualTo(DAY.minusSeconds(5));
+  }
+
+  @Test
+  void aNewLeaderWithASlowerClockContinuesTheTime() {
+    long last = newLeader().next(1).physical();
+    clock.jump(-DAY.toMillis());
+    var oracle = newLeader();
+    assertThat(run(oracle, Duration.ofSeconds(100))).isEqualTo(95_000 - WINDOW.toMillis());
+    assertThat(oracle.next(1).physical()).isEqualTo(last + 95_000);
+  }
+
+  @Test
+  void timestampsAdvanceAfterAResetIntoTheFuture() {
+    var oracle = newLeader();
+    long ahead = new Timestamp(clock.wallMillis() + 3_600_000, 0).value();
+    assertThat(oracle.resetTimestamp(ahead, false)).isEmpty();
+    assertThat(run(oracle, Duration.ofSeconds(100))).isEqualTo(95_000);
+  }
+
+  @Test
+  void theSkewShrinksUntilTimestampsFollowTheWallClockAgain() {
+    var oracle = newLeader();
+    clock.jump(-60_000);
+    run(oracle, Duration.ofMinutes(21));
+    assertThat(oracle.clock().skew()).isZero();
+    assertThat(oracle.next(1).physical()).isEqualTo(clock.wallMillis());
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 86_400_000})
+  void frequentLeaderChangesDoNotAddToTheSkew(long setBackMillis) {
+    newLeader().next(1);
+    clock.jump(-setBackMillis);
+    for (int i = 0; i < 1_000; i++) {
+      long physical = newLeader().next(1).physical();
+      assertThat(physical - clock.wallMillis()).isLessThan(setBackMillis + WINDOW.toMillis() + 100);
+      clock.advance(Duration.ofMillis(100));
+    }
+  }
+
+  @Test
+  void timeAdvancesUnderFrequentLeaderChangesWhileTheClockIsBehind() {
+    long first = newLeader().next(1).physical();
+    clock.jump(-DAY.toMillis());
+    for (int i = 0; i < 100; i++) {
+      run(newLeader(), Duration.ofSeconds(1));
+    }
+    assertThat(newLeader().next(1).physical() - first).isBetween(90_000L, 100_000L);
   }
 }

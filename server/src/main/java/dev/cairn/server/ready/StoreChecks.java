@@ -1,5 +1,6 @@
 package dev.cairn.server.ready;
 
+import static dev.cairn.net.ready.Grade.ADVISORY;
 import static dev.cairn.net.ready.Grade.BASIC;
 import static dev.cairn.net.ready.Grade.FULL;
 import static dev.cairn.net.ready.Subsystem.RAFT;
@@ -49,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 /// | `raft-apply` | full | a Region on this store lags in applying |
 /// | `threads` | full | a thread does not run its tasks |
 /// | `pd` | full | PD accepts no heartbeats |
-/// | `clock` | full | the clock differs from PD's |
+/// | `clock` | advisory | the clock differs from PD's timestamps |
 /// | `disk-space`, `file-descriptors`, `heap` | full | the resource is (nearly) exhausted |
 /// | `versions` | full | another node is more than one major version away |
 public final class StoreChecks {
@@ -110,7 +111,7 @@ public final class StoreChecks {
         new NamedCheck("raft-leaders", RAFT, FULL, whenStarted(StoreChecks::leaders)),
         new NamedCheck("raft-apply", RAFT, FULL, whenStarted(StoreChecks::apply)),
         new NamedCheck("pd", SCHEDULING, FULL, this::pd),
-        new NamedCheck("clock", SCHEDULING, FULL, this::clock).every(SLOW_CHECK_INTERVAL),
+        new NamedCheck("clock", SCHEDULING, ADVISORY, this::clock).every(SLOW_CHECK_INTERVAL),
         new NamedCheck("disk-space", RESOURCES, FULL, whenStarted(StoreChecks::disk)),
         new NamedCheck("versions", VERSIONS, FULL, this::versions).every(SLOW_CHECK_INTERVAL));
   }
@@ -203,7 +204,8 @@ public final class StoreChecks {
     return Finding.unless(
         skew <= CLOCK_SKEW_MILLIS_MAX
             ? ""
-            : "the clock differs from PD's by %d ms; synchronise both".formatted(skew),
+            : "the clock differs from PD's by %d ms; synchronise both, and see PD's own clock check"
+                .formatted(skew),
         Map.of("skew_ms", skew));
   }
 

@@ -8,9 +8,11 @@ import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteOutcome;
+import dev.cairn.mvcc.record.Timestamps;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
@@ -21,6 +23,9 @@ import java.util.function.Supplier;
 /// [WriteCommand.DeleteExpired], which checks the expiry again on apply: a pair overwritten
 /// meanwhile stays, and all replicas delete the same keys. So the scan need not confirm leadership
 /// and may read stale data.
+///
+/// A pair is deleted only if it has expired by PD's time too, so a store whose clock jumps forward
+/// destroys nothing early. A round is skipped while PD is unavailable.
 ///
 /// Clients never see an expired pair, deleted or not. A range that a round skips because its Region
 /// was busy, split or moved is left to the next round.
@@ -38,9 +43,11 @@ public final class TtlChecker implements AutoCloseable {
   private final Supplier<List<RegionView>> leaderRegions;
   private final ReplicatedKv kv;
   private final Clock clock;
+  private final Supplier<? extends CompletionStage<Long>> timestamps;
   private final Loop loop;
   private final ArrayDeque<TtlScanCursor> pending = new ArrayDeque<>();
   private final AtomicLong reclaimed = new AtomicLong();
+  private long pdMillis;
   private int pairsSincePause;
   private long bytesSincePause;
 
@@ -48,15 +55,21 @@ public final class TtlChecker implements AutoCloseable {
   ///
   /// @param leaderRegions supplies the Regions that this store currently leads
   /// @param clock decides whether a pair has expired
+  /// @param timestamps gets a new timestamp from PD
   /// @param loop owned by the checker and closed with it
   public record Dependencies(
-      Supplier<List<RegionView>> leaderRegions, ReplicatedKv kv, Clock clock, Loop loop) {}
+      Supplier<List<RegionView>> leaderRegions,
+      ReplicatedKv kv,
+      Clock clock,
+      Supplier<? extends CompletionStage<Long>> timestamps,
+      Loop loop) {}
 
   /// Creates a checker that waits `interval` between rounds.
   public TtlChecker(Dependencies dependencies, RawFormat format, Duration interval) {
     this.leaderRegions = dependencies.leaderRegions();
     this.kv = dependencies.kv();
     this.clock = dependencies.clock();
+    this.timestamps = dependencies.timestamps();
     this.loop = dependencies.loop();
     this.format = format;
     this.interval = interval;
@@ -75,6 +88,15 @@ public final class TtlChecker implements AutoCloseable {
   }
 
   private void beginRound() {
+    var _ =
+        timestamps
+            .get()
+            .whenComplete((timestamp, failure) ->
+                loop.execute(failure == null ? () -> scanRegions(timestamp) : this::scanNext));
+  }
+
+  private void scanRegions(long timestamp) {
+    pdMillis = Timestamps.physicalMillis(timestamp);
     for (RegionView view : leaderRegions.get()) {
       pending.addAll(TtlScanCursor.of(view, format));
     }
@@ -93,7 +115,7 @@ public final class TtlChecker implements AutoCloseable {
   }
 
   private void scan(TtlScanCursor cursor) {
-    long now = clock.wallMillis() / MILLIS_PER_SECOND;
+    long now = Math.min(clock.wallMillis(), pdMillis) / MILLIS_PER_SECOND;
     var batch = TtlScanBatch.scan(cursor, format, now);
     pairsSincePause += SEEK_COST_PAIRS + batch.pairs();
     bytesSincePause += batch.bytes();

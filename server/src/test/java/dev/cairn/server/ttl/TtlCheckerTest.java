@@ -8,9 +8,11 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.mvcc.record.Timestamps;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -21,6 +23,7 @@ final class TtlCheckerTest {
 
   private final SteppedLoop loop = new SteppedLoop();
   private long nowSeconds = 100;
+  private CompletableFuture<Long> pdTime = pdAt(1_000_000);
 
   private TtlChecker startChecker(FakeTtlRegion region, RawFormat format) {
     var clock =
@@ -35,10 +38,15 @@ final class TtlCheckerTest {
             return nowSeconds * 1_000 + 999;
           }
         };
-    var parts = new TtlChecker.Dependencies(() -> List.of(region), region, clock, loop);
+    var parts =
+        new TtlChecker.Dependencies(() -> List.of(region), region, clock, () -> pdTime, loop);
     var sweep = new TtlChecker(parts, format, INTERVAL);
     sweep.start();
     return sweep;
+  }
+
+  private static CompletableFuture<Long> pdAt(long seconds) {
+    return CompletableFuture.completedFuture(Timestamps.ofMillis(seconds * 1_000));
   }
 
   private static FakeTtlRegion all(RawFormat format) {
@@ -188,6 +196,21 @@ final class TtlCheckerTest {
     try (var region = all(RawFormat.V1)) {
       startChecker(region, RawFormat.V1);
       assertThat(loop.hasScheduledTask()).isFalse();
+    }
+  }
+
+  @Test
+  void aStoreWhoseClockIsAheadOfPdDeletesNothingEarly() {
+    try (var region = all(RawFormat.V1TTL)) {
+      startChecker(region, RawFormat.V1TTL);
+      region.put(DEFAULT, "a", "expired", 50);
+      region.put(DEFAULT, "b", "expired only by the store's clock", 51);
+      pdTime = CompletableFuture.failedFuture(new IllegalStateException("PD is down"));
+      runRound();
+      assertThat(region.keys(DEFAULT)).containsExactly("a", "b");
+      pdTime = pdAt(50);
+      runRound();
+      assertThat(region.keys(DEFAULT)).containsExactly("b");
     }
   }
 }

@@ -224,7 +224,7 @@ public final class PdNode implements RaftEndpoint {
       var clock =
           cluster.mutant() == Mutant.NEVER_GIVEN_UP
               ? new FrozenClock(env.clock().monotonicNanos(), env.clock().wallMillis())
-              : env.clock();
+              : oracle.clock();
       var driver =
           new PlacementDriver(
               leaderTerm,

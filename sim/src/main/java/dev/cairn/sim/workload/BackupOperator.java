@@ -10,7 +10,6 @@ import dev.cairn.backup.full.Coverage;
 import dev.cairn.backup.full.RangeOutcome;
 import dev.cairn.backup.log.LogTask;
 import dev.cairn.engine.replicated.RawFormat;
-import dev.cairn.mvcc.record.Timestamps;
 import dev.cairn.sim.node.SimBackup;
 import dev.cairn.sim.node.SimLogTasks;
 import dev.cairn.sim.node.SimPdServices;
@@ -121,21 +120,10 @@ final class BackupOperator {
   }
 
   private void tryResolveLocks(long ts) {
-    if (client.control().isStopped()) {
-      correctPdClocks();
-    }
     var snapshot = txnClient.transactions().at(ts);
     var _ =
         SimTxnClient.attempt(
             () -> snapshot.scan(ByteString.EMPTY, ByteString.EMPTY, Integer.MAX_VALUE));
-  }
-
-  /// While PD's wall clock is behind its timestamps, they stand still and no lock expires.
-  private void correctPdClocks() {
-    long millis = Timestamps.physicalMillis(timestamp());
-    for (var member : client.cluster().pd().members()) {
-      member.machine().shiftWallClock(Math.max(0, millis - member.machine().wallMillis()));
-    }
   }
 
   private long timestamp() {

@@ -3,7 +3,6 @@ package dev.cairn.sim.workload;
 import dev.cairn.client.KvTransaction;
 import dev.cairn.client.saga.Barrier;
 import dev.cairn.client.saga.StepFailedException;
-import dev.cairn.client.saga.internal.RunRecord;
 import dev.cairn.sim.check.Anomaly;
 import dev.cairn.sim.check.SagaChecker;
 import dev.cairn.sim.check.SagaChecker.Outcome;
@@ -134,7 +133,6 @@ final class SagaScenario implements Workload {
 
   /// Returns whether all runs are finished.
   private boolean recoverAndRead() {
-    catchUpPdClocks();
     var _ = survivor.recover();
     while (delayedActions > 0) {
       sleep(POLL_NANOS);
@@ -158,15 +156,6 @@ final class SagaScenario implements Workload {
     finalBalances = bank.balances(snapshot);
     finalRuns = runs;
     return !outcomes.containsValue(Outcome.UNFINISHED);
-  }
-
-  /// After PD's wall clock was set back, its timestamps stand still until the clock has caught up,
-  /// and no lease or lock expires. This skips that wait, which can be hours.
-  private void catchUpPdClocks() {
-    long now = RunRecord.millis(survivor.txn().timestamp());
-    for (var member : client.cluster().pd().members()) {
-      member.machine().shiftWallClock(Math.max(0, now - member.machine().wallMillis()));
-    }
   }
 
   private void sleep(long nanos) {

@@ -42,7 +42,7 @@ final class RegionFlowTracker {
             writes.totalWrites() - reportedWrites,
             total.bytes() - reportedReads.bytes(),
             total.reads() - reportedReads.reads(),
-            reportedMillis,
+            Math.min(reportedMillis, now),
             now);
     reportedReads = total;
     reportedWrites = writes.totalWrites();
