@@ -69,9 +69,9 @@ final class MemberAdmission implements AutoCloseable {
     return hints.own();
   }
 
-  /// Returns the identity to start Raft with. Blocks for a few seconds at most. Call it after the
-  /// peer port has opened, so that two starting processes see each other, and before the client
-  /// port does. Throws [CairnException]: CONFIG_INVALID, DATA_DIR_FOREIGN, MEMBER_REMOVED.
+  /// Returns the identity to start Raft with. Blocks. Call it after the peer port has opened, so
+  /// that two starting processes see each other, and before the client port does. Throws
+  /// [CairnException]: CONFIG_INVALID, DATA_DIR_FOREIGN, MEMBER_REMOVED.
   MemberIdentity admit() {
     config.peers().mismatches(membership.allMembers()).forEach(log::warn);
     survey();

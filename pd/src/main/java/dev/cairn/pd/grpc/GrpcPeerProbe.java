@@ -24,12 +24,18 @@ import kvproto.pdpb.PDGrpc;
 record GrpcPeerProbe(ChannelPool channels) implements PeerProbe {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final Duration IDENTIFY_TIMEOUT = Duration.ofSeconds(2);
+
+  /// A JVM that has just started on a busy machine needs seconds for its first call, which must not
+  /// be taken for an absent member. A dead host still fails sooner, at the connect timeout.
+  private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(10);
+
   private static final GetMembersRequest ANONYMOUS = GetMembersRequest.getDefaultInstance();
 
   @Override
   public CompletableFuture<Optional<PeerAnswer>> greet(String address, Greeting caller) {
     var request = GetMembersRequest.newBuilder().setUnknownFields(GreetingFields.of(caller));
-    return call(address, request.build(), TIMEOUT).thenApply(GrpcPeerProbe::answer);
+    var timeout = caller.active() ? TIMEOUT : STARTUP_TIMEOUT;
+    return call(address, request.build(), timeout).thenApply(GrpcPeerProbe::answer);
   }
 
   @Override
@@ -44,7 +50,7 @@ record GrpcPeerProbe(ChannelPool channels) implements PeerProbe {
 
   /// The cluster id at a client address; 0 if there is no response.
   CompletableFuture<Long> clusterId(String clientAddress) {
-    return call(clientAddress, ANONYMOUS, TIMEOUT)
+    return call(clientAddress, ANONYMOUS, STARTUP_TIMEOUT)
         .thenApply(response -> response.getHeader().getClusterId());
   }
 

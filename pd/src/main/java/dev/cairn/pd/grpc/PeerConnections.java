@@ -99,7 +99,7 @@ public final class PeerConnections implements AutoCloseable {
     return locator.located(tls.tls().scheme());
   }
 
-  /// The id of the cluster that serves at a client address, or 0. Blocks for a few seconds at most.
+  /// The id of the cluster that serves at a client address, or 0. Blocks.
   public long clusterIdAt(String clientAddress) {
     return probe.clusterId(clientAddress).join();
   }

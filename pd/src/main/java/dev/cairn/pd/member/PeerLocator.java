@@ -73,8 +73,8 @@ public final class PeerLocator {
     return refusal.minimalCompletionStage();
   }
 
-  /// Tries every address, and then those that the answers name. Blocks for a few seconds at most.
-  /// Returns why this process must not start, if it must not.
+  /// Tries every address, and then those that the answers name. Blocks. Returns why this process
+  /// must not start, if it must not.
   public Optional<Refusal> survey() {
     var first = searchAddresses();
     var calls = new ArrayList<>(first.stream().map(this::greet).toList());

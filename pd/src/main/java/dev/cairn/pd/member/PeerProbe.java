@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// Asks who is at an address. Thread-safe; never blocks. Every future completes normally within a
-/// few seconds, on any thread, and is empty if there was no response.
+/// Asks who is at an address. Thread-safe; never blocks. Every future completes normally within ten
+/// seconds, on any thread, and is empty if there was no response.
 public interface PeerProbe {
   /// Introduces the caller at a peer address.
   CompletableFuture<Optional<PeerAnswer>> greet(String address, Greeting caller);

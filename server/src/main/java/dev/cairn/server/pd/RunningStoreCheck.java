@@ -16,7 +16,7 @@ import kvproto.debugpb.GetStoreInfoRequest;
 /// PD's own check relies on heartbeats, so it misses a copied data directory just after a PD leader
 /// change, while the original cannot reach PD, and when both advertise the same address.
 public record RunningStoreCheck(PdClient pd, ChannelPool channels) {
-  private static final long TIMEOUT_SECONDS = 3;
+  private static final long TIMEOUT_SECONDS = 10;
 
   /// Blocks. Call it before the store serves: until then the store itself does not tell its id.
   /// Throws [CairnException]: DATA_DIR_FOREIGN.
