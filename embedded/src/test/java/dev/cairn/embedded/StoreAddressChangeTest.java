@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Stores that come back at other addresses, and copies of their data directories.
 @Tag("full")
 final class StoreAddressChangeTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(120);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private final Env env = SystemEnv.create();
   private final EventLoops eventLoops = EventLoops.open("test", 2);
