@@ -38,6 +38,19 @@ groups:
         annotations:
           summary: "The {{ $labels.type }} disk of {{ $labels.instance }} is slow or hung"
           action: "Its leaders are evicted automatically. Check the device; see slow-disks.md."
+      - alert: CorruptDataFile
+        expr: cairn_corrupt_files{job=~"cairn.*", state="in_use"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has a corrupt data file that it cannot remove yet"
+          action: "A Region in its range may have no healthy replica; see recovery.md."
+      - alert: CorruptDataFileRemoved
+        expr: cairn_corrupt_files{job=~"cairn.*", state="removed"} > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has removed a corrupt data file"
+          action: "No data was lost. Check the disk, then delete db/corrupt/*.removed in its data directory."
       - alert: SemiSyncFallback
         expr: cairn_semi_sync_fallback_regions > 0
         for: 1m

@@ -8,7 +8,6 @@ import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.load.Corpus;
-import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -24,8 +23,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Corrupts files of a stopped store. The store must exit and name the file while the others keep
-/// serving, and recover once the file is restored.
+/// Corrupts the Raft log of a stopped store. The store must exit and name the file while the others
+/// keep serving, and recover once the file is restored.
 final class DamagedFileIT {
   @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(3);
 
@@ -59,7 +58,7 @@ final class DamagedFileIT {
   @Test
   void aFlippedByteInTheRaftLogIsFound() {
     victim.process().kill();
-    var file = largest(victim.dataDir().resolve("raft"), "");
+    var file = largest(victim.dataDir().resolve("raft"));
     long middle = contentLength(file) / 2;
     flip(file, middle);
     assertRefusedNaming(file.toString());
@@ -70,7 +69,7 @@ final class DamagedFileIT {
   @Test
   void aTruncatedRaftLogIsFound() {
     victim.process().stop(STOP_TIMEOUT);
-    var file = largest(victim.dataDir().resolve("raft"), "");
+    var file = largest(victim.dataDir().resolve("raft"));
     var whole = read(file);
     write(file, Arrays.copyOf(whole, (int) (contentLength(file) / 2)));
     // A crash may tear the tail of the last segment, but these missing entries were already
@@ -78,51 +77,6 @@ final class DamagedFileIT {
     assertRefusedNaming("Raft log of region");
     write(file, whole);
     assertRecovers();
-  }
-
-  @Test
-  void aTruncatedSstIsFound() {
-    // A graceful stop flushes.
-    victim.process().stop(STOP_TIMEOUT);
-    var file = largest(victim.dataDir().resolve("db"), ".sst");
-    var whole = read(file);
-    write(file, Arrays.copyOf(whole, whole.length / 2));
-    assertRefusedNaming(file.toString());
-    write(file, whole);
-    assertRecovers();
-  }
-
-  @Test
-  void aFlippedByteInAnSstIsFoundOnReadAndNeverServed() {
-    victim.process().stop(STOP_TIMEOUT);
-    var file = largest(victim.dataDir().resolve("db"), ".sst");
-    long middle = size(file) / 3;
-    flip(file, middle);
-    victim.process().start();
-    RealCluster.awaiting(victim.name() + " exits when it reads the corrupt block")
-        .until(() -> {
-          if (victim.process().isAlive()) {
-            readAllFromVictim();
-          }
-          return !victim.process().isAlive();
-        });
-    assertThat(victim.process().awaitExit(STOP_TIMEOUT)).isEqualTo(FAILED);
-    assertThat(victim.process().logTail(20)).contains(file.getFileName().toString());
-    assertOthersServe();
-    flip(file, middle);
-    assertRecovers();
-  }
-
-  private void readAllFromVictim() {
-    try {
-      CLUSTER.cluster().channels().retryNow();
-      var sum = CLUSTER.cluster().replica(victim, ByteString.EMPTY).checksum();
-      assertThat(sum.getTotalKvs())
-          .as("checksum of corrupt data: %s", sum)
-          .isIn(0L, 1_000_000_000L);
-    } catch (StatusRuntimeException starting) {
-      assertThat(starting.getStatus()).isNotNull();
-    }
   }
 
   /// Asserts that the store exits after starting, with a last line that contains the text.
@@ -162,20 +116,12 @@ final class DamagedFileIT {
         });
   }
 
-  private static Path largest(Path directory, String suffix) {
+  private static Path largest(Path directory) {
     try (Stream<Path> files = Files.list(directory)) {
       return files
-          .filter(file -> Files.isRegularFile(file) && file.toString().endsWith(suffix))
+          .filter(Files::isRegularFile)
           .max(Comparator.comparingLong(DamagedFileIT::contentLength))
           .orElseThrow();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static long size(Path file) {
-    try {
-      return Files.size(file);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -2,9 +2,11 @@ package dev.cairn.mvcc;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.Reads;
 import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionContext;
+import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.engine.replicated.WriteCommand;
@@ -253,6 +255,9 @@ public record Flashback(ReplicatedKv kv, TxnScheduler scheduler) {
       List<Key> found;
       try {
         found = scanner.find(view, remainingIn(view.region().range()));
+      } catch (CorruptDataException corrupt) {
+        done.accept(new TxnOutcome.Refused<>(RegionError.ServerBusy.of(corrupt)));
+        return;
       } catch (RecordException unreadable) {
         var staleError = view.confirm();
         done.accept(

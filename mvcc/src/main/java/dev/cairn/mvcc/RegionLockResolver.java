@@ -2,8 +2,10 @@ package dev.cairn.mvcc;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionContext;
+import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.mvcc.command.Command;
@@ -68,7 +70,13 @@ public record RegionLockResolver(ReplicatedKv kv, TxnScheduler scheduler) {
           switch (outcome) {
             case ReadOutcome.Refused(var error) -> done.accept(new TxnOutcome.Refused<>(error));
             case ReadOutcome.Granted(var view) -> {
-              var keys = scanLockedKeys(view, job.filter(), from);
+              List<Key> keys;
+              try {
+                keys = scanLockedKeys(view, job.filter(), from);
+              } catch (CorruptDataException corrupt) {
+                done.accept(new TxnOutcome.Refused<>(RegionError.ServerBusy.of(corrupt)));
+                return;
+              }
               // If the Region's data is being deleted, an empty scan proves nothing.
               var viewError = view.confirm();
               if (viewError != null) {

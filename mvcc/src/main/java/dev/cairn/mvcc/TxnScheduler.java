@@ -5,6 +5,7 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
 import dev.cairn.engine.CacheMissException;
+import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.Reads;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.ReadOutcome;
@@ -261,6 +262,8 @@ public final class TxnScheduler {
           txn.persistPessimisticLocks();
           write(view, txn, response);
         }
+      } catch (CorruptDataException corrupt) {
+        reject(RegionError.ServerBusy.of(corrupt));
       } catch (RecordException unreadable) {
         var viewError = view.confirm();
         if (viewError != null) {
@@ -282,9 +285,9 @@ public final class TxnScheduler {
         R response = command.run(txn);
         ended = true;
         return response;
-      } catch (CacheMissException miss) {
+      } catch (CacheMissException | CorruptDataException handledByCaller) {
         ended = true;
-        throw miss;
+        throw handledByCaller;
       } finally {
         if (!ended) {
           releaseLatches();

@@ -2,18 +2,22 @@ package dev.cairn.server;
 
 import dev.cairn.engine.replicated.GcSafePoints;
 import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.engine.rocks.DataFile;
 import dev.cairn.multiraft.transport.grpc.GrpcTransport;
 import dev.cairn.multiraft.transport.grpc.RaftReceiver;
 import dev.cairn.multiraft.transport.grpc.Recipient;
 import dev.cairn.mvcc.replica.ReplicaReadLockChecker;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.server.config.ComponentConfigs;
+import dev.cairn.server.corruption.CorruptFileRepair;
+import dev.cairn.server.corruption.Scrubber;
 import dev.cairn.server.grpc.InFlightRequests;
 import dev.cairn.server.pd.PdAddressBook;
 import dev.cairn.server.pd.StorePdClient;
 import dev.cairn.store.Store;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /// Owns the Raft store and the transport that connects it to other stores.
 final class RaftstoreComponent implements AutoCloseable {
@@ -77,11 +81,28 @@ final class RaftstoreComponent implements AutoCloseable {
       var _ = fetchSafePoints(pd, store).exceptionally(_ -> GcSafePoints.NONE).join();
       abortRequestsOnDiskHang(store, dependencies.inFlight());
       StoreMetrics.register(context.metrics(), store.health(), store.semiSync());
+      store
+          .corruption()
+          .setFileRanges(storage.dataFiles().corrupt().stream().map(DataFile::range).toList());
       store.start();
+      startRepair(context, storage, store, opened);
       context.gate().open(store, receiver);
       store.setPreAdminHook(dependencies.txn().transactions()::persistLocksBefore);
       teardown = opened.transfer();
     }
+  }
+
+  private static void startRepair(
+      ServerContext context, StorageComponent storage, Store store, Teardown opened) {
+    Supplier<Scrubber.Limits> limits =
+        () -> {
+          var disk = context.settings().get().disk();
+          return new Scrubber.Limits(disk.scrubBytesPerSec().bytes(), disk.scrubInterval());
+        };
+    var repair =
+        new CorruptFileRepair(storage.dataFiles(), store, limits, context.env(), context.onFatal());
+    opened.push("corrupt file repair", repair::close);
+    repair.register(context.metrics());
   }
 
   private static void abortRequestsOnDiskHang(Store store, InFlightRequests inFlight) {

@@ -3,8 +3,10 @@ package dev.cairn.server;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.engine.raftlog.segment.SegmentRaftLog;
-import dev.cairn.engine.rocks.RocksEngine;
+import dev.cairn.engine.rocks.DataFiles;
+import dev.cairn.engine.rocks.RepairableEngine;
 import dev.cairn.server.config.ComponentConfigs;
+import dev.cairn.server.corruption.CorruptFileRepair;
 import dev.cairn.store.lifecycle.StoredData;
 import dev.cairn.store.region.EngineProbe;
 import java.io.IOException;
@@ -13,6 +15,7 @@ import java.util.function.BooleanSupplier;
 /// Owns a store's RocksDB engine and Raft log.
 final class StorageComponent implements AutoCloseable {
   private final Engine engine;
+  private final DataFiles dataFiles;
   private final EngineProbe probe;
   private final RaftLog raftLog;
   private final Teardown teardown;
@@ -25,10 +28,16 @@ final class StorageComponent implements AutoCloseable {
     var config = context.config();
     var memory = context.memory();
     try (var opened = new Teardown()) {
-      var rocks =
-          RocksEngine.open(
-              ComponentConfigs.engineDirectory(config), ComponentConfigs.engine(config, memory));
-      opened.push("engine", () -> closeEngine(rocks, hasFailed));
+      var repairable =
+          RepairableEngine.open(
+              context.env().disk(),
+              ComponentConfigs.engineDirectory(config),
+              ComponentConfigs.engine(config, memory),
+              CorruptFileRepair::isInUse);
+      opened.push("engine", repairable::close);
+      var rocks = repairable.engine();
+      opened.push("engine flush", () -> flushUnlessFailed(rocks, hasFailed));
+      dataFiles = repairable.files();
       probe = new EngineProbe(rocks);
       opened.push("engine probe", probe::close);
       var log =
@@ -45,15 +54,18 @@ final class StorageComponent implements AutoCloseable {
   }
 
   /// Flushes first, so that the next start has little of the log to replay.
-  private static void closeEngine(Engine engine, BooleanSupplier hasFailed) {
+  private static void flushUnlessFailed(Engine engine, BooleanSupplier hasFailed) {
     if (!hasFailed.getAsBoolean()) {
       engine.flush();
     }
-    engine.close();
   }
 
   Engine engine() {
     return engine;
+  }
+
+  DataFiles dataFiles() {
+    return dataFiles;
   }
 
   EngineProbe probe() {

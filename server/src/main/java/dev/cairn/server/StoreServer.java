@@ -9,6 +9,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.format.ActiveFormatLevel;
 import dev.cairn.base.format.FormatGate;
+import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.rocks.RocksEngine;
 import dev.cairn.net.access.AccessControl;
@@ -21,6 +22,7 @@ import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.config.ComponentConfigs;
 import dev.cairn.server.config.LiveSettings;
 import dev.cairn.server.config.StoreServerConfig;
+import dev.cairn.server.corruption.ReopenRequiredException;
 import dev.cairn.server.grpc.ExtraServices;
 import dev.cairn.server.grpc.ForwardingProxy;
 import dev.cairn.server.grpc.InFlightRequests;
@@ -373,8 +375,8 @@ public final class StoreServer implements AutoCloseable {
     return closed.get() ? "the store is stopping" : "";
   }
 
-  /// Handles an exception from a request. A failed disk or corrupt file stops the store; a bug does
-  /// not.
+  /// Handles an exception from a request. A failed disk or corrupt file stops the store. A bug does
+  /// not, nor a corrupt data file that only failed a read, since that is repaired.
   private void onRequestFailure(RuntimeException thrown) {
     boolean broken =
         thrown instanceof CairnException known
@@ -382,7 +384,9 @@ public final class StoreServer implements AutoCloseable {
               case FILE_CORRUPT, DISK_FULL, DISK_FAILED -> true;
               default -> false;
             };
-    if (broken) {
+    if (thrown instanceof CorruptDataException) {
+      LOG.atWarn().addKeyValue("cause", thrown.getMessage()).log("request failed");
+    } else if (broken) {
       fail(thrown);
     } else {
       LOG.atError()
@@ -466,7 +470,7 @@ public final class StoreServer implements AutoCloseable {
     var started = running();
     started.grpc.setServing(false);
     recheckReadiness();
-    if (!fatal.isDone()) {
+    if (!fatal.isDone() || fatal.join() instanceof ReopenRequiredException) {
       // Only a leader can advance checkpoints. The second flush takes what was applied meanwhile.
       var flushTimeout = context.settings().get().logBackup().forceFlushTimeout();
       var deadline = Deadline.in(flushTimeout, context.env().clock());

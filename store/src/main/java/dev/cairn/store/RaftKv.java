@@ -9,6 +9,7 @@ import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteListener;
 import dev.cairn.engine.replicated.WriteOutcome;
+import dev.cairn.store.corruption.DamagedRegions;
 import dev.cairn.store.liveness.StoreLiveness;
 import dev.cairn.store.message.SplitMessage;
 import dev.cairn.store.message.SplitOutcome;
@@ -34,6 +35,7 @@ final class RaftKv {
   private final LocalReader reader;
   private final LeaderEvictor evictor;
   private final StoreLiveness liveness;
+  private final DamagedRegions damaged;
   private final BooleanSupplier hasFailed;
 
   /// @param hasFailed whether the store has stopped after a fatal error
@@ -42,7 +44,9 @@ final class RaftKv {
       WriteSubmitter writer,
       LeaderEvictor evictor,
       StoreLiveness liveness,
+      DamagedRegions damaged,
       BooleanSupplier hasFailed) {
+    this.damaged = damaged;
     this.services = services;
     this.writer = writer;
     this.reader = new LocalReader(services);
@@ -54,6 +58,14 @@ final class RaftKv {
   void write(RegionContext context, WriteCommand command, WriteListener callback) {
     var delegate = services.regions().get(context.region());
     var error = validate(context, delegate);
+    if (error == null
+        && command instanceof WriteCommand.CompareAndSwap
+        && damaged.isDamaged(validated(delegate).region())) {
+      // It reads when it is applied, and the peer would stop if that failed.
+      error =
+          new RegionError.ServerBusy(
+              "a data file of this replica is corrupt", STOPPED_BACKOFF_MILLIS);
+    }
     if (error != null) {
       callback.accept(new WriteOutcome.Refused(error));
     } else {

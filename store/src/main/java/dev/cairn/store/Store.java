@@ -19,6 +19,7 @@ import dev.cairn.multiraft.MultiRaft;
 import dev.cairn.multiraft.metrics.RaftstoreMetrics;
 import dev.cairn.multiraft.transport.Transport;
 import dev.cairn.multiraft.transport.TransportListener;
+import dev.cairn.store.corruption.DamagedRegions;
 import dev.cairn.store.disk.DiskUsageTracker;
 import dev.cairn.store.flow.FlowControl;
 import dev.cairn.store.fsm.RaftMessageRouter;
@@ -87,6 +88,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   private final Loops.Pool flusher;
   private final Loops.Pool absentPeerPool;
   private final PeerServices services;
+  private final DamagedRegions damaged;
   private final EngineMaintenance maintenance;
   private final StoreLiveness liveness;
   private final StoreOperations operations;
@@ -136,6 +138,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     this.snapshots = openSnapshots(deps, config);
     this.flusher = env.loops().pool(name + "-flush", 1, SNAPSHOT_QUEUE_MAX, this::fail);
     this.services = createServices(deps, config);
+    this.damaged = new DamagedRegions(services);
     this.absentPeerPool =
         env.loops().pool(name + "-peer-create", 1, ABSENT_PEER_QUEUE_MAX, this::fail);
     this.maintenance = new EngineMaintenance(services, flusher, snapshots::tryRun);
@@ -153,9 +156,9 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     long backlogMax = config.backlogBytesMax();
     this.router =
         new RaftMessageRouter(
-            operations, liveness, replicaReads, evictor, absentPeerPool, backlogMax);
+            operations, liveness, replicaReads, evictor, damaged, absentPeerPool, backlogMax);
     var writer = new WriteSubmitter(services, flow, backlogMax);
-    this.kv = new RaftKv(services, writer, evictor, liveness, () -> failure.get() != null);
+    this.kv = new RaftKv(services, writer, evictor, liveness, damaged, () -> failure.get() != null);
     this.inspection = new Inspection(engine, deps.log(), regions, checksums);
     this.ticker = createTicker(deps, config);
   }
@@ -199,7 +202,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   private StoreTicker createTicker(Dependencies deps, StoreConfig config) {
     var heartbeats =
         new StoreHeartbeatReporter(
-            services, config.storeHeartbeat(), snapshots::sending, snapshots::installing);
+            services, config.storeHeartbeat(), snapshots::sending, snapshots::installing, damaged);
     health.onSample(heartbeats::onSample);
     var loadSplitter = new LoadSplitter(deps.env(), regions, multiRaft, config.load());
     var tasks =
@@ -337,6 +340,11 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   /// The health of the disks.
   public StoreHealth health() {
     return health;
+  }
+
+  /// The Regions that overlap corrupt data files.
+  public DamagedRegions corruption() {
+    return damaged;
   }
 
   /// The state of semi-synchronous replication.

@@ -3,6 +3,7 @@ package dev.cairn.backup.log;
 import dev.cairn.backup.scan.PairClassifier;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionContext;
@@ -64,7 +65,7 @@ final class CheckpointResolver {
               for (int i = 0; i < some.size(); i++) {
                 if (reads.get(i).resultNow() instanceof ReadOutcome.Granted(var view)) {
                   long ts = oldestLockOr(now, view);
-                  if (view.confirm() == null && some.get(i).isComplete(view.region())) {
+                  if (ts != 0 && view.confirm() == null && some.get(i).isComplete(view.region())) {
                     checkpoints.add(new RegionCheckpoint(view.region(), ts));
                   }
                 }
@@ -82,6 +83,7 @@ final class CheckpointResolver {
     return outcome;
   }
 
+  /// Returns 0 if the locks cannot be read.
   private long oldestLockOr(long now, RegionView view) {
     var range = view.region().range();
     long ts = now;
@@ -96,6 +98,8 @@ final class CheckpointResolver {
           }
         }
       }
+    } catch (CorruptDataException _) {
+      return 0;
     }
     return ts;
   }

@@ -12,6 +12,7 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.Reads;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.mvcc.command.SafePointCheck;
@@ -51,7 +52,7 @@ final class InitialScan {
     this.store = store;
   }
 
-  /// Returns empty if the subscription ended or its data was removed meanwhile.
+  /// Returns empty if the subscription ended, or its data is corrupt or was removed meanwhile.
   Optional<Result> run(Subscription subscription, Subscription.Start start) {
     var view = start.view();
     var range = view.region().range();
@@ -80,7 +81,7 @@ final class InitialScan {
             writer.accept(record);
           });
       scanVersions(snapshot, range, writer, checkActive);
-    } catch (Aborted _) {
+    } catch (Aborted | CorruptDataException _) {
       return Optional.empty();
     } catch (RecordException e) {
       // A replica that is being removed loses data under its snapshot.

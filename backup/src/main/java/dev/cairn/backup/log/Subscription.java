@@ -4,6 +4,7 @@ import dev.cairn.backup.format.BackupRecord;
 import dev.cairn.backup.format.Position;
 import dev.cairn.backup.scan.SnapshotWriter;
 import dev.cairn.base.error.Invariant;
+import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.Reads;
 import dev.cairn.engine.Snapshot;
 import dev.cairn.engine.replicated.Mutation;
@@ -81,7 +82,7 @@ final class Subscription implements ApplyObserver {
     var records = new ArrayList<BackupRecord>();
     try {
       writes.forEach(write -> context.decoder().decode(write, reads, records));
-    } catch (RecordException e) {
+    } catch (RecordException | CorruptDataException e) {
       drop(String.valueOf(e.getMessage()));
       return;
     }

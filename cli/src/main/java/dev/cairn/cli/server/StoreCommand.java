@@ -127,11 +127,16 @@ public final class StoreCommand implements Callable<Integer> {
     if (endWithParent) {
       ServerLifecycle.exitWithParent();
     }
-    var server = StoreServer.start(env, effective);
+    var store = new ReopeningStore(() -> start(env, effective));
+    return ServerLifecycle.await(store::close, store.fatal());
+  }
+
+  private static StoreServer start(Env env, StoreServerConfig config) {
+    var server = StoreServer.start(env, config);
     server
         .settings()
         .follow(now -> LogSetup.adjust(now.log().level(), now.security().redactInfoLog()));
-    return ServerLifecycle.await(server::close, server.fatal());
+    return server;
   }
 
   private Env env() {

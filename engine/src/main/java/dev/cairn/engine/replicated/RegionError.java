@@ -1,6 +1,7 @@
 package dev.cairn.engine.replicated;
 
 import dev.cairn.base.bytes.Key;
+import dev.cairn.engine.CorruptDataException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -142,6 +143,16 @@ public sealed interface RegionError {
   /// `estimatedWaitMillis`.
   record ServerBusy(String reason, long backoffMillis, long estimatedWaitMillis)
       implements RegionError {
+    private static final long CORRUPTION_BACKOFF_MILLIS = 200;
+
+    /// For a read that met a corrupt file. A retry reaches a healthy replica once PD has moved the
+    /// leader.
+    public static ServerBusy of(CorruptDataException corrupt) {
+      return new ServerBusy(
+          "the data file " + corrupt.file() + " of this replica is corrupt",
+          CORRUPTION_BACKOFF_MILLIS);
+    }
+
     /// For callers without a wait estimate: uses the backoff as the estimate.
     public ServerBusy(String reason, long backoffMillis) {
       this(reason, backoffMillis, backoffMillis);

@@ -72,6 +72,14 @@ final class NativeOptions implements AutoCloseable {
     }
   }
 
+  /// Keeps compactions off until the files are known to be intact.
+  ///
+  /// @param relaxChecks lets RocksDB open although an SST file is truncated or missing
+  void prepareForRepair(boolean relaxChecks) {
+    database.setParanoidChecks(!relaxChecks);
+    families.values().forEach(family -> family.setDisableAutoCompactions(true));
+  }
+
   DBOptions database() {
     return database;
   }

@@ -16,12 +16,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.IngestExternalFileOptions;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.Options;
 import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
@@ -101,11 +103,34 @@ public final class RocksEngine implements Engine {
     return open(directory, options, shared, false);
   }
 
+  /// For [RepairableEngine]: compactions are paused, and corrupt files are tracked.
+  ///
+  /// @param relaxChecks whether to open even if an SST file cannot be opened
+  static RocksEngine openForRepair(Path directory, RocksOptions options, boolean relaxChecks) {
+    return open(
+        directory,
+        options,
+        new BlockCache(options.blockCacheBytes()),
+        true,
+        new RocksErrorMapper(directory, true),
+        settings -> settings.prepareForRepair(relaxChecks));
+  }
+
   private static RocksEngine open(
       Path directory, RocksOptions options, BlockCache cache, boolean ownsCache) {
-    var errors = new RocksErrorMapper(directory);
+    return open(directory, options, cache, ownsCache, new RocksErrorMapper(directory), _ -> {});
+  }
+
+  private static RocksEngine open(
+      Path directory,
+      RocksOptions options,
+      BlockCache cache,
+      boolean ownsCache,
+      RocksErrorMapper errors,
+      Consumer<NativeOptions> adjust) {
     var flushListener = new FlushListener();
     var settings = new NativeOptions(options, cache, flushListener);
+    adjust.accept(settings);
     var handles = new ArrayList<ColumnFamilyHandle>();
     try {
       RocksDB db =
@@ -386,6 +411,34 @@ public final class RocksEngine implements Engine {
   @Override
   public String toString() {
     return "RocksDB in " + directory + (options.walled() ? " with a WAL" : "");
+  }
+
+  RocksDB db() {
+    return db;
+  }
+
+  RocksErrorMapper errors() {
+    return errors;
+  }
+
+  int familyId(ColumnFamily family) {
+    return families.of(family).getID();
+  }
+
+  /// Pauses or resumes the automatic and manual compactions of a column family.
+  void pauseCompactions(ColumnFamily family, boolean paused) {
+    families.setCompactable(family, !paused);
+    try {
+      if (paused) {
+        db.setOptions(
+            families.of(family),
+            MutableColumnFamilyOptions.builder().setDisableAutoCompactions(true).build());
+      } else {
+        db.enableAutoCompaction(List.of(families.of(family)));
+      }
+    } catch (RocksDBException e) {
+      throw errors.of("change the compaction settings", e);
+    }
   }
 
   private void checkOpen() {

@@ -3,7 +3,11 @@ package dev.cairn.engine.rocks;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.CorruptionException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.engine.CorruptDataException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -15,31 +19,71 @@ import org.rocksdb.Status;
 final class RocksErrorMapper {
   private static final Pattern FILE =
       Pattern.compile("\\b(\\d{6,}\\.(?:sst|log)|MANIFEST-\\d+|CURRENT)\\b");
+  private static final Pattern SST_FILE = Pattern.compile("\\b\\d{6,}\\.sst\\b");
   private static final Pattern OFFSET = Pattern.compile("\\boffset:? (\\d+)");
 
   private final Path directory;
   private final AtomicReference<@Nullable CairnException> firstWriteFailure =
       new AtomicReference<>();
 
+  private final boolean tracksFiles;
+  private final Set<String> suspects = ConcurrentHashMap.newKeySet();
+
   RocksErrorMapper(Path directory) {
+    this(directory, false);
+  }
+
+  /// @param tracksFiles whether corrupt SST files are collected for [#takeSuspects] and reported as
+  ///   [CorruptDataException]
+  RocksErrorMapper(Path directory, boolean tracksFiles) {
     this.directory = directory;
+    this.tracksFiles = tracksFiles;
+  }
+
+  /// Whether the error is about the content or existence of a file, and not about the disk.
+  static boolean isCorruptOrMissing(RocksDBException error) {
+    var status = error.getStatus();
+    return (status != null && status.getCode() == Status.Code.Corruption)
+        || String.valueOf(error.getMessage()).contains("No such file or directory");
+  }
+
+  /// The names of the SST files that operations have failed on since the last call.
+  List<String> takeSuspects() {
+    var taken = List.copyOf(suspects);
+    taken.forEach(suspects::remove);
+    return taken;
   }
 
   /// Maps the failure of an operation that does not modify the engine.
   CairnException of(String action, RocksDBException cause) {
-    return of(action, cause.getStatus(), String.valueOf(cause.getMessage()), cause);
+    var message = String.valueOf(cause.getMessage());
+    var file = SST_FILE.matcher(message);
+    if (tracksFiles && isCorruptOrMissing(cause) && file.find()) {
+      suspects.add(file.group());
+      return new CorruptDataException(file.group(), formatMessage(action, message), cause);
+    }
+    return of(action, cause.getStatus(), message, cause);
   }
 
   /// Maps a write failure, and remembers it if it is the first.
   CairnException ofWrite(String action, RocksDBException cause) {
     CairnException failure = of(action, cause);
+    if (failure instanceof CorruptDataException) {
+      // Unlike after a read, the caller cannot continue.
+      failure =
+          new CairnException(
+              ErrorCode.FILE_CORRUPT,
+              formatMessage(action, String.valueOf(cause.getMessage())),
+              failure);
+    }
     recordWriteFailure(failure);
     return failure;
   }
 
   /// Maps a failure to read an external SST file. The engine is unchanged.
   CairnException ofExternalFile(Path file, RocksDBException cause) {
-    CairnException failure = of("ingest " + file, cause);
+    CairnException failure =
+        of("ingest " + file, cause.getStatus(), String.valueOf(cause.getMessage()), cause);
     if (failure.code() == ErrorCode.FILE_CORRUPT || failure.code() == ErrorCode.BUG) {
       return new CorruptionException(
           file, offset(cause), String.valueOf(cause.getMessage()), cause);

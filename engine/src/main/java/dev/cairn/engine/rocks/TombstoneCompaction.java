@@ -32,6 +32,9 @@ final class TombstoneCompaction {
             .setExclusiveManualCompaction(false)
             .setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized)) {
       for (var family : ColumnFamily.values()) {
+        if (!families.isCompactable(family)) {
+          continue;
+        }
         for (var file : byFamily.getOrDefault(family.familyName(), List.of())) {
           db.compactRange(families.of(family), file.smallestKey(), file.largestKey(), options);
         }

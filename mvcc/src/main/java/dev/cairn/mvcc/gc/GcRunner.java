@@ -3,6 +3,7 @@ package dev.cairn.mvcc.gc;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.format.FormatGate;
 import dev.cairn.base.format.FormatLevel;
+import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.replicated.GcSafePoints;
 import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionContext;
@@ -118,7 +119,7 @@ public final class GcRunner implements AutoCloseable {
     GcBatch batch;
     try {
       batch = GcBatch.scan(cursor, safePoints);
-    } catch (RecordException unreadable) {
+    } catch (RecordException | CorruptDataException unreadable) {
       log.atWarn()
           .addKeyValue("region", cursor.view().region().id())
           .setCause(unreadable)

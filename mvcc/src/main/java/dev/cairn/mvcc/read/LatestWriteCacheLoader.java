@@ -4,6 +4,7 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Loop;
 import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.PutListener;
 import dev.cairn.engine.Reads;
 import java.time.Duration;
@@ -19,6 +20,8 @@ import java.util.Arrays;
 public final class LatestWriteCacheLoader {
   private static final int BATCH_RECORDS = 4_096;
   private static final Duration PAUSE = Duration.ofMillis(50);
+
+  private static final Duration CORRUPTION_PAUSE = Duration.ofSeconds(10);
 
   private final Reads engine;
   private final PutListener listener;
@@ -53,6 +56,8 @@ public final class LatestWriteCacheLoader {
         var next = new KeyRange(Key.of(cursor.key()), remaining.end());
         loop.schedule(PAUSE, () -> load(next));
       }
+    } catch (CorruptDataException _) {
+      loop.schedule(CORRUPTION_PAUSE, () -> load(remaining));
     }
   }
 

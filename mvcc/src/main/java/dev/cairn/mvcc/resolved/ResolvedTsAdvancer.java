@@ -6,6 +6,7 @@ import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loop;
 import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.Reads;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.mvcc.concurrency.PessimisticLockTable;
@@ -115,11 +116,11 @@ public final class ResolvedTsAdvancer implements AutoCloseable {
   private void advance(long pdTs) {
     var leaderViews = dependencies.leaderViews().get();
     dependencies.pessimisticLocks().retainRegions(leaderViews);
-    if (leaderViews.isEmpty() || !hasTransactions(leaderViews.getFirst().reads())) {
-      return;
-    }
-    dependencies.concurrencyManager().updateMaxTs(pdTs);
     try {
+      if (leaderViews.isEmpty() || !hasTransactions(leaderViews.getFirst().reads())) {
+        return;
+      }
+      dependencies.concurrencyManager().updateMaxTs(pdTs);
       var byRegion = computeResolvedTs(leaderViews, pdTs);
       corruptionLogged = false;
       dependencies.regionListener().accept(byRegion);
@@ -128,11 +129,12 @@ public final class ResolvedTsAdvancer implements AutoCloseable {
         resolvedTs.set(next);
         dependencies.storeListener().accept(next);
       }
-    } catch (RecordException unreadable) {
+    } catch (RecordException | CorruptDataException unreadable) {
       if (!corruptionLogged) {
         log.atWarn()
             .setCause(unreadable)
-            .log("corrupt lock record; resolved ts cannot advance until it is repaired");
+            .log(
+                "corrupt lock record or data file; resolved ts cannot advance until it is repaired");
       }
       corruptionLogged = true;
     }

@@ -1,5 +1,7 @@
 package dev.cairn.pd.cluster;
 
+import java.util.Set;
+
 /// The statistics in a store heartbeat. Sizes are in bytes.
 ///
 /// @param capacity the disk's capacity
@@ -9,6 +11,8 @@ package dev.cairn.pd.cluster;
 /// @param busy whether the store asks not to be given more work
 /// @param slowScore 1 (healthy) to 100 (stalled), or 0 if not reported
 /// @param stopping whether the store is about to shut down
+/// @param damagedRegions the Regions whose peer there overlaps a corrupt data file
+
 public record StoreStats(
     long capacity,
     long available,
@@ -19,13 +23,15 @@ public record StoreStats(
     boolean busy,
     long slowScore,
     boolean stopping,
-    StoreLoad load) {
+    StoreLoad load,
+    Set<Long> damagedRegions) {
   private static final int SUSPECT_SCORE = 20;
   private static final int SLOW_SCORE = 80;
 
   /// The statistics of a store that has not sent a heartbeat yet.
   public static final StoreStats NONE =
-      new StoreStats(0, 0, 0, 0, 0, new Snapshots(0, 0, 0), false, 0, false, StoreLoad.UNKNOWN);
+      new StoreStats(
+          0, 0, 0, 0, 0, new Snapshots(0, 0, 0), false, 0, false, StoreLoad.UNKNOWN, Set.of());
 
   /// The numbers of snapshots in progress.
   public record Snapshots(long sending, long receiving, long applying) {}

@@ -4,6 +4,7 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.env.Clock;
 import dev.cairn.pd.checker.CheckerPauses;
 import dev.cairn.pd.checker.CheckerType;
+import dev.cairn.pd.checker.DamagedPeerChecker;
 import dev.cairn.pd.checker.MergeChecker;
 import dev.cairn.pd.checker.MergeLimits;
 import dev.cairn.pd.checker.PlacementChecker;
@@ -65,6 +66,7 @@ public final class SchedulingCoordinator {
   private final RuleManager rules;
   private final RegionLabeler labels;
   private final PlacementChecker placement;
+  private final DamagedPeerChecker damagedPeers;
   private final RegionRepairQueue repairQueue = new RegionRepairQueue();
   private final HotRegionCache hotCache;
   private Map<Long, FlowRates> hotRates = Map.of();
@@ -110,6 +112,7 @@ public final class SchedulingCoordinator {
             ids);
     this.mergeChecker =
         new MergeChecker(view, placement, ids, clock, () -> MergeLimits.of(settings.schedule()));
+    this.damagedPeers = new DamagedPeerChecker(view);
     this.pauses = new CheckerPauses(clock);
     this.scatterer = new RegionScatterer(view, cluster::maxReplicas, ids, clock);
     this.schedulers = new SchedulerController(meta, clock);
@@ -269,6 +272,11 @@ public final class SchedulingCoordinator {
 
   private void checkRegion(RegionInfo info) {
     long id = info.id();
+    var damageRepair = settings.schedule().haltScheduling() ? null : damagedPeers.check(info);
+    if (damageRepair != null && operators.start(damageRepair)) {
+      repairQueue.remove(id);
+      return;
+    }
     boolean replicated = placement.isReplicated(info);
     if (!replicated && operators.isMergeTarget(id) && unlessPaused(placement.check(info)) != null) {
       operators.cancel(id, "replica repair takes priority");

@@ -11,6 +11,7 @@ import dev.cairn.pd.operator.ScheduleCommand;
 import dev.cairn.pd.operator.SplitPolicy;
 import dev.cairn.pd.tso.Timestamp;
 import java.util.List;
+import java.util.Set;
 import kvproto.eraftpb.ConfChangeType;
 import kvproto.pdpb.ChangePeer;
 import kvproto.pdpb.ChangePeerV2;
@@ -133,7 +134,8 @@ final class PdpbCodec {
             stats.getTotalMemory() == 0
                 ? 0
                 : Math.round(PERCENT * (double) stats.getUsedMemory() / stats.getTotalMemory()),
-            maxValue(stats.getOpLatenciesList()) / MICROS_PER_MILLI));
+            maxValue(stats.getOpLatenciesList()) / MICROS_PER_MILLI),
+        Set.copyOf(stats.getDamagedRegionsIdList()));
   }
 
   private static long maxValue(List<RecordPair> pairs) {

@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class MultiRegionCluster {
   private static final StoreStats HEALTHY =
       new StoreStats(
-          0, 0, 0, 0, 0, StoreStats.NONE.snapshots(), false, 1, false, StoreLoad.UNKNOWN);
+          0, 0, 0, 0, 0, StoreStats.NONE.snapshots(), false, 1, false, StoreLoad.UNKNOWN, Set.of());
 
   private static final int MIB = 1 << 20;
 
@@ -154,7 +155,8 @@ final class MultiRegionCluster {
             false,
             1,
             false,
-            StoreLoad.UNKNOWN));
+            StoreLoad.UNKNOWN,
+            Set.of()));
     return this;
   }
 
@@ -186,7 +188,8 @@ final class MultiRegionCluster {
         false,
         1,
         false,
-        StoreLoad.UNKNOWN);
+        StoreLoad.UNKNOWN,
+        Set.of());
   }
 
   /// Sets the slow score and stopping flag that the store reports.
@@ -204,7 +207,27 @@ final class MultiRegionCluster {
             false,
             slowScore,
             stopping,
-            StoreLoad.UNKNOWN));
+            StoreLoad.UNKNOWN,
+            Set.of()));
+    return this;
+  }
+
+  /// Sets the Regions that the store reports as damaged. With any, it also reports that it is busy.
+  MultiRegionCluster damage(long store, Set<Long> damaged) {
+    stats.put(
+        store,
+        new StoreStats(
+            0,
+            0,
+            0,
+            0,
+            0,
+            HEALTHY.snapshots(),
+            !damaged.isEmpty(),
+            1,
+            false,
+            StoreLoad.UNKNOWN,
+            damaged));
     return this;
   }
 

@@ -1,9 +1,10 @@
 package dev.cairn.server.config;
 
+import dev.cairn.base.config.ByteSize;
 import dev.cairn.store.health.DiskThresholds;
 import java.time.Duration;
 
-/// The `[disk]` section: detection and handling of slow and hung disks.
+/// The `[disk]` section: detection and handling of slow and hung disks and of corrupt files.
 ///
 /// @param slowThreshold Sustained latency at which a disk counts as slow. At least 10ms.
 /// @param hangThreshold How long one operation may block before the disk counts as hung. At least
@@ -11,8 +12,16 @@ import java.time.Duration;
 /// @param evictLeaders Whether a store with a slow or hung disk transfers its leaders away.
 /// @param readThreads Number of threads for point reads and transaction commands that miss the
 ///   block cache, 1 to 1024.
+/// @param scrubBytesPerSec Average rate at which data files are verified in the background. 0 turns
+///   the scrub off.
+/// @param scrubInterval Least time between the starts of two scrub passes. At least 1s.
 public record DiskSettings(
-    Duration slowThreshold, Duration hangThreshold, boolean evictLeaders, int readThreads) {
+    Duration slowThreshold,
+    Duration hangThreshold,
+    boolean evictLeaders,
+    int readThreads,
+    ByteSize scrubBytesPerSec,
+    Duration scrubInterval) {
   private static final int READ_THREADS_MAX = 1024;
 
   /// Suits SSDs and cloud volumes.
@@ -20,6 +29,7 @@ public record DiskSettings(
 
   public DiskSettings {
     ConfigChecks.requireDuration("slow-threshold", slowThreshold, Duration.ofMillis(10));
+    ConfigChecks.requireDuration("scrub-interval", scrubInterval, Duration.ofSeconds(1));
     // Below a second, idle stores may not have noticed a hang that affects all disks.
     ConfigChecks.requireDuration("hang-threshold", hangThreshold, Duration.ofSeconds(1));
     if (hangThreshold.compareTo(slowThreshold) <= 0) {

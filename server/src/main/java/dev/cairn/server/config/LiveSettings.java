@@ -50,6 +50,8 @@ public final class LiveSettings {
           "disk.slow-threshold",
           "disk.hang-threshold",
           "disk.evict-leaders",
+          "disk.scrub-bytes-per-sec",
+          "disk.scrub-interval",
           "log-backup.",
           "replication.max-bandwidth",
           "replication.mode",

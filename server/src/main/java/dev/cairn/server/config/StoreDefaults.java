@@ -208,7 +208,9 @@ final class StoreDefaults {
         /* slowThreshold= */ DiskThresholds.DEFAULT.slow(),
         /* hangThreshold= */ DiskThresholds.DEFAULT.hang(),
         /* evictLeaders= */ true,
-        /* readThreads= */ 48);
+        /* readThreads= */ 48,
+        /* scrubBytesPerSec= */ ByteSize.ofMib(8),
+        /* scrubInterval= */ Duration.ofHours(24));
   }
 
   static LogBackupSettings logBackup() {

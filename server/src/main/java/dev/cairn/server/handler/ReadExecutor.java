@@ -4,6 +4,7 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.env.QueueLoad;
 import dev.cairn.engine.CacheMissException;
+import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.Reads;
 import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionContext;
@@ -66,15 +67,26 @@ public record ReadExecutor(
     try {
       response = read.apply(view.cachedReads());
     } catch (CacheMissException _) {
-      if (diskPool.tryExecute(() -> callback.send(read.apply(view.reads())))) {
+      if (diskPool.tryExecute(() -> callback.send(readFromDisk(view, read, onRegionError)))) {
         return;
       }
       response =
           onRegionError.apply(
               new RegionError.ServerBusy(
                   "too many reads are waiting for the disk", BACKOFF_MILLIS_MIN));
+    } catch (CorruptDataException corrupt) {
+      response = onRegionError.apply(RegionError.ServerBusy.of(corrupt));
     }
     callback.send(response);
+  }
+
+  private static <R> R readFromDisk(
+      RegionView view, Function<Reads, R> read, Function<RegionError, R> onRegionError) {
+    try {
+      return read.apply(view.reads());
+    } catch (CorruptDataException corrupt) {
+      return onRegionError.apply(RegionError.ServerBusy.of(corrupt));
+    }
   }
 
   /// Runs `task` on the read pool once the Region grants the read. `bytes` is the request size.
@@ -136,6 +148,8 @@ public record ReadExecutor(
               yield removed == null ? response : task.regionErrorResponse(removed);
             }
           });
+    } catch (CorruptDataException corrupt) {
+      callback.send(task.regionErrorResponse(RegionError.ServerBusy.of(corrupt)));
     }
   }
 

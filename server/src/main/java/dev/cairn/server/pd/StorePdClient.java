@@ -101,6 +101,7 @@ public final class StorePdClient implements PdGateway {
             .setStartTime((int) (report.startedWallMillis() / 1000))
             .setIsBusy(report.busy())
             .setSlowScore(report.slowScore())
+            .addAllDamagedRegionsId(report.damagedRegions())
             .setUnknownFields(FormatFields.of(format.report()))
             .build();
     var _ =

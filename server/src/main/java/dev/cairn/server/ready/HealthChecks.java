@@ -39,6 +39,11 @@ final class HealthChecks {
                 store,
                 running -> disks(running.health(), disk -> disk.score() >= DiskState.SLOW_SCORE))),
         new NamedCheck(
+            "data-files",
+            Subsystem.STORAGE,
+            Grade.FULL,
+            whenStarted(store, HealthChecks::dataFiles)),
+        new NamedCheck(
             "semi-sync", Subsystem.RAFT, Grade.FULL, whenStarted(store, HealthChecks::semiSync)));
   }
 
@@ -69,6 +74,18 @@ final class HealthChecks {
     return disk.hung()
         ? "is hung: an operation has been blocked for %d ms".formatted(disk.degradedMillis())
         : "is slow: score %d, latency %d ms".formatted(disk.score(), disk.latencyMillis());
+  }
+
+  private static Finding dataFiles(Store store) {
+    int files = store.corruption().fileCount();
+    var regions = store.corruption().ids();
+    var shown = regions.subList(0, Math.min(REGIONS_SHOWN_MAX, regions.size()));
+    return Finding.unless(
+        files == 0
+            ? ""
+            : "%d data files are corrupt; %d Regions still use them, such as %s"
+                .formatted(files, regions.size(), shown),
+        Map.of("corrupt_files", files, "damaged_regions", regions.size()));
   }
 
   private static Finding semiSync(Store store) {

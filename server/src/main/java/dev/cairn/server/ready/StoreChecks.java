@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 /// | `raft-peers-caught-up` | basic, until it first passes | too many peers lag or have no leader |
 /// | `disk-responsive` | basic | a disk is hung |
 /// | `disk-latency` | full | a disk is slow |
+/// | `data-files` | full | a data file is corrupt |
 /// | `semi-sync` | full | a Region led here has fallen back to a plain majority |
 /// | `compaction` | full | flow control rejects writes |
 /// | `raft-leaders` | full | a Region on this store has no known leader |

@@ -2,6 +2,7 @@ package dev.cairn.server.ttl;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loop;
+import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.RegionView;
@@ -116,7 +117,14 @@ public final class TtlChecker implements AutoCloseable {
 
   private void scan(TtlScanCursor cursor) {
     long now = Math.min(clock.wallMillis(), pdMillis) / MILLIS_PER_SECOND;
-    var batch = TtlScanBatch.scan(cursor, format, now);
+    TtlScanBatch batch;
+    try {
+      batch = TtlScanBatch.scan(cursor, format, now);
+    } catch (CorruptDataException _) {
+      // The rest of this range is left to the next round.
+      pause();
+      return;
+    }
     pairsSincePause += SEEK_COST_PAIRS + batch.pairs();
     bytesSincePause += batch.bytes();
     if (batch.expired().isEmpty()) {

@@ -24,6 +24,7 @@ import dev.cairn.store.pd.SplitRegionIds;
 import dev.cairn.store.pd.StoreReport;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -98,7 +99,8 @@ final class SimPdClient implements PdGateway {
             report.busy(),
             report.slowScore(),
             false,
-            StoreLoad.UNKNOWN);
+            StoreLoad.UNKNOWN,
+            Set.copyOf(report.damagedRegions()));
     callAsync(
         services -> {
           services.driver().storeHeartbeat(report.store(), stats);

@@ -1,6 +1,7 @@
 package dev.cairn.store.command;
 
 import dev.cairn.base.error.Invariant;
+import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.multiraft.apply.ApplyContext;
@@ -9,6 +10,7 @@ import dev.cairn.store.region.DataKeys;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Applies clients' writes.
 public final class ApplyWrites {
@@ -56,7 +58,13 @@ public final class ApplyWrites {
   }
 
   private static WriteOutcome expire(ConditionalWrite.Expire expire, ApplyContext context) {
-    var stored = context.engine().getAll(expire.family(), expire.keys());
+    byte[] @Nullable [] stored;
+    try {
+      stored = context.engine().getAll(expire.family(), expire.keys());
+    } catch (CorruptDataException _) {
+      // Expired pairs are invisible whether or not they are deleted.
+      return WriteOutcome.Applied.INSTANCE;
+    }
     for (int i = 0; i < stored.length; i++) {
       byte[] value = stored[i];
       if (value != null && !expire.format().isLive(value, expire.nowSeconds())) {

@@ -7,6 +7,7 @@ import dev.cairn.multiraft.group.GroupEvent;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.TransportListener;
 import dev.cairn.raft.Message;
+import dev.cairn.store.corruption.DamagedRegions;
 import dev.cairn.store.liveness.StoreLiveness;
 import dev.cairn.store.message.ApplyResult;
 import dev.cairn.store.message.LifecycleMessage;
@@ -27,6 +28,7 @@ public final class RaftMessageRouter implements TransportListener {
   private final StoreLiveness liveness;
   private final ReplicaReads replicaReads;
   private final LeaderEvictor evictor;
+  private final DamagedRegions damaged;
   private final Loops.Pool absentPeerPool;
   private final long backlogBytesMax;
 
@@ -38,6 +40,7 @@ public final class RaftMessageRouter implements TransportListener {
       StoreLiveness liveness,
       ReplicaReads replicaReads,
       LeaderEvictor evictor,
+      DamagedRegions damaged,
       Loops.Pool absentPeerPool,
       long backlogBytesMax) {
     this.services = operations.services;
@@ -46,6 +49,7 @@ public final class RaftMessageRouter implements TransportListener {
     this.liveness = liveness;
     this.replicaReads = replicaReads;
     this.evictor = evictor;
+    this.damaged = damaged;
     this.absentPeerPool = absentPeerPool;
     this.backlogBytesMax = backlogBytesMax;
   }
@@ -128,7 +132,8 @@ public final class RaftMessageRouter implements TransportListener {
 
   @Override
   public boolean acceptsSnapshots() {
-    return services.disk().localUsage() == DiskUsage.NORMAL;
+    // Ingesting a snapshot reads the engine's files, and fails the engine if one is corrupt.
+    return services.disk().localUsage() == DiskUsage.NORMAL && damaged.fileCount() == 0;
   }
 
   @Override

@@ -384,6 +384,7 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
     return switch (message) {
       case PeerMessage.SendHeartbeat _,
           LifecycleMessage.CheckStale _,
+          LifecycleMessage.CheckStalled _,
           LifecycleMessage.DataReleased _,
           SplitMessage.Checked _,
           LogMessage.DurablyApplied _ ->

@@ -2,6 +2,7 @@ package dev.cairn.store.heartbeat;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.multiraft.MultiRaft;
+import dev.cairn.store.corruption.DamagedRegions;
 import dev.cairn.store.health.DiskState;
 import dev.cairn.store.message.ApplyResult;
 import dev.cairn.store.message.PeerMessage;
@@ -12,7 +13,8 @@ import java.time.Duration;
 import java.util.function.IntSupplier;
 
 /// Sends the store's heartbeats to PD: periodically, and at once when the slow score crosses a
-/// level that PD acts on. It never touches the disk, and reports the space last measured.
+/// level that PD acts on or a corrupt file is found or removed. It never touches the disk, and
+/// reports the space last measured.
 ///
 /// Thread: the health loop; [#onSpace] and [#report] from any.
 public final class StoreHeartbeatReporter {
@@ -28,16 +30,20 @@ public final class StoreHeartbeatReporter {
   private final MultiRaft<PeerMessage, ApplyResult> multiRaft;
   private final IntSupplier sendingSnapshots;
   private final IntSupplier applyingSnapshots;
+  private final DamagedRegions damaged;
   private final long startedMillis;
   private volatile Space space = new Space(0, 0, 0, false);
   private volatile int slowScore = 1;
   private long dueNanos;
+  private int corruptFiles;
 
   public StoreHeartbeatReporter(
       PeerServices services,
       Duration interval,
       IntSupplier sendingSnapshots,
-      IntSupplier applyingSnapshots) {
+      IntSupplier applyingSnapshots,
+      DamagedRegions damaged) {
+    this.damaged = damaged;
     this.store = services.store();
     this.clock = services.clock();
     this.pd = services.pd();
@@ -54,7 +60,9 @@ public final class StoreHeartbeatReporter {
   }
 
   public void onSample(DiskState disk) {
-    boolean changed = level(disk.score()) != level(slowScore);
+    boolean changed =
+        level(disk.score()) != level(slowScore) || damaged.fileCount() != corruptFiles;
+    corruptFiles = damaged.fileCount();
     slowScore = disk.score();
     long now = clock.monotonicNanos();
     if (changed || now - dueNanos >= 0) {
@@ -82,8 +90,9 @@ public final class StoreHeartbeatReporter {
         0,
         applyingSnapshots.getAsInt(),
         startedMillis,
-        last.low(),
+        last.low() || damaged.fileCount() > 0,
         multiRaft.metrics().takeMeanCommitDuration(),
-        slowScore);
+        slowScore,
+        damaged.ids());
   }
 }

@@ -1,5 +1,6 @@
 package dev.cairn.store.inspect;
 
+import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.store.region.ApplyState;
@@ -44,6 +45,8 @@ public final class RegionChecksumCache {
         () -> {
           try (cursors) {
             add(region.id(), RegionChecksum.compute(cursors, region, applied));
+          } catch (CorruptDataException _) {
+            // The caller reports this replica as having no checksum.
           } finally {
             inProgress.decrementAndGet();
           }

@@ -2,9 +2,13 @@ package dev.cairn.store.lifecycle;
 
 import dev.cairn.base.error.Invariant;
 import dev.cairn.engine.replicated.Region;
+import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.engine.replicated.WriteListener;
+import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.store.message.LifecycleMessage;
 import dev.cairn.store.peer.LocalPeer;
 import dev.cairn.store.peer.PeerLifecycle;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +45,34 @@ public final class LifecycleHandler {
           destroyIfStale(stalePeerChecker.tombstoneIfStale(stamp));
       case LifecycleMessage.RegionFromPd(var region) ->
           destroyIfStale(stalePeerChecker.tombstoneIfStale(region));
+      case LifecycleMessage.ApplyStalled(var unapplied) -> onApplyStalled(unapplied);
+      case LifecycleMessage.CheckStalled _ -> {
+        if (isStalled()) {
+          stalePeerChecker.askPd();
+        }
+      }
       case LifecycleMessage.DataReleased _ -> destroyer.deleteLog(peer.group());
+    }
+  }
+
+  private boolean isStalled() {
+    return peer.lifecycle() instanceof PeerLifecycle.Stalled;
+  }
+
+  /// Reads end first: one that missed an undetermined write would imply that it did not commit.
+  private void onApplyStalled(List<WriteListener> unapplied) {
+    if (!peer.isStopped()) {
+      peer.transitionTo(new PeerLifecycle.Stalled());
+      log.atError()
+          .addKeyValue("region", peer.region().id())
+          .log("peer stopped, because a compare-and-swap needs data in a corrupt file");
+    }
+    var undetermined =
+        new WriteOutcome.Refused(new RegionError.Undetermined("the replica's data is corrupt"));
+    unapplied.forEach(callback -> callback.accept(undetermined));
+    if (peer.isApplying()) {
+      peer.abandonApply();
+      onApplyProgress();
     }
   }
 
@@ -55,7 +86,7 @@ public final class LifecycleHandler {
   ///
   /// @param last the newest known epoch and members; the tombstone answers other peers from them
   public void destroy(Region last) {
-    if (peer.isStopped()) {
+    if (peer.isStopped() && !isStalled()) {
       return;
     }
     if (peer.lifecycle()

@@ -67,13 +67,17 @@ public final class StalePeerChecker {
       log.atInfo()
           .addKeyValue("region", group.id())
           .log("leader missing for too long; asking PD whether this peer is stale");
-      services
-          .pd()
-          .getRegionAsync(
-              group.id(), pdRegion -> peer.send(new LifecycleMessage.RegionFromPd(pdRegion)));
+      askPd();
       // PD forgets a merged Region, but the other peers' tombstones still answer for it.
       group.wakeOthers();
     }
+  }
+
+  void askPd() {
+    services
+        .pd()
+        .getRegionAsync(
+            group.id(), pdRegion -> peer.send(new LifecycleMessage.RegionFromPd(pdRegion)));
   }
 
   /// Evaluates a removal notice sent at epoch `stamp`. Returns the Region for this peer's tombstone

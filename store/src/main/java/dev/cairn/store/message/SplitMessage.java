@@ -20,6 +20,9 @@ public sealed interface SplitMessage extends PeerMessage {
   record Checked(long version, RegionSize size, List<Key> splitKeys, List<Key> bucketKeys)
       implements SplitMessage {}
 
+  /// A split check met a corrupt file.
+  record CheckFailed() implements SplitMessage {}
+
   /// Splits the Region at `keys`, which were chosen under epoch `version`.
   record Request(long version, List<Key> keys, Consumer<SplitOutcome> callback)
       implements SplitMessage {}

@@ -1,6 +1,7 @@
 package dev.cairn.store.pd;
 
 import java.time.Duration;
+import java.util.List;
 
 /// The content of a store heartbeat.
 ///
@@ -8,10 +9,11 @@ import java.time.Duration;
 /// @param capacityBytes the size of the data disk
 /// @param availableBytes the free space on that disk
 /// @param usedBytes the size of the store's data
-/// @param busy whether the store is rejecting requests
+/// @param busy whether the store should get no more replicas or leaders
 /// @param writeLatency the mean time for a write to reach a quorum since the last report; zero if
 ///   there was none
 /// @param slowScore the score of the worse disk, 1 to 100
+/// @param damagedRegions the Regions that overlap a corrupt data file
 public record StoreReport(
     long store,
     int regionCount,
@@ -24,4 +26,5 @@ public record StoreReport(
     long startedWallMillis,
     boolean busy,
     Duration writeLatency,
-    int slowScore) {}
+    int slowScore,
+    List<Long> damagedRegions) {}

@@ -171,6 +171,11 @@ public final class LocalPeer {
     return group.applied() < submittedIndex;
   }
 
+  /// Records that the entries still to be applied never will be.
+  public void abandonApply() {
+    submittedIndex = 0;
+  }
+
   /// Counts the entry at `index`, on which apply paused, as applied, and continues after it. Other
   /// peers can learn of its commit only from now on.
   public void resumeApply(long index) {

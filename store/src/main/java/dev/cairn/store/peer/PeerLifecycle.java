@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// ApplyingSnapshot -> Running           the snapshot is durable
 /// Running          -> Stopped           a merge, a snapshot or a split takes over the range
 /// Running          -> Destroying        the peer was removed from its Region
+/// Running          -> Stalled           an entry needs data in a corrupt file
+/// Stalled          -> Destroying        the peer was removed from its Region
 /// ```
 
 public sealed interface PeerLifecycle {
@@ -37,6 +39,9 @@ public sealed interface PeerLifecycle {
   /// The peer serves nothing and has left Raft. Another peer takes over its range.
   record Stopped() implements PeerLifecycle {}
 
+  /// The peer cannot apply its log. It serves nothing and has left Raft, but keeps its data.
+  record Stalled() implements PeerLifecycle {}
+
   /// The peer has stopped, and deletes its data once all committed entries are applied.
   ///
   /// @param last the newest known epoch and members, for the tombstone
@@ -48,12 +53,13 @@ public sealed interface PeerLifecycle {
       case Running _ -> next instanceof SnapshotAccepted || next.isStopped();
       case SnapshotAccepted _, ApplyingSnapshot _ ->
           next instanceof Running || next instanceof ApplyingSnapshot;
+      case Stalled _ -> next instanceof Destroying;
       case Stopped _, Destroying _ -> false;
     };
   }
 
-  /// Whether this is a final state.
+  /// Whether the peer has left Raft for good.
   default boolean isStopped() {
-    return this instanceof Stopped || this instanceof Destroying;
+    return this instanceof Stopped || this instanceof Stalled || this instanceof Destroying;
   }
 }

@@ -8,6 +8,7 @@ import dev.cairn.multiraft.group.GroupInbox;
 import dev.cairn.raft.log.Entry;
 import dev.cairn.store.message.ApplyObserver;
 import dev.cairn.store.message.ApplyResult;
+import dev.cairn.store.message.LifecycleMessage;
 import dev.cairn.store.message.PeerMessage;
 import dev.cairn.store.region.ApplyState;
 import dev.cairn.store.region.LocalPeerState;
@@ -30,6 +31,7 @@ public final class RegionApplier {
   private final ArrayDeque<List<Work>> pending = new ArrayDeque<>();
   private LocalPeerState state;
   private boolean paused;
+  private boolean stalled;
   private final List<ApplyObserver> observers = new ArrayList<>();
 
   /// The entry before the current one, if it belongs to the same task.
@@ -92,6 +94,10 @@ public final class RegionApplier {
   }
 
   void apply(List<Work> works, ApplyContext context) {
+    if (stalled) {
+      reportUnapplied(works);
+      return;
+    }
     if (paused) {
       pending.addLast(works);
       return;
@@ -103,7 +109,11 @@ public final class RegionApplier {
       previous = work.entry();
     }
     previous = null;
-    if (!paused) {
+    if (stalled) {
+      reportUnapplied(works.subList(next - 1, works.size()));
+      pending.forEach(this::reportUnapplied);
+      pending.clear();
+    } else if (!paused) {
       var last = position(works.getLast().entry());
       stageApplied(last, context);
       context.afterWrite(() -> group.reportApplied(last.index()));
@@ -137,6 +147,19 @@ public final class RegionApplier {
   /// Stops after the current entry, without reporting it as applied.
   public void pause() {
     paused = true;
+  }
+
+  /// Stops for good, before the current entry, which must have changed nothing. All earlier entries
+  /// must be written.
+  public void stall() {
+    stalled = true;
+    paused = true;
+  }
+
+  private void reportUnapplied(List<Work> works) {
+    send(
+        new LifecycleMessage.ApplyStalled(
+            works.stream().flatMap(work -> work.callbacks().stream()).toList()));
   }
 
   void resume(ApplyContext context) {

@@ -27,6 +27,16 @@ public final class DataKeys {
     return Arrays.copyOfRange(encoded, 1, encoded.length);
   }
 
+  /// The client keys whose engine keys are in `range`.
+  public static KeyRange decode(KeyRange range) {
+    return new KeyRange(decodeBound(range.start()), decodeBound(range.end()));
+  }
+
+  private static Key decodeBound(Key bound) {
+    byte[] bytes = bound.bytes();
+    return bytes.length > 0 && bytes[0] == PREFIX ? Key.of(decode(bytes)) : Key.EMPTY;
+  }
+
   /// Converts a client range, whose empty end is unbounded, to an engine range.
   public static KeyRange encode(KeyRange range) {
     return new KeyRange(

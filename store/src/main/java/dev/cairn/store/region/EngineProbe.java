@@ -1,6 +1,7 @@
 package dev.cairn.store.region;
 
 import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.Engine;
 
 /// Checks that the engine can read and write. Close it before the engine. Thread-safe.
@@ -20,7 +21,11 @@ public final class EngineProbe implements AutoCloseable {
       return;
     }
     for (var family : ColumnFamily.values()) {
-      engine.get(family, LocalKeys.PROBE);
+      try {
+        engine.get(family, LocalKeys.PROBE);
+      } catch (CorruptDataException _) {
+        // The engine works; corrupt files have a check of their own.
+      }
     }
     try (var batch = engine.batch()) {
       batch.put(ColumnFamily.RAFT, LocalKeys.PROBE, LocalKeys.PROBE);

@@ -184,7 +184,7 @@ public final class SnapshotHandler {
       case PeerLifecycle.SnapshotAccepted _ ->
           throw new IllegalStateException("message handled while Raft decides on a snapshot");
       // The range becomes free when the data is deleted.
-      case PeerLifecycle.Destroying _ -> {}
+      case PeerLifecycle.Stalled _, PeerLifecycle.Destroying _ -> {}
     }
   }
 

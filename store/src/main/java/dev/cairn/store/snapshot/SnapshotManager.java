@@ -3,6 +3,7 @@ package dev.cairn.store.snapshot;
 import dev.cairn.base.env.Disk;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.error.Invariant;
+import dev.cairn.engine.CorruptDataException;
 import dev.cairn.multiraft.group.Group;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.MessageEpoch;
@@ -144,6 +145,8 @@ public final class SnapshotManager implements AutoCloseable {
                 .log(delivered ? "snapshot sent" : "snapshot not delivered; Raft retries it");
             onSendFinished(directory, delivered, callback);
           });
+    } catch (CorruptDataException _) {
+      onSendFinished(directory, false, callback);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot build a snapshot in " + directory, e);
     }

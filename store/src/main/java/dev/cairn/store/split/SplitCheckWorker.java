@@ -3,7 +3,9 @@ package dev.cairn.store.split;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.Engine;
+import dev.cairn.engine.replicated.Region;
 import dev.cairn.store.message.SplitMessage;
 import dev.cairn.store.peer.LocalPeer;
 import dev.cairn.store.peer.PeerConfig;
@@ -41,15 +43,23 @@ public final class SplitCheckWorker {
     boolean accepted =
         background.test(() -> {
           queued.decrementAndGet();
-          var size = RegionSize.measure(engine, region.range());
-          var splitKeys = splitKeys(region.range(), size, minParts);
-          var buckets = RegionSize.buckets(engine, region.range(), size, config.bucketBytes());
-          peer.send(new SplitMessage.Checked(region.epoch().version(), size, splitKeys, buckets));
+          peer.send(check(region, minParts));
         });
     if (!accepted) {
       queued.decrementAndGet();
     }
     return accepted;
+  }
+
+  private SplitMessage check(Region region, int minParts) {
+    try {
+      var size = RegionSize.measure(engine, region.range());
+      var splitKeys = splitKeys(region.range(), size, minParts);
+      var buckets = RegionSize.buckets(engine, region.range(), size, config.bucketBytes());
+      return new SplitMessage.Checked(region.epoch().version(), size, splitKeys, buckets);
+    } catch (CorruptDataException _) {
+      return new SplitMessage.CheckFailed();
+    }
   }
 
   private List<Key> splitKeys(KeyRange range, RegionSize size, int minParts) {

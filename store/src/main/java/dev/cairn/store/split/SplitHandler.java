@@ -60,6 +60,7 @@ public final class SplitHandler {
     switch (message) {
       case SplitMessage.SizeChanged _ -> checker.invalidate();
       case SplitMessage.Checked result -> onChecked(result);
+      case SplitMessage.CheckFailed _ -> checker.onFailed();
       case SplitMessage.Request request -> onRequest(request);
       case SplitMessage.IdsAllocated(var request, var ids) -> onIdsAllocated(request, ids);
       case SplitMessage.Applied applied -> onApplied(applied);

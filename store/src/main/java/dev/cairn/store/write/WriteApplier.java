@@ -1,5 +1,6 @@
 package dev.cairn.store.write;
 
+import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.WriteCommand;
@@ -50,7 +51,24 @@ public final class WriteApplier {
       if (safePoints != null) {
         services.safePoints().persist(safePoints);
       }
-      applyWrites(entry.writes(), work, applier.observers(), context);
+      if (WriteCodec.isConditional(first)) {
+        applyConditional(entry.writes(), applier, work, context);
+      } else {
+        applyWrites(entry.writes(), work, applier.observers(), context);
+      }
+    }
+  }
+
+  /// A conditional write has an entry of its own, and reads before it changes anything.
+  private static void applyConditional(
+      List<ByteBuffer> writes,
+      RegionApplier applier,
+      RegionApplier.Work work,
+      ApplyContext context) {
+    try {
+      applyWrites(writes, work, applier.observers(), context);
+    } catch (CorruptDataException _) {
+      applier.stall();
     }
   }
 

@@ -1,0 +1,166 @@
+package dev.cairn.engine.rocks;
+
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.engine.ColumnFamily;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Verifies the SST files of a [RepairableEngine], and tracks and removes the corrupt ones.
+///
+/// A corrupt file stays in the engine until it is removed, so a read either returns the right value
+/// or fails. Its column family is not compacted meanwhile, because a compaction that meets the
+/// corruption makes RocksDB reject all writes until it is reopened.
+///
+/// Use it from one thread, except [#corrupt]. Calls block on the disk.
+public final class DataFiles {
+  private static final Logger log = LoggerFactory.getLogger(DataFiles.class);
+
+  private final Path directory;
+  private final RocksEngine engine;
+  private final RocksDB db;
+  private final CorruptFileMarkers markers;
+  private final boolean checksRelaxed;
+  private final Map<String, DataFile> corrupt = new ConcurrentSkipListMap<>();
+
+  DataFiles(Path directory, RocksEngine engine, CorruptFileMarkers markers, boolean checksRelaxed) {
+    this.directory = directory;
+    this.engine = engine;
+    this.db = engine.db();
+    this.markers = markers;
+    this.checksRelaxed = checksRelaxed;
+  }
+
+  /// The engine's files, oldest first.
+  public List<DataFile> all() {
+    return db.getLiveFilesMetaData().stream()
+        .map(DataFiles::describe)
+        .sorted(Comparator.comparingLong(DataFile::number))
+        .toList();
+  }
+
+  private static DataFile describe(LiveFileMetaData file) {
+    var familyName = new String(file.columnFamilyName(), StandardCharsets.US_ASCII);
+    var family =
+        Arrays.stream(ColumnFamily.values())
+            .filter(candidate -> candidate.familyName().equals(familyName))
+            .findFirst()
+            .orElseThrow();
+    var range = new KeyRange(Key.of(file.smallestKey()), Key.of(file.largestKey()).next());
+    var name = file.fileName().substring(file.fileName().lastIndexOf('/') + 1);
+    return new DataFile(name, family, file.level(), range, file.size());
+  }
+
+  private @Nullable DataFile find(String name) {
+    return all().stream().filter(file -> file.name().equals(name)).findFirst().orElse(null);
+  }
+
+  /// The files that are known to be corrupt. Never blocks.
+  public List<DataFile> corrupt() {
+    return List.copyOf(corrupt.values());
+  }
+
+  /// The number of removed files whose marker is still there.
+  public int removedCount() {
+    return markers.removedCount();
+  }
+
+  /// Verifies the files that reads have failed on. One failure does not prove that the file is
+  /// corrupt: it may have been misread.
+  public void verifySuspects() {
+    engine.errors().takeSuspects().forEach(this::verify);
+  }
+
+  /// Reads a whole file and adds it to [#corrupt] if it is damaged or missing. Does nothing if the
+  /// engine no longer has it. Throws FILE_CORRUPT for a file of the store's own metadata, of which
+  /// there is no other copy.
+  public void verify(String name) {
+    var path = directory.resolve(name);
+    try {
+      var problem = corrupt.containsKey(name) ? null : SstVerifier.findCorruption(path);
+      var file = problem == null ? null : find(name);
+      if (file == null) {
+        return;
+      }
+      if (file.family() == ColumnFamily.RAFT) {
+        throw new CairnException(
+            ErrorCode.FILE_CORRUPT,
+            path + " holds the store's metadata and is corrupt: " + problem);
+      }
+      markers.mark(name);
+      corrupt.put(name, file);
+      updateCompactions();
+      log.atError()
+          .addKeyValue("file", path)
+          .addKeyValue("problem", problem)
+          .log("corrupt data file; its regions will be refetched if they have a healthy replica");
+    } catch (RocksDBException e) {
+      throw engine.errors().of("verify " + name, e);
+    }
+  }
+
+  /// Verifies the files that an earlier run has marked, which may have been restored since, and
+  /// then allows compactions.
+  void verifyMarked() {
+    for (var name : markers.marked()) {
+      verify(name);
+      if (!corrupt.containsKey(name)) {
+        markers.unmark(name);
+      }
+    }
+    updateCompactions();
+  }
+
+  private void updateCompactions() {
+    for (var family : ColumnFamily.values()) {
+      boolean paused = corrupt.values().stream().anyMatch(file -> file.family() == family);
+      engine.pauseCompactions(family, paused);
+    }
+  }
+
+  /// Removes a corrupt file and deletes everything in its range, which must not be in use. Returns
+  /// false if that needs the engine to be reopened; see [RepairableEngine#open].
+  public boolean tryRemove(DataFile file) {
+    clearRange(file);
+    if (checksRelaxed) {
+      return false;
+    }
+    engine.deleteFilesIn(file.family(), file.range());
+    if (find(file.name()) != null) {
+      return false;
+    }
+    onRemoved(file);
+    corrupt.remove(file.name());
+    updateCompactions();
+    return true;
+  }
+
+  /// Without the file, the older values that it overwrites or deletes would be visible again.
+  void clearRange(DataFile file) {
+    try (var batch = engine.batch()) {
+      batch.deleteRange(file.family(), file.range());
+      engine.write(batch);
+    }
+    engine.flush();
+  }
+
+  void onRemoved(DataFile file) {
+    markers.markRemoved(file.name());
+    log.atWarn()
+        .addKeyValue("file", directory.resolve(file.name()))
+        .log("corrupt data file removed; check the disk");
+  }
+}

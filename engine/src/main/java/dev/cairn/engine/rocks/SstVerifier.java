@@ -1,0 +1,39 @@
+package dev.cairn.engine.rocks;
+
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileReader;
+
+/// Checks all block checksums of an SST file.
+final class SstVerifier {
+  private SstVerifier() {}
+
+  /// Returns what is wrong with the file's content, or null if it is intact. Throws if the disk
+  /// fails.
+  static @Nullable String findCorruption(Path file) throws RocksDBException {
+    try {
+      // Bypasses the page cache, which could hide the damage and would lose useful pages.
+      return findCorruption(file, true);
+    } catch (RocksDBException _) {
+      // Some file systems have no direct I/O.
+      return findCorruption(file, false);
+    }
+  }
+
+  private static @Nullable String findCorruption(Path file, boolean direct)
+      throws RocksDBException {
+    try (var options = new Options().setUseDirectReads(direct);
+        var reader = new SstFileReader(options)) {
+      reader.open(file.toString());
+      reader.verifyChecksum();
+      return null;
+    } catch (RocksDBException e) {
+      if (RocksErrorMapper.isCorruptOrMissing(e)) {
+        return String.valueOf(e.getMessage());
+      }
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,257 @@
+package dev.cairn.engine.rocks;
+
+import static dev.cairn.engine.ColumnFamily.DEFAULT;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.CorruptDataException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.rocksdb.RocksDBException;
+
+final class RepairableEngineTest {
+  private static final int KEYS = 500;
+
+  @TempDir private Path directory;
+  private RepairableEngine opened;
+
+  enum Damage {
+    FLIPPED_DATA,
+    FLIPPED_FOOTER,
+    TRUNCATED,
+    EMPTY,
+    MISSING;
+
+    void apply(Path file) throws IOException {
+      var bytes = Files.readAllBytes(file);
+      switch (this) {
+        case FLIPPED_DATA -> bytes[bytes.length / 3] ^= 1;
+        case FLIPPED_FOOTER -> bytes[bytes.length - 1] ^= 1;
+        case TRUNCATED -> bytes = Arrays.copyOf(bytes, bytes.length / 2);
+        case EMPTY, MISSING -> bytes = new byte[0];
+      }
+      Files.write(file, bytes);
+      if (this == MISSING) {
+        Files.delete(file);
+      }
+    }
+  }
+
+  @BeforeEach
+  void create() {
+    open(true);
+  }
+
+  @AfterEach
+  void close() {
+    opened.close();
+  }
+
+  private void open(boolean inUse) {
+    opened =
+        RepairableEngine.open(
+            SystemEnv.create().disk(), directory, RocksOptions.unwalled(), (_, _) -> inUse);
+  }
+
+  private void reopen(boolean inUse) {
+    opened.close();
+    open(inUse);
+  }
+
+  private static byte[] key(String prefix, int i) {
+    return "%s%04d".formatted(prefix, i).getBytes(UTF_8);
+  }
+
+  private static byte[] value(int i, int version) {
+    var value = new byte[200];
+    new Random(i + 1000L * version).nextBytes(value);
+    return value;
+  }
+
+  private DataFile writeFile(ColumnFamily family, String prefix, int version) {
+    try (var batch = opened.engine().batch()) {
+      for (int i = 0; i < KEYS; i++) {
+        batch.put(family, key(prefix, i), value(i, version));
+      }
+      opened.engine().write(batch);
+    }
+    opened.engine().flush();
+    return opened.files().all().getLast();
+  }
+
+  private void damage(DataFile file, Damage damage) throws IOException {
+    opened.close();
+    damage.apply(directory.resolve(file.name()));
+    open(true);
+  }
+
+  /// Asserts that each read is right or fails, and returns the number of failures.
+  private int failedReads(String prefix, int version) {
+    int failed = 0;
+    for (int i = 0; i < KEYS; i++) {
+      try {
+        assertThat(opened.engine().get(DEFAULT, key(prefix, i))).isEqualTo(value(i, version));
+      } catch (CorruptDataException _) {
+        failed++;
+      }
+    }
+    return failed;
+  }
+
+  private int countKeys() {
+    int count = 0;
+    try (var cursor = opened.engine().cursor(DEFAULT, KeyRange.ALL)) {
+      for (boolean more = cursor.seekToFirst(); more; more = cursor.next()) {
+        count++;
+      }
+    }
+    return count;
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aCorruptFileFailsItsReadsAndIsRemovedOnlyOnceUnused(Damage damage)
+      throws IOException, RocksDBException {
+    writeFile(DEFAULT, "a", 1);
+    writeFile(DEFAULT, "b", 1);
+    // With only a few files, all in level 0, RocksDB opens each for every read.
+    opened.engine().db().compactRange();
+    var file = writeFile(DEFAULT, "b", 2);
+    damage(file, damage);
+
+    assertThat(failedReads("a", 1)).isZero();
+    assertThat(failedReads("b", 2)).isPositive();
+    opened.files().verifySuspects();
+    assertThat(opened.files().corrupt()).containsExactly(file);
+
+    reopen(true);
+    assertThat(opened.files().corrupt()).containsExactly(file);
+    assertThat(opened.files().removedCount()).isZero();
+
+    reopen(false);
+    assertThat(opened.files().corrupt()).isEmpty();
+    assertThat(opened.files().all()).doesNotContain(file);
+    assertThat(opened.files().removedCount()).isOne();
+    assertThat(failedReads("a", 1)).isZero();
+    assertThat(countKeys()).as("the overwritten values must not return").isEqualTo(KEYS);
+  }
+
+  @Test
+  void aFileBelowLevelZeroIsRemovedWhileOpen() throws IOException, RocksDBException {
+    writeFile(DEFAULT, "b", 1);
+    opened.engine().db().compactRange();
+    var file = opened.files().all().getFirst();
+    assertThat(file.level()).isPositive();
+    writeFile(DEFAULT, "a", 1);
+    Damage.FLIPPED_DATA.apply(directory.resolve(file.name()));
+
+    opened.files().all().forEach(each -> opened.files().verify(each.name()));
+
+    assertThat(opened.files().corrupt()).containsExactly(file);
+    assertThat(opened.files().tryRemove(file)).isTrue();
+    assertThat(opened.files().corrupt()).isEmpty();
+    opened.engine().db().compactRange();
+    assertThat(countKeys()).isEqualTo(KEYS);
+  }
+
+  @Test
+  void aRestoredFileIsUsedAgain() throws IOException {
+    var file = writeFile(DEFAULT, "a", 1);
+    damage(file, Damage.FLIPPED_DATA);
+    opened.files().verify(file.name());
+    assertThat(opened.files().corrupt()).hasSize(1);
+
+    damage(file, Damage.FLIPPED_DATA);
+
+    assertThat(opened.files().corrupt()).isEmpty();
+    assertThat(failedReads("a", 1)).isZero();
+  }
+
+  @Test
+  @Timeout(60)
+  void afterACompactionMeetsTheFileTheReopenedEngineAcceptsWrites() throws IOException {
+    var file = writeFile(DEFAULT, "a", 1);
+    damage(file, Damage.FLIPPED_DATA);
+    assertThatThrownBy(
+            () -> {
+              while (true) {
+                writeFile(DEFAULT, "a", 2);
+              }
+            })
+        .isExactlyInstanceOf(CairnException.class)
+        .hasCauseInstanceOf(CorruptDataException.class);
+
+    reopen(true);
+
+    assertThat(opened.files().corrupt()).containsExactly(file);
+    for (int version = 3; version < 10; version++) {
+      writeFile(DEFAULT, "a", version);
+    }
+    try (var batch = opened.engine().batch()) {
+      batch.delete(DEFAULT, key("a", KEYS));
+      batch.delete(DEFAULT, key("a", -1));
+      opened.engine().write(batch);
+    }
+    opened.engine().reclaim();
+    writeFile(DEFAULT, "a", 10);
+    assertThat(failedReads("a", 10)).isZero();
+  }
+
+  @Test
+  void corruptMetadataIsFatal() throws IOException {
+    var file = writeFile(ColumnFamily.RAFT, "a", 1);
+    Damage.FLIPPED_DATA.apply(directory.resolve(file.name()));
+
+    assertThatThrownBy(() -> opened.files().verify(file.name()))
+        .isExactlyInstanceOf(CairnException.class)
+        .hasMessageContaining(file.name() + " holds the store's metadata and is corrupt");
+  }
+
+  /// Padding with edits that change nothing moves the removal across a block boundary.
+  @Test
+  void theManifestEditIsValidAtEveryPositionNearABlockBoundary() throws IOException {
+    int block = 32 << 10;
+    for (int left = 0; left <= 16; left++) {
+      var file = writeFile(ColumnFamily.WRITE, "a", 1);
+      int familyId = opened.engine().familyId(file.family());
+      opened.close();
+      var manifest = directory.resolve(Files.readString(directory.resolve("CURRENT")).strip());
+      var bytes = Files.readAllBytes(manifest);
+      Files.write(
+          manifest, ManifestEditor.append(bytes, ignorableEdit(block - left - bytes.length - 7)));
+      assertThat(Files.size(manifest)).isEqualTo(block - left);
+
+      ManifestEditor.removeFile(SystemEnv.create().disk(), directory, file, familyId);
+
+      open(true);
+      assertThat(opened.files().all()).as("%d bytes left", left).isEmpty();
+    }
+  }
+
+  /// RocksDB skips an unknown tag with bit 13 set, and the length-prefixed field after it.
+  private static byte[] ignorableEdit(int bytes) {
+    int length = bytes - 5;
+    var edit = new byte[bytes];
+    edit[0] = (byte) 0xff;
+    edit[1] = 0x7f;
+    edit[2] = (byte) (length | 0x80);
+    edit[3] = (byte) (length >> 7 | 0x80);
+    edit[4] = (byte) (length >> 14);
+    return edit;
+  }
+}

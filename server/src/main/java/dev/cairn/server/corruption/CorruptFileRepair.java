@@ -1,0 +1,107 @@
+package dev.cairn.server.corruption;
+
+import dev.cairn.base.env.Env;
+import dev.cairn.base.env.Loop;
+import dev.cairn.engine.Reads;
+import dev.cairn.engine.rocks.DataFile;
+import dev.cairn.engine.rocks.DataFiles;
+import dev.cairn.store.Store;
+import dev.cairn.store.region.DataKeys;
+import dev.cairn.store.region.LocalStateStorage;
+import io.prometheus.metrics.core.metrics.CounterWithCallback;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// Repairs a store that has corrupt data files.
+///
+/// 1. It verifies the files that reads have failed on, and lets the [Scrubber] verify the others.
+/// 2. It tells the store the ranges of the corrupt files. The store reports the Regions in them to
+///    PD, which removes this store's peer of each Region that has a healthy replica.
+/// 3. It removes a file once no peer is left in its range. PD then adds the missing replicas.
+///
+/// So it never deletes data itself that a Region still has.
+public final class CorruptFileRepair implements AutoCloseable {
+  private static final Duration STEP = Duration.ofMillis(100);
+  private static final int STEPS_PER_REPAIR = 10;
+
+  private final DataFiles files;
+  private final Store store;
+  private final Scrubber scrubber;
+  private final Loop loop;
+  private long steps;
+  private volatile int removedCount;
+
+  /// Starts the repair on a thread of its own. `onFatal` also receives a [ReopenRequiredException].
+  public CorruptFileRepair(
+      DataFiles files,
+      Store store,
+      Supplier<Scrubber.Limits> scrubLimits,
+      Env env,
+      Consumer<Throwable> onFatal) {
+    this.files = files;
+    this.store = store;
+    this.scrubber = new Scrubber(files::all, files::verify, scrubLimits, env.clock());
+    this.loop = env.loops().open("store-" + store.id() + "-scrub", onFatal);
+    loop.execute(this::step);
+  }
+
+  /// Whether the stored metadata of a store that has not started has a peer in the file's range.
+  public static boolean isInUse(Reads engine, DataFile file) {
+    return LocalStateStorage.allPeers(engine).stream()
+        .anyMatch(peer ->
+            !peer.isTombstone() && DataKeys.encode(peer.region().range()).overlaps(file.range()));
+  }
+
+  private void step() {
+    files.verifySuspects();
+    scrubber.step();
+    publish();
+    if (steps++ % STEPS_PER_REPAIR == 0) {
+      store.corruption().checkStalledPeers();
+      files.corrupt().forEach(this::removeIfUnused);
+      removedCount = files.removedCount();
+    }
+    loop.schedule(STEP, this::step);
+  }
+
+  private void publish() {
+    store.corruption().setFileRanges(files.corrupt().stream().map(DataFile::range).toList());
+  }
+
+  private void removeIfUnused(DataFile file) {
+    store
+        .corruption()
+        .runIfUnused(
+            file.range(),
+            () -> {
+              if (!files.tryRemove(file)) {
+                throw new ReopenRequiredException(file.name());
+              }
+            });
+  }
+
+  public void register(PrometheusRegistry registry) {
+    GaugeWithCallback.builder()
+        .name("cairn_corrupt_files")
+        .help("Corrupt data files: still in use, or removed and not yet acknowledged")
+        .labelNames("state")
+        .callback(gauge -> {
+          gauge.call(files.corrupt().size(), "in_use");
+          gauge.call(removedCount, "removed");
+        })
+        .register(registry);
+    CounterWithCallback.builder()
+        .name("cairn_scrubbed_bytes_total")
+        .help("Bytes of data files that the background scrub has verified")
+        .callback(counter -> counter.call((double) scrubber.verifiedBytes()))
+        .register(registry);
+  }
+
+  @Override
+  public void close() {
+    loop.close();
+  }
+}

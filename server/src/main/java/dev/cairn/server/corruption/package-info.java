@@ -1,0 +1,6 @@
+/// Finds corrupt SST files and gets rid of them without losing data (docs/design/corrupt-files.md).
+/// Start at [dev.cairn.server.corruption.CorruptFileRepair].
+@NullMarked
+package dev.cairn.server.corruption;
+
+import org.jspecify.annotations.NullMarked;

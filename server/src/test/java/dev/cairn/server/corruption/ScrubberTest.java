@@ -1,0 +1,54 @@
+package dev.cairn.server.corruption;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.env.Clock;
+import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.rocks.DataFile;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class ScrubberTest implements Clock {
+  private static final List<DataFile> FILES =
+      Stream.of("1.sst", "2.sst", "3.sst")
+          .map(name -> new DataFile(name, ColumnFamily.DEFAULT, 0, KeyRange.ALL, 500))
+          .toList();
+
+  private final List<String> verified = new ArrayList<>();
+  private long seconds;
+
+  @Override
+  public long monotonicNanos() {
+    return Duration.ofSeconds(seconds).toNanos();
+  }
+
+  @Override
+  public long wallMillis() {
+    return 0;
+  }
+
+  private void run(Scrubber.Limits limits) {
+    var scrubber =
+        new Scrubber(() -> FILES, name -> verified.add(seconds + ":" + name), () -> limits, this);
+    for (; seconds < 100; seconds++) {
+      scrubber.step();
+    }
+  }
+
+  @Test
+  void passesKeepTheRateAndTheInterval() {
+    run(new Scrubber.Limits(100, Duration.ofMinutes(1)));
+    assertThat(verified)
+        .containsExactly("10:1.sst", "15:2.sst", "20:3.sst", "70:1.sst", "75:2.sst", "80:3.sst");
+  }
+
+  @Test
+  void aRateOfZeroTurnsItOff() {
+    run(new Scrubber.Limits(0, Duration.ofMinutes(1)));
+    assertThat(verified).isEmpty();
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.cairn.server.corruption;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/// The Regions that are affected by corrupt data files (docs/design/corrupt-files.md).
+@NullMarked
+package dev.cairn.store.corruption;
+
+import org.jspecify.annotations.NullMarked;
