@@ -25,6 +25,7 @@
     <module>sim</module>
     <module>tools</module>
     <module>testkit</module>
+    <module>fuzz</module>
     <module>cli</module>
     <module>compat</module>
     <module>examples</module>
@@ -82,6 +83,7 @@
     <micrometer.version>1.16.9</micrometer.version>
     <resilience4j.version>2.4.0</resilience4j.version>
     <awaitility.version>4.3.0</awaitility.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <tikv.client.version>3.3.5</tikv.client.version>
   </properties>
 
@@ -154,6 +156,7 @@
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><version>${micrometer.version}</version></dependency>
       <dependency><groupId>io.github.resilience4j</groupId><artifactId>resilience4j-circuitbreaker</artifactId><version>${resilience4j.version}</version></dependency>
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>
+      <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>${jazzer.version}</version></dependency>
       <dependency><groupId>org.tikv</groupId><artifactId>tikv-client-java</artifactId><version>${tikv.client.version}</version></dependency>
     </dependencies>
   </dependencyManagement>

@@ -1,0 +1,46 @@
+package dev.cairn.fuzz;
+
+import dev.cairn.backup.format.BackupDecoders;
+import dev.cairn.client.saga.internal.SagaDecoders;
+import dev.cairn.engine.raftlog.segment.RaftLogDecoders;
+import dev.cairn.multiraft.transport.grpc.TransportDecoders;
+import dev.cairn.pd.raft.PdEntryDecoders;
+import dev.cairn.store.command.LogEntryDecoders;
+import dev.cairn.store.region.RegionStateDecoders;
+import dev.cairn.tools.transfer.ExportDecoders;
+import java.util.List;
+import java.util.function.Supplier;
+
+/// Related decoders that are fuzzed in one process. The first byte of an input selects the decoder.
+enum FuzzTarget {
+  RAFT_LOG(RaftLogDecoders::all, 20_000),
+  LOG_ENTRIES(LogEntryDecoders::all, 100_000),
+  PD_ENTRIES(PdEntryDecoders::all, 20_000),
+  TRANSPORT(TransportDecoders::all, 100_000),
+  REGION_STATE(RegionStateDecoders::all, 100_000),
+  VALUES(ValueDecoders::all, 100_000),
+  BACKUP(BackupDecoders::all, 10_000),
+  EXPORT(ExportDecoders::all, 20_000),
+  SAGAS(SagaDecoders::all, 30_000),
+  /// Not a format of Cairn: it shows that the fuzzer finds bugs.
+  PLANTED_BUG(PlantedBug::all, 1_000_000);
+
+  @SuppressWarnings("ImmutableEnumChecker") // the suppliers have no state
+  private final Supplier<List<Decoder>> decoders;
+
+  private final int shortRuns;
+
+  FuzzTarget(Supplier<List<Decoder>> decoders, int shortRuns) {
+    this.shortRuns = shortRuns;
+    this.decoders = decoders;
+  }
+
+  /// The number of inputs that a short run tries, in a second or two.
+  int shortRuns() {
+    return shortRuns;
+  }
+
+  List<Decoder> decoders() {
+    return decoders.get();
+  }
+}
