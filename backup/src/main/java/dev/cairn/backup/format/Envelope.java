@@ -2,8 +2,11 @@ package dev.cairn.backup.format;
 
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdException;
+import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -22,6 +25,10 @@ final class Envelope {
   private static final byte VERSION = 1;
   private static final int HEADER_BYTES = MAGIC.length + 2 + Integer.BYTES;
   private static final int ZSTD_LEVEL = 1;
+  private static final int TRUSTED_RATIO_MAX = 64;
+
+  /// Limits the decoder's window to 8 MiB; `ZSTD_LEVEL` needs 512 KiB.
+  private static final int WINDOW_LOG_MAX = 23;
 
   /// The kinds of payload.
   enum Kind {
@@ -90,16 +97,33 @@ final class Envelope {
     if (code != kind.code || length < 0 || length > ExternalStorage.OBJECT_BYTES_MAX) {
       throw new StorageException(where + " is corrupt: it has the wrong kind or length");
     }
-    byte[] payload = new byte[length];
     try {
-      if (Zstd.decompressByteArray(payload, 0, length, file, HEADER_BYTES, end - HEADER_BYTES)
-          != length) {
-        throw new StorageException(where + " is corrupt: its payload is too short");
+      byte[] payload = decompress(file, end - HEADER_BYTES, length);
+      if (payload.length != length) {
+        throw new StorageException(
+            where
+                + " is corrupt: its payload is too "
+                + (payload.length < length ? "short" : "long"));
       }
-    } catch (ZstdException e) {
+      return payload;
+    } catch (ZstdException | IOException e) {
       throw new StorageException(where + " is corrupt: " + e.getMessage(), e);
     }
-    return payload;
+  }
+
+  /// Allocates the `length` that the header claims only if it is plausible. Otherwise the payload
+  /// grows with what the data really holds.
+  private static byte[] decompress(byte[] file, int compressed, int length) throws IOException {
+    if (length <= (long) compressed * TRUSTED_RATIO_MAX) {
+      byte[] payload = new byte[length];
+      int actual =
+          (int) Zstd.decompressByteArray(payload, 0, length, file, HEADER_BYTES, compressed);
+      return actual == length ? payload : Arrays.copyOf(payload, actual);
+    }
+    try (var in =
+        new ZstdInputStreamNoFinalizer(new ByteArrayInputStream(file, HEADER_BYTES, compressed))) {
+      return in.setLongMax(WINDOW_LOG_MAX).readNBytes(length + 1);
+    }
   }
 
   private static int crc(byte[] bytes, int length) {

@@ -1,5 +1,6 @@
 package dev.cairn.pd.raft;
 
+import dev.cairn.base.bytes.FieldReader;
 import java.nio.ByteBuffer;
 
 /// The index and term of a log entry.
@@ -14,7 +15,7 @@ record AppliedPosition(long index, long term) {
   }
 
   static AppliedPosition decode(byte[] bytes) {
-    var buffer = ByteBuffer.wrap(bytes);
-    return new AppliedPosition(buffer.getLong(), buffer.getLong());
+    var in = new FieldReader("applied position of PD", bytes);
+    return new AppliedPosition(in.readLong(), in.readLong());
   }
 }

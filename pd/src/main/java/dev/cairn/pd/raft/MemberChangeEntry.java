@@ -1,5 +1,6 @@
 package dev.cairn.pd.raft;
 
+import dev.cairn.base.bytes.FieldReader;
 import dev.cairn.base.format.UnknownFormatException;
 import dev.cairn.raft.membership.MembershipChange;
 import java.nio.ByteBuffer;
@@ -27,8 +28,8 @@ record MemberChangeEntry(MembershipChange.Kind kind, long member, ByteBuffer cha
   }
 
   static MemberChangeEntry decode(byte[] entry) {
-    var from = ByteBuffer.wrap(entry);
-    byte code = from.get();
+    var in = new FieldReader("PD membership change", entry);
+    byte code = in.readByte();
     var kind =
         switch (code) {
           case 1 -> MembershipChange.Kind.ADD_VOTER;
@@ -37,7 +38,7 @@ record MemberChangeEntry(MembershipChange.Kind kind, long member, ByteBuffer cha
           default ->
               throw new UnknownFormatException("PD membership change of unknown kind " + code);
         };
-    return new MemberChangeEntry(kind, from.getLong(), from);
+    return new MemberChangeEntry(kind, in.readLong(), in.readRestAsSlice());
   }
 
   MembershipChange toRaft() {

@@ -1,5 +1,6 @@
 package dev.cairn.pd.raft;
 
+import dev.cairn.base.bytes.FieldReader;
 import dev.cairn.base.format.UnknownFormatException;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.WriteBatch;
@@ -45,19 +46,14 @@ final class MetaBatchCodec {
 
   /// Adds the changes to `batch`, in order.
   static void apply(ByteBuffer changes, WriteBatch batch) {
-    while (changes.hasRemaining()) {
-      byte kind = changes.get();
+    var in = new FieldReader("PD metadata change", changes);
+    while (in.hasRemaining()) {
+      byte kind = in.readByte();
       switch (kind) {
-        case PUT -> batch.put(ColumnFamily.DEFAULT, read(changes), read(changes));
-        case DELETE -> batch.delete(ColumnFamily.DEFAULT, read(changes));
+        case PUT -> batch.put(ColumnFamily.DEFAULT, in.readBytes(), in.readBytes());
+        case DELETE -> batch.delete(ColumnFamily.DEFAULT, in.readBytes());
         default -> throw new UnknownFormatException("PD metadata change of unknown kind " + kind);
       }
     }
-  }
-
-  private static byte[] read(ByteBuffer from) {
-    byte[] bytes = new byte[from.getInt()];
-    from.get(bytes);
-    return bytes;
   }
 }

@@ -1,5 +1,6 @@
 package dev.cairn.store.command;
 
+import dev.cairn.base.bytes.FieldReader;
 import dev.cairn.base.format.UnknownFormatException;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
@@ -24,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param confVer the conf_ver that the change was proposed for
 public record ChangePeers(long confVer, List<PeerChange> changes) {
+  private static final int CHANGE_BYTES = 1 + 8 + 8;
+
   /// The change of one peer, given by peer id and store id.
   public record PeerChange(Kind kind, long peer, long store) {}
 
@@ -43,7 +46,7 @@ public record ChangePeers(long confVer, List<PeerChange> changes) {
 
   /// Encodes the log entry data.
   public byte[] encode() {
-    var buffer = ByteBuffer.allocate(8 + 4 + 17 * changes.size());
+    var buffer = ByteBuffer.allocate(8 + 4 + CHANGE_BYTES * changes.size());
     buffer.putLong(confVer).putInt(changes.size());
     for (var change : changes) {
       buffer.put(code(change.kind())).putLong(change.peer()).putLong(change.store());
@@ -56,12 +59,12 @@ public record ChangePeers(long confVer, List<PeerChange> changes) {
     if (data.length == 0) {
       return null;
     }
-    var buffer = ByteBuffer.wrap(data);
-    long confVer = buffer.getLong();
-    int count = buffer.getInt();
+    var in = new FieldReader("conf change entry", data);
+    long confVer = in.readLong();
+    int count = in.readCount(CHANGE_BYTES);
     var changes = new ArrayList<PeerChange>(count);
     for (int i = 0; i < count; i++) {
-      changes.add(new PeerChange(kind(buffer.get()), buffer.getLong(), buffer.getLong()));
+      changes.add(new PeerChange(kind(in.readByte()), in.readLong(), in.readLong()));
     }
     return new ChangePeers(confVer, changes);
   }

@@ -1,5 +1,6 @@
 package dev.cairn.store.command;
 
+import dev.cairn.base.bytes.FieldReader;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Region;
@@ -57,20 +58,18 @@ public record CommitMerge(
 
   /// Decodes log entry data.
   public static CommitMerge decode(ByteBuffer buffer) {
-    var epoch = new Epoch(buffer.getLong(), buffer.getLong());
-    byte[] region = new byte[buffer.getInt()];
-    buffer.get(region);
-    long prevIndex = buffer.getLong();
-    long prevTerm = buffer.getLong();
-    int count = buffer.getInt();
+    var in = new FieldReader("CommitMerge entry", buffer);
+    var epoch = new Epoch(in.readLong(), in.readLong());
+    var source = in.parse(in.readBytes(), RegionCodec::fromBytes);
+    long prevIndex = in.readLong();
+    long prevTerm = in.readLong();
+    int count = in.readCount(Long.BYTES + Integer.BYTES);
     var tail = new ArrayList<Entry>(count);
     for (int i = 0; i < count; i++) {
-      long term = buffer.getLong();
-      byte[] data = new byte[buffer.getInt()];
-      buffer.get(data);
-      tail.add(new Entry(term, prevIndex + 1 + i, EntryKind.NORMAL, data));
+      long term = in.readLong();
+      tail.add(new Entry(term, prevIndex + 1 + i, EntryKind.NORMAL, in.readBytes()));
     }
-    return new CommitMerge(epoch, RegionCodec.fromBytes(region), prevIndex, prevTerm, tail);
+    return new CommitMerge(epoch, source, prevIndex, prevTerm, tail);
   }
 
   /// Whether the target still has the expected epoch and is not itself merging.

@@ -1,5 +1,6 @@
 package dev.cairn.store.command;
 
+import dev.cairn.base.bytes.FieldReader;
 import dev.cairn.base.format.UnknownFormatException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -114,33 +115,32 @@ public final class LogEntryCodec {
     return new byte[] {CHECKSUM};
   }
 
-  /// Throws [UnknownFormatException] if a newer version wrote the entry.
+  /// Throws [UnknownFormatException] if a newer version wrote the entry, and another
+  /// `CairnException` if it is damaged.
   public static Decoded decode(byte[] data) {
     if (data.length == 0) {
       return new Decoded.Empty();
     }
-    var buffer = ByteBuffer.wrap(data);
-    byte kind = buffer.get();
+    var in = new FieldReader("Raft log entry", data);
+    byte kind = in.readByte();
     return switch (kind) {
-      case WRITES -> decodeWrites(buffer);
+      case WRITES -> decodeWrites(in);
       case CHECKSUM -> new Decoded.Checksum();
-      case SPLIT -> new Decoded.Splits(buffer);
-      case PREPARE_MERGE -> new Decoded.PreparesMerge(PrepareMerge.decode(buffer));
-      case COMMIT_MERGE -> new Decoded.CommitsMerge(CommitMerge.decode(buffer));
-      case ROLLBACK_MERGE -> new Decoded.RollsBackMerge(RollbackMerge.decode(buffer));
-      case COMPACT -> new Decoded.Compact(buffer.getLong(), buffer.getLong());
+      case SPLIT -> new Decoded.Splits(in.readRestAsSlice());
+      case PREPARE_MERGE -> new Decoded.PreparesMerge(PrepareMerge.decode(in.readRestAsSlice()));
+      case COMMIT_MERGE -> new Decoded.CommitsMerge(CommitMerge.decode(in.readRestAsSlice()));
+      case ROLLBACK_MERGE -> new Decoded.RollsBackMerge(RollbackMerge.decode(in.readRestAsSlice()));
+      case COMPACT -> new Decoded.Compact(in.readLong(), in.readLong());
       default -> throw new UnknownFormatException("Raft log entry of unknown kind " + kind);
     };
   }
 
-  private static Decoded decodeWrites(ByteBuffer buffer) {
-    long version = buffer.getLong();
-    int count = buffer.getInt();
+  private static Decoded decodeWrites(FieldReader in) {
+    long version = in.readLong();
+    int count = in.readCount(Integer.BYTES);
     var writes = new ArrayList<ByteBuffer>(count);
     for (int i = 0; i < count; i++) {
-      int length = buffer.getInt();
-      writes.add(buffer.slice(buffer.position(), length));
-      buffer.position(buffer.position() + length);
+      writes.add(in.readSlice());
     }
     return new Decoded.Writes(version, writes);
   }

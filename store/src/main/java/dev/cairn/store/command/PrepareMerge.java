@@ -1,5 +1,6 @@
 package dev.cairn.store.command;
 
+import dev.cairn.base.bytes.FieldReader;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
@@ -38,11 +39,10 @@ public record PrepareMerge(Epoch epoch, long minIndex, Region target) {
 
   /// Decodes log entry data.
   public static PrepareMerge decode(ByteBuffer buffer) {
-    var epoch = new Epoch(buffer.getLong(), buffer.getLong());
-    long minIndex = buffer.getLong();
-    byte[] region = new byte[buffer.remaining()];
-    buffer.get(region);
-    return new PrepareMerge(epoch, minIndex, RegionCodec.fromBytes(region));
+    var in = new FieldReader("PrepareMerge entry", buffer);
+    var epoch = new Epoch(in.readLong(), in.readLong());
+    long minIndex = in.readLong();
+    return new PrepareMerge(epoch, minIndex, in.parse(in.readRest(), RegionCodec::fromBytes));
   }
 
   /// Returns why the Regions cannot merge, or null. They must be adjacent, have peers on the same

@@ -1,5 +1,6 @@
 package dev.cairn.store.command;
 
+import dev.cairn.base.bytes.FieldReader;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.store.region.LocalPeerState;
@@ -23,7 +24,7 @@ public record RollbackMerge(long commit) {
 
   /// Decodes log entry data.
   public static RollbackMerge decode(ByteBuffer buffer) {
-    return new RollbackMerge(buffer.getLong());
+    return new RollbackMerge(new FieldReader("RollbackMerge entry", buffer).readLong());
   }
 
   /// Whether the peer is in the merge that this command cancels.

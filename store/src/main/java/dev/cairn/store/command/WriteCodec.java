@@ -1,5 +1,6 @@
 package dev.cairn.store.command;
 
+import dev.cairn.base.bytes.FieldReader;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.format.UnknownFormatException;
@@ -46,6 +47,10 @@ public final class WriteCodec {
   private static final byte FLASHBACK = 6;
   private static final byte COLLECT_GARBAGE = 7;
   private static final int TTL_HEADER_BYTES = 1 + 8;
+
+  /// A key or mutation has at least a length.
+  private static final int ITEM_BYTES_MIN = Integer.BYTES;
+
   private static final byte PUT = 1;
   private static final byte DELETE = 2;
   private static final byte DELETE_RANGE = 3;
@@ -258,7 +263,7 @@ public final class WriteCodec {
 
   /// Whether the encoded write is conditional, that is, evaluated at apply time.
   public static boolean isConditional(ByteBuffer write) {
-    return switch (write.get(write.position())) {
+    return switch (reader(write).readByte()) {
       case MUTATE, MUTATE_IN_FLASHBACK, FLASHBACK, COLLECT_GARBAGE -> false;
       default -> true;
     };
@@ -266,82 +271,81 @@ public final class WriteCodec {
 
   /// Decodes a write that begins or ends a flashback; null for any other.
   public static WriteCommand.@Nullable Flashback flashback(ByteBuffer write) {
-    var buffer = write.duplicate();
-    return buffer.get() == FLASHBACK
-        ? new WriteCommand.Flashback(buffer.getLong(), buffer.get() != 0)
+    var in = reader(write);
+    return in.readByte() == FLASHBACK
+        ? new WriteCommand.Flashback(in.readLong(), in.readByte() != 0)
         : null;
   }
 
   /// The start timestamp of the flashback that the encoded write belongs to, or 0 if none.
   public static long flashbackStartTs(ByteBuffer write) {
-    var buffer = write.duplicate();
-    return buffer.get() == MUTATE_IN_FLASHBACK ? buffer.getLong() : 0;
+    var in = reader(write);
+    return in.readByte() == MUTATE_IN_FLASHBACK ? in.readLong() : 0;
   }
 
   /// The safe points of a GC write; null for any other.
   public static @Nullable GcSafePoints gcSafePoints(ByteBuffer write) {
-    var buffer = write.duplicate();
-    return buffer.get() == COLLECT_GARBAGE ? GcSafePoints.decode(bytes(buffer)) : null;
+    var in = reader(write);
+    return in.readByte() == COLLECT_GARBAGE ? in.parse(in.readBytes(), GcSafePoints::decode) : null;
   }
 
   /// Decodes a conditional write.
   static ConditionalWrite decodeConditional(ByteBuffer write) {
-    var buffer = write.duplicate();
-    byte kind = buffer.get();
+    var in = reader(write);
+    byte kind = in.readByte();
     return switch (kind) {
-      case SWAP -> decodeSwap(buffer, RawFormat.V1, 0);
-      case SWAP_WITH_TTL -> decodeSwap(buffer, RawFormat.ofCode(buffer.get()), buffer.getLong());
-      case DELETE_EXPIRED -> decodeExpire(buffer, RawFormat.ofCode(buffer.get()), buffer.getLong());
+      case SWAP -> decodeSwap(in, RawFormat.V1, 0);
+      case SWAP_WITH_TTL -> decodeSwap(in, readFormat(in), in.readLong());
+      case DELETE_EXPIRED -> decodeExpire(in, readFormat(in), in.readLong());
       default -> throw new UnknownFormatException("write of unknown kind " + kind);
     };
   }
 
-  private static ConditionalWrite decodeSwap(ByteBuffer buffer, RawFormat format, long nowSeconds) {
-    var family = FAMILIES[buffer.get()];
-    byte[] key = bytes(buffer);
-    byte[] expected = buffer.get() == 0 ? null : bytes(buffer);
-    return new ConditionalWrite.Swap(family, key, expected, bytes(buffer), format, nowSeconds);
+  private static ConditionalWrite decodeSwap(FieldReader in, RawFormat format, long nowSeconds) {
+    var family = readFamily(in);
+    byte[] key = readKey(in);
+    byte[] expected = in.readByte() == 0 ? null : in.readBytes();
+    return new ConditionalWrite.Swap(family, key, expected, in.readBytes(), format, nowSeconds);
   }
 
-  private static ConditionalWrite decodeExpire(
-      ByteBuffer buffer, RawFormat format, long nowSeconds) {
-    var family = FAMILIES[buffer.get()];
-    int count = buffer.getInt();
+  private static ConditionalWrite decodeExpire(FieldReader in, RawFormat format, long nowSeconds) {
+    var family = readFamily(in);
+    int count = in.readCount(ITEM_BYTES_MIN);
     var keys = new ArrayList<byte[]>(count);
     for (int i = 0; i < count; i++) {
-      keys.add(bytes(buffer));
+      keys.add(readKey(in));
     }
     return new ConditionalWrite.Expire(family, keys, format, nowSeconds);
   }
 
-  /// A buffer positioned at the mutation count of an unconditional write.
-  private static ByteBuffer skipHeader(ByteBuffer write) {
-    var buffer = write.duplicate();
-    byte header = buffer.get();
+  /// A reader positioned at the mutation count of an unconditional write.
+  private static FieldReader skipHeader(ByteBuffer write) {
+    var in = reader(write);
+    byte header = in.readByte();
     if (header == COLLECT_GARBAGE) {
-      var _ = bytes(buffer);
-      header = buffer.get();
+      var _ = in.readBytes();
+      header = in.readByte();
     }
     if (header == MUTATE_IN_FLASHBACK) {
-      buffer.getLong();
+      var _ = in.readLong();
     }
-    return buffer;
+    return in;
   }
 
   /// Decodes the mutations of an unconditional write, with client keys. Empty ranges are left out.
   static List<Mutation> decodeMutations(ByteBuffer write) {
-    var buffer = skipHeader(write);
-    int count = buffer.getInt();
+    var in = skipHeader(write);
+    int count = in.readCount(ITEM_BYTES_MIN);
     var mutations = new ArrayList<Mutation>(count);
     for (int i = 0; i < count; i++) {
-      byte kind = buffer.get();
-      var family = FAMILIES[buffer.get()];
-      byte[] key = bytes(buffer);
+      byte kind = in.readByte();
+      var family = readFamily(in);
+      byte[] key = readKey(in);
       switch (kind) {
-        case PUT -> mutations.add(new Mutation.Put(family, DataKeys.decode(key), bytes(buffer)));
+        case PUT -> mutations.add(new Mutation.Put(family, DataKeys.decode(key), in.readBytes()));
         case DELETE -> mutations.add(new Mutation.Delete(family, DataKeys.decode(key)));
         case DELETE_RANGE -> {
-          byte[] end = bytes(buffer);
+          byte[] end = in.readBytes();
           if (Key.of(key).compareTo(Key.of(end)) < 0) {
             // The engine key after all data decodes to the empty, unbounded end.
             mutations.add(
@@ -356,17 +360,17 @@ public final class WriteCodec {
 
   /// Puts the mutations of an encoded write into a batch.
   static void applyMutations(ByteBuffer write, WriteBatch batch) {
-    var buffer = skipHeader(write);
-    int count = buffer.getInt();
+    var in = skipHeader(write);
+    int count = in.readCount(ITEM_BYTES_MIN);
     for (int i = 0; i < count; i++) {
-      byte kind = buffer.get();
-      var family = FAMILIES[buffer.get()];
+      byte kind = in.readByte();
+      var family = readFamily(in);
       switch (kind) {
-        case PUT -> batch.put(family, bytes(buffer), bytes(buffer));
-        case DELETE -> batch.delete(family, bytes(buffer));
+        case PUT -> batch.put(family, readKey(in), in.readBytes());
+        case DELETE -> batch.delete(family, readKey(in));
         case DELETE_RANGE -> {
-          var start = Key.of(bytes(buffer));
-          var end = Key.of(bytes(buffer));
+          var start = Key.of(readKey(in));
+          var end = Key.of(in.readBytes());
           if (start.compareTo(end) < 0) {
             batch.deleteRange(family, new KeyRange(start, end));
           }
@@ -376,9 +380,28 @@ public final class WriteCodec {
     }
   }
 
-  private static byte[] bytes(ByteBuffer buffer) {
-    byte[] bytes = new byte[buffer.getInt()];
-    buffer.get(bytes);
-    return bytes;
+  private static FieldReader reader(ByteBuffer write) {
+    return new FieldReader("write in a Raft log entry", write);
+  }
+
+  private static ColumnFamily readFamily(FieldReader in) {
+    int code = in.readByte();
+    if (code < 0 || code >= FAMILIES.length) {
+      throw in.corrupt("unknown column family " + code);
+    }
+    return FAMILIES[code];
+  }
+
+  private static RawFormat readFormat(FieldReader in) {
+    return in.parse(in.readByte(), RawFormat::ofCode);
+  }
+
+  /// Reads an engine key.
+  private static byte[] readKey(FieldReader in) {
+    byte[] key = in.readBytes();
+    if (key.length == 0 || key[0] != DataKeys.PREFIX) {
+      throw in.corrupt("a key lacks the data prefix");
+    }
+    return key;
   }
 }

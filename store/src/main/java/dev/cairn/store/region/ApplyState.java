@@ -1,5 +1,6 @@
 package dev.cairn.store.region;
 
+import dev.cairn.base.bytes.FieldReader;
 import java.nio.ByteBuffer;
 
 /// A peer's last applied entry. It is written in the same batch as the entries' changes.
@@ -19,7 +20,7 @@ public record ApplyState(long index, long term) {
   }
 
   static ApplyState decode(byte[] bytes) {
-    var buffer = ByteBuffer.wrap(bytes);
-    return new ApplyState(buffer.getLong(), buffer.getLong());
+    var in = new FieldReader("apply state", bytes);
+    return new ApplyState(in.readLong(), in.readLong());
   }
 }

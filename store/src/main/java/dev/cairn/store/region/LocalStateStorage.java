@@ -170,13 +170,16 @@ public final class LocalStateStorage {
                         + " has unsupported peer state "
                         + proto.getState());
           };
+      if (proto.getRemovedRecordsCount() == 0) {
+        throw new IllegalArgumentException("the peer id is missing");
+      }
       return new LocalPeerState(
           phase,
           RegionCodec.fromProto(proto.getRegion()),
           proto.getRemovedRecords(0).getId(),
           proto.hasMergeState() ? fromProto(proto.getMergeState()) : null,
           RegionCodec.convertMergedSources(proto.getMergedRecordsList()));
-    } catch (InvalidProtocolBufferException e) {
+    } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
       throw corruptValue(key, e);
     }
   }
@@ -186,10 +189,13 @@ public final class LocalStateStorage {
         RegionCodec.fromProto(proto.getTarget()), proto.getMinIndex(), proto.getCommit());
   }
 
-  private static CairnException corruptValue(byte[] key, InvalidProtocolBufferException cause) {
+  static CairnException corruptValue(byte[] key, Exception cause) {
     return new CairnException(
         ErrorCode.FILE_CORRUPT,
-        "corrupt store metadata: the value of local key " + Printable.of(key) + " cannot be parsed",
+        "corrupt store metadata: the value of local key "
+            + Printable.of(key)
+            + " cannot be parsed: "
+            + cause.getMessage(),
         cause);
   }
 }

@@ -25,7 +25,11 @@ public final class StoreSafePoints {
   /// The points that [#persist] has stored.
   public static GcSafePoints read(Reads reads) {
     byte[] value = reads.get(ColumnFamily.RAFT, LocalKeys.GC_SAFE_POINTS);
-    return value == null ? GcSafePoints.NONE : GcSafePoints.decode(value);
+    try {
+      return value == null ? GcSafePoints.NONE : GcSafePoints.decode(value);
+    } catch (IllegalArgumentException e) {
+      throw LocalStateStorage.corruptValue(LocalKeys.GC_SAFE_POINTS, e);
+    }
   }
 
   /// The current points.

@@ -88,8 +88,9 @@ public record SnapshotHeader(
           RegionCodec.convertMergedSources(proto.getMergedRecordsList()),
           files,
           safePoints);
-    } catch (InvalidProtocolBufferException e) {
-      throw new CairnException(ErrorCode.REQUEST_FAILED, "cannot parse the snapshot header", e);
+    } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+      throw new CairnException(
+          ErrorCode.REQUEST_FAILED, "cannot parse the snapshot header: " + e.getMessage(), e);
     }
   }
 }

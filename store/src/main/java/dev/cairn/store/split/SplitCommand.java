@@ -1,5 +1,6 @@
 package dev.cairn.store.split;
 
+import dev.cairn.base.bytes.FieldReader;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.MemComparable;
@@ -56,18 +57,18 @@ public record SplitCommand(Epoch epoch, boolean rightDerive, List<Part> parts) {
   }
 
   public static SplitCommand decode(ByteBuffer buffer) {
-    var epoch = new Epoch(buffer.getLong(), buffer.getLong());
-    boolean rightDerive = buffer.get() != 0;
-    int count = buffer.getInt();
+    var in = new FieldReader("split entry", buffer);
+    var epoch = new Epoch(in.readLong(), in.readLong());
+    boolean rightDerive = in.readByte() != 0;
+    int count = in.readCount(4 + 8 + 4);
     var parts = new ArrayList<Part>(count);
     for (int i = 0; i < count; i++) {
-      byte[] key = new byte[buffer.getInt()];
-      buffer.get(key);
-      long region = buffer.getLong();
-      int peerCount = buffer.getInt();
+      byte[] key = in.readBytes();
+      long region = in.readLong();
+      int peerCount = in.readCount(Long.BYTES);
       var peers = new ArrayList<Long>(peerCount);
       for (int j = 0; j < peerCount; j++) {
-        peers.add(buffer.getLong());
+        peers.add(in.readLong());
       }
       parts.add(new Part(Key.of(key), region, peers));
     }

@@ -314,11 +314,24 @@ final class GroupIndex {
     cachedFrom = index;
   }
 
+  /// Whether the entry exists and is not a hole.
+  synchronized boolean holds(long index) {
+    return entries.contains(index) && entries.position(index) != LogPosition.NONE;
+  }
+
+  /// How many holes it would add to put an entry at `index`.
+  synchronized long gapTo(long index) {
+    if (entries.isEmpty() || entries.contains(index)) {
+      return 0;
+    }
+    return (index < entries.first() ? entries.first() - index : index - entries.last()) - 1;
+  }
+
   /// The first missing index, or 0 if the log has no holes.
   synchronized long firstMissing() {
     for (int i = 0; i < entries.size(); i++) {
       long index = truncatedIndex + 1 + i;
-      if (!entries.contains(index) || entries.position(index) == LogPosition.NONE) {
+      if (!holds(index)) {
         return index;
       }
     }

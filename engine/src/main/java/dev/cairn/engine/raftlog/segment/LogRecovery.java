@@ -215,7 +215,7 @@ final class LogRecovery {
       throw missingSegment(replay.firstSegment(), "but the log still needs it");
     }
     for (GroupIndex group : index.ascending()) {
-      long hole = group.firstMissing();
+      long hole = replay.finish(group);
       if (hole != 0) {
         throw new CorruptionException(
             segments.oldest().path(),
