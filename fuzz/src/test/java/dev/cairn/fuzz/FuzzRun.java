@@ -56,7 +56,7 @@ record FuzzRun(int exitCode, String output, List<String> findings) {
       throws IOException, InterruptedException {
     var decoders = target.decoders();
     var log = directory.resolve("jazzer.log");
-    var command = new ArrayList<>(javaCommand(target));
+    var command = new ArrayList<>(javaCommand(target, directory));
     command.addAll(
         List.of(
             "--target_class=" + JazzerEntryPoint.class.getName(),
@@ -85,7 +85,7 @@ record FuzzRun(int exitCode, String output, List<String> findings) {
     }
   }
 
-  private static List<String> javaCommand(FuzzTarget target) {
+  private static List<String> javaCommand(FuzzTarget target, Path directory) {
     return List.of(
         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
         "-Xmx256m",
@@ -97,6 +97,8 @@ record FuzzRun(int exitCode, String output, List<String> findings) {
         "-D" + JazzerEntryPoint.TARGET_PROPERTY + "=" + target,
         "-D" + JazzerEntryPoint.CLASS_PATH_PROPERTY + "=" + System.getProperty("java.class.path"),
         "-Djdk.attach.allowAttachSelf=true",
+        // The process ends without deleting the native libraries that it unpacks.
+        "-Djava.io.tmpdir=" + directory,
         "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider",
         "--limit-modules=java.instrument,java.logging,jdk.attach,jdk.management,jdk.unsupported",
         "-cp",
