@@ -11,6 +11,7 @@ import dev.cairn.cli.log.LogSetup;
 import dev.cairn.cli.playground.PlaygroundCommand;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.raw.RawCommand;
+import dev.cairn.cli.recover.PdRecoverCommand;
 import dev.cairn.cli.server.PdCommand;
 import dev.cairn.cli.server.StoreCommand;
 import dev.cairn.cli.sim.SimCommand;
@@ -75,6 +76,7 @@ public final class Main implements Runnable {
           new Subcommand("backup", BackupCommand.class),
           new Subcommand("log", LogBackupCommand.class),
           new Subcommand("restore", RestoreCommand.class),
+          new Subcommand("pd-recover", PdRecoverCommand.class),
           new Subcommand("bench", BenchCommand.class),
           new Subcommand("drill", DrillCommand.class),
           new Subcommand("sim", SimCommand.class),

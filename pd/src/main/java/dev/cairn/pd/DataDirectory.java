@@ -77,12 +77,13 @@ final class DataDirectory implements MarkedDirectory, AutoCloseable {
     return path.resolve("snap");
   }
 
-  /// Records the cluster id in the marker. Throws if the marker names another cluster.
-  synchronized void bindToCluster(long clusterId) {
+  /// Records the cluster id in the marker. Throws if the marker names another cluster than this or
+  /// `replacedId`, the provisional id that a recovery has replaced.
+  synchronized void bindToCluster(long clusterId, long replacedId) {
     try {
       var cluster = Long.toUnsignedString(clusterId);
       var marked = marker.read().getOrDefault("cluster", cluster);
-      if (!marked.equals(cluster)) {
+      if (!marked.equals(cluster) && !marked.equals(Long.toUnsignedString(replacedId))) {
         throw new CairnException(
             ErrorCode.DATA_DIR_FOREIGN,
             path

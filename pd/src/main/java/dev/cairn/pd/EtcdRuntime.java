@@ -6,20 +6,24 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.pd.etcd.EtcdStore;
 import dev.cairn.pd.grpc.etcd.EtcdServices;
 import dev.cairn.pd.member.Membership;
-import dev.cairn.pd.raft.LeaderTerm;
+import dev.cairn.pd.meta.FencedMetaStore;
 import java.util.function.Consumer;
 
 /// The etcd store of one leader term and the loop it runs on.
 record EtcdRuntime(EtcdStore store, Loop loop) {
   /// Loads the store; throws [CairnException] if that fails. Later failures go to `onFatal`.
   static EtcdRuntime open(
-      Env env, LeaderTerm leaderTerm, Membership membership, Consumer<Throwable> onFatal) {
+      Env env,
+      FencedMetaStore meta,
+      long term,
+      Membership membership,
+      Consumer<Throwable> onFatal) {
     var loop = env.loops().open("pd-etcd", onFatal);
-    var header = EtcdServices.header(membership, leaderTerm.term());
+    var header = EtcdServices.header(membership, term);
     var dependencies =
-        new EtcdStore.Dependencies(env.clock(), env.dice(), loop, header, leaderTerm::hasLease);
+        new EtcdStore.Dependencies(env.clock(), env.dice(), loop, header, meta::hasLease);
     try {
-      return new EtcdRuntime(new EtcdStore(leaderTerm, dependencies, onFatal::accept), loop);
+      return new EtcdRuntime(new EtcdStore(meta, dependencies, onFatal::accept), loop);
     } catch (CairnException e) {
       loop.close();
       throw e;

@@ -1,5 +1,6 @@
 package dev.cairn.pd;
 
+import com.linecorp.armeria.server.ServerBuilder;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
@@ -21,16 +22,22 @@ import dev.cairn.pd.grpc.StoreHealthProber;
 import dev.cairn.pd.grpc.etcd.EtcdServices;
 import dev.cairn.pd.http.ApiJson;
 import dev.cairn.pd.http.HttpApi;
+import dev.cairn.pd.http.RecoveryRoutes;
 import dev.cairn.pd.keyspace.KeyspaceManager;
 import dev.cairn.pd.logbackup.LogBackupTasks;
 import dev.cairn.pd.member.Member;
 import dev.cairn.pd.member.Membership;
 import dev.cairn.pd.membership.MembershipService;
+import dev.cairn.pd.meta.FencedMetaStore;
 import dev.cairn.pd.meta.IdAllocator;
 import dev.cairn.pd.meta.MetaBatch;
 import dev.cairn.pd.meta.MetaKeys;
+import dev.cairn.pd.meta.MetaNumberCodec;
+import dev.cairn.pd.meta.MetaStore;
 import dev.cairn.pd.raft.LeaderTerm;
 import dev.cairn.pd.raft.LeadershipListener;
+import dev.cairn.pd.recovery.ClusterRecovery;
+import dev.cairn.pd.recovery.RecoveryHold;
 import dev.cairn.pd.safepoint.GcState;
 import dev.cairn.pd.safepoint.GcStateManager;
 import dev.cairn.pd.tso.ExternalTimestamp;
@@ -46,19 +53,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Starts and stops the services that run only on the PD leader. [#startServices] builds them from
-/// the metadata at the start of each term; they are discarded when the term ends.
+/// the metadata at the start of each term; they are discarded when the term ends. A
+/// [ClusterRecovery] stops and rebuilds them within a term.
 ///
-/// Thread: the replica's leadership loop.
+/// Thread-safe: one lock orders the starts and stops.
 final class PdLeaderServices implements LeadershipListener {
   private static final Logger log = LoggerFactory.getLogger(PdLeaderServices.class);
   private static final Duration TICK = Duration.ofSeconds(1);
   private static final Duration FAST_TICK = Duration.ofMillis(100);
   private static final Duration TSO_TICK = Duration.ofMillis(500);
+  private static final Duration HOLD_REMINDER = Duration.ofMinutes(10);
   private static final long ID_MASK = Long.MAX_VALUE;
 
   private final Dependencies dependencies;
   private final CompletableFuture<Void> firstLeadership = new CompletableFuture<>();
   private @Nullable RunningServices running;
+  private @Nullable TermServices currentTerm;
 
   /// Non-null while this member is the leader; read by other threads.
   private volatile @Nullable PlacementDriver currentDriver;
@@ -88,6 +98,8 @@ final class PdLeaderServices implements LeadershipListener {
       Consumer<Throwable> onFatal) {}
 
   private record RunningServices(
+      FencedMetaStore meta,
+      RecoveryHold hold,
       PdService service,
       EtcdRuntime etcd,
       GcWorker gcController,
@@ -99,12 +111,76 @@ final class PdLeaderServices implements LeadershipListener {
   }
 
   @Override
-  public void onBecomeLeader(LeaderTerm leaderTerm) {
-    try {
-      running = startServices(leaderTerm);
-      firstLeadership.complete(null);
-    } catch (CairnException e) {
-      onFailure(e);
+  public synchronized void onBecomeLeader(LeaderTerm leaderTerm) {
+    var term = new TermServices(leaderTerm);
+    currentTerm = term;
+    term.restart();
+  }
+
+  /// The services of one term. Once the term has ended, it starts and stops nothing.
+  private final class TermServices implements ClusterRecovery.Services {
+    private final LeaderTerm leaderTerm;
+    private final ClusterRecovery recovery;
+
+    TermServices(LeaderTerm leaderTerm) {
+      this.leaderTerm = leaderTerm;
+      int maxReplicas = dependencies.config().replication().maxReplicas();
+      this.recovery =
+          new ClusterRecovery(leaderTerm, dependencies.env().clock(), maxReplicas, this);
+    }
+
+    @Override
+    public void stop() {
+      synchronized (PdLeaderServices.this) {
+        if (equals(currentTerm)) {
+          stopServices();
+        }
+      }
+    }
+
+    @Override
+    public void restart() {
+      synchronized (PdLeaderServices.this) {
+        if (!equals(currentTerm)) {
+          return;
+        }
+        if (running != null) {
+          stopServices();
+        }
+        try {
+          start();
+          firstLeadership.complete(null);
+        } catch (CairnException e) {
+          onFailure(e);
+        }
+      }
+    }
+
+    private void start() {
+      initClusterId(leaderTerm);
+      var membershipService = openMembershipService(leaderTerm);
+      var routes = new RecoveryRoutes(recovery, dependencies.commitPool());
+      if (recovery.isCollecting()) {
+        dependencies.port().serveDiscoveryAnd(routes::registerAlone);
+        log.atWarn()
+            .log(
+                "PD is being recovered and serves nothing until the stores have reported; see"
+                    + " `cairn pd-recover --status`");
+      } else {
+        running = startServices(leaderTerm, membershipService, routes);
+      }
+    }
+
+    @Override
+    public @Nullable RecoveryHold hold() {
+      synchronized (PdLeaderServices.this) {
+        return running == null || !equals(currentTerm) ? null : running.hold();
+      }
+    }
+
+    @Override
+    public boolean hasLease() {
+      return leaderTerm.hasLease();
     }
   }
 
@@ -134,30 +210,28 @@ final class PdLeaderServices implements LeadershipListener {
     return logBackupTasks;
   }
 
-  private RunningServices startServices(LeaderTerm leaderTerm) {
+  private RunningServices startServices(
+      LeaderTerm leaderTerm, MembershipService membershipService, RecoveryRoutes recoveryRoutes) {
     var env = dependencies.env();
     var config = dependencies.config();
     var membership = dependencies.membership();
-    initClusterId(leaderTerm);
-    var membershipService = openMembershipService(leaderTerm);
+    var meta = new FencedMetaStore(leaderTerm, leaderTerm::hasLease);
 
-    var ids = new IdAllocator(leaderTerm);
-    var oracle =
-        new TsoAllocator(leaderTerm, env.clock(), config.tsoWindow(), leaderTerm::hasLease);
+    var ids = new IdAllocator(meta);
+    var oracle = new TsoAllocator(meta, env.clock(), config.tsoWindow(), meta::hasLease);
     oracle.updateBoundIfNeeded();
     tsoClock = oracle.clock();
     var threads = new PdService.Threads(dependencies.commitPool(), dependencies.slowQueryPool());
     dependencies.port().serveTimestamps(oracle, threads, dependencies.onFatal());
     log.atInfo().addKeyValue("term", leaderTerm.term()).log("PD leader is serving timestamps");
     var driver =
-        new PlacementDriver(
-            leaderTerm, oracle.clock(), ids, config.schedule(), config.replication());
+        new PlacementDriver(meta, oracle.clock(), ids, config.schedule(), config.replication());
     currentDriver = driver;
-    var formats = openFormats(leaderTerm, driver);
-    var keyspaces = new KeyspaceManager(leaderTerm, env.clock());
-    var etcd = EtcdRuntime.open(env, leaderTerm, membership, this::onFailure);
-    var gc = openGc(leaderTerm, oracle.clock(), keyspaces, etcd);
-    var logTasks = new LogBackupTasks(leaderTerm, env.clock(), gc, () -> oracle.next(1).value());
+    var formats = openFormats(meta, driver);
+    var keyspaces = new KeyspaceManager(meta, env.clock());
+    var etcd = EtcdRuntime.open(env, meta, leaderTerm.term(), membership, this::onFailure);
+    var gc = openGc(meta, oracle.clock(), keyspaces, etcd);
+    var logTasks = new LogBackupTasks(meta, env.clock(), gc, () -> oracle.next(1).value());
     logBackupTasks = logTasks;
 
     var jobLoop = env.loops().open("pd-region-jobs", this::onFailure);
@@ -167,43 +241,50 @@ final class PdLeaderServices implements LeadershipListener {
             membership,
             driver,
             oracle,
-            new ExternalTimestamp(leaderTerm),
+            new ExternalTimestamp(meta),
             ids,
             gc,
             formats,
             PdServer.VERSION);
     var service = new PdService(components, threads, jobLoop, dependencies.onFatal());
     var http = openHttpApi(membershipService, formats, driver, service);
-    var extraServices =
-        new ArrayList<>(
-            EtcdServices.of(etcd::store, membership, membershipService, dependencies.commitPool())
-                .all());
+    var etcdServices =
+        EtcdServices.of(etcd::store, membership, membershipService, threads.commitPool());
+    var extraServices = new ArrayList<>(etcdServices.all());
     extraServices.add(
         new KeyspaceService(
             keyspaces, service, components, threads, jobLoop, dependencies.onFatal()));
     extraServices.add(
         new LogBackupTaskService(
             logTasks, membership.clusterId(), threads, dependencies.onFatal()));
-    var limits = new MethodLimitRegistry(leaderTerm, env.clock(), ClientPort.methods());
-    var port = dependencies.port();
-    port.serveAsLeader(
-        service,
-        limits,
-        extraServices,
-        server -> http.registerRoutes(server, limits, keyspaces, gc, oracle));
+    var limits = new MethodLimitRegistry(meta, env.clock(), ClientPort.methods());
+    Consumer<ServerBuilder> routes =
+        server -> http.registerRoutes(server, limits, keyspaces, gc, oracle);
+    dependencies
+        .port()
+        .serveAsLeader(service, limits, extraServices, routes.andThen(recoveryRoutes::register));
 
     var timer = env.loops().open("pd-timer", this::onFailure);
-    scheduleRepeating(timer, TICK, () -> tick(service, driver, membershipService, timer));
-    scheduleRepeating(timer, config.health().interval(), () -> probeStores(driver, timer));
-    scheduleRepeating(
-        timer, FAST_TICK, () -> service.heartbeats().send(driver.continueScheduling()));
+    scheduleDriver(timer, service, driver, membershipService);
     scheduleRepeating(timer, TICK, () -> tickFormats(formats));
     scheduleRepeating(timer, TSO_TICK, oracle::updateBoundIfNeeded);
     var gcController = openGcController(driver, gc, oracle);
     scheduleRepeating(timer, TICK, gcController::tick);
     var lockResolver = scheduleLogBackup(timer, logTasks, driver, oracle);
+    var hold = new RecoveryHold(meta, driver, gc);
+    scheduleRepeating(timer, HOLD_REMINDER, hold::remind);
     logReady(leaderTerm);
-    return new RunningServices(service, etcd, gcController, lockResolver, List.of(jobLoop, timer));
+    return new RunningServices(
+        meta, hold, service, etcd, gcController, lockResolver, List.of(jobLoop, timer));
+  }
+
+  private void scheduleDriver(
+      Loop timer, PdService service, PlacementDriver driver, MembershipService membershipService) {
+    scheduleRepeating(timer, TICK, () -> tick(service, driver, membershipService, timer));
+    scheduleRepeating(
+        timer, dependencies.config().health().interval(), () -> probeStores(driver, timer));
+    scheduleRepeating(
+        timer, FAST_TICK, () -> service.heartbeats().send(driver.continueScheduling()));
   }
 
   private HttpApi openHttpApi(
@@ -245,7 +326,11 @@ final class PdLeaderServices implements LeadershipListener {
       long id = Math.max(1, dependencies.env().dice().nextLong() & ID_MASK);
       leaderTerm.apply(new MetaBatch().put(MetaKeys.CLUSTER_ID, id));
     }
-    dependencies.directory().bindToCluster(membership.clusterId());
+    dependencies
+        .directory()
+        .bindToCluster(
+            membership.clusterId(),
+            MetaNumberCodec.read(leaderTerm, MetaKeys.REPLACED_CLUSTER_ID, 0));
   }
 
   private void logReady(LeaderTerm leaderTerm) {
@@ -257,11 +342,11 @@ final class PdLeaderServices implements LeadershipListener {
   }
 
   private GcStateManager openGc(
-      LeaderTerm leaderTerm, TsoClock clock, KeyspaceManager keyspaces, EtcdRuntime etcd) {
-    var gate = new StoredFormatLevels(leaderTerm);
+      MetaStore meta, TsoClock clock, KeyspaceManager keyspaces, EtcdRuntime etcd) {
+    var gate = new StoredFormatLevels(meta);
     var keys = new EtcdGcKeys(etcd.store());
     try {
-      var opened = new GcStateManager(leaderTerm, clock, keyspaces, gate, keys);
+      var opened = new GcStateManager(meta, clock, keyspaces, gate, keys);
       gcStates = opened;
       return opened;
     } catch (CairnException e) {
@@ -284,9 +369,9 @@ final class PdLeaderServices implements LeadershipListener {
             this::onFailure));
   }
 
-  private FormatCoordinator openFormats(LeaderTerm leaderTerm, PlacementDriver driver) {
+  private FormatCoordinator openFormats(MetaStore meta, PlacementDriver driver) {
     return new FormatCoordinator(
-        leaderTerm,
+        meta,
         () -> ClusterNode.of(dependencies.membership().allMembers(), driver.stores()),
         dependencies.self().id(),
         dependencies.directory());
@@ -359,7 +444,15 @@ final class PdLeaderServices implements LeadershipListener {
   }
 
   @Override
-  public void onStepDown() {
+  public synchronized void onStepDown() {
+    currentTerm = null;
+    if (running != null) {
+      log.atInfo().log("PD leader stepped down");
+    }
+    stopServices();
+  }
+
+  private void stopServices() {
     dependencies.port().serveAsFollower();
     currentDriver = null;
     tsoClock = null;
@@ -374,7 +467,7 @@ final class PdLeaderServices implements LeadershipListener {
       stopping.etcd().close();
       stopping.loops().forEach(Loop::close);
       stopping.service().close();
-      log.atInfo().log("PD leader stepped down");
+      stopping.meta().fence();
     }
   }
 }

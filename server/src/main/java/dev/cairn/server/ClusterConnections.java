@@ -1,5 +1,6 @@
 package dev.cairn.server;
 
+import dev.cairn.base.env.Env;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.placement.PdClient;
@@ -10,14 +11,20 @@ import org.jspecify.annotations.Nullable;
 
 /// Owns a store's TLS certificates and its outgoing connections to PD and to other stores.
 final class ClusterConnections implements AutoCloseable {
+  private final Env env;
+  private final PdClientConfig pdConfig;
   private final Tls tls;
   private final ChannelPool channels;
   private final PdClient pd;
   private final Teardown teardown;
 
+  /// The PD client accepts only `clusterId`, or the first cluster that it meets if that is 0.
   ClusterConnections(
-      ServerContext context, EventLoops eventLoops, @Nullable InetSocketAddress proxy) {
-    var env = context.env();
+      ServerContext context,
+      EventLoops eventLoops,
+      @Nullable InetSocketAddress proxy,
+      long clusterId) {
+    env = context.env();
     var config = context.config();
     try (var opened = new Teardown()) {
       tls = Tls.open(config.security().tls(), env, context.onFatal());
@@ -25,9 +32,9 @@ final class ClusterConnections implements AutoCloseable {
       channels =
           new ChannelPool(eventLoops, env.loops(), ChannelPool.Config.DEFAULT.with(tls), proxy);
       opened.push("channels", channels::close);
-      var pdConfig =
+      pdConfig =
           PdClientConfig.of(config.pd().endpoints()).withCallTimeout(config.pd().callTimeout());
-      pd = PdClient.open(env, channels, pdConfig);
+      pd = PdClient.open(env, channels, pdConfig.withClusterId(clusterId));
       opened.push("PD client", pd::close);
       teardown = opened.transfer();
     }
@@ -43,6 +50,13 @@ final class ClusterConnections implements AutoCloseable {
 
   PdClient pd() {
     return pd;
+  }
+
+  /// The id of the cluster that PD serves now, whichever it is.
+  long askClusterId() {
+    try (var client = PdClient.open(env, channels, pdConfig)) {
+      return PdClient.await(client.clusterId());
+    }
   }
 
   @Override

@@ -136,6 +136,28 @@ final class DataDir implements MarkedDirectory, AutoCloseable {
     };
   }
 
+  /// The cluster and the store that a directory is marked for; both 0 for a new one.
+  record Owner(long cluster, long store) {}
+
+  Owner owner() {
+    try {
+      var lines = marker.read();
+      return new Owner(
+          Long.parseUnsignedLong(lines.getOrDefault("cluster", "0")),
+          Long.parseUnsignedLong(lines.getOrDefault("store", "0")));
+    } catch (NumberFormatException e) {
+      throw new CairnException(
+          ErrorCode.FILE_CORRUPT, marker.path() + " has an invalid cluster or store id", e);
+    } catch (IOException e) {
+      throw diskFailure(path, e);
+    }
+  }
+
+  /// Whether the data is in API V2.
+  boolean hasKeyspaces() throws IOException {
+    return RawFormat.V2.toString().equals(marker.read().get(RAW));
+  }
+
   /// Rejects a directory that belongs to another cluster.
   void checkCluster(long cluster) {
     try {
@@ -198,7 +220,7 @@ final class DataDir implements MarkedDirectory, AutoCloseable {
     markedLevel = level;
   }
 
-  private static CairnException diskFailure(Path path, IOException e) {
+  static CairnException diskFailure(Path path, IOException e) {
     return new CairnException(
         ErrorCode.DISK_FAILED, "data directory " + path + ": " + e.getMessage(), e);
   }

@@ -184,7 +184,7 @@ public final class StoreServer implements AutoCloseable {
     teardown.push("data directory", dataDir::close);
     var format = new StoreFormat(dataDir, formatLevel, env.loops(), this::fail);
     teardown.push("format marker", format::close);
-    var cluster = new ClusterConnections(context, eventLoops, proxy);
+    var cluster = new ClusterConnections(context, eventLoops, proxy, dataDir.owner().cluster());
     teardown.push("cluster connections", cluster::close);
     var access = openAccessControl(cluster);
 
@@ -208,6 +208,7 @@ public final class StoreServer implements AutoCloseable {
     status = statusPort;
 
     LOG.atInfo().addKeyValue("pd", config.pd().endpoints()).log("store is connecting to PD");
+    RecoveryComponent.awaitPd(context, dataDir, cluster);
     long clusterId = PdClient.await(cluster.pd().clusterId());
     dataDir.checkCluster(clusterId);
     return new ClusterHandles(
@@ -288,6 +289,7 @@ public final class StoreServer implements AutoCloseable {
         new LogBackupComponent(context, store, txn, pd, logBackupService, deletionGuard);
     teardown.push("log backup", logBackup::close);
 
+    watchForPdRecovery(handles, storage, txn, store, placement);
     registerMetrics(store, storage, txn, quota);
     if (context.config().storage().rawFormat() == RawFormat.V2) {
       StoreRegistration.splitAtKeyspaces(pd);
@@ -296,6 +298,19 @@ public final class StoreServer implements AutoCloseable {
     markRunning(
         new Running(store, storage.probe(), grpc, logBackup, handles.statusAddress),
         handles.clusterId);
+  }
+
+  private void watchForPdRecovery(
+      ClusterHandles handles,
+      StorageComponent storage,
+      TransactionComponent txn,
+      Store store,
+      StorePdClient placement) {
+    var dependencies =
+        new RecoveryComponent.Dependencies(
+            handles.dataDir, handles.cluster, storage, txn, store, placement, handles.pdContact);
+    teardown.push(
+        "PD recovery", new RecoveryComponent(context, unwatched.loops(), dependencies)::close);
   }
 
   private void registerMetrics(

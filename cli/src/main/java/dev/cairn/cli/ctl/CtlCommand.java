@@ -33,6 +33,7 @@ import picocli.CommandLine.Option;
       HealthCtl.class,
       ClusterCtl.class,
       FormatLevelCtl.class,
+      MetadataCtl.class,
       HotCtl.class,
       ConfigCtl.class,
       TopCtl.class,

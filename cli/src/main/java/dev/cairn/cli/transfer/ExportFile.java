@@ -10,15 +10,16 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
 /// Writes a file that gets its name only once it is complete and on disk.
-final class ExportFile {
+public final class ExportFile {
   /// Produces the content.
-  interface Content {
+  public interface Content {
     void writeTo(OutputStream out) throws IOException;
   }
 
   private ExportFile() {}
 
-  static void write(Path file, boolean overwrite, Content content) throws IOException {
+  /// Only its owner can read the file. An existing one is replaced only with `overwrite`.
+  public static void write(Path file, boolean overwrite, Content content) throws IOException {
     boolean exists = Files.exists(file);
     if (exists && !Files.isRegularFile(file)) {
       // A pipe or a device must not be replaced.

@@ -39,6 +39,13 @@ public final class MaxTsLimit {
         });
   }
 
+  /// PD's last known time plus the time elapsed since, or 0 if PD has never answered.
+  public long estimate() {
+    var sample = latest.get();
+    long elapsed = (clock.monotonicNanos() - sample.receivedNanos()) / NANOS_PER_MILLI;
+    return sample.timestamp() == 0 ? 0 : sample.timestamp() + Timestamps.ofMillis(elapsed);
+  }
+
   /// Whether `timestamp` is within the limit. PD's time can jump, so refuse only after a
   /// [#refresh].
   public boolean allows(long timestamp) {

@@ -148,7 +148,8 @@ public final class MetapbCodec {
     return Key.of(bytes.toByteArray());
   }
 
-  static byte[] encode(StoreMeta store) {
+  /// Serializes a store for PD metadata.
+  public static byte[] encode(StoreMeta store) {
     return toProto(store).toByteArray();
   }
 
@@ -157,7 +158,8 @@ public final class MetapbCodec {
     return toProto(region).toByteArray();
   }
 
-  static StoreMeta decodeStore(Key metaKey, byte[] value) {
+  /// Parses a store from PD metadata. The key is only used in the error message.
+  public static StoreMeta decodeStore(Key metaKey, byte[] value) {
     try {
       return fromProto(kvproto.metapb.Store.parseFrom(value));
     } catch (InvalidProtocolBufferException e) {

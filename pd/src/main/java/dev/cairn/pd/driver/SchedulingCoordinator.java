@@ -72,6 +72,7 @@ public final class SchedulingCoordinator {
   private Map<Long, FlowRates> hotRates = Map.of();
   private final MergeChecker mergeChecker;
   private final CheckerPauses pauses;
+  private final SchedulingHold hold;
   private final RegionScatterer scatterer;
   private final SchedulerController schedulers;
   private final StoreHealthTracker health = new StoreHealthTracker();
@@ -114,6 +115,7 @@ public final class SchedulingCoordinator {
         new MergeChecker(view, placement, ids, clock, () -> MergeLimits.of(settings.schedule()));
     this.damagedPeers = new DamagedPeerChecker(view);
     this.pauses = new CheckerPauses(clock);
+    this.hold = new SchedulingHold(meta);
     this.scatterer = new RegionScatterer(view, cluster::maxReplicas, ids, clock);
     this.schedulers = new SchedulerController(meta, clock);
     this.hotCache = new HotRegionCache(clock);
@@ -176,6 +178,11 @@ public final class SchedulingCoordinator {
     return pauses;
   }
 
+  /// The hold that follows a recovery of PD.
+  public SchedulingHold hold() {
+    return hold;
+  }
+
   /// The enabled schedulers.
   public SchedulerController schedulers() {
     return schedulers;
@@ -187,6 +194,9 @@ public final class SchedulingCoordinator {
   }
 
   private int scheduleLimit(Operator.Kind kind) {
+    if (hold.forbids(kind)) {
+      return 0;
+    }
     var limits = settings.schedule();
     return switch (kind) {
       case REPLICA -> limits.replicaScheduleLimit();

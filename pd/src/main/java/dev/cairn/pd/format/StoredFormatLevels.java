@@ -1,8 +1,10 @@
 package dev.cairn.pd.format;
 
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.format.ClusterFormat;
 import dev.cairn.base.format.FormatGate;
 import dev.cairn.base.format.FormatLevel;
+import dev.cairn.pd.meta.MetaBatch;
 import dev.cairn.pd.meta.MetaNumberCodec;
 import dev.cairn.pd.meta.MetaView;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,14 @@ public record StoredFormatLevels(MetaView meta) implements FormatGate {
   /// The level at which an administrator holds the cluster, or null.
   public @Nullable FormatLevel hold() {
     return meta.get(HOLD) == null ? null : read(HOLD);
+  }
+
+  /// Adds recovered levels to `batch`. A null `hold` leaves the hold as it is.
+  public static void put(MetaBatch batch, ClusterFormat levels, @Nullable FormatLevel hold) {
+    batch.put(REQUIRED, levels.required().number()).put(ACTIVE, levels.active().number());
+    if (hold != null) {
+      batch.put(HOLD, hold.number());
+    }
   }
 
   private FormatLevel read(Key key) {

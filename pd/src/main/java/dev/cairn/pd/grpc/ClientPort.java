@@ -153,6 +153,11 @@ public final class ClientPort implements AutoCloseable {
     });
   }
 
+  /// Serves what a follower serves, and the HTTP routes that `http` registers.
+  public void serveDiscoveryAnd(Consumer<ServerBuilder> http) {
+    port.replaceServices(http.andThen(follower::addTo));
+  }
+
   public void serveAsFollower() {
     port.replaceServices(follower::addTo);
   }

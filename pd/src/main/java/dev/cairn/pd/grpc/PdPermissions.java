@@ -2,6 +2,7 @@ package dev.cairn.pd.grpc;
 
 import dev.cairn.net.access.Permission;
 import dev.cairn.net.access.PermissionTable;
+import dev.cairn.net.recovery.RecoveryApi;
 
 /// What each route of PD requires. Unlisted routes require ADMIN.
 final class PdPermissions {
@@ -60,6 +61,9 @@ final class PdPermissions {
           .with(Permission.CLIENT, "etcdserverpb.", "KV/Range", "Cluster/MemberList")
           .with(Permission.CLIENT, "meta_storagepb.MetaStorage/", "Get")
           .with(Permission.INSPECT, "GET /", "pd/api/*")
+          // The metadata holds the credentials of the log backup task.
+          .with(Permission.ADMIN, "GET ", RecoveryApi.METADATA)
+          .with(Permission.MEMBER, "POST ", RecoveryApi.POLL)
           .with(Permission.INSPECT, PD, "GetAllGCSafePointV2", "GetAllKeyspacesGCStates")
           .with(Permission.INSPECT, "keyspacepb.Keyspace/", "GetAllKeyspaces")
           .with(Permission.INSPECT, "cairnpb.LogBackupTask/", "GetLogTaskStatus")

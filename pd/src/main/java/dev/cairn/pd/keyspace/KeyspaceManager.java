@@ -106,10 +106,7 @@ public final class KeyspaceManager {
   /// @param name 1 to 20 letters, digits, `-` and `_`
   /// @param config arbitrary entries to store with it
   public synchronized KeyspaceMeta create(String name, Map<String, String> config) {
-    if (!NAME.matcher(name).matches()) {
-      throw new KeyspaceException(
-          Reason.ILLEGAL, "a keyspace name must be 1 to 20 letters, digits, - and _, not " + name);
-    }
+    checkName(name);
     if (find(name) != null) {
       throw new KeyspaceException(Reason.TAKEN, "keyspace already exists: " + name);
     }
@@ -118,6 +115,32 @@ public final class KeyspaceManager {
       throw new KeyspaceException(Reason.ILLEGAL, "all " + ID_MAX + " keyspace ids are in use");
     }
     return insert(id, name, config);
+  }
+
+  /// Throws [KeyspaceException] unless `name` is a valid name.
+  public static void checkName(String name) {
+    if (!NAME.matcher(name).matches()) {
+      throw new KeyspaceException(
+          Reason.ILLEGAL, "a keyspace name must be 1 to 20 letters, digits, - and _, not " + name);
+    }
+  }
+
+  /// The name of a keyspace whose record was lost.
+  public static String placeholderName(int id) {
+    return "recovered-" + id;
+  }
+
+  /// Recreates a keyspace that the stores know, unless it exists. It gets `name` if that is free
+  /// and it has no real name yet.
+  public synchronized KeyspaceMeta recover(int id, @Nullable String name, boolean keyspaceLevelGc) {
+    var keyspace = byId.get(id);
+    if (keyspace == null) {
+      var config = keyspaceLevelGc ? Map.of(GC_TYPE, KEYSPACE_LEVEL) : Map.<String, String>of();
+      keyspace = insert(id, placeholderName(id), config);
+    }
+    return name != null && find(name) == null && keyspace.getName().equals(placeholderName(id))
+        ? save(keyspace.toBuilder().setName(name).build())
+        : keyspace;
   }
 
   /// Changes a keyspace's state. Does nothing if it already has that state.

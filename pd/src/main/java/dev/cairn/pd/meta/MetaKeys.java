@@ -44,6 +44,9 @@ import java.util.HexFormat;
 /// rescue/store/<id>       number   when a store was declared failed, Unix ms
 /// rescue/region/<id>      text     the recovery action for a Region that lost its quorum
 /// rescue/new/<id>         metapb.Region   an empty Region that recovery creates on a store
+/// recovery/replaced-id    number   the cluster id that PD had before `pd-recover`
+/// recovery/held           number   since when replica scheduling waits for the operator, Unix ms
+/// recovery/...                     see recovery.RecoveryRecords
 /// ```
 ///
 /// An `<id>` is 16 hex digits, so that keys sort by id; `<n>` is 8.
@@ -121,6 +124,12 @@ public final class MetaKeys {
 
   /// The empty Regions that it creates.
   public static final KeyRange NEW_REGIONS = prefixRange("rescue/new");
+
+  /// The provisional cluster id of the empty PD that was recovered.
+  public static final Key REPLACED_CLUSTER_ID = Key.of("recovery/replaced-id");
+
+  /// Present from a recovery of PD until the operator lets it move replicas again.
+  public static final Key SCHEDULING_HELD = Key.of("recovery/held");
 
   private MetaKeys() {}
 

@@ -107,10 +107,11 @@ final class GcBarrierStore {
   }
 
   private static byte[] encode(Stored stored) {
-    return ByteBuffer.allocate(2 * Long.BYTES)
-        .putLong(stored.timestamp())
-        .putLong(stored.expiryMillis())
-        .array();
+    return encode(stored.timestamp(), stored.expiryMillis());
+  }
+
+  static byte[] encode(long timestamp, long expiryMillis) {
+    return ByteBuffer.allocate(2 * Long.BYTES).putLong(timestamp).putLong(expiryMillis).array();
   }
 
   private Stored decode(String id, Key metaKey, byte[] value) {

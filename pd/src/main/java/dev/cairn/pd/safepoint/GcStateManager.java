@@ -154,6 +154,13 @@ public final class GcStateManager {
         .withoutGlobalPrefix();
   }
 
+  /// Adds to `batch` a global barrier without a TTL, for the next manager to load.
+  public static void putGlobalBarrier(MetaBatch batch, String id, long timestamp) {
+    batch.put(
+        MetaKeys.CLUSTER_GC.barrier(GcBarrier.GLOBAL_PREFIX + id),
+        GcBarrierStore.encode(timestamp, GcBarrier.FOREVER));
+  }
+
   /// Removes a global barrier and returns it, or null if there is none.
   public synchronized @Nullable GcBarrier deleteGlobalBarrier(String id) {
     var removed = cluster().deleteBarrier(GcBarrier.GLOBAL_PREFIX + id);

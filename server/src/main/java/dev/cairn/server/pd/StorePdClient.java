@@ -350,6 +350,11 @@ public final class StorePdClient implements PdGateway {
         pd.bootstrap(self.toBuilder().setId(store).build(), RegionCodec.toProto(first)));
   }
 
+  /// The record that the store registers with.
+  public Store describe(long store) {
+    return self.toBuilder().setId(store).build();
+  }
+
   @Override
   public void putStore(long store) {
     var described =

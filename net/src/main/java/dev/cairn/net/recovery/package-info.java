@@ -1,0 +1,6 @@
+/// The JSON messages with which `cairn pd-recover`, PD and the stores rebuild lost PD metadata. See
+/// docs/design/pd-recovery.md.
+@NullMarked
+package dev.cairn.net.recovery;
+
+import org.jspecify.annotations.NullMarked;
