@@ -205,6 +205,21 @@ final class RolesIT {
         .contains(DENIED);
   }
 
+  @Test
+  void onlyAnAdminSavesMetadataOrRecoversPdAndOnlyAMemberReportsForAStore()
+      throws IOException, InterruptedException {
+    var file = cluster.file("pd.meta");
+    assertThat(cluster.cairn("one", "ctl", "metadata", "save", file)).contains(DENIED, "admin");
+    assertThat(cluster.cairn("admin", "ctl", "metadata", "save", file)).startsWith("0 ");
+    assertThat(cluster.cairn("one", "pd-recover")).contains(DENIED, "admin");
+    assertThat(cluster.cairn("admin", "pd-recover")).contains("already serves");
+    var pd = cluster.follower().clientAddress();
+    var poll = "POST /pd/api/v1/recovery/poll";
+    var body = "{\"cluster\": 1, \"store\": 1}";
+    assertThat(cluster.http("admin", pd, poll, body).body()).contains(DENIED, "member role");
+    assertThat(cluster.http("member", pd, poll, body).body()).contains("SERVING");
+  }
+
   private static RawPutRequest put(int keyspace, String name) {
     var key = key('r', keyspace, name);
     return RawPutRequest.newBuilder()

@@ -1,0 +1,87 @@
+package dev.cairn.it.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.it.cluster.CairnProcess;
+import dev.cairn.it.cluster.ClusterExtension;
+import dev.cairn.it.cluster.OfficialClient;
+import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.load.OfficialBank;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import kvproto.pdpb.AllocIDRequest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// PD's disk is lost under a bank load of the unmodified official client.
+final class LostPdIT {
+  @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(3);
+
+  private final RealCluster cluster = CLUSTER.cluster();
+
+  @Test
+  void theClusterContinuesWithoutGivenIds() {
+    cluster.splitAndScatter(List.of("g", "n"));
+    try (var client = OfficialClient.connectTransactional(cluster.pd().address());
+        var bank = new OfficialBank(client, List.of("a", "g", "n", "t"))) {
+      bank.start();
+      bank.awaitProgress();
+      long snapshot = client.timestamp();
+      var balances = bank.balances(snapshot);
+      var header = cluster.pdView().header();
+      var oldIds = regionAndPeerIds();
+      long lastId = allocateId();
+      bank.awaitProgress();
+      long lastTimestamp = client.timestamp();
+
+      cluster.pd().process().kill();
+      cluster.pd().wipe();
+      var restarted = cluster.stores().getFirst().process();
+      restarted.kill();
+      cluster.pd().process().start();
+      restarted.start();
+      assertThat(recover())
+          .contains("running at", "starting at", "PD serves cluster " + header.getClusterId());
+
+      assertThat(allocateId()).isGreaterThan(lastId);
+      cluster.awaitServing(cluster.stores().getFirst(), RealCluster.DEADLINE);
+      bank.awaitProgress();
+      assertThat(client.timestamp()).isGreaterThan(lastTimestamp);
+      assertThat(bank.balances(snapshot)).isEqualTo(balances);
+      cluster.splitAndScatter(List.of("c", "t"));
+      var newIds = regionAndPeerIds();
+      newIds.removeAll(oldIds);
+      assertThat(newIds).hasSizeGreaterThanOrEqualTo(8).allMatch(id -> id > lastId);
+      bank.awaitProgress();
+      bank.check();
+    }
+  }
+
+  private String recover() {
+    var line = List.of("pd-recover", "--endpoints", "http://" + cluster.pd().address());
+    try (var tool = new CairnProcess("pd-recover", cluster.home().resolve("recover.log"), line)) {
+      tool.start();
+      assertThat(tool.awaitExit(RealCluster.DEADLINE.multipliedBy(2))).as(tool.output()).isZero();
+      return tool.output();
+    }
+  }
+
+  private long allocateId() {
+    var pd = cluster.pdView();
+    return RealCluster.awaiting("PD allocates an id")
+        .until(
+            () -> pd.stub().allocID(AllocIDRequest.newBuilder().setHeader(pd.header()).build()),
+            response -> response.getId() != 0)
+        .getId();
+  }
+
+  private Set<Long> regionAndPeerIds() {
+    var ids = new TreeSet<Long>();
+    for (var found : cluster.pdView().regions()) {
+      ids.add(found.getRegion().getId());
+      found.getRegion().getPeersList().forEach(peer -> ids.add(peer.getId()));
+    }
+    return ids;
+  }
+}
