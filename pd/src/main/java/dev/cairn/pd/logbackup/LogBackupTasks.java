@@ -7,6 +7,7 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.pd.meta.MetaBatch;
 import dev.cairn.pd.meta.MetaKeys;
 import dev.cairn.pd.meta.MetaStore;
+import dev.cairn.pd.meta.MetaView;
 import dev.cairn.pd.safepoint.GcBarrier;
 import dev.cairn.pd.safepoint.GcStateManager;
 import java.util.Optional;
@@ -212,6 +213,22 @@ public final class LogBackupTasks {
   private void save(LogTaskInfo task, TaskProgress progress) {
     meta.apply(new MetaBatch().put(MetaKeys.LOG_BACKUP_TASK, task.toByteArray()));
     current = new Current(task, progress);
+  }
+
+  /// Adds to `batch` the failure of a stored task whose checkpoint is before the recovered
+  /// `safePoint`, and returns whether there is one. The record is outdated then, and the task may
+  /// have been stopped since, which would leave a gap in its log.
+  public static boolean failIfPassed(MetaView meta, long safePoint, MetaBatch batch) {
+    byte[] stored = meta.get(MetaKeys.LOG_BACKUP_TASK);
+    var task = stored == null ? null : decode(stored);
+    if (task == null || task.getCheckpoint() >= safePoint) {
+      return false;
+    }
+    var error = gcPassedCheckpoint("PD was recovered from older metadata");
+    var failed = task.toBuilder().setPaused(true).setError(error).build();
+    batch.put(MetaKeys.LOG_BACKUP_TASK, failed.toByteArray());
+    batch.delete(GcStateManager.globalBarrierKey(BARRIER));
+    return true;
   }
 
   private static LogTaskInfo decode(byte[] stored) {

@@ -208,7 +208,8 @@ public final class ClusterRecovery {
     var obstacles = obstacles(known);
     if (obstacles.isEmpty()) {
       var rebuild = new MetadataRebuild(meta, clock, known.evidence(), known.file());
-      var findings = rebuild.run(known.cluster(), maxReplicas);
+      var findings =
+          rebuild.run(known.cluster(), collector.describeOthers(known.cluster()), maxReplicas);
       findings.forEach(line -> log.atInfo().addKeyValue("finding", line).log("PD recovered"));
       endCollecting();
     }

@@ -13,6 +13,7 @@ import dev.cairn.pd.cluster.MetapbCodec;
 import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.pd.format.StoredFormatLevels;
 import dev.cairn.pd.keyspace.KeyspaceManager;
+import dev.cairn.pd.logbackup.LogBackupTasks;
 import dev.cairn.pd.meta.MetaBatch;
 import dev.cairn.pd.meta.MetaKeys;
 import dev.cairn.pd.meta.MetaNumberCodec;
@@ -63,16 +64,19 @@ final class MetadataRebuild {
     this.fromOldMember = evidence.request().fromOldMember();
   }
 
-  /// Returns what was found and done. `maxReplicas` is PD's startup setting.
-  List<String> run(long cluster, int maxReplicas) {
+  /// Returns what was found and done. `ignored` describes the stores of other clusters, and
+  /// `maxReplicas` is PD's startup setting.
+  List<String> run(long cluster, List<String> ignored, int maxReplicas) {
     findings.add("recovered cluster %d at %s".formatted(cluster, time(clock.wallMillis())));
     evidence.reports().forEach(report -> findings.add(report.describe()));
+    findings.addAll(ignored);
     if (!fromOldMember) {
       replaceWithFile();
     }
     writeRegions();
     raiseAllocators();
     writeStores();
+    warnOfSilentStores();
     restoreKeyspaces();
     raiseFormatLevel();
     raiseSafePoints();
@@ -179,6 +183,19 @@ final class MetadataRebuild {
     }
   }
 
+  private void warnOfSilentStores() {
+    var expected = new TreeSet<>(evidence.goneStores());
+    evidence.reports().forEach(report -> expected.add(report.survey().store()));
+    for (var entry : meta.range(MetaKeys.STORES, Integer.MAX_VALUE)) {
+      var store = MetapbCodec.decodeStore(entry.key(), entry.value());
+      if (store.state() != StoreMeta.State.TOMBSTONE && !expected.contains(store.id())) {
+        findings.add(
+            "warning: store %d at %s has not reported; if it was removed, run `cairn ctl store delete %d`"
+                .formatted(store.id(), store.address(), store.id()));
+      }
+    }
+  }
+
   private void restoreKeyspaces() {
     var keyspaces = new KeyspaceManager(meta, clock);
     var names = evidence.request().keyspaceNames();
@@ -235,6 +252,11 @@ final class MetadataRebuild {
     var found = evidence.safePoints();
     long clusterWide = raise(MetaKeys.CLUSTER_GC, found.clusterWide());
     findings.add("GC safe point: " + StoreReport.describe(clusterWide));
+    if (LogBackupTasks.failIfPassed(meta, found.max(), commit)) {
+      findings.add(
+          "warning: GC has passed the saved checkpoint of the log backup task, which is now paused;"
+              + " stop it, start a new one and take a full backup");
+    }
     new TreeMap<>(found.keyspaces())
         .forEach((id, point) -> {
           var keys = MetaKeys.keyspaceGc(id);

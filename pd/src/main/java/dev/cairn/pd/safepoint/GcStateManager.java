@@ -1,5 +1,6 @@
 package dev.cairn.pd.safepoint;
 
+import dev.cairn.base.bytes.Key;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
@@ -156,9 +157,12 @@ public final class GcStateManager {
 
   /// Adds to `batch` a global barrier without a TTL, for the next manager to load.
   public static void putGlobalBarrier(MetaBatch batch, String id, long timestamp) {
-    batch.put(
-        MetaKeys.CLUSTER_GC.barrier(GcBarrier.GLOBAL_PREFIX + id),
-        GcBarrierStore.encode(timestamp, GcBarrier.FOREVER));
+    batch.put(globalBarrierKey(id), GcBarrierStore.encode(timestamp, GcBarrier.FOREVER));
+  }
+
+  /// The metadata key of a global barrier.
+  public static Key globalBarrierKey(String id) {
+    return MetaKeys.CLUSTER_GC.barrier(GcBarrier.GLOBAL_PREFIX + id);
   }
 
   /// Removes a global barrier and returns it, or null if there is none.

@@ -17,14 +17,17 @@ import dev.cairn.net.recovery.RecoveryStatus;
 import dev.cairn.net.recovery.RecoveryStatus.Phase;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.format.StoredFormatLevels;
+import dev.cairn.pd.logbackup.LogBackupTasks;
 import dev.cairn.pd.meta.MetaBatch;
 import dev.cairn.pd.meta.MetaKeys;
 import dev.cairn.pd.operator.Operator;
+import dev.cairn.pd.safepoint.GcBarrier;
 import dev.cairn.pd.safepoint.GcScope;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import kvproto.cairnpb.LogTaskInfo;
 import org.junit.jupiter.api.Test;
 
 final class ClusterRecoveryTest {
@@ -161,6 +164,8 @@ final class ClusterRecoveryTest {
     assertWaits(pd.start(request(false, 5, Set.of())), "not to 5");
     assertServes(pd.start(request(false, CLUSTER, Set.of())));
     assertThat(pd.nextId()).isLessThan(HUGE_ID);
+    assertThat(pd.recovery.status().findings())
+        .contains("warning: ignored stores [1] of cluster 99");
   }
 
   @Test
@@ -316,6 +321,26 @@ final class ClusterRecoveryTest {
       assertThat(fresh.meta.get(Key.of("large/2"))).hasSize(BatchWriter.BATCH_BYTES);
     }
     assertThat(writes).isGreaterThan(10);
+  }
+
+  @Test
+  void aSavedLogBackupTaskContinuesOnlyIfGcHasNotPassedItsCheckpoint() {
+    var old = recovered(onlyStore());
+    var task = LogTaskInfo.newBuilder().setName("log").setStartTs(1).setCheckpoint(300).build();
+    old.meta.apply(new MetaBatch().put(MetaKeys.LOG_BACKUP_TASK, task.toByteArray()));
+    old.gc().setGlobalBarrier(LogBackupTasks.BARRIER, 300, GcBarrier.FOREVER);
+    for (long safePoint : new long[] {300, 301}) {
+      var fresh = new RecoveringPd();
+      var store = onlyStore();
+      store.safePoint = safePoint;
+      fresh.recovery.start(PLAIN, old.recovery.save());
+      assertServes(fresh.report(store));
+      var tasks = new LogBackupTasks(fresh.meta, fresh.clock, fresh.gc(), fresh::nextTimestamp);
+      assertThat(tasks.task().orElseThrow().getPaused()).isEqualTo(safePoint > 300);
+      if (safePoint > 300) {
+        assertThatThrownBy(() -> tasks.resume(1)).hasMessageContaining("GC has passed");
+      }
+    }
   }
 
   @Test
