@@ -1,5 +1,6 @@
 package dev.cairn.it.recovery;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.it.cluster.CairnProcess;
@@ -10,6 +11,7 @@ import dev.cairn.it.load.OfficialBank;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import kvproto.pdpb.AllocIDRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -22,9 +24,9 @@ final class LostPdIT {
 
   @Test
   void theClusterContinuesWithoutGivenIds() {
-    cluster.splitAndScatter(List.of("g", "n"));
     try (var client = OfficialClient.connectTransactional(cluster.pd().address());
         var bank = new OfficialBank(client, List.of("a", "g", "n", "t"))) {
+      split(client, "g", "n");
       bank.start();
       bank.awaitProgress();
       long snapshot = client.timestamp();
@@ -49,13 +51,20 @@ final class LostPdIT {
       bank.awaitProgress();
       assertThat(client.timestamp()).isGreaterThan(lastTimestamp);
       assertThat(bank.balances(snapshot)).isEqualTo(balances);
-      cluster.splitAndScatter(List.of("c", "t"));
+      split(client, "c", "t");
       var newIds = regionAndPeerIds();
       newIds.removeAll(oldIds);
       assertThat(newIds).hasSizeGreaterThanOrEqualTo(8).allMatch(id -> id > lastId);
       bank.awaitProgress();
       bank.check();
     }
+  }
+
+  private void split(OfficialClient client, String... keys) {
+    client
+        .session()
+        .splitRegionAndScatter(Stream.of(keys).map(key -> key.getBytes(UTF_8)).toList());
+    cluster.awaitReplicated();
   }
 
   private String recover() {
