@@ -93,7 +93,7 @@ public final class MetadataFile implements MetaView {
 
   /// The content of the file. Throws [CairnException] if it would be too large to restore.
   public byte[] encode() {
-    long size = HEADER_BYTES + Integer.BYTES;
+    long size = (long) HEADER_BYTES + Integer.BYTES;
     for (var entry : entries.entrySet()) {
       size += 2L * Integer.BYTES + entry.getKey().length() + entry.getValue().length;
     }
