@@ -97,7 +97,7 @@ record FuzzRun(int exitCode, String output, List<String> findings) {
         "-D" + JazzerEntryPoint.TARGET_PROPERTY + "=" + target,
         "-D" + JazzerEntryPoint.CLASS_PATH_PROPERTY + "=" + System.getProperty("java.class.path"),
         "-Djdk.attach.allowAttachSelf=true",
-        // The process ends without deleting the native libraries that it unpacks.
+        // A killed process leaves behind the native libraries that it unpacked.
         "-Djava.io.tmpdir=" + directory,
         "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider",
         "--limit-modules=java.instrument,java.logging,jdk.attach,jdk.management,jdk.unsupported",
