@@ -18,7 +18,6 @@ import dev.cairn.store.command.ApplyWrites;
 import dev.cairn.store.command.LogEntryCodec;
 import dev.cairn.store.command.WriteCodec;
 import dev.cairn.store.region.DataReads;
-import dev.cairn.store.region.StoreSafePoints;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
@@ -90,12 +89,11 @@ final class DataScan {
     }
   }
 
-  /// Reads every lock and write record, and one key of each keyspace.
-  void scanEngine(Reads engine) {
-    addSafePoints(StoreSafePoints.read(engine));
+  /// Reads every lock and write record of `range`, and one key of each keyspace.
+  void scanEngine(Reads engine, KeyRange range) {
     var data = new DataReads(engine);
     for (var family : List.of(ColumnFamily.LOCK, ColumnFamily.WRITE)) {
-      try (var cursor = data.cursor(family, KeyRange.ALL)) {
+      try (var cursor = data.cursor(family, range)) {
         for (boolean more = cursor.seekToFirst(); more; more = cursor.next()) {
           addKeyspace(cursor.key());
           addRecord(family, cursor.key(), cursor::value);
@@ -103,7 +101,7 @@ final class DataScan {
       }
     }
     if (hasKeyspaces) {
-      try (var cursor = data.cursor(ColumnFamily.DEFAULT, KeyRange.ALL)) {
+      try (var cursor = data.cursor(ColumnFamily.DEFAULT, range)) {
         boolean more = cursor.seekToFirst();
         while (more) {
           byte[] key = cursor.key();

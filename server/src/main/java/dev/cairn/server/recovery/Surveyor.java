@@ -1,9 +1,11 @@
 package dev.cairn.server.recovery;
 
 import com.google.protobuf.Message;
+import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.format.FormatLevel;
+import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.Reads;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.engine.replicated.Epoch;
@@ -14,8 +16,10 @@ import dev.cairn.store.region.ApplyState;
 import dev.cairn.store.region.LocalPeerState;
 import dev.cairn.store.region.LocalStateStorage;
 import dev.cairn.store.region.RegionCodec;
+import dev.cairn.store.region.StoreSafePoints;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import kvproto.metapb.Store;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +52,7 @@ public record Surveyor(Reads engine, RaftLog log, boolean hasKeyspaces, FormatLe
     var scan = new DataScan(hasKeyspaces, isCancelled);
     var regions = new ArrayList<String>();
     var formerRegions = new ArrayList<String>();
+    var ranges = new ArrayList<KeyRange>();
     long highestId = ident.store();
     for (var state : LocalStateStorage.allPeers(engine)) {
       var region = state.region();
@@ -58,13 +63,13 @@ public record Surveyor(Reads engine, RaftLog log, boolean hasKeyspaces, FormatLe
         }
       } else if (!isUnusedFirstRegion(state)) {
         regions.add(encode(RegionCodec.toProto(region)));
-        scan.addRange(region.range());
+        ranges.add(region.range());
         scan.addTimestamp(region.flashback());
         // The log comes first: what is applied meanwhile is then found in the engine.
         scan.scanLog(log, region.id(), LocalStateStorage.applied(engine, region.id()).index());
       }
     }
-    scan.scanEngine(engine);
+    int unreadable = scanEngine(scan, ranges);
     if (memory != null) {
       scan.addTimestamp(memory.timestamp());
       scan.addSafePoints(memory.safePoints());
@@ -72,7 +77,7 @@ public record Surveyor(Reads engine, RaftLog log, boolean hasKeyspaces, FormatLe
     return new StoreSurvey(
         ident.cluster(),
         ident.store(),
-        source,
+        unreadable == 0 ? source : source + ", " + unreadable + " Regions in corrupt files",
         memory == null ? "" : encode(memory.registration()),
         highestId,
         scan.highestTimestamp(),
@@ -82,6 +87,22 @@ public record Surveyor(Reads engine, RaftLog log, boolean hasKeyspaces, FormatLe
         level.number(),
         regions,
         formerRegions);
+  }
+
+  /// Returns how many ranges are in corrupt files. Their repair needs PD, so they must not hold up
+  /// its recovery; the other replicas report for them.
+  private int scanEngine(DataScan scan, List<KeyRange> ranges) {
+    int unreadable = 0;
+    for (var range : ranges) {
+      scan.addRange(range);
+      try {
+        scan.scanEngine(engine, range);
+      } catch (CorruptDataException _) {
+        unreadable++;
+      }
+    }
+    scan.addSafePoints(StoreSafePoints.read(engine));
+    return unreadable;
   }
 
   /// A store that lost the race to bootstrap the cluster may still have the Region it prepared.

@@ -8,6 +8,9 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.CorruptDataException;
+import dev.cairn.engine.Cursor;
+import dev.cairn.engine.ForwardingEngine;
 import dev.cairn.engine.WriteBatch;
 import dev.cairn.engine.raftlog.LogEntry;
 import dev.cairn.engine.raftlog.segment.SegmentRaftLog;
@@ -146,6 +149,27 @@ final class SurveyorTest {
     putPeer(LocalPeerState.Phase.NORMAL, region(10, new KeyRange(key("x\0\0\7"), key("x\0\0\10"))));
     putPeer(LocalPeerState.Phase.NORMAL, region(20, new KeyRange(key("x\0\0\10"), Key.EMPTY)));
     assertThat(survey().keyspaces()).containsExactlyInAnyOrder(1, 2, 4, 5, 6, 7);
+  }
+
+  @Test
+  void aRegionInACorruptFileIsReportedAndTheOthersAreScanned() {
+    putPeer(LocalPeerState.Phase.NORMAL, region(2, new KeyRange(Key.EMPTY, key("m"))));
+    putPeer(LocalPeerState.Phase.NORMAL, region(10, new KeyRange(key("m"), Key.EMPTY)));
+    put(ColumnFamily.WRITE, StoredKeys.version(key("n"), 10), COMMIT);
+    var damaged =
+        new ForwardingEngine(engine) {
+          @Override
+          public Cursor cursor(ColumnFamily family, KeyRange range) {
+            if (range.contains(Key.of(DataKeys.encode(key("a").bytes())))) {
+              throw new CorruptDataException("7.sst", "bad block", new IOException());
+            }
+            return super.cursor(family, range);
+          }
+        };
+    var survey = new Surveyor(damaged, log, true, FormatLevel.LEVEL_2).survey("test");
+    assertThat(survey.source()).isEqualTo("test, 1 Regions in corrupt files");
+    assertThat(survey.regions()).hasSize(2);
+    assertThat(survey.highestTimestamp()).isEqualTo(10);
   }
 
   @Test
