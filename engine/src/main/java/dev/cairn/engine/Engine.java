@@ -61,6 +61,14 @@ public interface Engine extends AutoCloseable, Reads {
   /// Flushes first; may take minutes.
   default void reclaim() {}
 
+  /// Prepares a compaction of the range. The default suits an engine without tombstones.
+  default Compaction compaction(ColumnFamily family, KeyRange range, Compaction.Options options) {
+    return () -> {
+      flush();
+      return true;
+    };
+  }
+
   /// Roughly how many bytes the range takes on disk and in memory.
   long approximateSize(ColumnFamily family, KeyRange range);
 

@@ -81,6 +81,11 @@ public abstract class ForwardingEngine implements Engine {
   }
 
   @Override
+  public Compaction compaction(ColumnFamily family, KeyRange range, Compaction.Options options) {
+    return delegate.compaction(family, range, options);
+  }
+
+  @Override
   public long approximateSize(ColumnFamily family, KeyRange range) {
     return delegate.approximateSize(family, range);
   }

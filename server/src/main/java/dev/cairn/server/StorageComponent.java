@@ -5,6 +5,7 @@ import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.engine.raftlog.segment.SegmentRaftLog;
 import dev.cairn.engine.rocks.DataFiles;
 import dev.cairn.engine.rocks.RepairableEngine;
+import dev.cairn.engine.rocks.SlowScanCompactor;
 import dev.cairn.server.config.ComponentConfigs;
 import dev.cairn.server.corruption.CorruptFileRepair;
 import dev.cairn.store.lifecycle.StoredData;
@@ -38,6 +39,9 @@ final class StorageComponent implements AutoCloseable {
       var rocks = repairable.engine();
       opened.push("engine flush", () -> flushUnlessFailed(rocks, hasFailed));
       dataFiles = repairable.files();
+      var loop = context.env().loops().open("slow-scan-compactor", context.onFatal());
+      var compactor = SlowScanCompactor.start(rocks, context.env().clock(), loop);
+      opened.push("slow scan compactor", compactor::close);
       probe = new EngineProbe(rocks);
       opened.push("engine probe", probe::close);
       var log =

@@ -1,20 +1,31 @@
 package dev.cairn.engine.rocks;
 
+import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.error.Invariant;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.PutListeners;
 import dev.cairn.engine.WriteBatch;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
 import org.rocksdb.RocksDBException;
 
 /// A native RocksDB write batch. One JNI call per change is cheaper than encoding the batch in
 /// Java. Not thread-safe.
+///
+/// Range deletions are held back and joined, because overlapping ones are expensive (see
+/// [RangeDeletionBudget]). Only a later put into such a range depends on the order.
 final class RocksBatch implements WriteBatch {
   private final ColumnFamilyHandles families;
   private final RocksErrorMapper failures;
   private final PutListeners.Told putListeners;
   private final org.rocksdb.WriteBatch batch = new org.rocksdb.WriteBatch();
+  private final Map<ColumnFamily, DeferredRanges> deferred = new EnumMap<>(ColumnFamily.class);
+  private final List<RangeDeletionBudget.Deletion> rangeDeletions = new ArrayList<>();
+  private long deferredBytes;
   private int count;
 
   RocksBatch(ColumnFamilyHandles families, RocksErrorMapper failures, PutListeners puts) {
@@ -27,6 +38,11 @@ final class RocksBatch implements WriteBatch {
   public void put(ColumnFamily family, byte[] key, byte[] value) {
     checkKey(key);
     putListeners.tell(family, key);
+    var ranges = deferred.get(family);
+    var around = ranges == null ? null : ranges.removeAround(Key.of(key));
+    if (around != null) {
+      addRangeDeletion(family, around);
+    }
     try {
       batch.put(families.of(family), key, value);
     } catch (RocksDBException e) {
@@ -51,12 +67,19 @@ final class RocksBatch implements WriteBatch {
     if (RangeBounds.isEmpty(range)) {
       return;
     }
+    var bounded = new KeyRange(range.start(), Key.of(RangeBounds.endOf(range)));
+    deferred.computeIfAbsent(family, _ -> new DeferredRanges()).add(bounded);
+    deferredBytes += (long) range.start().length() + range.end().length();
+    count++;
+  }
+
+  private void addRangeDeletion(ColumnFamily family, KeyRange range) {
     try {
-      batch.deleteRange(families.of(family), range.start().bytes(), RangeBounds.endOf(range));
+      batch.deleteRange(families.of(family), range.start().bytes(), range.end().bytes());
     } catch (RocksDBException e) {
       throw failures.of("add a range deletion to a batch", e);
     }
-    count++;
+    rangeDeletions.add(new RangeDeletionBudget.Deletion(family, range));
   }
 
   @Override
@@ -66,12 +89,15 @@ final class RocksBatch implements WriteBatch {
 
   @Override
   public long sizeBytes() {
-    return batch.getDataSize();
+    return batch.getDataSize() + deferredBytes;
   }
 
   @Override
   public void clear() {
     batch.clear();
+    deferred.clear();
+    deferredBytes = 0;
+    rangeDeletions.clear();
     count = 0;
     putListeners.over();
   }
@@ -83,7 +109,18 @@ final class RocksBatch implements WriteBatch {
   }
 
   org.rocksdb.WriteBatch toRocks() {
+    if (!deferred.isEmpty()) {
+      deferred.forEach(
+          (family, ranges) -> ranges.all().forEach(range -> addRangeDeletion(family, range)));
+      deferred.clear();
+      deferredBytes = 0;
+    }
     return batch;
+  }
+
+  /// The range deletions in the result of [#toRocks].
+  List<RangeDeletionBudget.Deletion> rangeDeletions() {
+    return rangeDeletions;
   }
 
   boolean belongsTo(ColumnFamilyHandles others) {

@@ -24,6 +24,7 @@ final class RocksCursor implements Cursor {
   private final @Nullable Slice upper;
   private final RocksReader reader;
   private final AtomicInteger openCursors;
+  private final ScanMeter meter;
   private boolean valid;
   private boolean closed;
 
@@ -32,7 +33,9 @@ final class RocksCursor implements Cursor {
       ReadOptions options,
       @Nullable Slice lower,
       @Nullable Slice upper,
-      RocksReader reader) {
+      RocksReader reader,
+      ScanMeter meter) {
+    this.meter = meter;
     this.iterator = iterator;
     this.options = options;
     this.lower = lower;
@@ -48,7 +51,8 @@ final class RocksCursor implements Cursor {
       ColumnFamilyHandle family,
       ReadOptions options,
       KeyRange range,
-      RocksReader reader) {
+      RocksReader reader,
+      ScanMeter meter) {
     Slice lower = range.start().isEmpty() ? null : new Slice(range.start().bytes());
     Slice upper = range.end().isEmpty() ? null : new Slice(range.end().bytes());
     if (lower != null) {
@@ -57,45 +61,55 @@ final class RocksCursor implements Cursor {
     if (upper != null) {
       options.setIterateUpperBound(upper);
     }
-    return new RocksCursor(db.newIterator(family, options), options, lower, upper, reader);
+    return new RocksCursor(db.newIterator(family, options), options, lower, upper, reader, meter);
   }
 
   @Override
   public boolean seekToFirst() {
+    meter.atStart();
+    meter.beforeMove();
     iterator.seekToFirst();
-    return updateValidity();
+    return updateValidity(ScanMeter.Move.SEEK);
   }
 
   @Override
   public boolean seekToLast() {
+    meter.atEnd();
+    meter.beforeMove();
     iterator.seekToLast();
-    return updateValidity();
+    return updateValidity(ScanMeter.Move.SEEK_BACK);
   }
 
   @Override
   public boolean seek(byte[] key) {
+    meter.at(key);
+    meter.beforeMove();
     iterator.seek(key);
-    return updateValidity();
+    return updateValidity(ScanMeter.Move.SEEK);
   }
 
   @Override
   public boolean seekForPrevious(byte[] key) {
+    meter.at(key);
+    meter.beforeMove();
     iterator.seekForPrev(key);
-    return updateValidity();
+    return updateValidity(ScanMeter.Move.SEEK_BACK);
   }
 
   @Override
   public boolean next() {
     checkValid();
+    meter.beforeMove();
     iterator.next();
-    return updateValidity();
+    return updateValidity(ScanMeter.Move.NEXT);
   }
 
   @Override
   public boolean previous() {
     checkValid();
+    meter.beforeMove();
     iterator.prev();
-    return updateValidity();
+    return updateValidity(ScanMeter.Move.PREVIOUS);
   }
 
   @Override
@@ -106,7 +120,9 @@ final class RocksCursor implements Cursor {
   @Override
   public byte[] key() {
     checkValid();
-    return iterator.key();
+    byte[] key = iterator.key();
+    meter.at(key);
+    return key;
   }
 
   @Override
@@ -137,11 +153,13 @@ final class RocksCursor implements Cursor {
       upper.close();
     }
     openCursors.decrementAndGet();
+    meter.finish();
   }
 
   /// Only the status distinguishes the end of the range from a corrupt block.
-  private boolean updateValidity() {
+  private boolean updateValidity(ScanMeter.Move move) {
     valid = iterator.isValid();
+    meter.afterMove(move, iterator, valid);
     if (!valid) {
       try {
         iterator.status();

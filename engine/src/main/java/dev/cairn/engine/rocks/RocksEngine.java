@@ -3,6 +3,7 @@ package dev.cairn.engine.rocks;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.error.Invariant;
 import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.Compaction;
 import dev.cairn.engine.Cursor;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.PutListener;
@@ -60,6 +61,8 @@ public final class RocksEngine implements Engine {
   private final ReadOptions durableOptions;
   private final AtomicInteger openCursors = new AtomicInteger();
   private final PutListeners puts = new PutListeners();
+  private final RangeDeletionBudget rangeDeletions = new RangeDeletionBudget();
+  private final SlowScans slowScans = new SlowScans();
   private final RocksReader reader;
   private final RocksReader cachedReader;
   private volatile boolean closed;
@@ -86,9 +89,11 @@ public final class RocksEngine implements Engine {
     if (!options.walled()) {
       durableOptions.setReadTier(ReadTier.PERSISTED_TIER);
     }
-    this.reader = new RocksReader(db, families, errors, openCursors, null, ReadTier.READ_ALL_TIER);
+    this.reader =
+        new RocksReader(db, families, errors, openCursors, slowScans, null, ReadTier.READ_ALL_TIER);
     this.cachedReader =
-        new RocksReader(db, families, errors, openCursors, null, ReadTier.BLOCK_CACHE_TIER);
+        new RocksReader(
+            db, families, errors, openCursors, slowScans, null, ReadTier.BLOCK_CACHE_TIER);
   }
 
   /// Opens the engine in `directory` and creates it if there is none; the parent directory must
@@ -182,7 +187,7 @@ public final class RocksEngine implements Engine {
     org.rocksdb.Snapshot now = db.getSnapshot();
     openCursors.incrementAndGet();
     return new RocksSnapshot(
-        new RocksReader(db, families, errors, openCursors, now, ReadTier.READ_ALL_TIER),
+        new RocksReader(db, families, errors, openCursors, slowScans, now, ReadTier.READ_ALL_TIER),
         () -> {
           db.releaseSnapshot(now);
           openCursors.decrementAndGet();
@@ -204,8 +209,14 @@ public final class RocksEngine implements Engine {
     if (batch.count() == 0) {
       return;
     }
+    var changes = (RocksBatch) batch;
     try {
-      db.write(writeOptions, ((RocksBatch) batch).toRocks());
+      db.write(writeOptions, changes.toRocks());
+      if (!changes.rangeDeletions().isEmpty() && rangeDeletions.spend(changes.rangeDeletions())) {
+        try (var start = new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
+          db.flush(start, families.all());
+        }
+      }
     } catch (RocksDBException e) {
       throw errors.ofWrite("write a batch", e);
     }
@@ -224,6 +235,7 @@ public final class RocksEngine implements Engine {
   @Override
   public void flush() {
     checkWritable();
+    rangeDeletions.reset();
     try (var wait = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
       db.flush(wait, families.all());
     } catch (RocksDBException e) {
@@ -263,6 +275,16 @@ public final class RocksEngine implements Engine {
     } catch (RocksDBException e) {
       throw errors.ofWrite("compact deleted data", e);
     }
+  }
+
+  @Override
+  public Compaction compaction(ColumnFamily family, KeyRange range, Compaction.Options how) {
+    checkOpen();
+    return new RocksCompaction(db, families.of(family), range, how, errors, this::flush);
+  }
+
+  SlowScans slowScans() {
+    return slowScans;
   }
 
   @Override
@@ -377,7 +399,9 @@ public final class RocksEngine implements Engine {
   @Override
   public SortedMap<String, Long> statistics() {
     checkOpen();
-    return RocksStatistics.of(db, families, cache, errors);
+    var statistics = RocksStatistics.of(db, families, cache, errors);
+    statistics.put("wasted_scan_comparisons", slowScans.wasted());
+    return statistics;
   }
 
   @Override

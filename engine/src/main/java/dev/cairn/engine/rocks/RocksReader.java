@@ -22,6 +22,7 @@ final class RocksReader implements Reads, AutoCloseable {
   private final RocksErrorMapper failures;
   private final AtomicInteger openCursors;
   private final @Nullable Snapshot snapshot;
+  private final SlowScans slowScans;
   private final ReadTier tier;
   private final ReadOptions options;
 
@@ -30,12 +31,14 @@ final class RocksReader implements Reads, AutoCloseable {
       ColumnFamilyHandles families,
       RocksErrorMapper failures,
       AtomicInteger openCursors,
+      SlowScans slowScans,
       @Nullable Snapshot snapshot,
       ReadTier tier) {
     this.db = db;
     this.families = families;
     this.failures = failures;
     this.openCursors = openCursors;
+    this.slowScans = slowScans;
     this.snapshot = snapshot;
     this.tier = tier;
     this.options = newReadOptions();
@@ -61,7 +64,8 @@ final class RocksReader implements Reads, AutoCloseable {
 
   @Override
   public Cursor cursor(ColumnFamily family, KeyRange range) {
-    return RocksCursor.open(db, families.of(family), newReadOptions(), range, this);
+    var meter = new ScanMeter(db, family, range, slowScans);
+    return RocksCursor.open(db, families.of(family), newReadOptions(), range, this, meter);
   }
 
   RuntimeException failure(String action, RocksDBException cause) {

@@ -34,6 +34,12 @@ final class RocksStatistics {
             "estimated_keys." + family.familyName(),
             db.getLongProperty(families.of(family), "rocksdb.estimate-num-keys"));
         statistics.put(
+            "sst_bytes." + family.familyName(),
+            db.getLongProperty(families.of(family), "rocksdb.live-sst-files-size"));
+        statistics.put(
+            "memtable_entries." + family.familyName(),
+            db.getLongProperty(families.of(family), "rocksdb.num-entries-active-mem-table"));
+        statistics.put(
             "level0_files." + family.familyName(),
             Long.parseLong(db.getProperty(families.of(family), "rocksdb.num-files-at-level0")));
       }

@@ -11,6 +11,7 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.Compaction;
 import dev.cairn.engine.Cursor;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.Snapshot;
@@ -154,6 +155,34 @@ public abstract class EngineContract extends EngineDurabilityContract {
     assertThat(keys(engine, DEFAULT, KeyRange.ALL)).containsExactly("a", "c", "d");
     write(batch -> batch.deleteRange(DEFAULT, range("", "c")));
     assertThat(keys(engine, DEFAULT, KeyRange.ALL)).containsExactly("c", "d");
+  }
+
+  @Test
+  void rangeDeletionsAndPutsOfOneBatchApplyInOrder() {
+    putAll(DEFAULT, "a", "b", "c", "d", "e", "f", "g");
+    write(batch -> {
+      batch.deleteRange(DEFAULT, range("a", "c"));
+      batch.put(DEFAULT, bytes("d"), NO_BYTES);
+      batch.deleteRange(DEFAULT, range("b", "e"));
+      batch.put(DEFAULT, bytes("b"), NO_BYTES);
+      batch.put(DEFAULT, bytes("c"), NO_BYTES);
+      batch.deleteRange(DEFAULT, range("c", "d"));
+      batch.deleteRange(DEFAULT, range("f", "g"));
+    });
+    assertThat(keys(engine, DEFAULT, KeyRange.ALL)).containsExactly("b", "e", "g");
+  }
+
+  @Test
+  void aCompactionMakesWritesDurableAndChangesNoRead() {
+    putAll(DEFAULT, "a", "b", "c");
+    try (var before = engine.snapshot()) {
+      write(batch -> batch.deleteRange(DEFAULT, range("a", "c")));
+      assertThat(engine.compaction(DEFAULT, KeyRange.ALL, Compaction.Options.DEFAULT).run())
+          .isTrue();
+      assertThat(keys(before, DEFAULT, KeyRange.ALL)).containsExactly("a", "b", "c");
+    }
+    assertThat(keys(engine, DEFAULT, KeyRange.ALL)).containsExactly("c");
+    assertThat(getDurable(DEFAULT, "c")).isNotNull();
   }
 
   @Test

@@ -31,6 +31,9 @@ final class EngineModel {
   private static final byte[] ALPHABET = {0, 1, 'a', 'b', (byte) 0x80, (byte) 0xff};
   private static final int SNAPSHOTS_MAX = 4;
 
+  /// More could make an engine flush by itself, which the model cannot predict.
+  private static final int UNFLUSHED_RANGE_DELETIONS_MAX = 100;
+
   private final Random random;
   private final Path directory;
   private final UnaryOperator<Engine> crash;
@@ -40,6 +43,7 @@ final class EngineModel {
   private Map<ColumnFamily, NavigableMap<Key, Key>> durable = empty();
   private final List<OpenSnapshot> snapshots = new ArrayList<>();
   private int files;
+  private int rangeDeletions;
 
   private Engine engine;
 
@@ -76,6 +80,10 @@ final class EngineModel {
   }
 
   private void step() {
+    if (rangeDeletions >= UNFLUSHED_RANGE_DELETIONS_MAX) {
+      rangeDeletions = 0;
+      flushOrIngest();
+    }
     switch (random.nextInt(64)) {
       case 0 -> flushOrIngest();
       case 1, 2 -> maybeRestartOrCrash();
@@ -109,6 +117,7 @@ final class EngineModel {
       case 0 -> {
         KeyRange range = randomRange();
         batch.deleteRange(family, range);
+        rangeDeletions++;
         subMap(model, range).clear();
       }
       case 1, 2, 3 -> {

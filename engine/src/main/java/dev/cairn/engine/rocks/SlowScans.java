@@ -1,0 +1,67 @@
+package dev.cairn.engine.rocks;
+
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.engine.ColumnFamily;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The ranges in which cursors have wasted the most work on deleted data. Thread-safe.
+final class SlowScans {
+  private static final int RANGES_MAX = 64;
+  private static final Comparator<Range> BY_WASTE = Comparator.comparingLong(Range::wasted);
+
+  /// A range that has an end, with the key comparisons wasted in it.
+  record Range(ColumnFamily family, KeyRange keys, long wasted) {
+    boolean overlaps(Range other) {
+      return family == other.family && keys.overlaps(other.keys);
+    }
+
+    Range join(Range other) {
+      var start = Collections.min(List.of(keys.start(), other.keys.start()));
+      var end = Collections.max(List.of(keys.end(), other.keys.end()));
+      return new Range(family, new KeyRange(start, end), wasted + other.wasted);
+    }
+  }
+
+  private final List<Range> ranges = new ArrayList<>();
+  private long wasted;
+  private volatile Runnable listener = () -> {};
+
+  /// Calls `listener` on the reader's thread after each report. It must not block.
+  void onReport(Runnable listener) {
+    this.listener = listener;
+  }
+
+  void add(Range report) {
+    record(report);
+    listener.run();
+  }
+
+  private synchronized void record(Range report) {
+    wasted += report.wasted();
+    var joined = ranges.stream().filter(report::overlaps).reduce(report, Range::join);
+    ranges.removeIf(report::overlaps);
+    if (ranges.size() == RANGES_MAX) {
+      ranges.remove(Collections.min(ranges, BY_WASTE));
+    }
+    ranges.add(joined);
+  }
+
+  /// The range with the most waste, or null if there is none.
+  synchronized @Nullable Range worst() {
+    return ranges.isEmpty() ? null : Collections.max(ranges, BY_WASTE);
+  }
+
+  /// Drops the reports that a compaction of `range` may have outdated.
+  synchronized void forget(Range range) {
+    ranges.removeIf(range::overlaps);
+  }
+
+  /// All comparisons reported since the engine was opened.
+  synchronized long wasted() {
+    return wasted;
+  }
+}
