@@ -22,8 +22,10 @@ import org.jspecify.annotations.Nullable;
 final class RawBatchScan implements RequestHandler<RawBatchScanRequest, RawBatchScanResponse> {
   private final ReadExecutor readExecutor;
   private final RawRules rules;
+  private final ExpiredPairRemover remover;
 
-  RawBatchScan(ReadExecutor readExecutor, RawRules rules) {
+  RawBatchScan(ReadExecutor readExecutor, RawRules rules, ExpiredPairRemover remover) {
+    this.remover = remover;
     this.readExecutor = readExecutor;
     this.rules = rules;
   }
@@ -66,7 +68,7 @@ final class RawBatchScan implements RequestHandler<RawBatchScanRequest, RawBatch
     readExecutor.read(
         request.getContext(),
         request.getSerializedSize(),
-        new BatchScanTask(request, family, scans, rules),
+        new BatchScanTask(request, family, scans, rules, remover),
         callback);
   }
 
@@ -93,7 +95,11 @@ final class RawBatchScan implements RequestHandler<RawBatchScanRequest, RawBatch
   }
 
   private record BatchScanTask(
-      RawBatchScanRequest request, ColumnFamily family, List<RawRangeScan> scans, RawRules rules)
+      RawBatchScanRequest request,
+      ColumnFamily family,
+      List<RawRangeScan> scans,
+      RawRules rules,
+      ExpiredPairRemover remover)
       implements ReadExecutor.ReadTask<RawBatchScanResponse> {
     @Override
     public RawBatchScanResponse read(RegionView view, MemoryPermit permit) {
@@ -113,6 +119,7 @@ final class RawBatchScan implements RequestHandler<RawBatchScanRequest, RawBatch
           sink.nextRange();
           scan.run(view, snapshot, family, sink);
         }
+        remover.remove(request.getContext(), family, sink.expired());
         var refusal = sink.regionError(view.region().id());
         return refusal != null
             ? regionErrorResponse(ErrorMapper.regionError(refusal))

@@ -46,6 +46,7 @@ public record RawHandlers(
   public static RawHandlers create(ReadExecutor readExecutor, RawRules rules) {
     var kv = readExecutor.kv();
     var writer = new RawWriteExecutor(kv, readExecutor.quota(), rules);
+    var remover = new ExpiredPairRemover(writer);
     return new RawHandlers(
         new RawGet(readExecutor, rules),
         new RawBatchGet(readExecutor, rules),
@@ -54,8 +55,8 @@ public record RawHandlers(
         new RawDelete(writer),
         new RawBatchDelete(writer),
         new RawDeleteRange(writer),
-        new RawScan(readExecutor, rules),
-        new RawBatchScan(readExecutor, rules),
+        new RawScan(readExecutor, rules, remover),
+        new RawBatchScan(readExecutor, rules, remover),
         new RawChecksum(readExecutor, rules),
         new RawCompareAndSwap(writer),
         new RawGetKeyTtl(readExecutor, rules));

@@ -28,6 +28,7 @@ final class RawPairCollector implements RawRangeScan.Sink {
   private final MemoryPermit permit;
   private final boolean keyOnly;
   private final List<KvPair> pairs = new ArrayList<>();
+  private final ExpiredPairRemover.Skipped expired;
   private int remaining;
   private long bytes;
   private @Nullable RegionError quotaError;
@@ -36,6 +37,7 @@ final class RawPairCollector implements RawRangeScan.Sink {
     this.permit = permit;
     this.rules = rules;
     this.nowSeconds = rules.nowSeconds();
+    this.expired = new ExpiredPairRemover.Skipped(nowSeconds);
     this.limit = limit;
     this.keyOnly = keyOnly;
     this.remaining = limit;
@@ -54,6 +56,8 @@ final class RawPairCollector implements RawRangeScan.Sink {
       byte[] stored = cursor.value();
       if (rules.format().isLive(stored, nowSeconds)) {
         add(rules.clientKey(cursor.key()), keyOnly ? EMPTY : rules.format().value(stored));
+      } else if (!expired.isFull()) {
+        expired.add(cursor.key());
       }
     }
     return remaining > 0 && !isTooLarge() && quotaError == null;
@@ -86,6 +90,10 @@ final class RawPairCollector implements RawRangeScan.Sink {
     return quotaError == null && isTooLarge()
         ? new RegionError.AnswerTooLarge(region, rules.responseBytesMax())
         : quotaError;
+  }
+
+  ExpiredPairRemover.Skipped expired() {
+    return expired;
   }
 
   List<KvPair> pairs() {

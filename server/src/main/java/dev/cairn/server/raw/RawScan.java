@@ -17,8 +17,10 @@ import kvproto.kvrpcpb.RawScanResponse;
 final class RawScan implements RequestHandler<RawScanRequest, RawScanResponse> {
   private final ReadExecutor readExecutor;
   private final RawRules rules;
+  private final ExpiredPairRemover remover;
 
-  RawScan(ReadExecutor readExecutor, RawRules rules) {
+  RawScan(ReadExecutor readExecutor, RawRules rules, ExpiredPairRemover remover) {
+    this.remover = remover;
     this.readExecutor = readExecutor;
     this.rules = rules;
   }
@@ -50,11 +52,12 @@ final class RawScan implements RequestHandler<RawScanRequest, RawScanResponse> {
     readExecutor.read(
         request.getContext(),
         request.getSerializedSize(),
-        new ScanTask(request, family, rules),
+        new ScanTask(request, family, rules, remover),
         callback);
   }
 
-  private record ScanTask(RawScanRequest request, ColumnFamily family, RawRules rules)
+  private record ScanTask(
+      RawScanRequest request, ColumnFamily family, RawRules rules, ExpiredPairRemover remover)
       implements ReadExecutor.ReadTask<RawScanResponse> {
     @Override
     public RawScanResponse read(RegionView view, MemoryPermit permit) {
@@ -70,6 +73,7 @@ final class RawScan implements RequestHandler<RawScanRequest, RawScanResponse> {
         }
         var sink = new RawPairCollector(rules, request.getLimit(), request.getKeyOnly(), permit);
         scan.run(view, snapshot, family, sink);
+        remover.remove(request.getContext(), family, sink.expired());
         var refusal = sink.regionError(view.region().id());
         return refusal != null
             ? regionErrorResponse(ErrorMapper.regionError(refusal))

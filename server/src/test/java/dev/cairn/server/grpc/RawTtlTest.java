@@ -85,6 +85,27 @@ final class RawTtlTest {
   }
 
   @Test
+  void aScanThatSkipsManyExpiredPairsDeletesThoseThatAreStillExpired() {
+    for (int i = 100; i < 400; i++) {
+      put("c" + i, "for a while", 10);
+    }
+    put("d", "for ever", 0);
+    store.clock.advanceSeconds(10);
+    store.kv.holdWrites(true);
+    assertThat(scan(false, 1, false)).hasSize(1);
+    assertThat(scan(false, 1, false)).hasSize(1);
+    assertThat(store.kv.heldCount()).isEqualTo(1);
+    store.kv.holdWrites(false);
+    put("c200", "again", 10);
+    assertThat(store.kv.releaseOne()).isTrue();
+    assertThat(store.kv.stored(Key.of("c100"))).isNull();
+    assertThat(store.kv.stored(Key.of("c399"))).isNull();
+    assertThat(scan(false, 10, true))
+        .extracting(KvPair::getKey)
+        .containsExactly(bytes("c200"), bytes("d"));
+  }
+
+  @Test
   void aPairIsVisibleUntilItExpires() {
     put("c", "for a while", 10);
     put("d", "for ever", 0);

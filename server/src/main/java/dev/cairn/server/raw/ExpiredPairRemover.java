@@ -1,0 +1,58 @@
+package dev.cairn.server.raw;
+
+import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.replicated.WriteCommand;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import kvproto.kvrpcpb.Context;
+
+/// Deletes the expired pairs that slowed a scan down, so that later scans need not wait for the TTL
+/// checker's next round. As there, the expiry is checked again on apply. Thread-safe.
+///
+/// At most one such write is in flight. A refused one is not repeated; the next scan tries again.
+final class ExpiredPairRemover {
+  private static final int KEYS_MIN = 256;
+  private static final int KEYS_MAX = 4_096;
+  private static final int BYTES_MAX = 256 << 10;
+
+  private final RawWriteExecutor writer;
+  private final AtomicBoolean writing = new AtomicBoolean();
+
+  ExpiredPairRemover(RawWriteExecutor writer) {
+    this.writer = writer;
+  }
+
+  /// Starts deleting the skipped pairs if there are enough of them. Never blocks.
+  void remove(Context context, ColumnFamily family, Skipped skipped) {
+    if ((skipped.keys.size() >= KEYS_MIN || skipped.isFull())
+        && writing.compareAndSet(false, true)) {
+      writer.submit(
+          context.toBuilder().setReplicaRead(false).build(),
+          new WriteCommand.DeleteExpired(
+              family, skipped.keys, writer.rules().format(), skipped.nowSeconds),
+          skipped.bytes,
+          _ -> writing.set(false));
+    }
+  }
+
+  /// The first keys that one scan found expired. Not thread-safe.
+  static final class Skipped {
+    private final List<byte[]> keys = new ArrayList<>();
+    private final long nowSeconds;
+    private int bytes;
+
+    Skipped(long nowSeconds) {
+      this.nowSeconds = nowSeconds;
+    }
+
+    boolean isFull() {
+      return keys.size() >= KEYS_MAX || bytes >= BYTES_MAX;
+    }
+
+    void add(byte[] storedKey) {
+      keys.add(storedKey);
+      bytes += storedKey.length;
+    }
+  }
+}
