@@ -4,6 +4,7 @@ import dev.cairn.backup.full.FullBackupWorker;
 import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.env.QueueLoad;
+import dev.cairn.engine.Engine;
 import dev.cairn.engine.replicated.DiskUsage;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.RegionView;
@@ -15,6 +16,7 @@ import dev.cairn.net.tls.Tls;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.config.ComponentConfigs;
 import dev.cairn.server.grpc.BackupService;
+import dev.cairn.server.grpc.CompactHandler;
 import dev.cairn.server.grpc.DeadlockService;
 import dev.cairn.server.grpc.DebugService;
 import dev.cairn.server.grpc.ExtraServices;
@@ -70,6 +72,7 @@ final class GrpcComponent implements AutoCloseable {
       InFlightRequests inFlight,
       LongSupplier safeTimestamp,
       ReplicatedKv kv,
+      Engine engine,
       ExtraServices extraServices) {}
 
   GrpcComponent(
@@ -93,12 +96,17 @@ final class GrpcComponent implements AutoCloseable {
                   context.onFatal());
       opened.push("read pool", readPool::close);
       var tikv = tikvService(context, dependencies, readPool, openTracing(context, opened));
+      var compactions =
+          new CompactHandler(
+              dependencies.engine(), env.loops().pool("compact", 1, 1, context.onFatal()));
+      opened.push("manual compaction", compactions::close);
       var debug =
           new DebugService(
               context.gate()::store,
               dependencies.clusterId(),
               config.storage().rawFormat(),
               readPool,
+              compactions,
               context.onRequestFailure());
       var deadlock = new DeadlockService(txn.detector(), txn.transactions()::lockWaits);
       var importer = openImportService(context, readPool, dependencies.quota(), opened);

@@ -266,6 +266,7 @@ public final class StoreServer implements AutoCloseable {
                 inFlight,
                 this::safeTimestamp,
                 deletionGuard,
+                storage.engine(),
                 ExtraServices.NONE.with(logBackupService).with(restore)));
     teardown.push("gRPC", grpc::close);
 

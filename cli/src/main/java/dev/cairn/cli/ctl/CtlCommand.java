@@ -40,6 +40,7 @@ import picocli.CommandLine.Option;
       LogCtl.class,
       KeyspaceCtl.class,
       GcCtl.class,
+      CompactCtl.class,
       RuleCtl.class,
       SchedulerCtl.class,
       OperatorCtl.class,
@@ -54,7 +55,7 @@ public final class CtlCommand extends CommandGroup {
       names = "--host",
       paramLabel = "HOST:PORT",
       description =
-          "For transfer-region-leader: address of the store that must be the current leader.")
+          "For transfer-region-leader: address of the store that must be the current leader. For compact: address of the store.")
   private String host = "";
 
   CtlCommand() {}

@@ -8,7 +8,6 @@ import dev.cairn.cli.raw.KeyText;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.net.placement.PdClient;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -48,9 +47,6 @@ import picocli.CommandLine.Spec;
 final class SplitCtl implements Callable<Integer> {
   private static final int BATCH_KEYS = 128;
   private static final int RETRIES = 8;
-  private static final int KEYSPACE_MAX = (1 << 24) - 1;
-  private static final int RAW_MODE = 'r';
-  private static final int TXN_MODE = 'x';
   private static final int PARTS_MAX = 1_000_000;
 
   private final Console console;
@@ -209,16 +205,6 @@ final class SplitCtl implements Callable<Integer> {
   }
 
   private ByteString toStoredKey(ByteString key) {
-    if (keyspace == null) {
-      return txn ? ByteString.copyFrom(MemComparable.encode(key.toByteArray())) : key;
-    }
-    if (keyspace < 0 || keyspace > KEYSPACE_MAX) {
-      throw new ParameterException(
-          spec.commandLine(), "--keyspace must be between 0 and %,d".formatted(KEYSPACE_MAX));
-    }
-    int mode = txn ? TXN_MODE : RAW_MODE;
-    byte[] prefix = ByteBuffer.allocate(Integer.BYTES).putInt(mode << 24 | keyspace).array();
-    return ByteString.copyFrom(
-        MemComparable.encode(ByteString.copyFrom(prefix).concat(key).toByteArray()));
+    return StoredKeyFormat.of(spec.commandLine(), txn, keyspace).encode(key);
   }
 }

@@ -9,17 +9,22 @@ import dev.cairn.server.region.PeerProperties;
 import dev.cairn.store.Inspection;
 import dev.cairn.store.Store;
 import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import kvproto.debugpb.CompactRequest;
+import kvproto.debugpb.CompactResponse;
 import kvproto.debugpb.DebugGrpc;
 import kvproto.debugpb.GetAllRegionsInStoreRequest;
 import kvproto.debugpb.GetAllRegionsInStoreResponse;
 import kvproto.debugpb.GetClusterInfoRequest;
 import kvproto.debugpb.GetClusterInfoResponse;
+import kvproto.debugpb.GetMetricsRequest;
+import kvproto.debugpb.GetMetricsResponse;
 import kvproto.debugpb.GetRegionPropertiesRequest;
 import kvproto.debugpb.GetRegionPropertiesResponse;
 import kvproto.debugpb.GetStoreInfoRequest;
@@ -37,9 +42,9 @@ import kvproto.raft_serverpb.RaftLocalState;
 import kvproto.raft_serverpb.RaftTruncatedState;
 import org.jspecify.annotations.Nullable;
 
-/// Implements the part of `debugpb.Debug` that describes this store's peers and starts a
-/// consistency check, in which all peers of a Region compute a checksum at the same log index.
-/// Other methods return UNIMPLEMENTED.
+/// Implements the part of `debugpb.Debug` that describes this store's peers, compacts its engine
+/// and starts a consistency check, in which all peers of a Region compute a checksum at the same
+/// log index. Other methods return UNIMPLEMENTED.
 ///
 /// A call fails with UNAVAILABLE while the store is starting or busy, NOT_FOUND for a Region that
 /// is not on this store, and FAILED_PRECONDITION if it needs the Region's leader.
@@ -48,6 +53,7 @@ public final class DebugService extends DebugGrpc.DebugImplBase {
   private final long clusterId;
   private final APIVersion apiVersion;
   private final Loops.Pool pool;
+  private final CompactHandler compactions;
   private final Consumer<RuntimeException> onUnexpected;
 
   /// Creates the service. `store` supplies null until the store has started.
@@ -59,6 +65,7 @@ public final class DebugService extends DebugGrpc.DebugImplBase {
       long clusterId,
       RawFormat format,
       Loops.Pool pool,
+      CompactHandler compactions,
       Consumer<RuntimeException> onUnexpected) {
     this.store = store;
     this.clusterId = clusterId;
@@ -69,6 +76,7 @@ public final class DebugService extends DebugGrpc.DebugImplBase {
           case V2 -> APIVersion.V2;
         };
     this.pool = pool;
+    this.compactions = compactions;
     this.onUnexpected = onUnexpected;
   }
 
@@ -211,6 +219,26 @@ public final class DebugService extends DebugGrpc.DebugImplBase {
       case RegionError.NotLeader _, RegionError.NotInitialized _ -> Status.FAILED_PRECONDITION;
       default -> Status.UNAVAILABLE;
     };
+  }
+
+  @Override
+  public void compact(CompactRequest request, StreamObserver<CompactResponse> observer) {
+    compactions.handle(request, (ServerCallStreamObserver<CompactResponse>) observer);
+  }
+
+  /// Fills in only the store ID and `rocksdb_kv`, with one line of name and value per statistic.
+  @Override
+  public void getMetrics(GetMetricsRequest request, StreamObserver<GetMetricsResponse> observer) {
+    respond(
+        observer,
+        started -> {
+          var text = new StringBuilder();
+          compactions.statistics().forEach((name, value) -> text.append(name + " " + value + "\n"));
+          return GetMetricsResponse.newBuilder()
+              .setStoreId(started.id())
+              .setRocksdbKv(text.toString())
+              .build();
+        });
   }
 
   @Override
