@@ -17,7 +17,7 @@ final class RocksCompaction implements Compaction {
   private final KeyRange range;
   private final Options options;
   private final RocksErrorMapper errors;
-  private final Runnable flush;
+  private final Runnable prepare;
 
   // Guarded by this.
   private @Nullable CompactRangeOptions running;
@@ -29,13 +29,13 @@ final class RocksCompaction implements Compaction {
       KeyRange range,
       Options options,
       RocksErrorMapper errors,
-      Runnable flush) {
+      Runnable prepare) {
     this.db = db;
     this.family = family;
     this.range = range;
     this.options = options;
     this.errors = errors;
-    this.flush = flush;
+    this.prepare = prepare;
   }
 
   @Override
@@ -45,7 +45,7 @@ final class RocksCompaction implements Compaction {
         return false;
       }
       try {
-        flush.run();
+        prepare.run();
         db.compactRange(family, range.start().bytes(), RangeBounds.endOf(range), settings);
         return true;
       } finally {

@@ -1,6 +1,8 @@
 package dev.cairn.engine.rocks;
 
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.error.Invariant;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Compaction;
@@ -280,7 +282,18 @@ public final class RocksEngine implements Engine {
   @Override
   public Compaction compaction(ColumnFamily family, KeyRange range, Compaction.Options how) {
     checkOpen();
-    return new RocksCompaction(db, families.of(family), range, how, errors, this::flush);
+    return new RocksCompaction(
+        db, families.of(family), range, how, errors, () -> prepareCompaction(family));
+  }
+
+  /// A compaction that meets a corrupt file would make all later writes fail.
+  private void prepareCompaction(ColumnFamily family) {
+    flush();
+    if (!families.isCompactable(family)) {
+      throw new CairnException(
+          ErrorCode.FILE_CORRUPT,
+          "compactions of " + family.familyName() + " are paused because of a corrupt file");
+    }
   }
 
   SlowScans slowScans() {
