@@ -23,9 +23,6 @@ public record Decoder(
   /// For buffers of a fixed size, exceptions and the fixtures of a target.
   private static final long FIXED_BYTES = 1 << 20;
 
-  /// Loading classes allocates too, but only once.
-  private static final int ALLOCATION_ATTEMPTS = 3;
-
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
   /// A decoder of an uncompressed format.
@@ -36,18 +33,18 @@ public record Decoder(
   /// Decodes `input` and returns the named error, or null if there is none. Throws if the decoder
   /// breaks the rules.
   @Nullable RuntimeException check(byte[] input) {
-    long allocated = 0;
-    for (int i = 0; i < ALLOCATION_ATTEMPTS; i++) {
-      long before = THREADS.getCurrentThreadAllocatedBytes();
-      var error = namedError(input.clone());
-      allocated = THREADS.getCurrentThreadAllocatedBytes() - before;
-      if (allocated <= FIXED_BYTES
-          || allocated <= FIXED_BYTES + BYTES_PER_INPUT_BYTE * size.applyAsLong(input)) {
-        return error;
-      }
+    // Only the second pass is measured, because the first may load classes. There are always two,
+    // so that the coverage of an input does not depend on a measurement.
+    var _ = namedError(input.clone());
+    long before = THREADS.getCurrentThreadAllocatedBytes();
+    var error = namedError(input.clone());
+    long allocated = THREADS.getCurrentThreadAllocatedBytes() - before;
+    if (allocated > FIXED_BYTES
+        && allocated > FIXED_BYTES + BYTES_PER_INPUT_BYTE * size.applyAsLong(input)) {
+      throw new AssertionError(
+          "%s allocated %d bytes for an input of %d".formatted(name, allocated, input.length));
     }
-    throw new AssertionError(
-        "%s allocated %d bytes for an input of %d".formatted(name, allocated, input.length));
+    return error;
   }
 
   private @Nullable RuntimeException namedError(byte[] input) {

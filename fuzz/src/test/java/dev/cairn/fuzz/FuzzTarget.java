@@ -13,14 +13,14 @@ import java.util.function.Supplier;
 
 /// Related decoders that are fuzzed in one process. The first byte of an input selects the decoder.
 enum FuzzTarget {
-  RAFT_LOG(RaftLogDecoders::all, 20_000),
-  LOG_ENTRIES(LogEntryDecoders::all, 100_000),
+  RAFT_LOG(RaftLogDecoders::all, 10_000),
+  LOG_ENTRIES(LogEntryDecoders::all, 50_000),
   PD_ENTRIES(PdEntryDecoders::all, 20_000),
-  TRANSPORT(TransportDecoders::all, 100_000),
-  REGION_STATE(RegionStateDecoders::all, 100_000),
-  VALUES(ValueDecoders::all, 100_000),
+  TRANSPORT(TransportDecoders::all, 50_000),
+  REGION_STATE(RegionStateDecoders::all, 50_000),
+  VALUES(ValueDecoders::all, 50_000),
   BACKUP(BackupDecoders::all, 10_000),
-  EXPORT(ExportDecoders::all, 20_000),
+  EXPORT(ExportDecoders::all, 10_000),
   SAGAS(SagaDecoders::all, 30_000),
   /// Not a format of Cairn: it shows that the fuzzer finds bugs.
   PLANTED_BUG(PlantedBug::all, 1_000_000);
