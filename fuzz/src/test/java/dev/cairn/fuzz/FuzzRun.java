@@ -59,7 +59,7 @@ record FuzzRun(int exitCode, String output, List<String> findings) {
           "dev.cairn.engine.replicated.GcSafePoints",
           "dev.cairn.engine.memory.**");
 
-  /// The same seed and number of runs try the same inputs.
+  /// The same seed and number of runs try the same inputs, if the target is deterministic.
   static FuzzRun of(FuzzTarget target, long seed, int runs, Path directory)
       throws IOException, InterruptedException {
     var decoders = target.decoders();
