@@ -6,7 +6,7 @@ import dev.cairn.client.ApiVersion;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.embedded.internal.LocalServers;
 import dev.cairn.embedded.internal.ReadinessWaiter;
-import dev.cairn.engine.rocks.RocksEngine;
+import dev.cairn.engine.rocks.RocksLibrary;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.placement.PdClient;
 import java.io.IOException;
@@ -40,7 +40,7 @@ final class RunningCluster implements AutoCloseable {
       directory = keptDirectory == null ? createTemporaryDirectory() : keptDirectory;
       checkNoStoreIsLeftOut(directory, settings.stores());
       // In a new JVM, unpacking the native library overlaps with loading PD's classes.
-      SystemEnv.create().loops().spawn("load-engine", RocksEngine::load);
+      SystemEnv.create().loops().spawn("load-engine", RocksLibrary::preload);
       var servers = new LocalServers("cluster", settings.store().server().grpcConcurrency());
       closeActions.push(servers::close);
       pdAddress = servers.startPd(settings.pdConfig(directory.resolve("pd")), List.of());

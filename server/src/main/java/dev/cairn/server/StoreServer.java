@@ -11,7 +11,7 @@ import dev.cairn.base.format.ActiveFormatLevel;
 import dev.cairn.base.format.FormatGate;
 import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.replicated.RawFormat;
-import dev.cairn.engine.rocks.RocksEngine;
+import dev.cairn.engine.rocks.RocksLibrary;
 import dev.cairn.net.access.AccessControl;
 import dev.cairn.net.channel.Deadline;
 import dev.cairn.net.channel.EventLoops;
@@ -179,7 +179,7 @@ public final class StoreServer implements AutoCloseable {
     var env = context.env();
     var config = context.config();
     // Loading the native library takes about as long as reaching PD, so the two overlap.
-    env.loops().spawn("load-engine", RocksEngine::load);
+    env.loops().spawn("load-engine", RocksLibrary::preload);
     var dataDir = DataDir.open(env.disk(), config.storage().dataDir());
     teardown.push("data directory", dataDir::close);
     var format = new StoreFormat(dataDir, formatLevel, env.loops(), this::fail);

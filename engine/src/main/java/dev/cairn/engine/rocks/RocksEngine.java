@@ -69,11 +69,6 @@ public final class RocksEngine implements Engine {
   private final RocksReader cachedReader;
   private volatile boolean closed;
 
-  /// Loads the native library, which is slow. Other threads that need it wait for it.
-  public static void load() {
-    RocksDB.loadLibrary();
-  }
-
   private RocksEngine(
       OpenedDatabase opened, RocksOptions options, BlockCache cache, boolean ownsCache) {
     this.directory = opened.directory;

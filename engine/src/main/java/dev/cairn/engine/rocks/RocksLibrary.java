@@ -10,6 +10,15 @@ import org.rocksdb.util.Environment;
 public final class RocksLibrary {
   private RocksLibrary() {}
 
+  /// Loads the library, which is slow, ahead of its first use. Other threads that need it wait.
+  public static void preload() {
+    try {
+      RocksDB.loadLibrary();
+    } catch (IllegalStateException _) {
+      // The JVM is exiting, as after a failed start, and accepts no more temporary files.
+    }
+  }
+
   /// The library's file name on this platform.
   public static String fileName() {
     return Environment.getJniLibraryFileName("rocksdb");
