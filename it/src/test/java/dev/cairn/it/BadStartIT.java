@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.Member;
-import dev.cairn.it.cluster.Ports;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.net.port.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -231,7 +231,7 @@ final class BadStartIT {
   }
 
   private static String freeAddress() {
-    return "127.0.0.1:" + Ports.free();
+    return "127.0.0.1:" + FreePorts.next();
   }
 
   private static void awaitServing(CairnProcess store) {

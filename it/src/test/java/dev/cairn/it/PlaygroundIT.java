@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.cluster.OfficialClient;
-import dev.cairn.it.cluster.Ports;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.net.port.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ final class PlaygroundIT {
   @Test
   void itReportsReadyServesAndCleansUp() throws IOException {
     var temporary = Files.createDirectory(home.resolve("tmp"));
-    int pdPort = Ports.free();
+    int pdPort = FreePorts.next();
     try (var playground = playground(temporary, pdPort, List.of())) {
       playground.start();
       awaitReady(playground);
@@ -37,13 +37,13 @@ final class PlaygroundIT {
     try (var left = Files.list(temporary)) {
       assertThat(left).isEmpty();
     }
-    assertThat(Ports.isFree(pdPort)).isTrue();
+    assertThat(FreePorts.isFree(pdPort)).isTrue();
   }
 
   @Test
   void dataSurvivesARestartWithADataDirectory() {
     var data = home.resolve("data");
-    int pdPort = Ports.free();
+    int pdPort = FreePorts.next();
     try (var playground = playground(home, pdPort, List.of("--data-dir", data.toString()))) {
       playground.start();
       awaitReady(playground);
@@ -66,8 +66,8 @@ final class PlaygroundIT {
     var line = new ArrayList<String>();
     line.add("playground");
     line.addAll(List.of("--pd-port", Integer.toString(pdPort)));
-    line.addAll(List.of("--store-port", Integer.toString(Ports.freeRange(4))));
-    line.addAll(List.of("--status-port", Integer.toString(Ports.freeRange(4))));
+    line.addAll(List.of("--store-port", Integer.toString(FreePorts.nextRange(4))));
+    line.addAll(List.of("--status-port", Integer.toString(FreePorts.nextRange(4))));
     line.addAll(more);
     return new CairnProcess(
         "playground",

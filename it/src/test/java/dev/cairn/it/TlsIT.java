@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.Openssl;
-import dev.cairn.it.cluster.Ports;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.net.port.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ final class TlsIT {
 
   @TempDir private static Path home;
 
-  private static final String PD = HOST + Ports.free();
+  private static final String PD = HOST + FreePorts.next();
   private static final List<String> STORES = new ArrayList<>();
   private static final List<String> STATUS = new ArrayList<>();
   private static final List<CairnProcess> PROCESSES = new ArrayList<>();
@@ -43,8 +43,8 @@ final class TlsIT {
     var url = "https://" + PD;
     start("pd", "cacert-path", List.of("pd", "--client-urls", url));
     for (int i = 1; i <= 3; i++) {
-      STORES.add(HOST + Ports.free());
-      STATUS.add(HOST + Ports.free());
+      STORES.add(HOST + FreePorts.next());
+      STATUS.add(HOST + FreePorts.next());
       start(
           "store-" + i,
           "ca-path",

@@ -13,10 +13,10 @@ import dev.cairn.cli.terminal.Console;
 import dev.cairn.client.ApiVersion;
 import dev.cairn.client.CairnClient;
 import dev.cairn.it.cluster.Openssl;
-import dev.cairn.it.cluster.Ports;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.EventLoops;
+import dev.cairn.net.port.FreePorts;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.net.tls.TlsConfig;
 import dev.cairn.pd.PdConfig;
@@ -70,7 +70,7 @@ final class RolesCluster implements AutoCloseable {
       """;
 
   final StoreServer store;
-  final String peerAddress = "127.0.0.1:" + Ports.free();
+  final String peerAddress = "127.0.0.1:" + FreePorts.next();
 
   private final Path home;
   private final Env env = SystemEnv.create();
@@ -86,7 +86,7 @@ final class RolesCluster implements AutoCloseable {
       openssl.issue(name, name);
     }
     Files.writeString(home.resolve("roles.toml"), ROLES);
-    var peers = List.of("https://" + peerAddress, "https://127.0.0.1:" + Ports.free());
+    var peers = List.of("https://" + peerAddress, "https://127.0.0.1:" + FreePorts.next());
     for (int i = 0; i < peers.size(); i++) {
       var members = "pd0=" + peers.get(0) + ",pd1=" + peers.get(1);
       var config = pdConfig("pd" + i, new PdPeers(peers.get(i), "", members, ""));

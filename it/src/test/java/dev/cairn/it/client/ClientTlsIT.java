@@ -8,8 +8,8 @@ import dev.cairn.client.CairnClientBuilder;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.cluster.Openssl;
-import dev.cairn.it.cluster.Ports;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.net.port.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 final class ClientTlsIT {
   private static final String HOST = "127.0.0.1:";
-  private static final String PD = HOST + Ports.free();
+  private static final String PD = HOST + FreePorts.next();
   private static final List<CairnProcess> PROCESSES = new ArrayList<>();
 
   @TempDir private static Path home;
@@ -42,9 +42,9 @@ final class ClientTlsIT {
         "--pd",
         PD,
         "--addr",
-        HOST + Ports.free(),
+        HOST + FreePorts.next(),
         "--status-addr",
-        HOST + Ports.free());
+        HOST + FreePorts.next());
     try (var client =
         trusting(home)
             .timeout(RealCluster.DEADLINE)

@@ -2,6 +2,7 @@ package dev.cairn.it.cluster;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.cairn.net.port.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -31,7 +32,7 @@ final class EgressProxy implements AutoCloseable {
   EgressProxy() {
     try {
       listener = new ServerSocket();
-      listener.bind(new InetSocketAddress(LOOPBACK, Ports.free()));
+      listener.bind(new InetSocketAddress(LOOPBACK, FreePorts.next()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -1,5 +1,6 @@
 package dev.cairn.it.cluster;
 
+import dev.cairn.net.port.FreePorts;
 import io.grpc.ManagedChannel;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -8,12 +9,12 @@ import io.grpc.health.v1.HealthGrpc;
 /// Runs the installed etcd as an empty single-node cluster, the reference for PD's etcd API.
 public final class Etcd implements AutoCloseable {
   private final ChannelCache channels = new ChannelCache();
-  private final String address = "127.0.0.1:" + Ports.free();
+  private final String address = "127.0.0.1:" + FreePorts.next();
   private final ExternalProgram program;
 
   /// Starts etcd and waits until it serves.
   public Etcd() {
-    var peers = "http://127.0.0.1:" + Ports.free();
+    var peers = "http://127.0.0.1:" + FreePorts.next();
     var clients = "http://" + address;
     var home = ExternalProgram.home("etcd");
     program =

@@ -2,6 +2,7 @@ package dev.cairn.it.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.cairn.net.port.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
@@ -24,7 +25,7 @@ public record Member(
 
   /// A PD on a free port, not started yet.
   public static Member pd(Path home, String name, List<String> extraArguments) {
-    var address = HOST + Ports.free();
+    var address = HOST + FreePorts.next();
     return pd(home, name, address, address, extraArguments);
   }
 
@@ -43,7 +44,7 @@ public record Member(
   static List<Member> pds(Path home, int count) {
     var addresses = new ArrayList<String>();
     for (int i = 1; i <= count; i++) {
-      addresses.add(HOST + Ports.free());
+      addresses.add(HOST + FreePorts.next());
     }
     var initialCluster = new ArrayList<String>();
     for (int i = 1; i <= count; i++) {
@@ -54,7 +55,7 @@ public record Member(
       var peerAddress = addresses.get(i - 1);
       var extraArguments = new ArrayList<>(List.of("--peer-urls", "http://" + peerAddress));
       extraArguments.addAll(List.of("--initial-cluster", String.join(",", initialCluster)));
-      pds.add(pd(home, "pd-" + i, HOST + Ports.free(), peerAddress, extraArguments));
+      pds.add(pd(home, "pd-" + i, HOST + FreePorts.next(), peerAddress, extraArguments));
     }
     return pds;
   }
@@ -62,14 +63,14 @@ public record Member(
   /// A PD that joins the cluster of those at `pdAddresses`, not started yet.
   static Member joining(Path home, String name, String pdAddresses) {
     var others = "http://" + pdAddresses.replace(",", ",http://");
-    var peerUrl = "http://" + HOST + Ports.free();
+    var peerUrl = "http://" + HOST + FreePorts.next();
     return pd(home, name, List.of("--peer-urls", peerUrl, "--join", others));
   }
 
   /// A store on free ports, not started yet.
   public static Member store(
       Path home, String name, String pdAddress, List<String> extraArguments) {
-    var address = HOST + Ports.free();
+    var address = HOST + FreePorts.next();
     return store(home, name, pdAddress, address, home.resolve(name), extraArguments);
   }
 
@@ -99,7 +100,7 @@ public record Member(
       String address,
       List<String> extraArguments,
       Path dataDir) {
-    var statusAddress = HOST + Ports.free();
+    var statusAddress = HOST + FreePorts.next();
     var arguments = new ArrayList<String>();
     arguments.addAll(List.of("store", "--pd", pdAddress, "--status-addr", statusAddress));
     arguments.addAll(List.of("--data-dir", dataDir.toString()));

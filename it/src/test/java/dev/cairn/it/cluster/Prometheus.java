@@ -2,6 +2,7 @@ package dev.cairn.it.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.cairn.net.port.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -20,7 +21,7 @@ public final class Prometheus implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final HttpClient http = HttpClient.newHttpClient();
-  private final String address = "127.0.0.1:" + Ports.free();
+  private final String address = "127.0.0.1:" + FreePorts.next();
   private final ExternalProgram program;
 
   /// Starts Prometheus with the rules file `alerts` and waits until it responds.

@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.net.port.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -68,9 +69,9 @@ final class StartupCache {
         List.of(
             "playground",
             "--rehearse=" + files,
-            "--pd-port=" + Ports.free(),
-            "--store-port=" + Ports.freeRange(4),
-            "--status-port=" + Ports.freeRange(4));
+            "--pd-port=" + FreePorts.next(),
+            "--store-port=" + FreePorts.nextRange(4),
+            "--status-port=" + FreePorts.nextRange(4));
     try (var training =
         new CairnProcess("AOT training", files.resolve("training.log"), jvmOptions, arguments)) {
       training.start();

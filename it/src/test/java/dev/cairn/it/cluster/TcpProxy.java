@@ -1,5 +1,6 @@
 package dev.cairn.it.cluster;
 
+import dev.cairn.net.port.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -21,7 +22,7 @@ public final class TcpProxy implements AutoCloseable {
 
   /// Picks free ports for the proxy and the server.
   public TcpProxy() {
-    this(Ports.free());
+    this(FreePorts.next());
   }
 
   /// A proxy for the server on this loopback port.
@@ -30,7 +31,7 @@ public final class TcpProxy implements AutoCloseable {
     forwarder = new TcpForwarder(target);
     try {
       listener = new ServerSocket();
-      listener.bind(new InetSocketAddress(LOOPBACK, Ports.free()));
+      listener.bind(new InetSocketAddress(LOOPBACK, FreePorts.next()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -10,8 +10,8 @@ import dev.cairn.cli.Main;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.client.ApiVersion;
 import dev.cairn.client.CairnClient;
-import dev.cairn.it.cluster.Ports;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.net.port.FreePorts;
 import dev.cairn.pd.PdConfig;
 import dev.cairn.pd.PdPeers;
 import dev.cairn.pd.PdServer;
@@ -54,9 +54,9 @@ final class LocalCluster implements AutoCloseable {
 
   LocalCluster(Path home, int members) {
     this.home = home;
-    this.addresses = Stream.generate(() -> "127.0.0.1:" + Ports.free()).limit(members).toList();
+    this.addresses = Stream.generate(() -> "127.0.0.1:" + FreePorts.next()).limit(members).toList();
     this.peerUrls =
-        Stream.generate(() -> "http://127.0.0.1:" + Ports.free()).limit(members).toList();
+        Stream.generate(() -> "http://127.0.0.1:" + FreePorts.next()).limit(members).toList();
   }
 
   /// Stops the members, and starts those whose directories are under `directory`.

@@ -7,8 +7,8 @@ import dev.cairn.cli.Main;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.Member;
-import dev.cairn.it.cluster.Ports;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.net.port.FreePorts;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.HashSet;
@@ -139,7 +139,7 @@ final class RollingUpgradeIT {
     var join =
         List.of(
             "--peer-urls",
-            "http://127.0.0.1:" + Ports.free(),
+            "http://127.0.0.1:" + FreePorts.next(),
             "--join",
             "http://" + cluster.pd().address());
     assertReleasedBinaryFails(

@@ -1,4 +1,4 @@
-package dev.cairn.server.pd;
+package dev.cairn.server.grpc;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
