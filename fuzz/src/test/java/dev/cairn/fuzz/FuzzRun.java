@@ -51,15 +51,17 @@ record FuzzRun(int exitCode, String output, List<String> findings) {
           .map(name -> "com.code_intelligence.jazzer.sanitizers." + name)
           .collect(Collectors.joining(File.pathSeparator));
 
-  /// Code whose path differs between JVMs for one input, through the order of an immutable map or
-  /// the shape of an in-memory index. As feedback it would keep runs from repeating.
-  private static final String UNORDERED =
+  /// Code that differs between JVMs for one input: by measured allocations, the order of an
+  /// immutable map or the shape of an in-memory index. As feedback it would keep runs from
+  /// repeating.
+  private static final String NONDETERMINISTIC =
       String.join(
           File.pathSeparator,
+          Decoder.class.getName(),
           "dev.cairn.engine.replicated.GcSafePoints",
           "dev.cairn.engine.memory.**");
 
-  /// The same seed and number of runs try the same inputs, if the target is deterministic.
+  /// The same seed and number of runs try the same inputs.
   static FuzzRun of(FuzzTarget target, long seed, int runs, Path directory)
       throws IOException, InterruptedException {
     var decoders = target.decoders();
@@ -70,8 +72,8 @@ record FuzzRun(int exitCode, String output, List<String> findings) {
             "--target_class=" + JazzerEntryPoint.class.getName(),
             "--instrumentation_includes=dev.cairn.**",
             "--custom_hook_includes=dev.cairn.**",
-            "--instrumentation_excludes=" + UNORDERED,
-            "--custom_hook_excludes=" + UNORDERED,
+            "--instrumentation_excludes=" + NONDETERMINISTIC,
+            "--custom_hook_excludes=" + NONDETERMINISTIC,
             "--disabled_hooks=" + SANITIZERS,
             // libFuzzer takes 32 bits, and replaces 0 by a random seed.
             "-seed=" + (1 + Math.floorMod(seed - 1, Integer.MAX_VALUE)),
