@@ -2,7 +2,6 @@ package dev.cairn.engine.rocks;
 
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.Compaction;
-import japicmp.config.Options;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
