@@ -35,6 +35,7 @@ public final class DataFiles {
   private final CorruptFileMarkers markers;
   private final boolean checksRelaxed;
   private final Map<String, DataFile> corrupt = new ConcurrentSkipListMap<>();
+  private boolean markedFilesVerified;
 
   DataFiles(Path directory, RocksEngine engine, CorruptFileMarkers markers, boolean checksRelaxed) {
     this.directory = directory;
@@ -121,10 +122,15 @@ public final class DataFiles {
         markers.unmark(name);
       }
     }
+    markedFilesVerified = true;
     updateCompactions();
   }
 
   private void updateCompactions() {
+    if (!markedFilesVerified) {
+      // All are still paused, and any column family may have a marked file.
+      return;
+    }
     for (var family : ColumnFamily.values()) {
       boolean paused = corrupt.values().stream().anyMatch(file -> file.family() == family);
       engine.pauseCompactions(family, paused);

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -210,6 +211,24 @@ final class RepairableEngineTest {
     opened.engine().reclaim();
     writeFile(DEFAULT, "a", 10);
     assertThat(failedReads("a", 10)).isZero();
+  }
+
+  @Test
+  void noColumnFamilyIsCompactedUntilAllMarkedFilesAreVerified() throws IOException {
+    var first = writeFile(DEFAULT, "a", 1);
+    var second = writeFile(ColumnFamily.WRITE, "a", 1);
+    for (var file : List.of(first, second)) {
+      Damage.FLIPPED_DATA.apply(directory.resolve(file.name()));
+      opened.files().verify(file.name());
+    }
+
+    // A compaction of the second file is due from the third round on.
+    for (int version = 2; version < 10; version++) {
+      writeFile(ColumnFamily.WRITE, "a", version);
+      reopen(true);
+    }
+
+    assertThat(opened.files().corrupt()).containsExactly(first, second);
   }
 
   @Test
