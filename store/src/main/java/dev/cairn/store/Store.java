@@ -148,7 +148,8 @@ public final class Store implements ReplicatedKv, AutoCloseable {
             services, config.multiRaft(), livenessLoop, config.flush(), maintenance::requestFlush);
     var checksums = new RegionChecksumCache(engine);
     this.operations =
-        new StoreOperations(services, snapshots, maintenance, liveness, checksums, flusher);
+        new StoreOperations(
+            services, snapshots, maintenance, liveness, checksums, damaged, flusher);
     this.evictor = new LeaderEvictor(health, regions, multiRaft);
     var groups = new ReplicaReads.RaftState(multiRaft::isHibernated, multiRaft::committed);
     this.replicaReads =

@@ -1,12 +1,16 @@
 package dev.cairn.store.confchange;
 
+import dev.cairn.engine.replicated.Region;
 import dev.cairn.multiraft.group.Group;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.raft.membership.MembershipChange;
+import dev.cairn.store.command.ChangePeers;
+import dev.cairn.store.corruption.DamagedRegions;
 import dev.cairn.store.message.ApplyResult;
 import dev.cairn.store.pd.RegionScheduleCommand;
 import dev.cairn.store.peer.LocalPeer;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,9 +23,11 @@ public final class ConfChangeHandler {
 
   private final LocalPeer peer;
   private final Group group;
+  private final DamagedRegions damaged;
   private final UnconfirmedConfChange unconfirmed = new UnconfirmedConfChange();
 
-  public ConfChangeHandler(LocalPeer peer) {
+  public ConfChangeHandler(LocalPeer peer, DamagedRegions damaged) {
+    this.damaged = damaged;
     this.peer = peer;
     this.group = peer.group();
   }
@@ -31,7 +37,9 @@ public final class ConfChangeHandler {
       return;
     }
     var region = peer.region();
-    var rejection = ConfChangeValidator.validate(command, region, group.status());
+    var rejection =
+        ConfChangeValidator.validate(command, region, group.status())
+            .or(() -> checkDamage(command, region));
     if (rejection.isPresent()) {
       log.atInfo()
           .addKeyValue("region", region.id())
@@ -42,6 +50,20 @@ public final class ConfChangeHandler {
     }
     var change = ConfChangeValidator.toCommand(command, region);
     group.proposeConfChange(change.encode(), change.toRaft());
+  }
+
+  /// Any other voter may hold the last intact copy of some keys. PD cannot rule that out alone: it
+  /// learns of damage store by store, and again after a split or a change of its own leader.
+  private Optional<String> checkDamage(RegionScheduleCommand.ConfChange command, Region region) {
+    for (var change : command.changes()) {
+      var target = region.peer(change.peer());
+      boolean dropsVoter =
+          change.kind() != ChangePeers.Kind.ADD_VOTER && target != null && !target.isLearner();
+      if (dropsVoter && damaged.isDamaged(region)) {
+        return Optional.of("the leader has a corrupt data file, so it removes no voter");
+      }
+    }
+    return Optional.empty();
   }
 
   public void onApplied(ApplyResult.ConfChanged result) {

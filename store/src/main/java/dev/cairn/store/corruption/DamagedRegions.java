@@ -8,8 +8,8 @@ import dev.cairn.store.peer.PeerServices;
 import dev.cairn.store.region.DataKeys;
 import java.util.List;
 
-/// The Regions of this store that overlap a corrupt data file. They are found by key range, so
-/// splits and merges need no handling. Thread-safe.
+/// The Regions of this store that overlap a corrupt data file. They are found by key range, so the
+/// answer follows splits and merges. Thread-safe.
 public final class DamagedRegions {
   /// No Region has this id.
   private static final long CLAIM_ID = 0;

@@ -91,7 +91,7 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
     this.writes = new WriteHandler(peer, writeQueue);
     this.reads = new ReadQueue(peer);
     this.lease = new LeaseKeeper(peer);
-    this.confChange = new ConfChangeHandler(peer);
+    this.confChange = new ConfChangeHandler(peer, store.damaged);
     this.transfer = new LeaderTransfer(peer, writeQueue, reads);
     this.stalePeerChecker = new StalePeerChecker(peer);
     var mergeTarget = new MergeTarget(peer);

@@ -3,6 +3,7 @@ package dev.cairn.store.fsm;
 import dev.cairn.base.env.Loops;
 import dev.cairn.multiraft.group.Group;
 import dev.cairn.multiraft.group.GroupInbox;
+import dev.cairn.store.corruption.DamagedRegions;
 import dev.cairn.store.inspect.RegionChecksumCache;
 import dev.cairn.store.lifecycle.AbsentPeerHandler;
 import dev.cairn.store.lifecycle.PeerDestroyer;
@@ -29,6 +30,7 @@ public final class StoreOperations {
   final PeerServices services;
   final SnapshotManager snapshots;
   final EngineMaintenance maintenance;
+  final DamagedRegions damaged;
   final SnapshotOverlapResolver snapshotOverlaps;
   final PendingPeerCreations pendingPeers;
   final PeerDestroyer destroyer;
@@ -47,10 +49,12 @@ public final class StoreOperations {
       EngineMaintenance maintenance,
       StoreLiveness liveness,
       RegionChecksumCache checksums,
+      DamagedRegions damaged,
       Loops.Pool flusher) {
     this.services = services;
     this.snapshots = snapshots;
     this.maintenance = maintenance;
+    this.damaged = damaged;
     this.snapshotOverlaps =
         new SnapshotOverlapResolver(
             services.regions(),
