@@ -174,7 +174,10 @@ final class GrpcComponent implements AutoCloseable {
     return new TikvService(
         dependencies.clusterId(),
         new TikvService.Handlers(
-            RawHandlers.create(reads, ComponentConfigs.rawRules(config, memory, clock)),
+            RawHandlers.create(
+                reads,
+                ComponentConfigs.rawRules(config, memory, clock),
+                dependencies.txn().maxTsLimit()::estimate),
             TxnHandlers.create(
                 reads,
                 dependencies.txn().handlerDependencies(),

@@ -2,35 +2,49 @@ package dev.cairn.server.raw;
 
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.WriteCommand;
+import dev.cairn.mvcc.record.Timestamps;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import kvproto.kvrpcpb.Context;
 
 /// Deletes the expired pairs that slowed a scan down, so that later scans need not wait for the TTL
 /// checker's next round. As there, the expiry is checked again on apply. Thread-safe.
+///
+/// A pair must have expired by PD's time too, so a store whose clock is ahead destroys nothing
+/// early.
 ///
 /// At most one such write is in flight. A refused one is not repeated; the next scan tries again.
 final class ExpiredPairRemover {
   private static final int KEYS_MIN = 256;
   private static final int KEYS_MAX = 4_096;
   private static final int BYTES_MAX = 256 << 10;
+  private static final long SKEW_SECONDS_MAX = 5;
 
   private final RawWriteExecutor writer;
+  private final LongSupplier pdTimestamp;
   private final AtomicBoolean writing = new AtomicBoolean();
 
-  ExpiredPairRemover(RawWriteExecutor writer) {
+  ExpiredPairRemover(RawWriteExecutor writer, LongSupplier pdTimestamp) {
     this.writer = writer;
+    this.pdTimestamp = pdTimestamp;
   }
 
   /// Starts deleting the skipped pairs if there are enough of them. Never blocks.
   void remove(Context context, ColumnFamily family, Skipped skipped) {
-    if ((skipped.keys.size() >= KEYS_MIN || skipped.isFull())
-        && writing.compareAndSet(false, true)) {
+    if (skipped.keys.size() < KEYS_MIN && !skipped.isFull()) {
+      return;
+    }
+    long pdSeconds =
+        TimeUnit.MILLISECONDS.toSeconds(Timestamps.physicalMillis(pdTimestamp.getAsLong()));
+    long nowSeconds = Math.min(skipped.nowSeconds, pdSeconds);
+    // With a larger skew, every scan might propose a write that deletes nothing.
+    if (skipped.nowSeconds - nowSeconds <= SKEW_SECONDS_MAX && writing.compareAndSet(false, true)) {
       writer.submit(
           context.toBuilder().setReplicaRead(false).build(),
-          new WriteCommand.DeleteExpired(
-              family, skipped.keys, writer.rules().format(), skipped.nowSeconds),
+          new WriteCommand.DeleteExpired(family, skipped.keys, writer.rules().format(), nowSeconds),
           skipped.bytes,
           _ -> writing.set(false));
     }

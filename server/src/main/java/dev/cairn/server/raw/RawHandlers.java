@@ -2,6 +2,7 @@ package dev.cairn.server.raw;
 
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.handler.RequestHandler;
+import java.util.function.LongSupplier;
 import kvproto.kvrpcpb.RawBatchDeleteRequest;
 import kvproto.kvrpcpb.RawBatchDeleteResponse;
 import kvproto.kvrpcpb.RawBatchGetRequest;
@@ -43,10 +44,12 @@ public record RawHandlers(
     RequestHandler<RawGetKeyTTLRequest, RawGetKeyTTLResponse> getKeyTtl) {
 
   /// Creates the handlers. Writes share the Regions and the memory quota of `readExecutor`.
-  public static RawHandlers create(ReadExecutor readExecutor, RawRules rules) {
+  /// `pdTimestamp` estimates PD's current timestamp without blocking, or supplies 0.
+  public static RawHandlers create(
+      ReadExecutor readExecutor, RawRules rules, LongSupplier pdTimestamp) {
     var kv = readExecutor.kv();
     var writer = new RawWriteExecutor(kv, readExecutor.quota(), rules);
-    var remover = new ExpiredPairRemover(writer);
+    var remover = new ExpiredPairRemover(writer, pdTimestamp);
     return new RawHandlers(
         new RawGet(readExecutor, rules),
         new RawBatchGet(readExecutor, rules),

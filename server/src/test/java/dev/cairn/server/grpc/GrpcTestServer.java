@@ -15,6 +15,7 @@ import dev.cairn.mvcc.concurrency.MaxTsLimit;
 import dev.cairn.mvcc.concurrency.PessimisticLockTable;
 import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.mvcc.read.LatestWriteCache;
+import dev.cairn.mvcc.record.Timestamps;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
@@ -83,6 +84,9 @@ final class GrpcTestServer implements AutoCloseable {
   /// The timestamp that PD returns.
   volatile long timestamp = 1;
 
+  /// How far `clock` is ahead of PD's time, for the deletion of expired pairs.
+  volatile long clockAheadMillis;
+
   /// The store's safe ts for stale reads.
   volatile long safeTimestamp;
 
@@ -132,7 +136,9 @@ final class GrpcTestServer implements AutoCloseable {
             CLUSTER,
             new TikvService.Handlers(
                 RawHandlers.create(
-                    reading, new RawRules(format, KEY_BYTES_MAX, ANSWER_BYTES_MAX, clock)),
+                    reading,
+                    new RawRules(format, KEY_BYTES_MAX, ANSWER_BYTES_MAX, clock),
+                    () -> Timestamps.ofMillis(clock.wallMillis() - clockAheadMillis)),
                 TxnHandlers.create(
                     reading,
                     new TxnHandlers.Dependencies(

@@ -106,6 +106,20 @@ final class RawTtlTest {
   }
 
   @Test
+  void aScanDeletesNothingThatHasExpiredOnlyByTheStoresClock() {
+    for (int i = 100; i < 400; i++) {
+      put("c" + i, "for a while", 2);
+    }
+    for (int ahead : new int[] {3, 86_400}) {
+      store.clock.advanceSeconds(ahead);
+      store.clockAheadMillis = ahead * 1_000L;
+      assertThat(scan(false, 1, false)).isEmpty();
+      store.clock.advanceSeconds(-ahead);
+      assertThat(scan(false, 1_000, true)).hasSize(300);
+    }
+  }
+
+  @Test
   void aPairIsVisibleUntilItExpires() {
     put("c", "for a while", 10);
     put("d", "for ever", 0);
