@@ -8,6 +8,7 @@ import dev.cairn.engine.Reads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.BiPredicate;
+import org.rocksdb.RocksDBException;
 
 /// A [RocksEngine] that opens and keeps working with corrupt SST files. Reads that need one throw
 /// [CorruptDataException].
@@ -29,7 +30,7 @@ public final class RepairableEngine implements AutoCloseable {
       Disk disk, Path directory, RocksOptions options, BiPredicate<Reads, DataFile> isInUse) {
     var markers = new CorruptFileMarkers(disk, directory);
     while (true) {
-      var opened = open(directory, options, markers);
+      var opened = open(disk, directory, options, markers);
       DataFile unused;
       int familyId;
       boolean keepOpen = false;
@@ -64,18 +65,20 @@ public final class RepairableEngine implements AutoCloseable {
   }
 
   private static RepairableEngine open(
-      Path directory, RocksOptions options, CorruptFileMarkers markers) {
+      Disk disk, Path directory, RocksOptions options, CorruptFileMarkers markers) {
     try {
       var engine = RocksEngine.openForRepair(directory, options, false);
       return new RepairableEngine(
           engine, new DataFiles(directory, engine, markers, false), markers);
-    } catch (CorruptDataException unopenable) {
+    } catch (CairnException unopenable) {
+      var name = corruptFileOf(unopenable, disk, directory);
       // RocksDB opens without that file only if its checks are relaxed.
       var engine = RocksEngine.openForRepair(directory, options, true);
+      engine.errors().setUnopenableFile(name);
       var files = new DataFiles(directory, engine, markers, true);
       boolean confirmed = false;
       try {
-        files.verify(unopenable.file());
+        files.verify(name);
         confirmed = !files.corrupt().isEmpty();
       } finally {
         if (!confirmed) {
@@ -87,6 +90,27 @@ public final class RepairableEngine implements AutoCloseable {
       }
       return new RepairableEngine(engine, files, markers);
     }
+  }
+
+  /// The SST file that made the open fail. Throws `failure` if there is none.
+  private static String corruptFileOf(CairnException failure, Disk disk, Path directory) {
+    if (failure instanceof CorruptDataException named) {
+      return named.file();
+    }
+    if (failure.code() == ErrorCode.FILE_CORRUPT) {
+      // For a damaged properties block, RocksDB names only the MANIFEST.
+      try {
+        for (var name : disk.list(directory)) {
+          if (name.endsWith(".sst")
+              && SstVerifier.findCorruption(directory.resolve(name)) != null) {
+            return name;
+          }
+        }
+      } catch (IOException | RocksDBException e) {
+        failure.addSuppressed(e);
+      }
+    }
+    throw failure;
   }
 
   public RocksEngine engine() {

@@ -28,6 +28,7 @@ final class RocksErrorMapper {
 
   private final boolean tracksFiles;
   private final Set<String> suspects = ConcurrentHashMap.newKeySet();
+  private volatile @Nullable String unopenableFile;
 
   RocksErrorMapper(Path directory) {
     this(directory, false);
@@ -47,6 +48,12 @@ final class RocksErrorMapper {
         || String.valueOf(error.getMessage()).contains("No such file or directory");
   }
 
+  /// Attributes to this file the corruption errors that name none, as for a damaged properties
+  /// block.
+  void setUnopenableFile(String name) {
+    unopenableFile = name;
+  }
+
   /// The names of the SST files that operations have failed on since the last call.
   List<String> takeSuspects() {
     var taken = List.copyOf(suspects);
@@ -58,9 +65,10 @@ final class RocksErrorMapper {
   CairnException of(String action, RocksDBException cause) {
     var message = String.valueOf(cause.getMessage());
     var file = SST_FILE.matcher(message);
-    if (tracksFiles && isCorruptOrMissing(cause) && file.find()) {
-      suspects.add(file.group());
-      return new CorruptDataException(file.group(), formatMessage(action, message), cause);
+    var name = file.find() ? file.group() : unopenableFile;
+    if (tracksFiles && isCorruptOrMissing(cause) && name != null) {
+      suspects.add(name);
+      return new CorruptDataException(name, formatMessage(action, message), cause);
     }
     return of(action, cause.getStatus(), message, cause);
   }

@@ -1,6 +1,7 @@
 package dev.cairn.engine.rocks;
 
 import static dev.cairn.engine.ColumnFamily.DEFAULT;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -34,6 +35,7 @@ final class RepairableEngineTest {
   enum Damage {
     FLIPPED_DATA,
     FLIPPED_FOOTER,
+    UNSORTED_PROPERTIES,
     TRUNCATED,
     EMPTY,
     MISSING;
@@ -43,6 +45,8 @@ final class RepairableEngineTest {
       switch (this) {
         case FLIPPED_DATA -> bytes[bytes.length / 3] ^= 1;
         case FLIPPED_FOOTER -> bytes[bytes.length - 1] ^= 1;
+        case UNSORTED_PROPERTIES ->
+            bytes[new String(bytes, ISO_8859_1).indexOf("reating.db")] = '!';
         case TRUNCATED -> bytes = Arrays.copyOf(bytes, bytes.length / 2);
         case EMPTY, MISSING -> bytes = new byte[0];
       }

@@ -1,13 +1,16 @@
 package dev.cairn.pd.keyspace;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.cairn.base.bytes.Key;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.pd.keyspace.KeyspaceException.Reason;
 import dev.cairn.pd.meta.MetaBatch;
 import dev.cairn.pd.meta.MetaKeys;
+import dev.cairn.pd.meta.MetaNumberCodec;
 import dev.cairn.pd.meta.MetaStore;
+import dev.cairn.pd.meta.MetaView;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -40,6 +43,7 @@ public final class KeyspaceManager {
   private static final String GC_TYPE_IN_EFFECT = "gc_management_type_in_effect";
   private static final String KEYSPACE_LEVEL = "keyspace_level";
   private static final int ID_MAX = 0xff_ffff;
+  private static final int SKIPPED_IDS = 10_000;
   private static final Pattern NAME = Pattern.compile("[-A-Za-z0-9_]{1,20}");
 
   /// Config entries that TiKV clients may expect in every keyspace.
@@ -62,15 +66,8 @@ public final class KeyspaceManager {
     this.meta = meta;
     this.clock = clock;
     for (var pair : meta.range(MetaKeys.KEYSPACES, Integer.MAX_VALUE)) {
-      try {
-        var keyspace = KeyspaceMeta.parseFrom(pair.value());
-        byId.put(keyspace.getId(), keyspace);
-      } catch (InvalidProtocolBufferException e) {
-        throw new CairnException(
-            ErrorCode.FILE_CORRUPT,
-            "corrupt keyspace record in PD metadata at key '" + pair.key() + "'",
-            e);
-      }
+      var keyspace = decode(pair.key(), pair.value());
+      byId.put(keyspace.getId(), keyspace);
     }
     if (byId.isEmpty()) {
       insert(0, DEFAULT, Map.of());
@@ -110,11 +107,31 @@ public final class KeyspaceManager {
     if (find(name) != null) {
       throw new KeyspaceException(Reason.TAKEN, "keyspace already exists: " + name);
     }
-    int id = byId.lastKey() + 1;
+    long id =
+        Math.max(byId.lastKey() + 1, MetaNumberCodec.read(meta, MetaKeys.KEYSPACE_ID_FLOOR, 0));
     if (id > ID_MAX) {
       throw new KeyspaceException(Reason.ILLEGAL, "all " + ID_MAX + " keyspace ids are in use");
     }
-    return insert(id, name, config);
+    return insert((int) id, name, config);
+  }
+
+  /// Adds to `changes` that new keyspaces skip a range of ids, because keyspaces that `meta` lacks
+  /// may have them. A keyspace that got such an id would see their data.
+  public static void skipIds(MetaView meta, MetaBatch changes) {
+    long highest = MetaNumberCodec.read(meta, MetaKeys.KEYSPACE_ID_FLOOR, 0);
+    for (var pair : meta.range(MetaKeys.KEYSPACES, Integer.MAX_VALUE)) {
+      highest = Math.max(highest, decode(pair.key(), pair.value()).getId());
+    }
+    changes.put(MetaKeys.KEYSPACE_ID_FLOOR, highest + SKIPPED_IDS);
+  }
+
+  private static KeyspaceMeta decode(Key key, byte[] value) {
+    try {
+      return KeyspaceMeta.parseFrom(value);
+    } catch (InvalidProtocolBufferException e) {
+      throw new CairnException(
+          ErrorCode.FILE_CORRUPT, "corrupt keyspace record in PD metadata at key '" + key + "'", e);
+    }
   }
 
   /// Throws [KeyspaceException] unless `name` is a valid name.

@@ -38,6 +38,7 @@ import java.util.HexFormat;
 /// rule/<group>/<name>     JSON      a placement rule; {} marks the default rule as deleted
 /// rule-group/<name>       JSON
 /// keyspace/<id>           keyspacepb.KeyspaceMeta
+/// cluster/keyspace-id-floor  number   no new keyspace gets a lower id
 /// region-label/<id>       JSON      a Region label rule
 /// log-backup/task         cairnpb.LogTaskInfo   with its checkpoint and storage credentials
 /// rescue/finished         number   when unsafe recovery finished, Unix ms
@@ -102,6 +103,8 @@ public final class MetaKeys {
   public static final KeyRange RULES = prefixRange("rule");
 
   public static final KeyRange RULE_GROUPS = prefixRange("rule-group");
+
+  public static final Key KEYSPACE_ID_FLOOR = Key.of("cluster/keyspace-id-floor");
 
   public static final KeyRange KEYSPACES = prefixRange("keyspace");
 

@@ -15,6 +15,7 @@ import dev.cairn.engine.memory.MemoryOptions;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.multiraft.group.StoredEntries;
 import dev.cairn.pd.etcd.RevisionJump;
+import dev.cairn.pd.keyspace.KeyspaceManager;
 import dev.cairn.pd.member.Membership;
 import dev.cairn.pd.meta.EngineView;
 import dev.cairn.pd.meta.MetaBatch;
@@ -45,7 +46,7 @@ public final class ForcedCluster {
 
   /// The ids continue from at least this many per millisecond since 1970, so that forcing another
   /// old member later does not repeat them. They stay below 2^53, which JSON tools can represent.
-  private static final long IDS_PER_MILLI = 1000;
+  public static final long IDS_PER_MILLI = 1000;
 
   private static final byte[] FORCED = Key.of("forced").bytes();
 
@@ -153,6 +154,7 @@ public final class ForcedCluster {
     changes.put(MetaKeys.ID_BOUND, Math.max(Math.addExact(ids, ID_MARGIN), now * IDS_PER_MILLI));
     long time = Math.max(now, MetaNumberCodec.read(meta, MetaKeys.TSO_BOUND, 0));
     changes.put(MetaKeys.TSO_BOUND, time + tsoWindow.plus(TIMESTAMP_MARGIN).toMillis());
+    KeyspaceManager.skipIds(meta, changes);
     RevisionJump.add(meta, REVISION_MARGIN, changes);
   }
 }

@@ -18,6 +18,7 @@ import dev.cairn.pd.meta.MetaBatch;
 import dev.cairn.pd.meta.MetaKeys;
 import dev.cairn.pd.meta.MetaNumberCodec;
 import dev.cairn.pd.meta.MetaStore;
+import dev.cairn.pd.raft.ForcedCluster;
 import dev.cairn.pd.safepoint.GcStateManager;
 import dev.cairn.pd.tso.Timestamp;
 import java.time.Instant;
@@ -141,7 +142,10 @@ final class MetadataRebuild {
             clock.wallMillis());
     long seenId = Math.max(evidence.highest(StoreSurvey::highestId), evidence.request().allocId());
     // The time makes a second recovery skip the first one's ids even if no store has seen them.
-    long idBound = Math.max(Math.max(seenId, stored(MetaKeys.ID_BOUND)) + ID_MARGIN, tsoBound);
+    long idBound =
+        Math.max(
+            Math.max(seenId, stored(MetaKeys.ID_BOUND)) + ID_MARGIN,
+            tsoBound * ForcedCluster.IDS_PER_MILLI);
     commit.put(MetaKeys.TSO_BOUND, tsoBound).put(MetaKeys.ID_BOUND, idBound);
     findings.add("new ids start at " + idBound);
     findings.add(

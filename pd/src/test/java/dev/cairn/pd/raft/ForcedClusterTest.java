@@ -3,6 +3,7 @@ package dev.cairn.pd.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.engine.memory.MemoryEngine;
@@ -11,8 +12,10 @@ import dev.cairn.engine.raftlog.LogEntry;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.engine.raftlog.segment.SegmentRaftLog;
 import dev.cairn.engine.raftlog.segment.SegmentRaftLogConfig;
+import dev.cairn.pd.keyspace.KeyspaceManager;
 import dev.cairn.pd.member.Member;
 import dev.cairn.pd.meta.EngineView;
+import dev.cairn.pd.meta.MapMetaStore;
 import dev.cairn.pd.meta.MetaBatch;
 import dev.cairn.pd.meta.MetaKeys;
 import dev.cairn.pd.meta.MetaNumberCodec;
@@ -22,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import kvproto.keyspacepb.KeyspaceMeta;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,6 +103,24 @@ final class ForcedClusterTest {
     force();
     assertThat(MetaNumberCodec.read(new EngineView(engine), MetaKeys.TSO_BOUND, 0))
         .isGreaterThan(before + ForcedCluster.TIMESTAMP_MARGIN.toMillis());
+  }
+
+  @Test
+  void aNewKeyspaceSkipsTheIdsThatTheMemberMayHaveMissed() {
+    var known = KeyspaceMeta.newBuilder().setId(3).setName("known").build();
+    var changes =
+        new MetaBatch().put(MetaKeys.CLUSTER_ID, 7).put(MetaKeys.keyspace(3), known.toByteArray());
+    append(0, MetaBatchCodec.encode(changes));
+    force();
+
+    var forced = new MetaBatch();
+    new EngineView(engine)
+        .range(KeyRange.ALL, 100)
+        .forEach(pair -> forced.put(pair.key(), pair.value()));
+    var meta = new MapMetaStore();
+    meta.apply(forced);
+    assertThat(new KeyspaceManager(meta, env.clock()).create("new", Map.of()).getId())
+        .isEqualTo(10_003);
   }
 
   @Test

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 final class ClusterRecoveryTest {
   private static final RecoveryRequest PLAIN = request(false, 0, Set.of());
   private static final RecoveryRequest FROM_OLD_MEMBER = request(true, 0, Set.of());
-  private static final long HUGE_ID = 1L << 50;
+  private static final long HUGE_ID = 1L << 52;
 
   private final RecoveringPd pd = new RecoveringPd();
 

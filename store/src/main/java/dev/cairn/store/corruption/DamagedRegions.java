@@ -7,6 +7,7 @@ import dev.cairn.store.message.LifecycleMessage;
 import dev.cairn.store.peer.PeerServices;
 import dev.cairn.store.region.DataKeys;
 import java.util.List;
+import java.util.TreeSet;
 
 /// The Regions of this store that overlap a corrupt data file. They are found by key range, so the
 /// answer follows splits and merges. Thread-safe.
@@ -36,22 +37,26 @@ public final class DamagedRegions {
     return !known.isEmpty() && known.stream().anyMatch(region.range()::overlaps);
   }
 
-  /// The ids of the damaged Regions, ascending.
+  /// The ids of the damaged Regions, ascending. A stalled peer counts even if its file was only
+  /// misread, since it needs replacing too.
   public List<Long> ids() {
-    if (ranges.isEmpty()) {
-      return List.of();
+    var ids = new TreeSet<>(services.regions().stalled());
+    if (!ranges.isEmpty()) {
+      for (var delegate : services.regions().all()) {
+        if (delegate.role().initialized() && isDamaged(delegate.region())) {
+          ids.add(delegate.region().id());
+        }
+      }
     }
-    return services.regions().all().stream()
-        .filter(delegate -> delegate.role().initialized() && isDamaged(delegate.region()))
-        .map(delegate -> delegate.region().id())
-        .sorted()
-        .toList();
+    return List.copyOf(ids);
   }
 
   /// Makes the peers that could not apply an entry ask PD whether they were removed. They have left
   /// Raft, so they cannot learn it from the leader.
   public void checkStalledPeers() {
-    ids()
+    services
+        .regions()
+        .stalled()
         .forEach(
             region -> services.multiRaft().trySend(region, new LifecycleMessage.CheckStalled()));
   }

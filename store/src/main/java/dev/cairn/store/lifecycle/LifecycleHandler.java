@@ -63,6 +63,7 @@ public final class LifecycleHandler {
   private void onApplyStalled(List<WriteListener> unapplied) {
     if (!peer.isStopped()) {
       peer.transitionTo(new PeerLifecycle.Stalled());
+      peer.services().regions().markStalled(peer.region().id());
       log.atError()
           .addKeyValue("region", peer.region().id())
           .log("peer stopped, because a compare-and-swap needs data in a corrupt file");

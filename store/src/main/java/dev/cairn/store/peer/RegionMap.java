@@ -26,6 +26,7 @@ public final class RegionMap {
   private final ConcurrentHashMap<Long, ReadDelegate> delegates = new ConcurrentHashMap<>();
   private final TreeMap<Key, Region> byStart = new TreeMap<>();
   private final Map<Long, KeyRange> claims = new HashMap<>();
+  private final Set<Long> stalled = ConcurrentHashMap.newKeySet();
   private final List<Consumer<ReadDelegate>> publishListeners = new CopyOnWriteArrayList<>();
   private final List<Runnable> releaseListeners = new CopyOnWriteArrayList<>();
 
@@ -59,6 +60,16 @@ public final class RegionMap {
 
   public synchronized void remove(long region) {
     unlink(delegates.remove(region));
+    stalled.remove(region);
+  }
+
+  /// Records, until [#remove], that the Region's peer is [PeerLifecycle.Stalled].
+  public void markStalled(long region) {
+    stalled.add(region);
+  }
+
+  public Set<Long> stalled() {
+    return Set.copyOf(stalled);
   }
 
   private void unlink(@Nullable ReadDelegate delegate) {
