@@ -28,17 +28,21 @@ final class WatchedLoopsTest {
         var hanging = loops.open("hanging", fatal::set)) {
       probe(well, hanging);
       assertThat(loops.silent()).isEmpty();
+      var stalled = new CountDownLatch(1);
       hanging.execute(() -> {
+        stalled.countDown();
         try {
           end.await();
         } catch (InterruptedException e) {
           throw new IllegalStateException(e);
         }
       });
+      // Only now has the loop certainly run its earlier probe.
+      stalled.await();
       probe(well);
-      probe(well);
-      assertThat(loops.silent()).containsOnlyKeys("hanging");
+      var silent = loops.silent();
       end.countDown();
+      assertThat(silent).containsOnlyKeys("hanging");
       probe(well, hanging);
       assertThat(loops.silent()).isEmpty();
     }
