@@ -72,7 +72,7 @@ final class ResourceLeakTest {
 
   private static void assertNothingAddedTo(Set<Thread> threads, Set<String> files) {
     await()
-        .atMost(Duration.ofSeconds(20))
+        .atMost(Duration.ofMinutes(2))
         .untilAsserted(() -> {
           assertThat(threads()).filteredOn(thread -> !threads.contains(thread)).isEmpty();
           assertThat(openFiles()).filteredOn(file -> !files.contains(file)).isEmpty();

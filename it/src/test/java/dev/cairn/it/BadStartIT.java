@@ -10,7 +10,6 @@ import dev.cairn.net.port.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,9 +21,6 @@ import org.tikv.shade.com.google.protobuf.ByteString;
 /// the fix, and leaves the cluster unharmed.
 final class BadStartIT {
   @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(1);
-
-  /// A rejected store retries registering with PD for a minute.
-  private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(90);
 
   private static final int FAILED = 1;
   private static final int USAGE_ERROR = 2;
@@ -78,7 +74,7 @@ final class BadStartIT {
       pd.start();
       store.start();
       awaitServing(store);
-      store.stop(Duration.ofSeconds(30));
+      store.stop(RealCluster.DEADLINE);
       assertThat(runExpectingFailure(FAILED, store(other.dataDir(), freeAddress(), List.of())))
           .contains(other.dataDir().toString())
           .contains("cluster")
@@ -212,7 +208,7 @@ final class BadStartIT {
     try (var process = new CairnProcess("refused", home.resolve("refused.log"), arguments)) {
       int before = process.output().length();
       process.start();
-      int code = process.awaitExit(EXIT_TIMEOUT);
+      int code = process.awaitExit(RealCluster.DEADLINE);
       var output = process.output().substring(before).strip();
       assertThat(code).as(output).isEqualTo(exitCode);
       assertThat(output.lines().filter(line -> line.startsWith("\tat "))).isEmpty();

@@ -61,12 +61,19 @@ final class CorruptLastCopyIT {
       writeConfig(2);
 
       store.process().start();
+      // The file may be reported before the restart, by a server that is about to close.
+      RealCluster.awaiting("the store serves after a restart within its process")
+          .failFast("the store has exited", () -> !store.process().isAlive())
+          .until(() -> {
+            var log = store.process().output();
+            int restart = log.lastIndexOf("restarting the store within this process");
+            return restart >= 0 && log.indexOf("store is serving", restart) >= 0;
+          });
       RealCluster.awaiting("the file is reported")
           .ignoreExceptions()
           .failFast("the store has exited", () -> !store.process().isAlive())
           .until(() -> store.metric("cairn_corrupt_files{state=\"in_use\"}") == 1);
       cluster.awaitLeader(ByteString.EMPTY);
-      assertThat(store.process().output()).contains("restarting the store within this process");
 
       client.raw().put("new", "value");
       assertThat(client.raw().get("new")).contains("value");

@@ -134,7 +134,7 @@ final class CutOffClientIT {
   @Test
   void aStoreForwardsToAnotherStore() throws InterruptedException {
     var leading =
-        CLUSTER.cluster().replicas(KEY).stream()
+        RealCluster.retrying("the replicas", () -> CLUSTER.cluster().replicas(KEY)).stream()
             .filter(Replica::isLeader)
             .findFirst()
             .orElseThrow();

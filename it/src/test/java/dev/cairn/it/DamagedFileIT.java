@@ -13,7 +13,6 @@ import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.stream.Stream;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class DamagedFileIT {
   @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(3);
 
-  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
   private static final int FAILED = 1;
 
   private static OfficialClient client;
@@ -50,6 +48,8 @@ final class DamagedFileIT {
   void chooseAFollower() {
     var cluster = CLUSTER.cluster();
     cluster.start();
+    // A follower that lags may have nothing durable to damage.
+    awaitEqualReplicas();
     var leader = cluster.awaitLeader(ByteString.EMPTY);
     victim =
         cluster.stores().stream().filter(store -> !store.equals(leader)).findFirst().orElseThrow();
@@ -68,7 +68,7 @@ final class DamagedFileIT {
 
   @Test
   void aTruncatedRaftLogIsFound() {
-    victim.process().stop(STOP_TIMEOUT);
+    victim.process().stop(RealCluster.DEADLINE);
     var file = largest(victim.dataDir().resolve("raft"));
     var whole = read(file);
     write(file, Arrays.copyOf(whole, (int) (contentLength(file) / 2)));
@@ -83,7 +83,7 @@ final class DamagedFileIT {
   private void assertRefusedNaming(String expected) {
     int before = victim.process().output().length();
     victim.process().start();
-    int code = victim.process().awaitExit(Duration.ofSeconds(60));
+    int code = victim.process().awaitExit(RealCluster.DEADLINE);
     var output = victim.process().output().substring(before).strip();
     assertThat(code).as(output).isEqualTo(FAILED);
     assertThat(output.lines().reduce("", (_, line) -> line))
@@ -103,6 +103,10 @@ final class DamagedFileIT {
   private void assertRecovers() {
     victim.process().start();
     CLUSTER.cluster().awaitReplicated();
+    awaitEqualReplicas();
+  }
+
+  private static void awaitEqualReplicas() {
     RealCluster.awaiting("the same data on all replicas")
         .untilAsserted(() -> {
           CLUSTER.cluster().channels().retryNow();

@@ -47,7 +47,7 @@ final class EveryMachineFailsIT {
         awaitProgress(member.name() + " is killed", load, timestamps);
         cluster.start();
       }
-      var leader = cluster.pdLeader();
+      var leader = RealCluster.retrying("a PD leader", cluster::pdLeader);
       cluster.isolate(leader);
       awaitProgress(leader.name() + ", the PD leader, is isolated", load, timestamps);
       cluster.rejoin(leader);
@@ -97,7 +97,7 @@ final class EveryMachineFailsIT {
   }
 
   private static long idOf(RealCluster cluster, Member member) {
-    return cluster.pdView().stores().stream()
+    return RealCluster.retrying("the stores", cluster.pdView()::stores).stream()
         .filter(store -> store.getAddress().equals(member.address()))
         .mapToLong(Store::getId)
         .findFirst()

@@ -45,7 +45,10 @@ final class FullDiskIT {
             "--set",
             "raftstore.raft-log-gc-size-limit=16MiB",
             "--set",
-            "rocksdb.write-buffer-limit=16MiB");
+            "rocksdb.write-buffer-limit=16MiB",
+            // More than the disk holds: the tests send every request with the first epoch.
+            "--set",
+            "coprocessor.region-split-size=1GiB");
     try (var cluster = new RealCluster(1, options)) {
       var store = cluster.stores().getFirst();
       var disk = Files.createDirectories(store.dataDir());

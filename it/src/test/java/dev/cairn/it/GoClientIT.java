@@ -75,6 +75,8 @@ final class GoClientIT {
       leader.process().kill();
       awaitProgress(bank);
       leader.process().start();
+      // The next class reuses the cluster.
+      cluster.awaitServing(leader, RealCluster.DEADLINE);
       cluster.awaitReplicated();
       bank.terminate();
 

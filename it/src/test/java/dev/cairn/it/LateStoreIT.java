@@ -35,7 +35,7 @@ final class LateStoreIT {
         var lateProcess = late.process()) {
       secondProcess.start();
       awaitReplicas(cluster, 2);
-      pd.process().stop(Duration.ofSeconds(30));
+      pd.process().stop(RealCluster.DEADLINE);
       var oldMetadata = cluster.home().resolve("old-metadata");
       copy(pd.dataDir(), oldMetadata);
       startPd(cluster);
@@ -56,6 +56,7 @@ final class LateStoreIT {
       assertThat(cluster.pdView().stores()).hasSize(2);
 
       lateProcess.start();
+      cluster.awaitServing(late, RealCluster.DEADLINE);
       RealCluster.awaiting("the late store has caught up")
           .atMost(CATCH_UP_TIMEOUT)
           .untilAsserted(() -> {

@@ -3,6 +3,7 @@ package dev.cairn.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.Ctl;
@@ -10,7 +11,7 @@ import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.cluster.RegionCheckRun;
-import java.time.Duration;
+import dev.cairn.it.cluster.Replica;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -44,12 +45,15 @@ final class LostQuorumIT {
         .as("all replicas are equal")
         .contains("No problems: PD and the stores agree");
 
-    var failing = cluster.stores().subList(3, 5);
+    // Scattering need not leave a Region on every pair of stores.
+    var pair = cluster.replicas(ByteString.EMPTY).stream().limit(2).map(Replica::address).toList();
+    var failing =
+        cluster.stores().stream().filter(store -> pair.contains(store.address())).toList();
     var lost = failing.stream().map(store -> idOf(cluster, store)).collect(Collectors.toSet());
     var stuck = regionsLosingQuorum(cluster, lost);
     assertThat(stuck).as("Regions with two replicas on stores %s", lost).isNotEmpty();
     failing.forEach(store -> store.process().kill());
-    var left = cluster.stores().subList(0, 3);
+    var left = cluster.stores().stream().filter(store -> !failing.contains(store)).toList();
     RealCluster.awaiting("a store reports Regions without a leader")
         .until(() -> left.stream().anyMatch(store -> store.status("/ready/raft-leaders") == 503));
 
@@ -118,7 +122,7 @@ final class LostQuorumIT {
               List.of("raw", "put", key, "x", "--timeout", "3", "--pd", cluster.pd().address());
           try (var put = new CairnProcess(name, cluster.home().resolve(name + ".log"), line)) {
             put.start();
-            int code = put.awaitExit(Duration.ofSeconds(30));
+            int code = put.awaitExit(RealCluster.DEADLINE);
             var output = put.output();
             return code == 1
                 && output.contains("has lost its quorum")

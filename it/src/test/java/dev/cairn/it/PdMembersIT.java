@@ -22,8 +22,6 @@ final class PdMembersIT {
   /// Generous; the actual pause is reported.
   private static final Duration PAUSE_MAX = Duration.ofSeconds(20);
 
-  private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(30);
-
   @Test
   void allThreeMembersAreReplacedWithoutDisruption(TestReporter reporter) {
     var cluster = CLUSTER.cluster();
@@ -34,7 +32,7 @@ final class PdMembersIT {
       for (int i = 4; i <= 6; i++) {
         var joining = cluster.joinPd("pd-" + i);
         awaitVoter(joining);
-        var leader = cluster.pdLeader();
+        var leader = RealCluster.retrying("a PD leader", cluster::pdLeader);
         var leaving = first.contains(leader) ? leader : anyOf(first);
         remove(leaving);
         timestamps.check();
@@ -72,11 +70,11 @@ final class PdMembersIT {
     var cluster = CLUSTER.cluster();
     assertThat(Ctl.run(cluster, "member", "delete", "name", pd.name()).output())
         .contains("removed, pd: " + pd.name());
-    assertThat(pd.process().awaitExit(EXIT_TIMEOUT)).isZero();
+    assertThat(pd.process().awaitExit(RealCluster.DEADLINE)).isZero();
     assertThat(pd.process().logTail(20)).contains("was removed from its cluster");
     cluster.forgetPd(pd);
     pd.process().start();
-    assertThat(pd.process().awaitExit(EXIT_TIMEOUT)).isEqualTo(1);
+    assertThat(pd.process().awaitExit(RealCluster.DEADLINE)).isEqualTo(1);
     assertThat(pd.process().logTail(1))
         .contains("PD '" + pd.name() + "' was removed from its cluster")
         .contains("give --join");
@@ -87,7 +85,7 @@ final class PdMembersIT {
     // Any PD accepts the request, but rejects it while there is no leader or the target lags.
     RealCluster.awaiting("all PDs are ready")
         .until(() -> cluster.pds().stream().allMatch(pd -> pd.status("/ready?level=full") == 200));
-    var before = cluster.pdLeader();
+    var before = RealCluster.retrying("a PD leader", cluster::pdLeader);
     var target = cluster.pds().stream().filter(pd -> !pd.equals(before)).findFirst().orElseThrow();
     var etcdctl = new Etcdctl(before.address());
     var line =

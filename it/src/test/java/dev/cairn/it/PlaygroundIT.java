@@ -9,18 +9,14 @@ import dev.cairn.net.port.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.tikv.shade.com.google.protobuf.ByteString;
 
 /// Tests `cairn playground`, which runs a whole cluster with one command.
 final class PlaygroundIT {
-  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
-
   @TempDir Path home;
 
   @Test
@@ -32,7 +28,7 @@ final class PlaygroundIT {
       awaitReady(playground);
       assertThat(playground.output()).contains("127.0.0.1:" + pdPort);
       writeAndRead(pdPort);
-      assertThat(playground.stop(STOP_TIMEOUT)).isIn(0, 143);
+      assertThat(playground.stop(RealCluster.DEADLINE)).isIn(0, 143);
     }
     try (var left = Files.list(temporary)) {
       assertThat(left).isEmpty();
@@ -48,7 +44,7 @@ final class PlaygroundIT {
       playground.start();
       awaitReady(playground);
       writeAndRead(pdPort);
-      playground.stop(STOP_TIMEOUT);
+      playground.stop(RealCluster.DEADLINE);
     }
     try (var playground =
         playground(home.resolve("second"), pdPort, List.of("--data-dir", data.toString()))) {
@@ -79,7 +75,7 @@ final class PlaygroundIT {
   private static void awaitReady(CairnProcess playground) {
     RealCluster.awaiting("the playground is ready")
         .failFast(() -> assertThat(playground.isAlive()).as(playground.logTail(60)).isTrue())
-        .until(() -> playground.output().toLowerCase(Locale.ROOT).contains("ready"));
+        .until(() -> playground.output().matches("(?s).*Cairn is ready.*Press Ctrl-C.*"));
   }
 
   private static void writeAndRead(int pdPort) {

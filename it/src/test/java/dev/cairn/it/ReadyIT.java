@@ -53,13 +53,15 @@ final class ReadyIT {
     var store = CLUSTER.cluster().stores().getFirst();
     await(store, "/ready/file-descriptors", 200);
     var limit = limit(store);
-    long open;
-    try (var files = Files.list(Path.of("/proc/" + store.process().pid() + "/fd"))) {
-      open = files.count();
-    }
-    // Usage is then above 95%, but the store still has some descriptors to work with.
-    setLimit(store, open * 100 / 96);
-    await(store, "/ready/file-descriptors", 503);
+    // Counts again for each attempt, because connections and files come and go.
+    RealCluster.awaiting("too many open files are reported")
+        .until(() -> {
+          try (var files = Files.list(Path.of("/proc/" + store.process().pid() + "/fd"))) {
+            // Usage is then above 95%, but the store still has some descriptors to work with.
+            setLimit(store, files.count() * 100 / 96);
+          }
+          return store.status("/ready/file-descriptors") == 503;
+        });
     setLimit(store, limit);
     await(store, "/ready/file-descriptors", 200);
   }

@@ -35,7 +35,6 @@ final class RegionCheckIT {
   static final ClusterExtension CLUSTER =
       new ClusterExtension(() -> new RealCluster(3, SMALL_REGIONS));
 
-  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
   private static final int PAIRS = 40_000;
   private static final int REGIONS_MIN = 4;
   private static final int OK = 0;
@@ -77,13 +76,14 @@ final class RegionCheckIT {
   @Test
   void aReplicaThatHoldsAnotherValueIsNamed() {
     var cluster = CLUSTER.cluster();
-    var region = regions().get(REGIONS_MIN / 2);
-    byte[] key = BatchPutLoad.keyIn(region, PAIRS);
+    byte[] key = BatchPutLoad.keyIn(regions().get(REGIONS_MIN / 2), PAIRS);
     var victim = cluster.stores().get(2);
     long id = storeId(victim);
-    victim.process().stop(STOP_TIMEOUT);
+    victim.process().stop(RealCluster.DEADLINE);
     byte[] before = overwrite(victim, key, "damaged".getBytes(UTF_8));
     cluster.start();
+    // Looked up late, because Regions still split for a moment after the load.
+    var region = cluster.pdView().region(com.google.protobuf.ByteString.copyFrom(key)).getRegion();
 
     var check = RegionCheckRun.check(cluster);
     assertThat(check.code()).as(check.output()).isEqualTo(FAILED);
@@ -101,7 +101,7 @@ final class RegionCheckIT {
     var another = RegionCheckRun.check(cluster, Long.toString(regions().getFirst().getId()));
     assertThat(another.code()).as(another.output()).isEqualTo(OK);
 
-    victim.process().stop(STOP_TIMEOUT);
+    victim.process().stop(RealCluster.DEADLINE);
     assertThat(overwrite(victim, key, before)).isEqualTo("damaged".getBytes(UTF_8));
     cluster.start();
     assertCheckPasses();

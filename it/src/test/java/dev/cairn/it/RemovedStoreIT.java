@@ -66,7 +66,7 @@ final class RemovedStoreIT {
       RealCluster.awaiting("store " + id + " is a tombstone")
           .until(() -> stateOf(cluster, id) == StoreState.Tombstone);
       if (!dies) {
-        leaving.process().stop(Duration.ofSeconds(30));
+        leaving.process().stop(RealCluster.DEADLINE);
       }
       assertThat(load.isAlive()).as("the load is still running").isTrue();
     }

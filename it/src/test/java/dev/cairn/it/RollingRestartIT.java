@@ -6,7 +6,6 @@ import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.load.PrivateKeysLoad;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -20,7 +19,6 @@ final class RollingRestartIT {
 
   private static final int USERS = 6;
   private static final int CALLS_BETWEEN = 300;
-  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
 
   @Test
   void clientsSeeNoErrors(TestReporter reporter) {
@@ -33,7 +31,7 @@ final class RollingRestartIT {
       try {
         awaitCalls(users);
         for (var member : cluster.members()) {
-          member.process().stop(STOP_TIMEOUT);
+          member.process().stop(RealCluster.DEADLINE);
           cluster.start();
           // The documented rolling restart procedure.
           RealCluster.awaiting(member.name() + " has caught up")

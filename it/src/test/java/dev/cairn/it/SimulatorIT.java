@@ -3,9 +3,9 @@ package dev.cairn.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.it.cluster.CairnProcess;
+import dev.cairn.it.cluster.RealCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,7 +13,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A simulator seed produces the same run in different JVMs.
 final class SimulatorIT {
-  private static final Duration RUN_TIMEOUT = Duration.ofMinutes(2);
   private static final List<String> JVM_OPTIONS =
       List.of("-Xmx1g", "--add-opens=java.base/java.lang=ALL-UNNAMED");
 
@@ -39,7 +38,7 @@ final class SimulatorIT {
             options,
             List.of("sim", "--seed", "42", "--trace", trace));
     process.start();
-    assertThat(process.awaitExit(RUN_TIMEOUT)).as(process::output).isZero();
+    assertThat(process.awaitExit(RealCluster.DEADLINE)).as(process::output).isZero();
     assertThat(Files.exists(Path.of(trace))).isTrue();
     return process.output();
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.it.cluster.ClusterExtension;
+import dev.cairn.it.cluster.RealCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +36,12 @@ final class SplitAndScatterIT {
         keys.add(key(i).getBytes(UTF_8));
       }
       client.session().splitRegionAndScatter(keys);
-      var starts = cluster.pdView().regions().stream().map(SplitAndScatterIT::start).toList();
-      assertThat(starts).containsAll(keys.stream().map(key -> new String(key, UTF_8)).toList());
+      var starts = keys.stream().map(key -> new String(key, UTF_8)).toList();
+      RealCluster.awaiting("PD knows the new Regions")
+          .untilAsserted(() ->
+              assertThat(cluster.pdView().regions())
+                  .map(SplitAndScatterIT::start)
+                  .containsAll(starts));
       cluster.awaitSettled();
       assertEven(
           cluster.pdView().regions().stream()

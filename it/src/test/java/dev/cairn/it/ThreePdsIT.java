@@ -54,8 +54,8 @@ final class ThreePdsIT {
         var load = new RegisterLoad(client.raw(), "pds-" + System.nanoTime(), 4, 2).start();
         var timestamps = new TimestampLoad(cluster.channels(), addresses)) {
       for (int round = 0; round < rounds; round++) {
-        var regions = cluster.pdView().regions().size();
-        var leader = cluster.pdLeader();
+        var regions = RealCluster.retrying("the Regions", cluster.pdView()::regions).size();
+        var leader = RealCluster.retrying("a PD leader", cluster::pdLeader);
         fault.accept(leader);
         long faultNanos = System.nanoTime();
         RealCluster.awaiting("timestamps without " + leader.name())

@@ -9,7 +9,6 @@ import dev.cairn.it.cluster.Openssl;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.net.port.FreePorts;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -23,7 +22,6 @@ import org.tikv.shade.com.google.protobuf.ByteString;
 final class TlsIT {
   private static final String HOST = "127.0.0.1:";
   private static final ByteString KEY = ByteString.copyFromUtf8("key");
-  private static final Duration TOOL_TIMEOUT = Duration.ofMinutes(1);
 
   @TempDir private static Path home;
 
@@ -135,7 +133,7 @@ final class TlsIT {
   private static int run(CairnProcess tool) {
     try (tool) {
       tool.start();
-      return tool.awaitExit(TOOL_TIMEOUT);
+      return tool.awaitExit(RealCluster.DEADLINE);
     }
   }
 
@@ -164,7 +162,7 @@ final class TlsIT {
           .until(() ->
               openssl
                   .connect(address, "-cert client.pem -key client.key")
-                  .contains("subject=CN = tidb"));
+                  .matches("(?s).*subject=CN ?= ?tidb.*"));
     }
     try (var client = client("client")) {
       client.raw().put(KEY, KEY);

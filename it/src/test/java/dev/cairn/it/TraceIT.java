@@ -7,7 +7,6 @@ import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.OtlpReceiver;
 import dev.cairn.it.cluster.RealCluster;
 import io.opentelemetry.proto.trace.v1.Span;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -44,7 +43,7 @@ final class TraceIT {
             RECEIVER.endpoint());
     try (var put = new CairnProcess("put", cluster.home().resolve("put.log"), line)) {
       put.start();
-      assertThat(put.awaitExit(Duration.ofMinutes(1))).as(put.output()).isZero();
+      assertThat(put.awaitExit(RealCluster.DEADLINE)).as(put.output()).isZero();
     }
     RealCluster.awaiting("spans of the client and of the store")
         .untilAsserted(() -> {

@@ -38,8 +38,9 @@ final class TransactionsIT {
     connection = OfficialClient.connectTransactional(CLUSTER.cluster().pd().address());
     reader = connection.session().createKVClient();
     connection.session().splitRegionAndScatter(List.of(utf8("g"), utf8("n"), utf8("t")));
+    RealCluster.awaiting("PD knows the new Regions")
+        .until(() -> CLUSTER.cluster().pdView().regions().size() >= 4);
     CLUSTER.cluster().awaitReplicated();
-    assertThat(CLUSTER.cluster().pdView().regions()).hasSizeGreaterThanOrEqualTo(4);
   }
 
   @AfterAll

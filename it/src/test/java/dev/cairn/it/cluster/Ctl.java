@@ -1,7 +1,6 @@
 package dev.cairn.it.cluster;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -11,7 +10,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// @param code the exit code
 /// @param output standard output and standard error
 public record Ctl(int code, String output) {
-  private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final AtomicInteger RUNS = new AtomicInteger();
 
   /// Runs `cairn ctl` with these arguments on the cluster.
@@ -23,7 +21,7 @@ public record Ctl(int code, String output) {
     Path log = cluster.home().resolve(name + ".log");
     try (var tool = new CairnProcess(name, log, line)) {
       tool.start();
-      int code = tool.awaitExit(TIMEOUT);
+      int code = tool.awaitExit(RealCluster.DEADLINE);
       return new Ctl(code, tool.output());
     }
   }

@@ -44,6 +44,8 @@ public record Etcdctl(String address) {
   /// Starts a command that runs until it is closed.
   public Running start(String... arguments) {
     var line = new ArrayList<>(List.of("etcdctl", "--endpoints=" + address));
+    // A busy machine can exceed the defaults, 2 s and 5 s.
+    line.addAll(List.of("--dial-timeout=25s", "--command-timeout=25s"));
     line.addAll(List.of(arguments));
     var builder = new ProcessBuilder(line).redirectErrorStream(true);
     builder.environment().put("ETCDCTL_API", "3");

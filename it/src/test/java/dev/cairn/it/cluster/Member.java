@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 public record Member(
     CairnProcess process, String address, String statusAddress, String peerAddress, Path dataDir) {
   private static final String HOST = "127.0.0.1:";
+  private static final int STATUS_TIMEOUT_MILLIS = 60_000;
 
   /// A PD on a free port, not started yet.
   public static Member pd(Path home, String name, List<String> extraArguments) {
@@ -127,6 +128,8 @@ public record Member(
     try {
       var url = URI.create("http://" + statusAddress + path).toURL();
       var connection = (HttpURLConnection) url.openConnection();
+      // A wait checks its deadline only between polls.
+      connection.setReadTimeout(STATUS_TIMEOUT_MILLIS);
       try {
         return connection.getResponseCode();
       } finally {

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -287,6 +288,11 @@ public final class RealCluster implements AutoCloseable {
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(100))
         .ignoreException(StatusRuntimeException.class);
+  }
+
+  /// Repeats a query until it has no gRPC error, since a busy machine can cause a PD election.
+  public static <T> T retrying(String what, Callable<T> query) {
+    return awaiting(what).until(query, _ -> true);
   }
 
   /// Waits until all stores are up and every Region has a leader and three up-to-date voters, or

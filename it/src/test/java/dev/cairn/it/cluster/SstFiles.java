@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -18,7 +17,7 @@ public final class SstFiles {
   /// Stops the store gracefully, which flushes, and returns the largest file that this created.
   public static Path stopAndFlush(Member store) throws IOException {
     var before = list(store);
-    store.process().stop(Duration.ofSeconds(60));
+    store.process().stop(RealCluster.DEADLINE);
     var created = new HashSet<>(list(store));
     before.forEach(created::remove);
     assertThat(created).isNotEmpty();

@@ -52,9 +52,12 @@ final class LostPdIT {
       assertThat(client.timestamp()).isGreaterThan(lastTimestamp);
       assertThat(bank.balances(snapshot)).isEqualTo(balances);
       split(client, "c", "t");
-      var newIds = regionAndPeerIds();
-      newIds.removeAll(oldIds);
-      assertThat(newIds).hasSizeGreaterThanOrEqualTo(8).allMatch(id -> id > lastId);
+      var newIds =
+          RealCluster.awaiting("PD knows the new Regions")
+              .until(
+                  () -> regionAndPeerIds().stream().filter(id -> !oldIds.contains(id)).toList(),
+                  ids -> ids.size() >= 8);
+      assertThat(newIds).allMatch(id -> id > lastId);
       bank.awaitProgress();
       bank.check();
     }

@@ -20,7 +20,7 @@ final class ClusterSetup {
   private ClusterSetup() {}
 
   static void until(Callable<Boolean> condition) {
-    await().atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofMillis(10)).until(condition);
+    await().atMost(Duration.ofMinutes(2)).pollInterval(Duration.ofMillis(10)).until(condition);
   }
 
   static void growToThree(StoreCluster cluster) throws IOException {

@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -314,8 +315,11 @@ final class StoreClusterTest {
     until(() ->
         LocalStateStorage.applied(cluster.engine(away), left)
             .equals(LocalStateStorage.applied(cluster.engine(leader()), left)));
-    assertThat(cluster.engine(away).get(ColumnFamily.DEFAULT, new byte[] {'z', 'a'}))
-        .isEqualTo(new byte[] {'2'});
+    // The other store may only follow the left Region, and lag too.
+    until(() ->
+        Arrays.equals(
+            cluster.engine(away).get(ColumnFamily.DEFAULT, new byte[] {'z', 'a'}),
+            new byte[] {'2'}));
     assertThat(cluster.failures()).isEmpty();
   }
 
