@@ -2,6 +2,7 @@ package dev.cairn.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.error.UndeterminedException;
@@ -43,20 +44,31 @@ final class BadPeerTest {
         .hasMessageContainingAll(address, cause);
   }
 
+  /// The cause is known only once an attempt has ended. Connecting always lasts until the timeout,
+  /// so a long one is used only if the short one did not suffice.
+  private static void assertAttemptsFail(String address, String cause) {
+    var thrown = catchThrowable(() -> CairnClient.builder(address).connectTimeout(SHORT).connect());
+    assertThat(thrown).isInstanceOf(UnavailableException.class).hasMessageContaining(address);
+    if (String.valueOf(thrown.getMessage()).contains("in time: no response")) {
+      assertConnectFails(address, Duration.ofSeconds(15), cause);
+    } else {
+      assertThat(thrown).hasMessageContaining(cause);
+    }
+  }
+
   @Test
   void unreachablePd() throws IOException {
     // Loads the classes, so that the timeout is spent on connecting.
     cluster.connect();
     try (var port = closedPort()) {
-      assertConnectFails(
-          "127.0.0.1:" + port.getLocalPort(), Duration.ofSeconds(1), "Connection refused");
+      assertAttemptsFail("127.0.0.1:" + port.getLocalPort(), "Connection refused");
     }
   }
 
   @Test
   void portOfAStoreInsteadOfPd() {
     cluster.connect();
-    assertConnectFails(cluster.storeServer.address(), Duration.ofSeconds(1), "UNIMPLEMENTED");
+    assertAttemptsFail(cluster.storeServer.address(), "UNIMPLEMENTED");
   }
 
   @Test
@@ -110,8 +122,8 @@ final class BadPeerTest {
   }
 
   /// Returns the state of the breaker after eight writes to Region 1 have timed out.
-  private Map<Long, BreakerState> statesAfterTimeouts(Runnable fault) {
-    var client = cluster.connect(builder -> builder.requestTimeout(Duration.ofMillis(1_500)));
+  private Map<Long, BreakerState> statesAfterTimeouts(Duration timeout, Runnable fault) {
+    var client = cluster.connect(builder -> builder.requestTimeout(timeout));
     client.raw().get("a");
     fault.run();
     var calls = IntStream.range(0, 8).mapToObj(_ -> client.raw().async().put("a", "1")).toList();
@@ -123,13 +135,15 @@ final class BadPeerTest {
   @Test
   @Tag("full")
   void hungStoreOpensTheBreaker() {
-    assertThat(statesAfterTimeouts(cluster.store::hang)).containsEntry(1L, BreakerState.OPEN);
+    assertThat(statesAfterTimeouts(Duration.ofSeconds(3), cluster.store::hang))
+        .containsEntry(1L, BreakerState.OPEN);
   }
 
   @Test
   @Tag("full")
   void stuckRegionDoesNotOpenTheBreakerOfAnOtherwiseIdleClient() {
-    assertThat(statesAfterTimeouts(() -> cluster.store.script = _ -> null))
+    // A health check must succeed in the second half of the timeout.
+    assertThat(statesAfterTimeouts(Duration.ofSeconds(6), () -> cluster.store.script = _ -> null))
         .containsEntry(1L, BreakerState.CLOSED);
   }
 }

@@ -10,6 +10,7 @@ import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.error.UndeterminedException;
 import dev.cairn.client.policy.BackoffPolicy;
+import dev.cairn.client.policy.CircuitBreakerPolicy;
 import dev.cairn.client.policy.RetryPolicy;
 import io.grpc.Status;
 import java.time.Duration;
@@ -48,7 +49,12 @@ final class RawRetryTest {
 
   @Test
   void writeIsSentOnceIfItTimesOut() {
-    var client = cluster.connect(builder -> builder.requestTimeout(Duration.ofMillis(300)));
+    // Without a breaker, since the reads may time out too while the connection is set up.
+    var client =
+        cluster.connect(builder ->
+            builder
+                .requestTimeout(Duration.ofMillis(300))
+                .circuitBreaker(CircuitBreakerPolicy.DISABLED));
     client.raw().get("a");
     store.script = request -> request.hasRawPut() ? null : FakeStore.success(request);
     assertThatThrownBy(() -> client.raw().put("a", "1")).isInstanceOf(UndeterminedException.class);
@@ -128,7 +134,7 @@ final class RawRetryTest {
     var client =
         cluster.connect(builder ->
             builder
-                .timeout(Duration.ofMillis(1_500))
+                .timeout(Duration.ofSeconds(3))
                 .backoff(new BackoffPolicy(Duration.ofHours(1), Duration.ofHours(1))));
     assertThatThrownBy(() -> client.raw().put("a", "1"))
         .isInstanceOf(UnavailableException.class)

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -123,14 +124,26 @@ final class MembershipChangeTest {
   }
 
   private String awaitLeader() {
-    await("a leader")
+    return await("a leader")
         .atMost(TIMEOUT)
-        .until(() -> running.values().stream().anyMatch(PdServer::leads));
-    return running.entrySet().stream()
-        .filter(one -> one.getValue().leads())
-        .map(Map.Entry::getKey)
-        .findFirst()
+        .until(
+            () ->
+                running.entrySet().stream()
+                    .filter(one -> one.getValue().leads())
+                    .map(Map.Entry::getKey)
+                    .findFirst(),
+            Optional::isPresent)
         .orElseThrow();
+  }
+
+  /// The leader refuses a removal while it has not just heard from enough other members.
+  private void remove(String name) {
+    await("the removal of " + name)
+        .atMost(TIMEOUT)
+        .ignoreExceptions()
+        .untilAsserted(() ->
+            assertThat(send("DELETE", "a", "/members/name/" + name, "").asText())
+                .isEqualTo("removed, pd: " + name));
   }
 
   private Throwable awaitFailure(PdServer server) {
@@ -154,9 +167,9 @@ final class MembershipChangeTest {
     close("c");
     start("c", configOf("c"));
     await("c to be back").atMost(TIMEOUT).ignoreExceptions().until(() -> isHealthy("c"));
-    assertThat(voters("a")).containsExactly("a", "b", "c");
+    awaitVoters("a", "a", "b", "c");
 
-    assertThat(send("DELETE", "a", "/members/name/a", "").asText()).isEqualTo("removed, pd: a");
+    remove("a");
     assertThat(awaitFailure(a)).hasMessageContaining("PD 'a' was removed from its cluster");
     close("a");
     awaitVoters("b", "b", "c");
@@ -179,9 +192,10 @@ final class MembershipChangeTest {
     close(away);
     await("its absence to be noticed")
         .atMost(TIMEOUT)
+        .ignoreExceptions()
         .until(() -> send("GET", "a", "/health", "").findValuesAsText("health").contains("false"));
-    send("DELETE", "a", "/members/name/" + away, "");
-    assertThat(voters("a")).doesNotContain(away);
+    remove(away);
+    awaitVoters("a", "a", away.equals("c") ? "b" : "c");
     var back = start(away, configOf(away));
     assertThat(awaitFailure(back)).hasMessageContaining("was removed from its cluster");
   }

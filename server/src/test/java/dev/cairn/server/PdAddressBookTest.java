@@ -1,6 +1,7 @@
 package dev.cairn.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Env;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import kvproto.metapb.Store;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class PdAddressBookTest {
@@ -30,7 +32,7 @@ final class PdAddressBookTest {
       PdClient.open(
           env,
           channels,
-          PdClientConfig.of(List.of(pd.address())).withCallTimeout(Duration.ofSeconds(1)));
+          PdClientConfig.of(List.of(pd.address())).withCallTimeout(Duration.ofSeconds(3)));
   private final AtomicLong nanos = new AtomicLong();
   private final PdAddressBook book =
       new PdAddressBook(
@@ -48,6 +50,15 @@ final class PdAddressBookTest {
           });
 
   PdAddressBookTest() throws IOException {}
+
+  /// Connecting in a new JVM can take longer than the call timeout.
+  @BeforeEach
+  void connect() {
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .ignoreExceptions()
+        .until(() -> client.store(1).join(), _ -> true);
+  }
 
   @AfterEach
   void close() {

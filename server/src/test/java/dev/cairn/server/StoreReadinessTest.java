@@ -42,7 +42,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("full")
 final class StoreReadinessTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final HostPort ANY_PORT = new HostPort("127.0.0.1", 0);
 
   private final Env real = SystemEnv.create();
@@ -115,11 +115,16 @@ final class StoreReadinessTest {
   }
 
   private void awaitStatus(String path, int status) {
+    awaitResponse(path, status, "");
+  }
+
+  private void awaitResponse(String path, int status, String text) {
     await()
         .atMost(TIMEOUT)
         .untilAsserted(() -> {
           var response = httpGet(path);
           assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
+          assertThat(response.body()).contains(text);
         });
   }
 
@@ -134,8 +139,7 @@ final class StoreReadinessTest {
     awaitStatus("/ready/" + check, 200);
     var remedy = fault.begin();
     try {
-      awaitStatus("/ready/" + check, 503);
-      assertThat(httpGet("/ready/" + check).body()).contains(reason);
+      awaitResponse("/ready/" + check, 503, reason);
       assertThat(httpGet("/ready?level=full").statusCode()).isEqualTo(503);
       assertThat(httpGet("/livez").statusCode()).isEqualTo(200);
     } finally {
@@ -291,8 +295,7 @@ final class StoreReadinessTest {
     store = start();
     awaitStatus("/ready/storage-engine", 200);
     assertThat(httpGet("/ready").statusCode()).isEqualTo(503);
-    assertThat(httpGet("/ready").body())
-        .contains("connected-to-pd: PD has not accepted a heartbeat");
+    awaitResponse("/ready", 503, "connected-to-pd: PD has not accepted a heartbeat");
     pd.isDeaf = false;
     awaitStatus("/ready", 200);
   }

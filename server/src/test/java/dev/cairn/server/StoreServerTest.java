@@ -171,12 +171,18 @@ final class StoreServerTest {
           .contains("\"api-version\":1")
           .contains("\"enable-ttl\":false");
       assertThat(http(server, "/status")).isEmpty();
-      await().untilAsserted(() -> assertThat(http(server, "/ready")).isEqualTo("ok\n"));
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(() -> assertThat(http(server, "/ready")).isEqualTo("ok\n"));
       put(server);
-      assertThat(http(server, "/metrics"))
-          .contains("tikv_grpc_msg_duration_seconds_count{type=\"raw_put\"}")
-          .contains("tikv_raftstore_region_count{type=\"leader\"} 1")
-          .contains("tikv_raftstore_hibernated_peer_state{state=\"awaken\"} 1");
+      // A request is counted after its response is sent.
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(() ->
+              assertThat(http(server, "/metrics"))
+                  .contains("tikv_grpc_msg_duration_seconds_count{type=\"raw_put\"}")
+                  .contains("tikv_raftstore_region_count{type=\"leader\"} 1")
+                  .contains("tikv_raftstore_hibernated_peer_state{state=\"awaken\"} 1"));
     }
   }
 

@@ -99,12 +99,20 @@ final class SystemLoopTest {
   @Test
   void timersOfTheLoopItselfRunInTheOrderOfTheirTimes() throws InterruptedException {
     var order = new LinkedBlockingQueue<Integer>();
-    loop.execute(() -> {
-      loop.schedule(Duration.ofMillis(40), () -> order.add(40));
-      loop.schedule(Duration.ofMillis(20), () -> order.add(20));
-      loop.schedule(Duration.ofMillis(1), () -> order.add(1));
-    });
-    assertThat(List.of(order.take(), order.take(), order.take())).containsExactly(1, 20, 40);
+    var schedulingNanos = new LinkedBlockingQueue<Long>();
+    List<Integer> ran;
+    // A pause between the calls changes the order of the deadlines, so such a round is repeated.
+    do {
+      loop.execute(() -> {
+        long from = System.nanoTime();
+        loop.schedule(Duration.ofMillis(40), () -> order.add(40));
+        loop.schedule(Duration.ofMillis(20), () -> order.add(20));
+        loop.schedule(Duration.ofMillis(1), () -> order.add(1));
+        schedulingNanos.add(System.nanoTime() - from);
+      });
+      ran = List.of(order.take(), order.take(), order.take());
+    } while (schedulingNanos.take() >= Duration.ofMillis(19).toNanos());
+    assertThat(ran).containsExactly(1, 20, 40);
   }
 
   @Test

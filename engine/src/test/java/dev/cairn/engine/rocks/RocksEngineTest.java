@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -132,6 +133,7 @@ final class RocksEngineTest {
       }
       engine.flush();
       await()
+          .atMost(Duration.ofMinutes(1))
           .untilAsserted(() ->
               assertThat(engine.approximateSize(DEFAULT, KeyRange.ALL)).isLessThan(full / 10));
     }
@@ -239,6 +241,7 @@ final class RocksEngineTest {
           assertThat(cache.usedBytes()).isGreaterThan(before);
           // A flush releases its memtable's block cache charge asynchronously.
           await()
+              .atMost(Duration.ofMinutes(1))
               .untilAsserted(() ->
                   assertThat(engine.statistics())
                       .containsEntry("block_cache_bytes", cache.usedBytes()));

@@ -12,7 +12,7 @@ import dev.cairn.net.status.StatusRoute;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 final class ReadinessTest {
   private static final Duration OFTEN = Duration.ofMillis(5);
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   private final Env env = SystemEnv.create();
   private final AtomicReference<Throwable> fatal = new AtomicReference<>();
@@ -57,7 +58,9 @@ final class ReadinessTest {
   }
 
   private void awaitStatus(String path, String query, int status) {
-    await().untilAsserted(() -> assertThat(get(path, query).status()).isEqualTo(status));
+    await()
+        .atMost(PATIENCE)
+        .untilAsserted(() -> assertThat(get(path, query).status()).isEqualTo(status));
   }
 
   @Test
@@ -73,8 +76,11 @@ final class ReadinessTest {
   void aGradeIncludesTheChecksOfLowerGrades() {
     open(diskCheck, peersCheck);
     awaitStatus("/ready/disk", "", 200);
-    assertThat(get("/ready", "").text())
-        .isEqualTo("peers-caught-up: 3 of 4 Regions have caught up\n");
+    await()
+        .atMost(PATIENCE)
+        .untilAsserted(() ->
+            assertThat(get("/ready", "").text())
+                .isEqualTo("peers-caught-up: 3 of 4 Regions have caught up\n"));
     assertThat(get("/ready", "level=full").status()).isEqualTo(503);
     peers.set(Finding.READY);
     awaitStatus("/ready", "level=full", 200);
@@ -99,7 +105,7 @@ final class ReadinessTest {
 
   @Test
   void aHangingCheckTimesOutWithoutBlockingOthers() {
-    var end = new CountDownLatch(1);
+    var end = new CompletableFuture<Boolean>();
     var looks = new AtomicInteger();
     var hanging =
         new ReadyCheck() {
@@ -126,12 +132,13 @@ final class ReadinessTest {
           @Override
           public Finding look() {
             looks.incrementAndGet();
-            await().until(() -> end.getCount() == 0);
+            var _ = end.join();
             return Finding.READY;
           }
         };
     open(hanging, diskCheck);
     await()
+        .atMost(PATIENCE)
         .untilAsserted(() ->
             assertThat(get("/ready/mine", "").text())
                 .isEqualTo("mine: the check timed out after 20 ms\n"));
@@ -139,8 +146,9 @@ final class ReadinessTest {
     awaitStatus("/ready/disk", "", 503);
     disk.set(Finding.READY);
     awaitStatus("/ready/disk", "", 200);
+    await().atMost(PATIENCE).until(() -> looks.get() > 0);
     assertThat(looks).hasValue(1);
-    end.countDown();
+    end.complete(true);
     awaitStatus("/ready", "level=full", 200);
   }
 
@@ -171,6 +179,7 @@ final class ReadinessTest {
 
     open(broken);
     await()
+        .atMost(PATIENCE)
         .untilAsserted(() ->
             assertThat(get("/ready/mine", "").text())
                 .isEqualTo("mine: the check failed: java.lang.IllegalStateException: no idea\n"));
@@ -183,6 +192,7 @@ final class ReadinessTest {
     open(diskCheck, peersCheck);
     awaitStatus("/ready", "live&verbose", 503);
     await()
+        .atMost(PATIENCE)
         .untilAsserted(() ->
             assertThat(get("/ready", "verbose").text())
                 .contains(

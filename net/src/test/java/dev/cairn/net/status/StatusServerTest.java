@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.net.port.FreePorts;
 import dev.cairn.net.tls.Tls;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -235,7 +236,7 @@ final class StatusServerTest {
 
   @Test
   void aClosedServerFreesItsPort() throws IOException, InterruptedException {
-    StatusServer first = start(StatusRoutes.status());
+    StatusServer first = startAt(new StatusAddress("127.0.0.1", FreePorts.next(), "--status-addr"));
     first.close();
 
     StatusServer second = startAt(first.address());

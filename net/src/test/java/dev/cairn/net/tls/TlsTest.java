@@ -90,6 +90,7 @@ final class TlsTest {
       certificates.write(certificates.issue("renewed"));
 
       await()
+          .atMost(Duration.ofMinutes(1))
           .until(() ->
               shownTo(server, Tls.once(onlyTrusting()))
                   .getSubjectX500Principal()

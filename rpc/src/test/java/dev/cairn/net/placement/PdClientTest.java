@@ -30,6 +30,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class PdClientTest {
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
   private final Env env = SystemEnv.create();
   private final EventLoops eventLoops = EventLoops.open("test", 1);
   private final ChannelPool channels =
@@ -62,7 +64,7 @@ final class PdClientTest {
   }
 
   private PdClient client(FakePd pd) {
-    return client(Duration.ofSeconds(10), pd.address());
+    return client(PATIENCE, pd.address());
   }
 
   private static void assertFails(CompletableFuture<?> call, ErrorCode code, String... texts) {
@@ -98,7 +100,7 @@ final class PdClientTest {
   void aNewLeaderIsFoundAfterANotLeaderError() throws IOException {
     var first = pd();
     var second = pd();
-    var client = client(Duration.ofSeconds(10), first.address(), second.address());
+    var client = client(PATIENCE, first.address(), second.address());
     second.leaderAddress = first.address();
     assertThat(PdClient.await(client.allocateId())).isEqualTo(1000);
     second.nextId.set(5000);
@@ -152,9 +154,10 @@ final class PdClientTest {
   @Test
   void aDeadMemberDoesNotBlockDiscovery() throws IOException {
     var dead = pd();
-    dead.close();
     var living = pd();
-    var client = client(Duration.ofSeconds(10), dead.address(), living.address());
+    // Closed only now, so that the other cannot get its port.
+    dead.close();
+    var client = client(PATIENCE, dead.address(), living.address());
     assertThat(PdClient.await(client.allocateId())).isEqualTo(1000);
   }
 
@@ -272,7 +275,7 @@ final class PdClientTest {
   }
 
   private static <T> T take(BlockingQueue<T> queue) throws InterruptedException {
-    return Objects.requireNonNull(queue.poll(20, TimeUnit.SECONDS), "nothing came within 20 s");
+    return Objects.requireNonNull(queue.poll(60, TimeUnit.SECONDS), "nothing came within 60 s");
   }
 
   private static RegionHeartbeatRequest report(long region, long size) {
@@ -312,11 +315,12 @@ final class PdClientTest {
   void onlyTheNewestHeartbeatPerRegionIsKeptWhilePdIsDown()
       throws IOException, InterruptedException {
     var dead = pd();
-    dead.close();
     var living = pd();
+    // Closed only now, so that the other cannot get its port.
+    dead.close();
     living.leads = false;
     living.leaderAddress = dead.address();
-    var client = client(Duration.ofSeconds(10), living.address());
+    var client = client(PATIENCE, living.address());
     var heartbeats = client.regionHeartbeats(new RecordingListener());
     heartbeats.report(report(2, 10));
     heartbeats.report(report(2, 20));

@@ -108,7 +108,7 @@ final class GrpcServerTest {
       ping[2] = 8;
       ping[3] = FRAME_PING;
       var pinging =
-          pinger.scheduleAtFixedRate(
+          pinger.scheduleWithFixedDelay(
               () -> {
                 try {
                   out.write(ping);

@@ -269,6 +269,7 @@ final class RawRejectionsTest {
       Thread.onSpinWait();
     }
     answered.await();
+    store.awaitMemoryReleased();
     assertThat(client.rawPut(put(context()).setValue(big).build()).hasRegionError()).isFalse();
     store.awaitMemoryReleased();
   }

@@ -40,6 +40,9 @@ final class SlowReadersTest {
               .setValue(ByteString.copyFrom(new byte[VALUE_BYTES]));
       assertThat(store.client().rawPut(put.build()).hasRegionError()).isFalse();
     }
+    // Some tests take nearly all of a quota, and a put releases its share after its response.
+    store.awaitMemoryReleased();
+    await().atMost(Duration.ofSeconds(30)).until(() -> store.arriving.inFlightBytes() == 0);
   }
 
   @AfterEach

@@ -234,6 +234,10 @@ final class TransactionsTest {
     var ask = GetLockWaitInfoRequest.newBuilder().setContext(CONTEXT).build();
     var seen = calls.getLockWaitInfo(ask);
     while (seen.getEntriesCount() == 0) {
+      // The store ends every wait after a second.
+      if (waiting.isDone()) {
+        waiting = TikvGrpc.newFutureStub(store.channel).kvPessimisticLock(pessimistic(20, 60_000));
+      }
       seen = calls.getLockWaitInfo(ask);
     }
     assertThat(seen.getEntries(0).getTxn()).isEqualTo(20);
