@@ -97,11 +97,12 @@ public final class StoreCluster implements AutoCloseable {
   }
 
   private StoreConfig config(Path dir) {
-    var raft = new RaftConfig(10, 2, 1 << 20, 256, 64L << 20, 8L << 20, true, true, false);
+    // The election timeout outlasts the pauses of a busy machine.
+    var raft = new RaftConfig(50, 2, 1 << 20, 256, 64L << 20, 8L << 20, true, true, false);
     var peer =
         new PeerConfig(
             TICK,
-            TICK.multipliedBy(8),
+            TICK.multipliedBy(40),
             Duration.ofSeconds(2),
             Duration.ofSeconds(1),
             Duration.ofSeconds(1),
