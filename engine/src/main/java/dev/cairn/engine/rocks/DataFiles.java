@@ -118,7 +118,10 @@ public final class DataFiles {
   void verifyMarked() {
     for (var name : markers.marked()) {
       verify(name);
-      if (!corrupt.containsKey(name)) {
+      if (find(name) == null) {
+        // It was deleted with the data of a removed peer.
+        markers.markRemoved(name);
+      } else if (!corrupt.containsKey(name)) {
         markers.unmark(name);
       }
     }

@@ -175,6 +175,20 @@ final class RepairableEngineTest {
   }
 
   @Test
+  void aFileThatWasDeletedWithItsRegionCountsAsRemoved() throws IOException, RocksDBException {
+    writeFile(DEFAULT, "a", 1);
+    opened.engine().db().compactRange();
+    var file = opened.files().all().getFirst();
+    damage(file, Damage.TRUNCATED);
+    opened.engine().deleteFilesIn(DEFAULT, file.range());
+
+    reopen(false);
+
+    assertThat(opened.files().corrupt()).isEmpty();
+    assertThat(opened.files().removedCount()).isOne();
+  }
+
+  @Test
   void aRestoredFileIsUsedAgain() throws IOException {
     var file = writeFile(DEFAULT, "a", 1);
     damage(file, Damage.FLIPPED_DATA);
