@@ -5,6 +5,7 @@ import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.tools.io.TempDirectory;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -12,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A drill's own cluster from start to clean-up, which also happens on Ctrl-C.
 final class DrillCluster implements AutoCloseable {
+  /// Longer than that of the workload, because all servers have just started.
+  private static final Duration SPLIT_TIMEOUT = Duration.ofMinutes(2);
+
   private static final int SPLIT_RETRIES = 8;
 
   private final Path directory;
@@ -50,9 +54,11 @@ final class DrillCluster implements AutoCloseable {
     health.awaitPds();
     fleet.start();
     health.awaitHealthy(false);
-    while (!splitKeys.isEmpty()
-        && PdClient.await(connection.pd().splitRegions(splitKeys, SPLIT_RETRIES, true)) < 100) {
-      progress.accept("Splitting and scattering Regions");
+    try (var setup = ClusterConnection.connect(fleet.pdAddresses(), SPLIT_TIMEOUT, 1)) {
+      while (!splitKeys.isEmpty()
+          && PdClient.await(setup.pd().splitRegions(splitKeys, SPLIT_RETRIES, true)) < 100) {
+        progress.accept("Splitting and scattering Regions");
+      }
     }
     health.awaitHealthy(false);
   }
