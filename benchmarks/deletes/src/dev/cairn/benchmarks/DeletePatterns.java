@@ -29,7 +29,7 @@ public final class DeletePatterns {
   private static final int KEYS = 1_000_000;
   private static final int TRIMS = 16_000;
   private static final long RECOVERED_NANOS = 200_000;
-  private static final long PATIENCE_NANOS = 10_000_000_000L;
+  private static final long WAIT_TIMEOUT_NANOS = 10_000_000_000L;
 
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
@@ -143,7 +143,7 @@ public final class DeletePatterns {
     long start = System.nanoTime();
     long first = time(() -> scan(forward, 1));
     long last = first;
-    while (last > RECOVERED_NANOS && System.nanoTime() - start < PATIENCE_NANOS) {
+    while (last > RECOVERED_NANOS && System.nanoTime() - start < WAIT_TIMEOUT_NANOS) {
       LockSupport.parkNanos(10_000_000);
       last = time(() -> scan(forward, 1));
     }

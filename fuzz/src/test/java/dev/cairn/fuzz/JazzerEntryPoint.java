@@ -21,7 +21,7 @@ public final class JazzerEntryPoint {
   private JazzerEntryPoint() {}
 
   /// Loads the [InputChecker].
-  @SuppressWarnings("unchecked")
+  @SuppressWarnings("unchecked") // the checker is created by reflection, which loses its type
   public static void fuzzerInitialize() throws IOException, ReflectiveOperationException {
     var urls = new ArrayList<URL>();
     for (var entry : System.getProperty(CLASS_PATH_PROPERTY).split(File.pathSeparator, -1)) {

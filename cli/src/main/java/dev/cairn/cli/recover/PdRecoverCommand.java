@@ -119,6 +119,7 @@ public final class PdRecoverCommand implements Callable<Integer> {
     if (current.phase() == Phase.COLLECTING) {
       console.note("Waiting for the stores to report to PD.");
     }
+    // PD does not push its state, so it is polled.
     while (current.phase() == Phase.COLLECTING && !hasPassed(deadline)) {
       Thread.sleep(POLL_INTERVAL);
       current = send(pd, "GET", RecoveryApi.RECOVERY, null);

@@ -35,7 +35,7 @@ final class PiledUpDeletesTest {
   private static final int DELETED = 8_000;
 
   private static final int KEYS = 40_000;
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(2);
 
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
   @TempDir Path directory;
@@ -88,7 +88,7 @@ final class PiledUpDeletesTest {
           batch.put(RAFT, key(0), key(position));
         });
       }
-      await().atMost(PATIENCE).until(() -> engine.getDurable(RAFT, key(0)) != null);
+      await().atMost(WAIT_TIMEOUT).until(() -> engine.getDurable(RAFT, key(0)) != null);
       int durable = number(Objects.requireNonNull(engine.getDurable(RAFT, key(0))));
       assertThat(engine.getDurable(DEFAULT, key(durable - 1))).isNull();
       assertThat(engine.getDurable(DEFAULT, key(durable))).isNotNull();
@@ -164,7 +164,7 @@ final class PiledUpDeletesTest {
       assertThat(wastedByAScan(DEFAULT, true, DELETED)).isPositive();
     }
     try (var _ = startCompactor()) {
-      await().atMost(PATIENCE).until(() -> wastedByAScan(DEFAULT, true, DELETED) == 0);
+      await().atMost(WAIT_TIMEOUT).until(() -> wastedByAScan(DEFAULT, true, DELETED) == 0);
     }
   }
 
@@ -194,7 +194,7 @@ final class PiledUpDeletesTest {
     var compaction = engine.compaction(DEFAULT, KeyRange.ALL, Compaction.Options.DEFAULT);
     var completed = CompletableFuture.supplyAsync(compaction::run);
     await()
-        .atMost(PATIENCE)
+        .atMost(WAIT_TIMEOUT)
         .pollDelay(Duration.ZERO)
         .until(() -> statistic("running_compactions") > 0);
     compaction.cancel();
@@ -207,7 +207,7 @@ final class PiledUpDeletesTest {
   private void assertScansRecover(ColumnFamily family, boolean forward, int expectedKey) {
     assertThat(wastedByAScan(family, forward, expectedKey)).isPositive();
     try (var _ = startCompactor()) {
-      await().atMost(PATIENCE).until(() -> wastedByAScan(family, forward, expectedKey) == 0);
+      await().atMost(WAIT_TIMEOUT).until(() -> wastedByAScan(family, forward, expectedKey) == 0);
     }
   }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 final class ReadinessTest {
   private static final Duration OFTEN = Duration.ofMillis(5);
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(1);
 
   private final Env env = SystemEnv.create();
   private final AtomicReference<Throwable> fatal = new AtomicReference<>();
@@ -59,7 +59,7 @@ final class ReadinessTest {
 
   private void awaitStatus(String path, String query, int status) {
     await()
-        .atMost(PATIENCE)
+        .atMost(WAIT_TIMEOUT)
         .untilAsserted(() -> assertThat(get(path, query).status()).isEqualTo(status));
   }
 
@@ -77,7 +77,7 @@ final class ReadinessTest {
     open(diskCheck, peersCheck);
     awaitStatus("/ready/disk", "", 200);
     await()
-        .atMost(PATIENCE)
+        .atMost(WAIT_TIMEOUT)
         .untilAsserted(() ->
             assertThat(get("/ready", "").text())
                 .isEqualTo("peers-caught-up: 3 of 4 Regions have caught up\n"));
@@ -138,7 +138,7 @@ final class ReadinessTest {
         };
     open(hanging, diskCheck);
     await()
-        .atMost(PATIENCE)
+        .atMost(WAIT_TIMEOUT)
         .untilAsserted(() ->
             assertThat(get("/ready/mine", "").text())
                 .isEqualTo("mine: the check timed out after 20 ms\n"));
@@ -146,7 +146,7 @@ final class ReadinessTest {
     awaitStatus("/ready/disk", "", 503);
     disk.set(Finding.READY);
     awaitStatus("/ready/disk", "", 200);
-    await().atMost(PATIENCE).until(() -> looks.get() > 0);
+    await().atMost(WAIT_TIMEOUT).until(() -> looks.get() > 0);
     assertThat(looks).hasValue(1);
     end.complete(true);
     awaitStatus("/ready", "level=full", 200);
@@ -179,7 +179,7 @@ final class ReadinessTest {
 
     open(broken);
     await()
-        .atMost(PATIENCE)
+        .atMost(WAIT_TIMEOUT)
         .untilAsserted(() ->
             assertThat(get("/ready/mine", "").text())
                 .isEqualTo("mine: the check failed: java.lang.IllegalStateException: no idea\n"));
@@ -192,7 +192,7 @@ final class ReadinessTest {
     open(diskCheck, peersCheck);
     awaitStatus("/ready", "live&verbose", 503);
     await()
-        .atMost(PATIENCE)
+        .atMost(WAIT_TIMEOUT)
         .untilAsserted(() ->
             assertThat(get("/ready", "verbose").text())
                 .contains(

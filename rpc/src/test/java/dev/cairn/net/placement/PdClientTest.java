@@ -30,7 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class PdClientTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(1);
 
   private final Env env = SystemEnv.create();
   private final EventLoops eventLoops = EventLoops.open("test", 1);
@@ -64,7 +64,7 @@ final class PdClientTest {
   }
 
   private PdClient client(FakePd pd) {
-    return client(PATIENCE, pd.address());
+    return client(WAIT_TIMEOUT, pd.address());
   }
 
   private static void assertFails(CompletableFuture<?> call, ErrorCode code, String... texts) {
@@ -100,7 +100,7 @@ final class PdClientTest {
   void aNewLeaderIsFoundAfterANotLeaderError() throws IOException {
     var first = pd();
     var second = pd();
-    var client = client(PATIENCE, first.address(), second.address());
+    var client = client(WAIT_TIMEOUT, first.address(), second.address());
     second.leaderAddress = first.address();
     assertThat(PdClient.await(client.allocateId())).isEqualTo(1000);
     second.nextId.set(5000);
@@ -157,7 +157,7 @@ final class PdClientTest {
     var living = pd();
     // Closed only now, so that the other cannot get its port.
     dead.close();
-    var client = client(PATIENCE, dead.address(), living.address());
+    var client = client(WAIT_TIMEOUT, dead.address(), living.address());
     assertThat(PdClient.await(client.allocateId())).isEqualTo(1000);
   }
 
@@ -320,7 +320,7 @@ final class PdClientTest {
     dead.close();
     living.leads = false;
     living.leaderAddress = dead.address();
-    var client = client(PATIENCE, living.address());
+    var client = client(WAIT_TIMEOUT, living.address());
     var heartbeats = client.regionHeartbeats(new RecordingListener());
     heartbeats.report(report(2, 10));
     heartbeats.report(report(2, 20));
