@@ -110,6 +110,7 @@ groups:
       - alert: GcSafePointStalled
         expr: >-
           changes(max by (scope) (cairn_gc_safe_point_seconds{type="gc"})[1h:1m]) == 0
+          and count_over_time(max by (scope) (cairn_gc_safe_point_seconds{type="gc"})[1h:1m]) >= 30
           unless on (scope) (cairn_gc_owner{owner="pd"} == 1 and on (instance) cairn_gc_life_time_seconds == 0)
         for: 11h
         labels: {severity: warning}

@@ -32,3 +32,15 @@ tests:
         eval_time: 35m
         exp_samples:
           - {labels: '{alertname="StoreClockSkewed"}', value: 1}
+  # The GC safe point never moves.
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_gc_safe_point_seconds{type="gc", scope="cluster"}', values: 5x800}
+    promql_expr_test:
+      # A few minutes of samples say nothing about a safe point that moves less often than that.
+      - expr: count(ALERTS{alertname="GcSafePointStalled"})
+        eval_time: 2m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="GcSafePointStalled", alertstate="firing"})
+        eval_time: 12h
+        exp_samples: [{labels: "{}", value: 1}]
