@@ -101,9 +101,11 @@ final class PeerRemovalTest {
     int victim = leader() == 3 ? 2 : 3;
     var peer = cluster.peerOn(victim);
     until(() -> cluster.store(leader()).hibernatedCount() == 1);
-    // The stores see each other as alive, so nothing wakes the Region there.
+    // The stores see each other as alive, so the peer normally stays hibernated. If a pause of the
+    // JVM wakes it, its vote requests must not keep the leader awake.
     cluster.dropMessages(message ->
-        message.to().store() == peer.store() && !(message instanceof GroupMessage.StoreAlive));
+        (message.to().store() == peer.store() || message.from().store() == peer.store())
+            && !(message instanceof GroupMessage.StoreAlive));
     until(() -> {
       cluster.sendCommand(List.of(new PeerChange(Kind.REMOVE, peer.id(), peer.store())));
       return cluster.region().orElseThrow().peer(peer.id()) == null;
