@@ -1,0 +1,54 @@
+package dev.cairn.benchmarks.compare;
+
+import java.util.Locale;
+
+/// Draws the median rates as bars, with a line from the lowest to the highest. Each workload has
+/// its own scale.
+final class BarChart {
+  private static final int WIDTH = 720;
+  private static final int LEFT = 90;
+  private static final int BAR_LENGTH = 520;
+  private static final int ROW = 20;
+
+  private BarChart() {}
+
+  static String svg(Results results) {
+    var body = new StringBuilder();
+    int y = 0;
+    for (var workload : results.byWorkload().entrySet()) {
+      y += ROW + ROW / 2;
+      body.append(
+          format("<text x='10' y='%d' font-weight='bold'>%s</text>\n", y - 6, workload.getKey()));
+      var systems = workload.getValue();
+      double highest =
+          systems.values().stream().mapToDouble(Results.Series::highestRate).max().orElseThrow();
+      for (var system : systems.entrySet()) {
+        body.append(bar(system.getKey(), system.getValue(), BAR_LENGTH / highest, y));
+        y += ROW;
+      }
+    }
+    return format(
+        """
+        <svg xmlns='http://www.w3.org/2000/svg' width='%d' height='%d' font-family='sans-serif' font-size='13'>
+        <rect width='100%%' height='100%%' fill='white'/>
+        %s</svg>
+        """,
+        WIDTH, y + ROW / 2, body);
+  }
+
+  private static String bar(String system, Results.Series series, double scale, int y) {
+    double high = LEFT + series.highestRate() * scale;
+    return format("<text x='20' y='%d'>%s</text>", y + 13, system)
+        + format(
+            "<rect x='%d' y='%d' width='%.1f' height='16' fill='%s'/>",
+            LEFT, y, series.rate() * scale, system.equals(Results.CAIRN) ? "#4c8fd6" : "#b8bec6")
+        + format(
+            "<path d='M%.1f %d H%.1f' stroke='black'/>",
+            LEFT + series.lowestRate() * scale, y + 8, high)
+        + format("<text x='%.1f' y='%d'>%,.0f/s</text>\n", high + 6, y + 13, series.rate());
+  }
+
+  private static String format(String format, Object... values) {
+    return String.format(Locale.ROOT, format, values);
+  }
+}

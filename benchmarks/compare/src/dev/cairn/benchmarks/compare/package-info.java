@@ -1,0 +1,5 @@
+/// Compares Cairn with etcd and RheaKV. Start at [dev.cairn.benchmarks.compare.Compare].
+@NullMarked
+package dev.cairn.benchmarks.compare;
+
+import org.jspecify.annotations.NullMarked;
