@@ -6,17 +6,21 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.tools.bench.AppliedLoad;
 import dev.cairn.tools.bench.BatchPutFill;
 import dev.cairn.tools.bench.BatchTarget;
 import dev.cairn.tools.bench.BenchmarkTarget;
 import dev.cairn.tools.bench.ClosedLoopDriver;
 import dev.cairn.tools.bench.EtcdTarget;
 import dev.cairn.tools.bench.LatencyRecorder;
+import dev.cairn.tools.bench.MeasuredPeriod;
+import dev.cairn.tools.bench.OpenLoopDriver;
 import dev.cairn.tools.bench.ProgressTicker;
 import dev.cairn.tools.bench.RawBenchmarkReport;
 import dev.cairn.tools.bench.RawWorkloadSpec;
 import dev.cairn.tools.bench.UnaryTarget;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -35,6 +39,7 @@ import picocli.CommandLine.Option;
       "Measures raw puts and gets of single keys.",
       "",
       "The load is a closed loop: each client sends its next request when it has the response.",
+      "With --rate it is an open loop. Values are random bytes, which do not compress.",
       ""
     },
     footer = {
@@ -43,10 +48,14 @@ import picocli.CommandLine.Option;
       "  cairn bench raw --callers 64                          puts for 20 s after a 5 s warm-up",
       "  cairn bench raw --gets 100 --callers 256 --json       only gets, results as JSON",
       "  cairn bench raw --gets 50 --batch                     half gets, over BatchCommands",
+      "  cairn bench raw --rate 5000 --batch                   latency at 5,000 puts a second",
       "  cairn bench raw --target etcd --endpoints 127.0.0.1:12379,127.0.0.1:22379,127.0.0.1:32379"
     })
 public final class BenchRawCommand implements Callable<Integer> {
   private static final Duration DRAIN_MAX = Duration.ofSeconds(10);
+
+  /// The last interval of a phase may be too short for a meaningful rate.
+  private static final double INTERVAL_SECONDS_MIN = 0.5;
 
   enum TargetSystem {
     CAIRN,
@@ -54,6 +63,8 @@ public final class BenchRawCommand implements Callable<Integer> {
   }
 
   private final Console console;
+  private final LatencyRecorder puts = new LatencyRecorder();
+  private final LatencyRecorder getRecorder = new LatencyRecorder();
 
   @Option(
       names = "--target",
@@ -82,6 +93,15 @@ public final class BenchRawCommand implements Callable<Integer> {
       paramLabel = "N",
       description = "Number of concurrent clients. Default: 64.")
   private int callers = 64;
+
+  @Option(
+      names = "--rate",
+      paramLabel = "N",
+      description =
+          "Instead of --callers, send this many requests a second without waiting for responses."
+              + " Latency counts from when a request was due. Nothing is retried, and a response"
+              + " after --timeout is an error.")
+  private @Nullable Integer rate;
 
   @Option(
       names = "--connections",
@@ -149,51 +169,89 @@ public final class BenchRawCommand implements Callable<Integer> {
     RawWorkloadSpec workload;
     Duration measured;
     Duration warmUpTime;
+    OpenLoopDriver.Pace pace;
     try {
       workload = new RawWorkloadSpec(keys, keySize, valueSize, gets);
       measured = DurationText.parse(duration);
       warmUpTime = DurationText.parse(warmUp);
+      pace = rate == null ? null : new OpenLoopDriver.Pace(rate, flags.timeout());
     } catch (IllegalArgumentException e) {
       throw new CairnException(ErrorCode.CONFIG_INVALID, String.valueOf(e.getMessage()), e);
     }
     if (fillBatch != null) {
       return fill(workload, fillBatch);
     }
-    var puts = new LatencyRecorder();
-    var getRecorder = new LatencyRecorder();
-    long seed = System.nanoTime();
     try (var system = connect()) {
       system.open();
-      var clients = new ClosedLoopDriver(system, workload, puts, getRecorder, seed);
       if (gets > 0 && !noLoad) {
-        printProgress("writing " + keys + " keys");
-        long startNanos = System.nanoTime();
-        clients.load(Math.max(callers, 64));
-        double took = (System.nanoTime() - startNanos) / 1e9;
-        printProgress(
-            String.format(
-                Locale.ROOT, "wrote %,d keys in %.1f s: %.0f put/s", keys, took, keys / took));
+        load(system, workload);
       }
-      var running = clients.start(callers, seed);
-      runPhase("warm-up", warmUpTime, puts, getRecorder);
-      puts.reset();
-      getRecorder.reset();
-      double seconds = runPhase("", measured, puts, getRecorder);
-      clients.stop();
-      running.await(DRAIN_MAX.toMillis(), TimeUnit.MILLISECONDS);
-      var report =
-          new RawBenchmarkReport(
-              describe(), workload, callers, connections, seconds, puts, getRecorder);
-      show(report);
+      show(
+          pace == null
+              ? runClosedLoop(system, workload, warmUpTime, measured)
+              : runOpenLoop(system, workload, pace, warmUpTime, measured));
       long done = puts.total().getTotalCount() + getRecorder.total().getTotalCount();
       return done == 0 ? Exit.FAILED : Exit.OK;
     }
+  }
+
+  private void load(BenchmarkTarget system, RawWorkloadSpec workload) throws InterruptedException {
+    printProgress("writing " + keys + " keys");
+    var clients = new ClosedLoopDriver(system, workload, puts, getRecorder, System.nanoTime());
+    long startNanos = System.nanoTime();
+    clients.load(Math.max(callers, 64));
+    double took = (System.nanoTime() - startNanos) / 1e9;
+    printProgress(
+        String.format(
+            Locale.ROOT, "wrote %,d keys in %.1f s: %.0f put/s", keys, took, keys / took));
+  }
+
+  private RawBenchmarkReport runClosedLoop(
+      BenchmarkTarget system, RawWorkloadSpec workload, Duration warmUpTime, Duration measured)
+      throws InterruptedException {
+    long seed = System.nanoTime();
+    var clients = new ClosedLoopDriver(system, workload, puts, getRecorder, seed);
+    var running = clients.start(callers, seed);
+    runPhase("warm-up", warmUpTime);
+    var period = runPhase("", measured);
+    clients.stop();
+    running.await(DRAIN_MAX.toMillis(), TimeUnit.MILLISECONDS);
+    return report(workload, new AppliedLoad.ClosedLoop(callers), period);
+  }
+
+  private RawBenchmarkReport runOpenLoop(
+      BenchmarkTarget system,
+      RawWorkloadSpec workload,
+      OpenLoopDriver.Pace pace,
+      Duration warmUpTime,
+      Duration measured)
+      throws InterruptedException {
+    var driver = new OpenLoopDriver(system, workload, puts, getRecorder, pace, System::nanoTime);
+    driver.start();
+    runPhase("warm-up", warmUpTime);
+    driver.reset();
+    var period = runPhase("", measured);
+    driver.finish();
+    // The last responses may be the slowest ones.
+    puts.takeInterval();
+    getRecorder.takeInterval();
+    var load = new AppliedLoad.OpenLoop(pace.perSecond(), driver.sent() / period.seconds());
+    return report(workload, load, period);
+  }
+
+  private RawBenchmarkReport report(
+      RawWorkloadSpec workload, AppliedLoad load, MeasuredPeriod period) {
+    return new RawBenchmarkReport(
+        describe(), workload, load, connections, period, puts, getRecorder);
   }
 
   private int fill(RawWorkloadSpec workload, int batchPairs) {
     if (batchPairs < 1 || callers < 1 || target != TargetSystem.CAIRN) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID, "--fill needs at least 1 pair, 1 caller and --target cairn");
+    }
+    if (rate != null) {
+      throw new CairnException(ErrorCode.CONFIG_INVALID, "--fill cannot be combined with --rate");
     }
     try (var cluster = flags.connect(clientThreads)) {
       var result = BatchPutFill.run(cluster, workload, batchPairs, callers);
@@ -227,27 +285,34 @@ public final class BenchRawCommand implements Callable<Integer> {
     };
   }
 
-  /// Prints progress every second for `time`, and returns the elapsed seconds.
-  private double runPhase(
-      String phase, Duration time, LatencyRecorder puts, LatencyRecorder getRecorder)
-      throws InterruptedException {
-    return ProgressTicker.runFor(
-        time,
-        (since, passed) -> {
-          var put = puts.takeInterval();
-          var get = getRecorder.takeInterval();
-          printProgress(
-              String.format(
-                  Locale.ROOT,
-                  "%3.0f s %-8s %8.0f put/s p99 %6d µs  %8.0f get/s p99 %6d µs  errors %d",
-                  since,
-                  phase,
-                  put.getTotalCount() / passed,
-                  put.getValueAtPercentile(99),
-                  get.getTotalCount() / passed,
-                  get.getValueAtPercentile(99),
-                  puts.failureCount() + getRecorder.failureCount()));
-        });
+  /// Discards what was recorded so far, then prints progress every second for `time`.
+  private MeasuredPeriod runPhase(String phase, Duration time) throws InterruptedException {
+    puts.reset();
+    getRecorder.reset();
+    long startMillis = System.currentTimeMillis();
+    var eachSecond = new ArrayList<Long>();
+    double seconds =
+        ProgressTicker.runFor(
+            time,
+            (since, passed) -> {
+              var put = puts.takeInterval();
+              var get = getRecorder.takeInterval();
+              if (passed >= INTERVAL_SECONDS_MIN) {
+                eachSecond.add(Math.round((put.getTotalCount() + get.getTotalCount()) / passed));
+              }
+              printProgress(
+                  String.format(
+                      Locale.ROOT,
+                      "%3.0f s %-8s %8.0f put/s p99 %6d µs  %8.0f get/s p99 %6d µs  errors %d",
+                      since,
+                      phase,
+                      put.getTotalCount() / passed,
+                      put.getValueAtPercentile(99),
+                      get.getTotalCount() / passed,
+                      get.getValueAtPercentile(99),
+                      puts.failureCount() + getRecorder.failureCount()));
+            });
+    return new MeasuredPeriod(startMillis, seconds, eachSecond);
   }
 
   private void printProgress(String line) {

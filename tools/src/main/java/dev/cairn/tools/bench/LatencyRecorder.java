@@ -24,7 +24,13 @@ public final class LatencyRecorder {
   }
 
   void failure(String kind) {
-    failures.computeIfAbsent(kind, _ -> new LongAdder()).increment();
+    failures(kind, 1);
+  }
+
+  void failures(String kind, long count) {
+    if (count > 0) {
+      failures.computeIfAbsent(kind, _ -> new LongAdder()).add(count);
+    }
   }
 
   /// Returns the latencies since the last call and adds them to the total.

@@ -8,7 +8,9 @@ import java.util.SplittableRandom;
 /// @param keySize bytes per key; must fit the largest number
 /// @param getPercent the percentage of gets; the rest are puts
 public record RawWorkloadSpec(int keys, int keySize, int valueSize, int getPercent) {
-  private static final int VALUES = 64;
+  private static final int VALUES_MIN = 64;
+  private static final int VALUES_MAX = 16_384;
+  private static final int VALUES_BYTES = 16 << 20;
 
   public RawWorkloadSpec {
     require(keys >= 1, "--keys must be at least 1");
@@ -25,7 +27,8 @@ public record RawWorkloadSpec(int keys, int keySize, int valueSize, int getPerce
     }
   }
 
-  byte[] key(int number) {
+  /// The key with this number, from 0.
+  public byte[] key(int number) {
     var key = new byte[keySize];
     int rest = number;
     for (int at = keySize - 1; at >= 0; at--) {
@@ -35,9 +38,11 @@ public record RawWorkloadSpec(int keys, int keySize, int valueSize, int getPerce
     return key;
   }
 
-  /// A few values shared by all clients, so that generating values is not measured.
+  /// Values shared by all clients, so that generating values is not measured. They are so many that
+  /// a block of the engine rarely holds one twice, which compression would remove.
   byte[][] values(SplittableRandom random) {
-    var values = new byte[VALUES][valueSize];
+    int count = Math.clamp(VALUES_BYTES / Math.max(1, valueSize), VALUES_MIN, VALUES_MAX);
+    var values = new byte[count][valueSize];
     for (var value : values) {
       random.nextBytes(value);
     }

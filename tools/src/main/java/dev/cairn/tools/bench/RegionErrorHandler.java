@@ -20,6 +20,10 @@ final class RegionErrorHandler {
     if (regionError == null) {
       return failure.isEmpty() ? null : "refused: " + failure;
     }
+    if (regionError.hasServerIsBusy()) {
+      // Most responses of an overloaded store, for which reflection is too slow.
+      return "server_is_busy";
+    }
     for (var field : regionError.getAllFields().keySet()) {
       if (!field.getName().equals("message")) {
         return field.getName();

@@ -1,5 +1,5 @@
-/// Closed-loop benchmarks of Cairn and etcd, and their statistics. A system under test for raw
-/// operations is a [dev.cairn.tools.bench.BenchmarkTarget].
+/// Benchmarks of Cairn and etcd, and their statistics. A system under test for raw operations is a
+/// [dev.cairn.tools.bench.BenchmarkTarget].
 @NullMarked
 package dev.cairn.tools.bench;
 

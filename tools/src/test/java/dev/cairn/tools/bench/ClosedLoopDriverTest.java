@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 final class ClosedLoopDriverTest {
@@ -133,7 +137,14 @@ final class ClosedLoopDriverTest {
     puts.takeInterval();
     var workload = new RawWorkloadSpec(10, 16, 256, 0);
     var report =
-        new RawBenchmarkReport("cairn, unary", workload, 64, 6, 2.0, puts, new LatencyRecorder());
+        new RawBenchmarkReport(
+            "cairn, unary",
+            workload,
+            new AppliedLoad.ClosedLoop(64),
+            6,
+            new MeasuredPeriod(7, 2.0, List.of(150L, 250L)),
+            puts,
+            new LatencyRecorder());
     assertThat(String.join("\n", report.lines()))
         .contains("64 callers")
         .containsPattern("put +400 +200 ")
@@ -142,6 +153,20 @@ final class ClosedLoopDriverTest {
     JsonNode json = report.json();
     assertThat(json.path("put").path("per_second").asDouble()).isEqualTo(200);
     assertThat(json.path("put").path("errors").path("server_is_busy").asInt()).isEqualTo(1);
+    assertThat(json.path("callers").asInt()).isEqualTo(64);
+    assertThat(json.path("each_second")).hasToString("[150,250]");
+  }
+
+  @Test
+  void theValuesOfOneEngineBlockRarelyRepeat() {
+    var random = new SplittableRandom(1);
+    var values = new RawWorkloadSpec(10, 16, 256, 0).values(random);
+    var block =
+        random
+            .ints(256, 0, values.length)
+            .mapToObj(i -> ByteBuffer.wrap(values[i]))
+            .collect(Collectors.toSet());
+    assertThat(block.size()).isGreaterThan(245);
   }
 
   @Test
