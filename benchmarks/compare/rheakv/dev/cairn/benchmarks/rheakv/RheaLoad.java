@@ -14,24 +14,26 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 
-/// The load of `cairn bench raw` on RheaKV's batching client: 256 callers in a closed loop, 100,000
-/// keys of 16 bytes, values of 256 bytes, linearizable gets.
+/// The load of `cairn bench raw` on RheaKV's batching client: 256 callers in a closed loop, keys of
+/// 16 bytes, random values of 256 bytes, linearizable gets (Raft read index).
 ///
-/// Arguments: the servers; then `fill`, or else `put` or `get` with the seconds of warm-up and of
-/// measurement. Prints `result OPERATIONS ERRORS SECONDS`.
+/// Arguments: the servers, `put` or `get`, the number of keys, and the seconds of warm-up and of
+/// measurement. Prints `result OPERATIONS ERRORS SECONDS START_UNIX_MS`.
 public final class RheaLoad {
   private static final int CALLERS = 256;
-  private static final byte[][] KEYS =
-      IntStream.range(0, 100_000)
-          .mapToObj(i -> "%016d".formatted(i).getBytes(StandardCharsets.US_ASCII))
-          .toArray(byte[][]::new);
+  private static final Duration ELECTION_TIMEOUT = Duration.ofMinutes(1);
 
   private final RheaKVStore client = new DefaultRheaKVStore();
-  private final byte[] value = new byte[256];
+  private final byte[][] keys;
+  private final byte[][] values = new byte[16_384][256];
   private final LongAdder operations = new LongAdder();
   private final LongAdder errors = new LongAdder();
 
-  private RheaLoad(String servers) {
+  private RheaLoad(String servers, int keyCount) {
+    keys =
+        IntStream.range(0, keyCount)
+            .mapToObj(i -> "%016d".formatted(i).getBytes(StandardCharsets.US_ASCII))
+            .toArray(byte[][]::new);
     var region = new RegionRouteTableOptions();
     region.setRegionId(-1L);
     region.setInitialServerList(servers);
@@ -43,18 +45,21 @@ public final class RheaLoad {
     if (!client.init(options)) {
       throw new IllegalStateException("the RheaKV client did not start");
     }
-    ThreadLocalRandom.current().nextBytes(value);
+    for (var value : values) {
+      ThreadLocalRandom.current().nextBytes(value);
+    }
   }
 
   public static void main(String[] args) {
     // The client's threads are not daemons, so the process must be ended.
     try {
-      var load = new RheaLoad(args[0]);
-      if (args[1].equals("fill")) {
+      var load = new RheaLoad(args[0], Integer.parseInt(args[2]));
+      boolean gets = args[1].equals("get");
+      load.awaitLeader();
+      if (gets) {
         load.fill();
-      } else {
-        load.measure(args[1].equals("get"), Long.parseLong(args[2]), Long.parseLong(args[3]));
       }
+      load.measure(gets, Long.parseLong(args[3]), Long.parseLong(args[4]));
       Runtime.getRuntime().halt(0);
     } catch (RuntimeException | InterruptedException failure) {
       failure.printStackTrace();
@@ -62,10 +67,24 @@ public final class RheaLoad {
     }
   }
 
+  private static byte[] any(byte[][] choices) {
+    return choices[ThreadLocalRandom.current().nextInt(choices.length)];
+  }
+
+  private void awaitLeader() throws InterruptedException {
+    long deadline = System.nanoTime() + ELECTION_TIMEOUT.toNanos();
+    while (!client.put(keys[0], values[0]).exceptionally(_ -> false).join()) {
+      if (System.nanoTime() - deadline > 0) {
+        throw new IllegalStateException("RheaKV has elected no leader");
+      }
+      Thread.sleep(100);
+    }
+  }
+
   private void fill() {
-    for (int from = 0; from < KEYS.length; from += CALLERS) {
-      IntStream.range(from, Math.min(KEYS.length, from + CALLERS))
-          .mapToObj(i -> client.put(KEYS[i], value))
+    for (int from = 0; from < keys.length; from += CALLERS) {
+      IntStream.range(from, Math.min(keys.length, from + CALLERS))
+          .mapToObj(i -> client.put(keys[i], any(values)))
           .toList()
           .forEach(CompletableFuture::join);
     }
@@ -78,6 +97,7 @@ public final class RheaLoad {
     Thread.sleep(Duration.ofSeconds(warmUpSeconds));
     operations.reset();
     errors.reset();
+    long startMillis = System.currentTimeMillis();
     long start = System.nanoTime();
     Thread.sleep(Duration.ofSeconds(seconds));
     System.out.println(
@@ -86,13 +106,15 @@ public final class RheaLoad {
             + " "
             + errors.sum()
             + " "
-            + (System.nanoTime() - start) / 1e9);
+            + (System.nanoTime() - start) / 1e9
+            + " "
+            + startMillis);
   }
 
   private void call(boolean gets) {
-    var key = KEYS[ThreadLocalRandom.current().nextInt(KEYS.length)];
+    var key = any(keys);
     var succeeded =
-        gets ? client.get(key, true).thenApply(Objects::nonNull) : client.put(key, value);
+        gets ? client.get(key, true).thenApply(Objects::nonNull) : client.put(key, any(values));
     var _ =
         succeeded.whenComplete((ok, failure) -> {
           (failure == null && ok ? operations : errors).increment();

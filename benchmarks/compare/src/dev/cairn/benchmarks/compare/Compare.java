@@ -1,55 +1,89 @@
 package dev.cairn.benchmarks.compare;
 
+import static dev.cairn.benchmarks.compare.Processes.command;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// Runs the suites in rounds. In each round every system gets a new cluster and the whole machine,
-/// and the order of the systems is reversed from one round to the next.
-@Command(name = "benchmarks/compare/run", mixinStandardHelpOptions = true)
+/// Runs the suites. Every system gets a new cluster and the whole machine. Comparisons run in
+/// rounds, and the order of the systems is reversed from one round to the next.
+@Command(name = "benchmarks/compare/run", mixinStandardHelpOptions = true, sortOptions = false)
 public final class Compare implements Callable<Integer> {
   enum Suite {
     YCSB,
-    RAW
+    RAW,
+    SUSTAINED,
+    LARGE,
+    OVERLOAD
   }
 
   private interface Turn {
     void run(Processes processes) throws IOException, InterruptedException;
   }
 
-  @Option(names = "--etcd", required = true, description = "The etcd server to run.")
-  private Path etcd = Path.of("");
+  @Option(
+      names = "--suite",
+      required = true,
+      split = ",",
+      description = "ycsb and raw compare; sustained, large and overload measure Cairn alone.")
+  private List<Suite> suites = List.of();
 
-  @Option(names = "--go-ycsb", description = "The go-ycsb program, for the suite ycsb.")
+  @Option(names = "--etcd", description = "The etcd server, for ycsb and raw.")
+  private @Nullable Path etcd;
+
+  @Option(names = "--go-ycsb", description = "The go-ycsb program, for ycsb.")
   private @Nullable Path goYcsb;
 
-  @Option(names = "--suite", description = "ycsb or raw. Default: both.")
-  private @Nullable Suite suite;
-
-  @Option(names = "--rounds", description = "Default: 3.")
+  @Option(names = "--rounds", description = "Rounds of ycsb and raw. Default: 3.")
   private int rounds = 3;
 
-  @Option(names = "--seconds", description = "Length of a run of the suite raw. Default: 20.")
-  private int seconds = 20;
+  @Option(
+      names = "--seconds",
+      description = "Length of a measurement, except in ycsb. Default: 200 in sustained, else 20.")
+  private @Nullable Integer seconds;
 
-  @Option(names = "--svg", description = "Where to draw the results. Default: compare.svg.")
+  @Option(
+      names = "--warm-up",
+      description = "Seconds before a measurement; twice that on a new cluster. Default: 5.")
+  private int warmUpSeconds = 5;
+
+  @Option(
+      names = "--keys",
+      description =
+          "Default: 2,300,000 in sustained, ten times the memory limit in large, else 100,000.")
+  private @Nullable Integer keys;
+
+  @Option(
+      names = "--memory-limit",
+      description = "Each store's memory-usage-limit in MiB. Default: 544 in large, else 2048.")
+  private @Nullable Integer memoryLimitMib;
+
+  @Option(names = "--svg", description = "Where to draw ycsb and raw. Default: compare.svg.")
   private Path svg = Path.of("compare.svg");
 
+  @Option(
+      names = "--server-launcher",
+      description = "Runs PD and the stores from another build, under this build's load.")
+  private @Nullable Path serverLauncher;
+
   @Option(names = "--cairn", hidden = true)
-  private String cairn = "";
+  private Path cairn = Path.of("");
 
   @Option(names = "--rheakv-class-path", hidden = true)
   private String rheaClassPath = "";
 
   @Option(names = "--work", hidden = true)
   private Path work = Path.of("");
+
+  private final Results results = new Results();
 
   private Compare() {}
 
@@ -63,44 +97,115 @@ public final class Compare implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Integer call() throws InterruptedException {
     var problem = validate();
     if (problem != null) {
       System.err.println(problem);
       return CommandLine.ExitCode.USAGE;
     }
-    var results = new Results();
-    var clusters = new Clusters(cairn, etcd.toAbsolutePath().toString(), rheaClassPath);
-    var turns = new ArrayList<Turn>();
-    if (suite != Suite.RAW && goYcsb != null) {
-      var ycsb = new YcsbSuite(goYcsb.toAbsolutePath().toString(), clusters, results);
-      turns.addAll(List.of(ycsb::runCairn, ycsb::runEtcd));
+    try {
+      try {
+        for (var suite : suites) {
+          run(suite);
+        }
+      } finally {
+        printComparison();
+      }
+      return CommandLine.ExitCode.OK;
+    } catch (IOException failure) {
+      System.err.println(failure.getMessage());
+      return CommandLine.ExitCode.SOFTWARE;
     }
-    if (suite != Suite.YCSB) {
-      var raw = new RawSuite(clusters, seconds, results);
-      turns.addAll(List.of(raw::runCairn, raw::runEtcd, raw::runRhea));
+  }
+
+  private void run(Suite suite) throws IOException, InterruptedException {
+    var settings = settings(suite);
+    var peers = new PeerClusters(absolute(etcd), rheaClassPath);
+    switch (suite) {
+      case YCSB -> {
+        var ycsb = new YcsbSuite(absolute(goYcsb), settings, peers, results);
+        alternate(List.of(ycsb::runCairn, ycsb::runEtcd));
+      }
+      case RAW -> {
+        var raw = new RawSuite(settings, peers, results);
+        alternate(List.of(raw::runCairn, raw::runEtcd, raw::runRhea));
+      }
+      case SUSTAINED -> take(new SustainedSuite(settings)::run);
+      case LARGE -> take(new LargeSuite(settings)::run);
+      case OVERLOAD -> take(new OverloadSuite(settings)::run);
     }
+  }
+
+  private Settings settings(Suite suite) {
+    int limit =
+        Objects.requireNonNullElse(
+            memoryLimitMib, suite == Suite.LARGE ? LargeSuite.MEMORY_LIMIT_MIB : 2048);
+    int defaultKeys =
+        switch (suite) {
+          case SUSTAINED -> 2_300_000;
+          case LARGE -> LargeSuite.keysFor(limit);
+          case YCSB, RAW, OVERLOAD -> 100_000;
+        };
+    return new Settings(
+        absolute(cairn),
+        absolute(Objects.requireNonNullElse(serverLauncher, cairn)),
+        limit,
+        Objects.requireNonNullElse(keys, defaultKeys),
+        warmUpSeconds,
+        Objects.requireNonNullElse(seconds, suite == Suite.SUSTAINED ? 200 : 20));
+  }
+
+  private static String absolute(@Nullable Path path) {
+    return path == null ? "" : path.toAbsolutePath().toString();
+  }
+
+  private void alternate(List<Turn> turns) throws IOException, InterruptedException {
     for (int round = 0; round < rounds; round++) {
       for (var turn : round % 2 == 0 ? turns : turns.reversed()) {
-        try (var processes = new Processes(work)) {
-          turn.run(processes);
-        }
+        take(turn);
       }
     }
-    System.out.print(results.table());
+  }
+
+  private void take(Turn turn) throws IOException, InterruptedException {
+    try (var processes = new Processes(work)) {
+      turn.run(processes);
+    }
+  }
+
+  private void printComparison() throws IOException, InterruptedException {
+    if (results.byWorkload().isEmpty()) {
+      return;
+    }
+    System.out.print("\n" + results.table());
+    take(processes -> {
+      var version = processes.run(command(absolute(etcd), "--version")).lines().findFirst();
+      System.out.printf(
+          "%n%s; %d cores; medians of %d rounds%n",
+          version.orElse("etcd"), Runtime.getRuntime().availableProcessors(), rounds);
+    });
     Files.writeString(svg, BarChart.svg(results));
-    return CommandLine.ExitCode.OK;
   }
 
   private @Nullable String validate() {
-    if (!Files.isExecutable(etcd)) {
-      return "--etcd " + etcd + " is not a program";
+    if ((suites.contains(Suite.YCSB) || suites.contains(Suite.RAW)) && !isProgram(etcd)) {
+      return "the suites ycsb and raw need --etcd with the path of that program";
     }
-    if (suite != Suite.RAW && (goYcsb == null || !Files.isExecutable(goYcsb))) {
-      return "the suite ycsb needs --go-ycsb with the path of that program; or give --suite raw";
+    if (suites.contains(Suite.YCSB) && !isProgram(goYcsb)) {
+      return "the suite ycsb needs --go-ycsb with the path of that program";
     }
-    return rounds < 1 || seconds < 6
-        ? "--rounds must be at least 1, and --seconds at least 6"
+    if (serverLauncher != null && !isProgram(serverLauncher)) {
+      return "--server-launcher " + serverLauncher + " is not a program";
+    }
+    if (keys != null && keys < 1000) {
+      return "--keys must be at least 1000";
+    }
+    return rounds < 1 || warmUpSeconds < 1 || (seconds != null && seconds < 1)
+        ? "--rounds, --warm-up and --seconds must be at least 1"
         : null;
+  }
+
+  private static boolean isProgram(@Nullable Path path) {
+    return path != null && Files.isRegularFile(path) && Files.isExecutable(path);
   }
 }

@@ -2,110 +2,100 @@ package dev.cairn.benchmarks.compare;
 
 import static dev.cairn.benchmarks.compare.Processes.command;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
-/// Single-key puts and gets by 256 callers in a closed loop: 100,000 keys of 16 bytes, values of
-/// 256 bytes. `cairn bench raw` is the load for Cairn and etcd, and RheaKV's batching client for
-/// RheaKV.
-record RawSuite(Clusters clusters, int seconds, Results results) {
-  private static final int WARM_UP_SECONDS = 10;
-  private static final int KEYS = 100_000;
+/// Single-key puts and gets by 256 callers in a closed loop: keys of 16 bytes, values of 256 bytes.
+/// `cairn bench raw` is the load for Cairn and etcd, and RheaKV's batching client for RheaKV.
+record RawSuite(Settings settings, PeerClusters peers, Results results) {
   private static final int REGIONS = 100;
-  private static final Pattern RHEA_RESULT = Pattern.compile("result (\\d+) (\\d+) ([\\d.]+)");
+  private static final String UNARY_PUT = "unary put";
+  private static final String BATCHED_PUT = "batched put";
+  private static final String BATCHED_GET = "batched get";
+  private static final String SPREAD_PUT = "batched put, 100 Regions";
+  private static final Pattern RHEA_RESULT =
+      Pattern.compile("result (\\d+) (\\d+) ([\\d.]+) (\\d+)");
 
-  private record Counts(double perSecond, long errors) {}
-
-  private interface Load {
-    Counts run() throws IOException, InterruptedException;
-  }
+  /// etcd and RheaKV have one Raft group, so the gets must not make Cairn split its Region.
+  private static final String NO_LOAD_SPLIT =
+      "--set split.qps-threshold=1000000000 --set split.byte-threshold=1024GiB";
 
   void runCairn(Processes processes) throws IOException, InterruptedException {
-    var pd = clusters.startCairn(processes);
-    var target = "--pd " + pd;
-    processes.run(command(clusters.cairn(), "bench raw --quiet --fill 100 " + target));
-    measure("unary put", Results.CAIRN, processes, () -> bench(processes, target, "put"));
+    var cluster = CairnCluster.start(settings, processes, NO_LOAD_SPLIT);
+    var target = "--pd " + cluster.pd();
     var batched = target + " --batch";
-    measure("batched put", Results.CAIRN, processes, () -> bench(processes, batched, "put"));
-    // Gets come after the puts, because their load makes the store split the Region.
-    measure("batched get", Results.CAIRN, processes, () -> bench(processes, batched, "get"));
+    int warmUp = settings.warmUpSeconds();
+    results.add(UNARY_PUT, Results.CAIRN, bench(processes, settings.firstWarmUpSeconds(), target));
+    results.add(BATCHED_PUT, Results.CAIRN, bench(processes, warmUp, batched));
+    var fill = "bench raw --fill 100 --callers 8 --keys %d %s".formatted(settings.keys(), target);
+    processes.run(command(settings.cairn(), fill));
+    results.add(BATCHED_GET, Results.CAIRN, bench(processes, warmUp, batched + " --gets 100"));
+    expectRegions(cluster, 1);
 
-    var split = command(clusters.cairn(), "ctl split --scatter --timeout 120 " + target);
-    for (int region = 1; region < REGIONS; region++) {
-      split.add("%016d".formatted(region * (KEYS / REGIONS)));
+    var split = command(settings.cairn(), "ctl split --scatter --timeout 120 " + target);
+    for (long region = 1; region < REGIONS; region++) {
+      var key = CairnCluster.key((int) (region * settings.keys() / REGIONS));
+      split.add(new String(key, StandardCharsets.US_ASCII));
     }
     processes.run(split);
-    clusters.awaitReplicated(processes, pd);
-    measure(
-        "batched put, 100 Regions",
-        Results.CAIRN,
-        processes,
-        () -> bench(processes, batched, "put"));
+    cluster.awaitSettled();
+    expectRegions(cluster, REGIONS);
+    var spread = bench(processes, warmUp, batched);
+    expectRegions(cluster, REGIONS);
+    results.add(SPREAD_PUT, Results.CAIRN, spread);
+    results.relate(SPREAD_PUT, BATCHED_PUT);
+  }
+
+  private void expectRegions(CairnCluster cluster, int expected) throws IOException {
+    int regions = cluster.regionsWithKeys(settings.keys());
+    if (regions != expected) {
+      throw new IOException(
+          "the run is invalid: its keys are in %d Regions instead of %d"
+              .formatted(regions, expected));
+    }
   }
 
   void runEtcd(Processes processes) throws IOException, InterruptedException {
-    var target = "--target etcd --endpoints " + clusters.startEtcd(processes);
-    measure("unary put", "etcd", processes, () -> bench(processes, target, "put"));
+    var target = "--target etcd --endpoints " + peers.startEtcd(processes);
+    // Only the load generator has code to compile.
+    results.add(UNARY_PUT, "etcd", bench(processes, settings.warmUpSeconds(), target));
   }
 
   void runRhea(Processes processes) throws IOException, InterruptedException {
-    var servers = clusters.startRhea(processes);
-    processes.awaitSuccess(clusters.rhea("RheaLoad", servers, "fill"));
-    measure("batched put", "RheaKV", processes, () -> rhea(processes, servers, "put"));
-    measure("batched get", "RheaKV", processes, () -> rhea(processes, servers, "get"));
+    var servers = peers.startRhea(processes);
+    // Cairn's batched put follows its unary put, so RheaKV's servers get as long to warm up.
+    int first = settings.firstWarmUpSeconds() + settings.seconds() + settings.warmUpSeconds();
+    results.add(BATCHED_PUT, "RheaKV", rhea(processes, servers, "put", first));
+    results.add(BATCHED_GET, "RheaKV", rhea(processes, servers, "get", settings.warmUpSeconds()));
   }
 
-  /// The CPU time is sampled over half of the measurement: the second half, less the time that the
-  /// load generator takes to start.
-  private void measure(String workload, String system, Processes processes, Load load)
+  private Results.Sample bench(Processes processes, int warmUpSeconds, String target)
       throws IOException, InterruptedException {
-    long endMillis = (WARM_UP_SECONDS + seconds) * 1000L;
-    long windowMillis = seconds * 1000L / 2;
-    var before = cpuAfter(endMillis - windowMillis, processes);
-    var after = cpuAfter(endMillis, processes);
-    var counts = load.run();
-    double cores = (double) after.join().minus(before.join()).toMillis() / windowMillis;
-    results.add(
-        workload,
-        system,
-        new Results.Sample(counts.perSecond(), cores * 1e6 / counts.perSecond(), counts.errors()));
+    var flags = "--callers 256 --value-size 256 --keys %d %s".formatted(settings.keys(), target);
+    return BenchRun.of(settings, processes, warmUpSeconds, settings.seconds(), flags).sample();
   }
 
-  private static CompletableFuture<Duration> cpuAfter(long millis, Processes processes) {
-    return CompletableFuture.supplyAsync(
-        processes::cpu, CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS));
-  }
-
-  private Counts bench(Processes processes, String target, String operation)
+  private Results.Sample rhea(
+      Processes processes, String servers, String operation, int warmUpSeconds)
       throws IOException, InterruptedException {
-    var flags =
-        "--callers 256 --warm-up %ds --duration %ds --gets %d %s"
-            .formatted(WARM_UP_SECONDS, seconds, operation.equals("get") ? 100 : 0, target);
-    var output =
-        processes.run(command(clusters.cairn(), "bench raw --json --quiet --no-load " + flags));
-    var figures = new ObjectMapper().readTree(output.substring(output.indexOf('{'))).get(operation);
-    long errors = 0;
-    for (var count : figures.get("errors")) {
-      errors += count.asLong();
-    }
-    return new Counts(figures.get("per_second").asDouble(), errors);
-  }
-
-  private Counts rhea(Processes processes, String servers, String operation)
-      throws IOException, InterruptedException {
-    var output =
-        processes.run(
-            clusters.rhea("RheaLoad", servers, operation, "" + WARM_UP_SECONDS, "" + seconds));
+    var usage = new Usage();
+    var load =
+        peers.rhea(
+            "RheaLoad",
+            servers,
+            operation,
+            "" + settings.keys(),
+            "" + warmUpSeconds,
+            "" + settings.seconds());
+    var output = processes.measure(load, usage);
     var result = RHEA_RESULT.matcher(output);
     if (!result.find()) {
       throw new IOException("the RheaKV load printed no result:\n" + output);
     }
-    return new Counts(
-        Long.parseLong(result.group(1)) / Double.parseDouble(result.group(3)),
-        Long.parseLong(result.group(2)));
+    double seconds = Double.parseDouble(result.group(3));
+    double perSecond = Long.parseLong(result.group(1)) / seconds;
+    double cores = usage.cores(Long.parseLong(result.group(4)), seconds);
+    return new Results.Sample(perSecond, cores * 1e6 / perSecond, Long.parseLong(result.group(2)));
   }
 }

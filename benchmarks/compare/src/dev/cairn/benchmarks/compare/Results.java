@@ -12,6 +12,7 @@ final class Results {
   static final String CAIRN = "Cairn";
 
   private final Map<String, Map<String, Series>> workloads = new LinkedHashMap<>();
+  private final Map<String, String> baselines = new LinkedHashMap<>();
 
   /// One run.
   ///
@@ -39,12 +40,29 @@ final class Results {
   }
 
   void add(String workload, String system, Sample sample) {
-    System.err.printf(Locale.ROOT, "%-32s %-8s %,9.0f/s%n", workload, system, sample.perSecond());
+    System.err.printf(
+        Locale.ROOT,
+        "%-32s %-8s %,9.0f/s %6.1f µs of server CPU, %d errors%n",
+        workload,
+        system,
+        sample.perSecond(),
+        sample.serverMicros(),
+        sample.errors());
     workloads
         .computeIfAbsent(workload, _ -> new LinkedHashMap<>())
         .computeIfAbsent(system, _ -> new Series(new ArrayList<>()))
         .samples()
         .add(sample);
+  }
+
+  /// Shows Cairn's rate in `workload` as a share of its rate in `baseline`.
+  void relate(String workload, String baseline) {
+    baselines.put(workload, baseline);
+  }
+
+  /// Prints a result of a suite that measures Cairn alone.
+  static void print(String format, Object... values) {
+    System.out.println(String.format(Locale.ROOT, format, values));
   }
 
   Map<String, Map<String, Series>> byWorkload() {
@@ -61,11 +79,10 @@ final class Results {
             """);
     workloads.forEach((workload, systems) ->
         systems.forEach((system, series) -> {
-          var cairn = systems.get(CAIRN);
           out.append(
               String.format(
                   Locale.ROOT,
-                  "| %s | %s | %,.0f | %,.0f to %,.0f | %.0f µs | %d | %s |\n",
+                  "| %s | %s | %,.0f | %,.0f to %,.0f | %.1f µs | %d | %s |\n",
                   workload,
                   system,
                   series.rate(),
@@ -73,10 +90,19 @@ final class Results {
                   series.highestRate(),
                   series.median(Sample::serverMicros),
                   series.samples().stream().mapToLong(Sample::errors).sum(),
-                  cairn == null || system.equals(CAIRN)
-                      ? ""
-                      : String.format(Locale.ROOT, "%.2f", cairn.rate() / series.rate())));
+                  ratio(workload, system, series)));
         }));
     return out.toString();
+  }
+
+  private String ratio(String workload, String system, Series series) {
+    var baseline = system.equals(CAIRN) ? baselines.get(workload) : workload;
+    var cairn = workloads.getOrDefault(baseline, Map.of()).get(CAIRN);
+    if (cairn == null) {
+      return "";
+    }
+    return system.equals(CAIRN)
+        ? String.format(Locale.ROOT, "%.2f of %s", series.rate() / cairn.rate(), baseline)
+        : String.format(Locale.ROOT, "%.2f", cairn.rate() / series.rate());
   }
 }

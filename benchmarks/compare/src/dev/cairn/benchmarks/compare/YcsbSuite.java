@@ -2,49 +2,58 @@ package dev.cairn.benchmarks.compare;
 
 import static dev.cairn.benchmarks.compare.Processes.command;
 
+import dev.cairn.net.port.FreePorts;
 import java.io.IOException;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// YCSB through go-ycsb: 64 threads, 100,000 records with one field of 256 bytes, and its default
-/// connections. Cairn is used through the raw API.
-record YcsbSuite(String goYcsb, Clusters clusters, Results results) {
-  private static final int RECORDS = 100_000;
+/// YCSB through go-ycsb: 64 threads, records with one field of 256 bytes, zipfian requests and its
+/// default connections. Cairn is used through the raw API.
+///
+/// The drivers differ: TiKV's reads before each update, and etcd's stores values as JSON.
+record YcsbSuite(String goYcsb, Settings settings, PeerClusters peers, Results results) {
   private static final Pattern SUMMARY =
-      Pattern.compile("(?m)^(\\w+) +- Takes\\(s\\): [\\d.]+, Count: (\\d+), OPS: ([\\d.]+)");
+      Pattern.compile("(?m)^(\\w+) +- Takes\\(s\\): [\\d.]+, Count: (\\d+),");
+  private static final Pattern ELAPSED =
+      Pattern.compile("Run finished, takes (?:(\\d+)m(?!s))?([\\d.]+)(m?s)");
 
-  /// @param operations 0 for a load
-  private record Workload(String name, int operations, List<String> properties) {}
+  /// The etcd driver takes the number of all keys after the start key for the number returned, and
+  /// so reports nearly every scan that etcd has answered as an error. These count as successes.
+  private static final Pattern ANSWERED_SCAN =
+      Pattern.compile("unexpected number of result for key");
+
+  /// @param operationsPerRecord 0 for a load
+  private record Workload(String name, double operationsPerRecord, List<String> properties) {}
 
   private static final List<Workload> WORKLOADS =
       List.of(
           new Workload("YCSB load, new cluster", 0, List.of()),
           new Workload("YCSB load again", 0, List.of()),
-          mix("YCSB A", RECORDS, "readproportion=0.5", "updateproportion=0.5"),
-          mix("YCSB B", RECORDS, "readproportion=0.95", "updateproportion=0.05"),
-          mix("YCSB C", RECORDS, "readproportion=1", "updateproportion=0"),
+          mix("YCSB A", 1, "readproportion=0.5", "updateproportion=0.5"),
+          mix("YCSB B", 1, "readproportion=0.95", "updateproportion=0.05"),
+          mix("YCSB C", 1, "readproportion=1", "updateproportion=0"),
           mix(
               "YCSB E",
-              RECORDS / 10,
+              0.1,
               "readproportion=0",
               "updateproportion=0",
               "scanproportion=0.95",
               "insertproportion=0.05",
               "maxscanlength=100"));
 
-  private static Workload mix(String name, int operations, String... properties) {
-    return new Workload(name, operations, List.of(properties));
+  private static Workload mix(String name, double operationsPerRecord, String... properties) {
+    return new Workload(name, operationsPerRecord, List.of(properties));
   }
 
   void runCairn(Processes processes) throws IOException, InterruptedException {
     run(
         Results.CAIRN,
         processes,
-        "tikv -p tikv.type=raw -p tikv.pd=" + clusters.startCairn(processes));
+        "tikv -p tikv.type=raw -p tikv.pd=" + CairnCluster.start(settings, processes, "").pd());
   }
 
   void runEtcd(Processes processes) throws IOException, InterruptedException {
-    run("etcd", processes, "etcd -p etcd.endpoints=" + clusters.startEtcd(processes));
+    run("etcd", processes, "etcd -p etcd.endpoints=" + peers.startEtcd(processes));
   }
 
   private void run(String system, Processes processes, String driver)
@@ -52,10 +61,15 @@ record YcsbSuite(String goYcsb, Clusters clusters, Results results) {
     for (var workload : WORKLOADS) {
       var arguments =
           "%s %s --threads 64 --interval 3600 -p recordcount=%d -p operationcount=%d"
-              + " -p fieldcount=1 -p fieldlength=256 -p requestdistribution=zipfian";
-      var phase = workload.operations() == 0 ? "load" : "run";
+              + " -p fieldcount=1 -p fieldlength=256 -p requestdistribution=zipfian"
+              // It prints errors only if not silent, and by default listens on all interfaces.
+              + " -p silence=false -p debug.pprof=127.0.0.1:%d";
+      long operations = Math.round(workload.operationsPerRecord() * settings.keys());
+      var phase = operations == 0 ? "load" : "run";
       var words =
-          command(goYcsb, arguments.formatted(phase, driver, RECORDS, workload.operations()));
+          command(
+              goYcsb,
+              arguments.formatted(phase, driver, settings.keys(), operations, FreePorts.next()));
       workload.properties().forEach(property -> words.addAll(List.of("-p", property)));
       var before = processes.cpu();
       var output = processes.run(words);
@@ -65,20 +79,22 @@ record YcsbSuite(String goYcsb, Clusters clusters, Results results) {
   }
 
   private static Results.Sample parse(String output, double serverMicros) throws IOException {
-    long operations = 0;
-    long errors = 0;
-    double perSecond = 0;
+    long operations = ANSWERED_SCAN.matcher(output).results().count();
+    long errors = -operations;
     for (var line = SUMMARY.matcher(output); line.find(); ) {
       if (line.group(1).equals("TOTAL")) {
-        operations = Long.parseLong(line.group(2));
-        perSecond = Double.parseDouble(line.group(3));
+        operations += Long.parseLong(line.group(2));
       } else if (line.group(1).endsWith("_ERROR")) {
         errors += Long.parseLong(line.group(2));
       }
     }
-    if (operations == 0) {
+    var elapsed = ELAPSED.matcher(output);
+    if (operations == 0 || !elapsed.find()) {
       throw new IOException("go-ycsb reported no successful operation:\n" + output);
     }
-    return new Results.Sample(perSecond, serverMicros / operations, errors);
+    double seconds =
+        (elapsed.group(1) == null ? 0 : 60 * Long.parseLong(elapsed.group(1)))
+            + Double.parseDouble(elapsed.group(2)) / (elapsed.group(3).equals("ms") ? 1000 : 1);
+    return new Results.Sample(operations / seconds, serverMicros / operations, errors);
   }
 }

@@ -1,4 +1,5 @@
-/// Compares Cairn with etcd and RheaKV. Start at [dev.cairn.benchmarks.compare.Compare].
+/// Measures Cairn as separate processes, alone and against etcd and RheaKV. Start at
+/// [dev.cairn.benchmarks.compare.Compare].
 @NullMarked
 package dev.cairn.benchmarks.compare;
 

@@ -9,36 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Starts each system with three replicas on loopback, with default settings unless stated. Each
-/// method returns the addresses for clients, separated by commas.
-record Clusters(String cairn, String etcd, String rheaClassPath) {
+/// Starts etcd and RheaKV with three replicas on loopback, with default settings unless stated.
+/// Each method returns the addresses for clients, separated by commas.
+record PeerClusters(String etcd, String rheaClassPath) {
   private static final int REPLICAS = 3;
 
   private static List<String> freeAddresses() {
     return Stream.generate(() -> "127.0.0.1:" + FreePorts.next()).limit(REPLICAS).toList();
-  }
-
-  /// By default each store would plan with three quarters of the machine's memory.
-  String startCairn(Processes processes) throws IOException, InterruptedException {
-    var pd = freeAddresses().getFirst();
-    processes.start("pd", command(cairn, "pd --data-dir pd --client-urls http://" + pd));
-    var addresses = freeAddresses();
-    var status = freeAddresses();
-    for (int i = 0; i < REPLICAS; i++) {
-      var flags =
-          "--data-dir store%d --pd %s --addr %s --status-addr %s"
-              .formatted(i, pd, addresses.get(i), status.get(i));
-      processes.start("store" + i, command(cairn, "store --set memory-usage-limit=2GiB " + flags));
-    }
-    for (int i = 0; i < REPLICAS; i++) {
-      processes.awaitOutput("store" + i, "store is serving");
-    }
-    awaitReplicated(processes, pd);
-    return pd;
-  }
-
-  void awaitReplicated(Processes processes, String pd) throws IOException, InterruptedException {
-    processes.awaitSuccess(command(cairn, "ctl region --check --no-data --pd " + pd));
   }
 
   String startEtcd(Processes processes) throws IOException, InterruptedException {
@@ -77,11 +54,13 @@ record Clusters(String cairn, String etcd, String rheaClassPath) {
     return servers;
   }
 
-  /// The command that runs a class of the package `rheakv`.
+  /// The command that runs a class of the package `rheakv`, with a collector for throughput.
   List<String> rhea(String mainClass, String... arguments) {
     var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     var words =
-        command(java, "-Xmx1g -Duser.home=. -Djava.io.tmpdir=. --enable-native-access=ALL-UNNAMED");
+        command(
+            java,
+            "-XX:+UseSerialGC -Xms1g -Xmx1g -Duser.home=. -Djava.io.tmpdir=. --enable-native-access=ALL-UNNAMED");
     for (var name : List.of("java.lang", "java.nio", "java.util", "java.math", "sun.nio.ch")) {
       words.add("--add-opens=java.base/" + name + "=ALL-UNNAMED");
     }
