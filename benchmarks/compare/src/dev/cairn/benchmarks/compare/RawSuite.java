@@ -27,10 +27,11 @@ record RawSuite(Settings settings, PeerClusters peers, Results results) {
     var batched = target + " --batch";
     int warmUp = settings.warmUpSeconds();
     results.add(UNARY_PUT, Results.CAIRN, bench(processes, settings.firstWarmUpSeconds(), target));
-    results.add(BATCHED_PUT, Results.CAIRN, bench(processes, warmUp, batched));
     var fill = "bench raw --fill 100 --callers 8 --keys %d %s".formatted(settings.keys(), target);
     processes.run(command(settings.cairn(), fill));
     results.add(BATCHED_GET, Results.CAIRN, bench(processes, warmUp, batched + " --gets 100"));
+    // Directly before the row that is compared with it, so that both run equally compiled code.
+    results.add(BATCHED_PUT, Results.CAIRN, bench(processes, warmUp, batched));
     expectRegions(cluster, 1);
 
     var split = command(settings.cairn(), "ctl split --scatter --timeout 120 " + target);
