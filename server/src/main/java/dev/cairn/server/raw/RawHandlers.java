@@ -1,5 +1,6 @@
 package dev.cairn.server.raw;
 
+import dev.cairn.server.admission.WriteQueueLimit;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.handler.RequestHandler;
 import java.util.function.LongSupplier;
@@ -48,7 +49,8 @@ public record RawHandlers(
   public static RawHandlers create(
       ReadExecutor readExecutor, RawRules rules, LongSupplier pdTimestamp) {
     var kv = readExecutor.kv();
-    var writer = new RawWriteExecutor(kv, readExecutor.quota(), rules);
+    var queue = new WriteQueueLimit(readExecutor.clock());
+    var writer = new RawWriteExecutor(kv, readExecutor.quota(), queue, rules);
     var remover = new ExpiredPairRemover(writer, pdTimestamp);
     return new RawHandlers(
         new RawGet(readExecutor, rules),

@@ -8,13 +8,14 @@ import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteListener;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.server.admission.MemoryQuota;
+import dev.cairn.server.admission.WriteQueueLimit;
 import dev.cairn.server.handler.RegionRequests;
 import java.util.function.Consumer;
 import kvproto.kvrpcpb.Context;
 import org.jspecify.annotations.Nullable;
 
-/// Submits raw writes to their Regions, within the store's memory quota.
-record RawWriteExecutor(ReplicatedKv kv, MemoryQuota quota, RawRules rules) {
+/// Submits raw writes to their Regions, within the store's memory quota and queue limit.
+record RawWriteExecutor(ReplicatedKv kv, MemoryQuota quota, WriteQueueLimit queue, RawRules rules) {
   /// Submits a write. `done` receives null once it is applied, or the error. `bytes` is the size of
   /// its keys and values.
   void write(
@@ -38,16 +39,23 @@ record RawWriteExecutor(ReplicatedKv kv, MemoryQuota quota, RawRules rules) {
   }
 
   void submit(Context context, WriteCommand command, long bytes, WriteListener done) {
-    if (!quota.tryAcquireWrite(bytes)) {
+    long region = context.getRegionId();
+    var busy = queue.check(region);
+    if (busy == null && !quota.tryAcquireWrite(bytes)) {
+      busy = quota.busyError();
+    }
+    if (busy != null) {
       // Writes that are stuck on a hung disk keep their memory.
-      var redirect = kv.redirect(context.getRegionId());
-      done.accept(new WriteOutcome.Refused(redirect == null ? quota.busyError() : redirect));
+      var redirect = kv.redirect(region);
+      done.accept(new WriteOutcome.Refused(redirect == null ? busy : redirect));
       return;
     }
+    queue.onStarted(region);
     kv.write(
         RegionRequests.regionContext(context),
         command,
         outcome -> {
+          queue.onFinished(region);
           quota.releaseWrite(bytes);
           done.accept(outcome);
         });

@@ -10,8 +10,10 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.server.admission.WriteQueueLimit;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CountDownLatch;
 import kvproto.kvrpcpb.APIVersion;
 import kvproto.kvrpcpb.Context;
@@ -29,6 +31,8 @@ import kvproto.kvrpcpb.RawPutRequest;
 import kvproto.kvrpcpb.RawScanRequest;
 import kvproto.metapb.Peer;
 import kvproto.metapb.RegionEpoch;
+import kvproto.tikvpb.BatchCommandsRequest;
+import kvproto.tikvpb.BatchCommandsResponse;
 import kvproto.tikvpb.TikvGrpc;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -272,6 +276,41 @@ final class RawRejectionsTest {
     store.awaitMemoryReleased();
     assertThat(client.rawPut(put(context()).setValue(big).build()).hasRegionError()).isFalse();
     store.awaitMemoryReleased();
+  }
+
+  @Test
+  void aLongQueueOfSmallWritesMakesTheStoreBusyUntilItShrinks() {
+    store.kv.holdWrites(true);
+    var stream = TikvGrpc.newStub(store.channel).batchCommands(new IgnoredResponses());
+    var batch = BatchCommandsRequest.newBuilder();
+    for (int id = 0; id < WriteQueueLimit.WRITES_MIN; id++) {
+      batch.addRequestIds(id).addRequestsBuilder().setRawPut(put(context()));
+    }
+    stream.onNext(batch.build());
+    stream.onCompleted();
+    while (store.kv.heldCount() < WriteQueueLimit.WRITES_MIN) {
+      Thread.onSpinWait();
+    }
+    store.kv.holdWrites(false);
+    var busy = client.rawPut(put(context()).build()).getRegionError().getServerIsBusy();
+    assertThat(busy.getReason()).contains("too many writes");
+    assertThat(busy.getBackoffMs()).isPositive();
+    while (store.kv.releaseOne()) {
+      Thread.onSpinWait();
+    }
+    store.awaitMemoryReleased();
+    assertThat(client.rawPut(put(context()).build()).hasRegionError()).isFalse();
+  }
+
+  private static final class IgnoredResponses implements StreamObserver<BatchCommandsResponse> {
+    @Override
+    public void onNext(BatchCommandsResponse response) {}
+
+    @Override
+    public void onError(Throwable failure) {}
+
+    @Override
+    public void onCompleted() {}
   }
 
   @Test

@@ -1,0 +1,63 @@
+package dev.cairn.server.admission;
+
+import static dev.cairn.server.admission.WriteQueueLimit.REGION_WRITES_MIN;
+import static dev.cairn.server.admission.WriteQueueLimit.WRITES_MIN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.engine.replicated.RegionError;
+import org.junit.jupiter.api.Test;
+
+final class WriteQueueLimitTest {
+  private static final long REGION = 2;
+  private static final int OFFERED = 1_000_000;
+
+  private final SteppedClock clock = new SteppedClock();
+  private final WriteQueueLimit limit = new WriteQueueLimit(clock);
+
+  /// Starts writes until one is rejected, and returns their number.
+  private int fill(long region) {
+    int admitted = 0;
+    for (; admitted < OFFERED && limit.check(region) == null; admitted++) {
+      limit.onStarted(region);
+    }
+    return admitted;
+  }
+
+  private void completeIn100Millis(int writes) {
+    for (int i = 0; i < writes; i++) {
+      limit.onStarted(REGION);
+      limit.onFinished(REGION);
+    }
+    clock.advanceMillis(100);
+  }
+
+  @Test
+  void anIdleStoreAdmitsABurstAndThenOneWriteForEachThatFinishes() {
+    assertThat(fill(REGION)).isEqualTo(WRITES_MIN);
+    limit.onFinished(REGION);
+    assertThat(fill(REGION)).isOne();
+  }
+
+  @Test
+  void aFastStoreAdmitsWhatItCompletesWithinTheWaitLimit() {
+    completeIn100Millis(10_000);
+    assertThat(fill(REGION)).isEqualTo(20_001);
+  }
+
+  @Test
+  void aSlowStoreReportsItsWait() {
+    completeIn100Millis(400);
+    assertThat(fill(REGION)).isEqualTo(WRITES_MIN);
+    var busy = (RegionError.ServerBusy) limit.check(REGION);
+    assertThat(busy.estimatedWaitMillis()).isEqualTo(WRITES_MIN / 4);
+    assertThat(busy.backoffMillis()).isEqualTo(WRITES_MIN / 4);
+  }
+
+  @Test
+  void writesThatAreStuckInOneRegionDoNotStopAnother() {
+    fill(REGION);
+    assertThat(fill(REGION + 4)).isEqualTo(REGION_WRITES_MIN);
+    limit.onFinished(REGION + 4);
+    assertThat(fill(REGION + 4)).isOne();
+  }
+}
