@@ -6,6 +6,7 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.tools.bench.AppliedLoad;
 import dev.cairn.tools.bench.BatchPutFill;
 import dev.cairn.tools.bench.BatchTarget;
@@ -53,6 +54,7 @@ import picocli.CommandLine.Option;
     })
 public final class BenchRawCommand implements Callable<Integer> {
   private static final Duration DRAIN_MAX = Duration.ofSeconds(10);
+  private static final Duration CONNECT_TIME = Duration.ofSeconds(10);
 
   /// The last interval of a phase may be too short for a meaningful rate.
   private static final double INTERVAL_SECONDS_MIN = 0.5;
@@ -278,7 +280,9 @@ public final class BenchRawCommand implements Callable<Integer> {
   private BenchmarkTarget connect() {
     return switch (target) {
       case CAIRN -> {
-        var cluster = flags.connect(clientThreads);
+        // An open loop's timeout may be shorter than a new JVM needs to connect to PD.
+        var timeout = rate == null ? flags.timeout() : flags.timeout().plus(CONNECT_TIME);
+        var cluster = ClusterConnection.connect(flags.pd(), timeout, clientThreads, flags.tls());
         yield batch ? new BatchTarget(cluster, connections) : new UnaryTarget(cluster, connections);
       }
       case ETCD -> new EtcdTarget(endpoints, connections, clientThreads, flags.tls(endpoints));
