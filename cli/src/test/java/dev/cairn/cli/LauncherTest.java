@@ -196,6 +196,16 @@ final class LauncherTest {
   }
 
   @Test
+  void serversInlineLessOnlyOnFewCores() throws IOException, InterruptedException {
+    javaHome("25");
+    box.script("tools/nproc", "echo 4");
+    assertThat(box.succeeds("cairn", "store")).contains("\n-XX:MaxInlineLevel=6\n");
+    assertThat(box.succeeds("cairn", "bench")).doesNotContain("Inline");
+    box.script("tools/nproc", "echo 8");
+    assertThat(box.succeeds("cairn", "store")).doesNotContain("Inline");
+  }
+
+  @Test
   void optionsAndArgumentsReachJavaOneByOne() throws IOException, InterruptedException {
     javaHome("25");
     box.set("CAIRN_JAVA_OPTS", "-Da=1 -Db=2");
