@@ -384,6 +384,18 @@ public final class RaftNode {
     return log.lastIndex() > Math.max(log.persisted(), log.commit()) + 1;
   }
 
+  /// The index up to which this node has no entry left to send: for a leader the lowest match
+  /// index, otherwise the last index.
+  public long replicatedToAll() {
+    long index = log.lastIndex();
+    if (state.role() instanceof Leader leader) {
+      for (PeerProgress progress : leader.progress().all()) {
+        index = Math.min(index, progress.match());
+      }
+    }
+    return index;
+  }
+
   /// The commit index.
   public long commit() {
     return log.commit();

@@ -99,6 +99,11 @@ public abstract class ForwardingRaftLog implements RaftLog {
   }
 
   @Override
+  public void releaseCached(long group, long index) {
+    delegate.releaseCached(group, index);
+  }
+
+  @Override
   public Supplier<List<LogEntry>> prepareRead(long group, long from, long to, long maxBytes) {
     return delegate.prepareRead(group, from, to, maxBytes);
   }

@@ -48,6 +48,10 @@ public interface RaftLog extends AutoCloseable {
     return true;
   }
 
+  /// A hint that the entries up to and including `index` will probably not be read again, so they
+  /// need not stay in memory. Any thread.
+  default void releaseCached(long group, long index) {}
+
   /// Selects [#entries] now and returns the read, which later changes to the log do not affect. It
   /// must be run exactly once, on any thread.
   default Supplier<List<LogEntry>> prepareRead(long group, long from, long to, long maxBytes) {

@@ -21,6 +21,9 @@ final class GroupLog implements LogView {
   private static final byte NORMAL = 0;
   private static final byte CHANGE = 1;
 
+  /// Applied entries that stay cached, for a merge and for a next leader's slower followers.
+  private static final int CACHED_TAIL = 16;
+
   private final RaftLog log;
   private final long group;
   private final Consumer<Supplier<List<Entry>>> prefetcher;
@@ -42,6 +45,13 @@ final class GroupLog implements LogView {
   void truncate(long index, long term) {
     truncatedIndex = index;
     truncatedTerm = term;
+  }
+
+  /// Frees the cached entries that neither the apply worker nor a peer needs. Kept until the cache
+  /// is full, they would be copied by each young collection of the JVM and then fill the old
+  /// generation.
+  void releaseThrough(long index) {
+    log.releaseCached(group, index - CACHED_TAIL);
   }
 
   @Override

@@ -106,6 +106,7 @@ final class ReadyHandler {
       services
           .worker()
           .enqueue(services.backlog().counted(committed, stateMachine.onCommitted(committed)));
+      group.log().releaseThrough(Math.min(group.applied(), node.replicatedToAll()));
     }
     if (rounds.onConfirmed(output.roundConfirmed())) {
       stateMachine.onQuorumResponse(rounds.confirmedNanos());

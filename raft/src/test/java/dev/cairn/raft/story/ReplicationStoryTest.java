@@ -43,6 +43,20 @@ class ReplicationStoryTest {
   }
 
   @Test
+  void onlyTheLeaderNeedsTheEntriesThatAPeerLacks() {
+    Cluster cluster = Cluster.of(1, 2, 3);
+    cluster.elect(1);
+    long everywhere = cluster.propose(1, "a");
+    cluster.isolate(3);
+    long last = cluster.propose(1, "b");
+    assertThat(cluster.node(1).replicatedToAll()).isEqualTo(everywhere);
+    assertThat(cluster.node(2).replicatedToAll()).isEqualTo(last);
+    cluster.dropNothing();
+    cluster.ticks(6);
+    assertThat(cluster.node(1).replicatedToAll()).isEqualTo(last);
+  }
+
+  @Test
   void manyProposalsBetweenTwoOutputsTravelInOneAppend() {
     Cluster cluster = Cluster.of(1, 2, 3);
     cluster.elect(1);

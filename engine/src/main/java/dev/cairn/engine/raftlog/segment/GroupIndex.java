@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// The in-memory index of one group: its state and the log position of each record.
 ///
 /// Every method holds the monitor briefly. One thread at a time makes changes (the write lock
-/// holder, or recovery); any thread may read. During replay there may be holes between and below
-/// the entries, which later rewritten records fill.
+/// holder, or recovery); any thread may read or evict. During replay there may be holes between and
+/// below the entries, which later rewritten records fill.
 ///
 /// Also maintains the live byte counts of the segments.
 final class GroupIndex {
@@ -298,11 +298,20 @@ final class GroupIndex {
   /// Evicts cached entries written before `position`. Cached positions ascend with the index,
   /// because a rewritten entry leaves the cache.
   synchronized void evictBefore(long position) {
+    evict(Long.MAX_VALUE, position);
+  }
+
+  /// Evicts cached entries up to and including `index`.
+  synchronized void evictThrough(long index) {
+    evict(index, Long.MAX_VALUE);
+  }
+
+  private void evict(long lastIndex, long position) {
     if (entries.isEmpty()) {
       return;
     }
     long index = Math.max(cachedFrom, entries.first());
-    for (; index <= entries.last(); index++) {
+    for (; index <= Math.min(lastIndex, entries.last()); index++) {
       if (entries.cached(index) != null) {
         if (entries.position(index) >= position) {
           break;

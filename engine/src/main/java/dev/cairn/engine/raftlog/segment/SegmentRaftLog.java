@@ -181,6 +181,14 @@ public final class SegmentRaftLog implements RaftLog {
   }
 
   @Override
+  public void releaseCached(long group, long entry) {
+    var found = index.find(group);
+    if (found != null) {
+      found.evictThrough(entry);
+    }
+  }
+
+  @Override
   public Supplier<List<LogEntry>> prepareRead(long group, long from, long to, long maxBytes) {
     var found = index.find(group);
     if (found == null) {

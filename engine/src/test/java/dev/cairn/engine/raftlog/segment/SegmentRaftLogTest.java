@@ -116,6 +116,33 @@ class SegmentRaftLogTest {
   }
 
   @Test
+  void releasedEntriesLeaveTheCacheAndAreReadFromTheDisk() {
+    var config = SegmentRaftLogConfig.defaults();
+    try (var log = SegmentRaftLog.open(new CrashingDisk(), directory, config)) {
+      var batch = log.batch();
+      batch.append(7, entries(1, 21, 1));
+      log.write(batch);
+      long last = log.lastIndex(7);
+      var before = log.entries(7, 1, last + 1, Long.MAX_VALUE);
+      log.releaseCached(7, 10);
+      assertThat(log.isCached(7, 10)).isFalse();
+      assertThat(log.isCached(7, 11)).isTrue();
+      assertThat(log.entries(7, 1, last + 1, Long.MAX_VALUE))
+          .usingRecursiveComparison()
+          .isEqualTo(before);
+      // The hint may be ahead of the disk; it does not apply to entries that are written later.
+      log.releaseCached(7, last + 5);
+      assertThat(log.cachedBytes()).isZero();
+      var later = log.batch();
+      later.append(7, entries(last + 1, last + 3, 1));
+      log.write(later);
+      assertThat(log.isCached(7, last + 1)).isTrue();
+      log.releaseCached(7, last + 5);
+      assertThat(log.cachedBytes()).isZero();
+    }
+  }
+
+  @Test
   void readersSeeWholeEntriesWhileOneThreadWritesAndAnotherCollectsGarbage() {
     var config = new SegmentRaftLogConfig(4096, 512, 5_000, 512, 0.4);
     var failures = new ConcurrentLinkedQueue<Throwable>();
