@@ -38,6 +38,9 @@ final class StorageComponent implements AutoCloseable {
       opened.push("engine", repairable::close);
       var rocks = repairable.engine();
       opened.push("engine flush", () -> flushUnlessFailed(rocks, hasFailed));
+      var stallTriggers = new StallTriggerUpdater(rocks, config);
+      opened.push("stall triggers", stallTriggers::close);
+      context.settings().follow(stallTriggers::update);
       dataFiles = repairable.files();
       var loop = context.env().loops().open("slow-scan-compactor", context.onFatal());
       var compactor = SlowScanCompactor.start(rocks, context.env().clock(), loop);

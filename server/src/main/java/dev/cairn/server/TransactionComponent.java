@@ -27,8 +27,6 @@ import dev.cairn.store.region.DataKeys;
 ///
 /// Must open before anything writes to the engine, because the key indexes follow every put.
 final class TransactionComponent implements AutoCloseable {
-  private static final int TXN_THREADS = 2;
-
   private final ConcurrencyManager locks;
   private final LatestWriteCache newest;
   private final DeadlockDetector detector;
@@ -60,7 +58,12 @@ final class TransactionComponent implements AutoCloseable {
 
     try (var opened = new Teardown()) {
       var pool =
-          env.loops().pool("txn", TXN_THREADS, config.readpool().maxTasks(), context.onFatal());
+          env.loops()
+              .pool(
+                  "txn",
+                  config.readpool().maxThreadCount(),
+                  config.readpool().maxTasks(),
+                  context.onFatal());
       opened.push("transaction pool", pool::close);
       var timers = env.loops().open("txn-wait", context.onFatal());
       opened.push("lock wait timers", timers::close);

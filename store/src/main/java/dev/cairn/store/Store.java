@@ -22,6 +22,7 @@ import dev.cairn.multiraft.transport.TransportListener;
 import dev.cairn.store.corruption.DamagedRegions;
 import dev.cairn.store.disk.DiskUsageTracker;
 import dev.cairn.store.flow.FlowControl;
+import dev.cairn.store.flow.WritePacer;
 import dev.cairn.store.fsm.RaftMessageRouter;
 import dev.cairn.store.fsm.StoreOperations;
 import dev.cairn.store.health.RemoteStoreTracker;
@@ -131,7 +132,8 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     var deps = unmonitored.monitoredBy(health);
     var engine = deps.engine();
     String name = "store-" + id;
-    this.flow = new FlowControl(config.flow(), env.dice());
+    var pacer = new WritePacer(env.clock(), () -> env.loops().open(name + "-pacer", this::fail));
+    this.flow = new FlowControl(config.flow(), env.dice(), pacer);
     this.multiRaft =
         new MultiRaft<>(
             name, env, config.multiRaft(), engine, deps.log(), deps.transport(), this::fail);
@@ -443,6 +445,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   public void close() {
     health.close();
     ticker.close();
+    flow.pacer().close();
     liveness.close();
     absentPeerPool.close();
     multiRaft.close();

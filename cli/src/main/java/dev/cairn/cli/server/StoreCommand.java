@@ -2,12 +2,14 @@ package dev.cairn.cli.server;
 
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.env.SystemLimits;
 import dev.cairn.cli.log.LogSetup;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.embedded.internal.StallingDisk;
 import dev.cairn.server.StoreServer;
 import dev.cairn.server.config.LiveSettings;
+import dev.cairn.server.config.MachineDefaults;
 import dev.cairn.server.config.StoreServerConfig;
 import dev.cairn.server.config.TikvDialect;
 import java.nio.file.Path;
@@ -106,12 +108,19 @@ public final class StoreCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     var withoutEffect = new TreeSet<String>();
+    var sources = common.sources(flags());
+    // The defaults depend on the memory limit, which is itself a setting.
+    var memory =
+        StoreServer.plan(
+            TikvDialect.INSTANCE.bind(StoreServerConfig.DEFAULT, withoutEffect, sources));
+    var limits = SystemLimits.read();
+    var defaults = new MachineDefaults(limits.cores(), memory, limits.descriptorsMax());
     var effective =
         TikvDialect.INSTANCE.bind(
-            StoreServerConfig.DEFAULT, withoutEffect, common.sources(flags()));
+            defaults.applyTo(StoreServerConfig.DEFAULT), withoutEffect, sources);
     var env = env();
     // This is the validation of a start. It includes the stored online changes and writes nothing.
-    var _ = LiveSettings.open(env.disk(), effective, StoreServer.plan(effective));
+    var _ = LiveSettings.open(env.disk(), effective, memory);
     var security = effective.security();
     if (!common.report(
         console,

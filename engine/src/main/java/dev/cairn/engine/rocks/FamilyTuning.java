@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// @param bloomBitsPerKey the size of the bloom filters
 /// @param memtableBytes the size of one memtable; 0 for half of the engine's total
 /// @param fileBytes the target size of an SST file
-/// @param baseLevelBytes the target size of the first level below level 0
+/// @param baseLevelBytes the target size of the first level below level 0; 0 for the size of level
+///   0 when its compaction starts, and at least 256 MiB
 /// @param level0Trigger the number of level-0 files that starts a compaction
 public record FamilyTuning(
     List<Compression> compression,
@@ -28,7 +29,7 @@ public record FamilyTuning(
           NativeOptions.BLOOM_BITS_PER_KEY,
           0,
           32L << 20,
-          256L << 20,
+          0,
           4);
 
   public FamilyTuning {

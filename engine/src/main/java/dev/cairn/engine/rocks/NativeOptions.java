@@ -45,6 +45,8 @@ final class NativeOptions implements AutoCloseable {
   /// The bloom filter's share of a memtable: about 16 bits per 200-byte pair.
   private static final double MEMTABLE_FILTER_RATIO = 0.01;
 
+  private static final long BASE_LEVEL_BYTES_MIN = 256 * MEBIBYTE;
+
   private static final int ARENA_BLOCKS = 8;
   private static final long ARENA_BLOCK_BYTES_MAX = 8 * MEBIBYTE;
 
@@ -155,6 +157,12 @@ final class NativeOptions implements AutoCloseable {
     long wanted =
         tuning.memtableBytes() == 0 ? options.memtableBytes() / 2 : tuning.memtableBytes();
     long memtable = Math.clamp(wanted, MEBIBYTE, options.memtableBytes());
+    // Each compaction of level 0 rewrites the next level, which should therefore be about as large.
+    long baseLevel =
+        tuning.baseLevelBytes() == 0
+            ? Math.max(BASE_LEVEL_BYTES_MIN, memtable * tuning.level0Trigger())
+            : tuning.baseLevelBytes();
+    var stalls = options.tuning().stalls();
     var bottommost = tuning.bottommostCompression();
     if (bottommost != null) {
       base.setBottommostCompressionType(bottommost.type());
@@ -169,8 +177,12 @@ final class NativeOptions implements AutoCloseable {
         .setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_RATIO)
         .setMemtableWholeKeyFiltering(true)
         .setTargetFileSizeBase(tuning.fileBytes())
-        .setMaxBytesForLevelBase(tuning.baseLevelBytes())
+        .setMaxBytesForLevelBase(baseLevel)
         .setLevel0FileNumCompactionTrigger(tuning.level0Trigger())
+        .setLevel0SlowdownWritesTrigger(stalls.slowdownFiles())
+        .setLevel0StopWritesTrigger(stalls.stopFiles())
+        .setSoftPendingCompactionBytesLimit(stalls.slowdownBytes())
+        .setHardPendingCompactionBytesLimit(stalls.stopBytes())
         .setForceConsistencyChecks(true);
   }
 

@@ -457,6 +457,18 @@ public final class RocksEngine implements Engine {
     return families.of(family).getID();
   }
 
+  /// Changes when RocksDB stalls writes. Blocks while RocksDB rewrites its options file.
+  public void setStallTriggers(StallTriggers triggers) {
+    checkOpen();
+    try {
+      for (var family : families.all()) {
+        db.setOptions(family, triggers.toOptions());
+      }
+    } catch (RocksDBException e) {
+      throw errors.of("change the write stall triggers", e);
+    }
+  }
+
   /// Pauses or resumes the automatic and manual compactions of a column family.
   void pauseCompactions(ColumnFamily family, boolean paused) {
     families.setCompactable(family, !paused);

@@ -40,6 +40,9 @@ final class RocksStatistics {
             "memtable_entries." + family.familyName(),
             db.getLongProperty(families.of(family), "rocksdb.num-entries-active-mem-table"));
         statistics.put(
+            "immutable_memtables." + family.familyName(),
+            db.getLongProperty(families.of(family), "rocksdb.num-immutable-mem-table"));
+        statistics.put(
             "level0_files." + family.familyName(),
             Long.parseLong(db.getProperty(families.of(family), "rocksdb.num-files-at-level0")));
       }

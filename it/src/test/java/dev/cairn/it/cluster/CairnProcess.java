@@ -222,6 +222,7 @@ public final class CairnProcess implements AutoCloseable {
     line.add("--sun-misc-unsafe-memory-access=allow");
     // Several of these share a small machine with the test.
     line.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+    line.add("-XX:ActiveProcessorCount=2");
     line.add("-Dio.netty.jfr.enabled=false");
     // A process with its own temporary directory starts without the cache: it is the training run,
     // or its test checks that the library that RocksDB unpacks there is removed.

@@ -8,6 +8,7 @@ import dev.cairn.engine.raftlog.segment.SegmentRaftLogConfig;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.rocks.RocksOptions;
 import dev.cairn.engine.rocks.RocksTuning;
+import dev.cairn.engine.rocks.StallTriggers;
 import dev.cairn.multiraft.MultiRaftConfig;
 import dev.cairn.multiraft.transport.ByteRateLimiter;
 import dev.cairn.multiraft.transport.grpc.LinkConfig;
@@ -27,6 +28,7 @@ import dev.cairn.store.peer.SplitLimits;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Derives the configuration of each lower module from [StoreServerConfig] and the memory plan.
 public final class ComponentConfigs {
@@ -82,10 +84,11 @@ public final class ComponentConfigs {
         Math.min(config.rocksdb().writeBufferLimit().bytes(), cache / MEMTABLES_DIVISOR),
         config.rocksdb().maxOpenFiles(),
         config.rocksdb().maxBackgroundJobs(),
-        tuning(config.rocksdb()));
+        tuning(config));
   }
 
-  private static RocksTuning tuning(StoreServerConfig.Rocksdb rocksdb) {
+  private static RocksTuning tuning(StoreServerConfig config) {
+    var rocksdb = config.rocksdb();
     return new RocksTuning(
         rocksdb.maxSubCompactions(),
         rocksdb.rateBytesPerSec().bytes(),
@@ -95,7 +98,18 @@ public final class ComponentConfigs {
             ColumnFamily.WRITE,
             rocksdb.writecf().tuning(),
             ColumnFamily.LOCK,
-            rocksdb.lockcf().tuning()));
+            rocksdb.lockcf().tuning()),
+        stallTriggers(config));
+  }
+
+  /// RocksDB's write stalls are the last resort: for the writes of followers, which flow control
+  /// does not see, and while flow control is off.
+  public static StallTriggers stallTriggers(StoreServerConfig config) {
+    var flow = config.storage().flowControl();
+    return flow.enable()
+        ? StallTriggers.above(
+            flow.l0FilesThreshold(), flow.hardPendingCompactionBytesLimit().bytes())
+        : StallTriggers.DEFAULT;
   }
 
   /// The Raft store's configuration. Its suppliers follow online changes.
@@ -112,7 +126,7 @@ public final class ComponentConfigs {
         raftstore.flushInterval(),
         config.server().concurrentSendSnapLimit(),
         memory.backlog(),
-        () -> flowLimits(settings.get().storage().flowControl()),
+        () -> flowLimits(settings.get()),
         () -> settings.get().storage().reserveSpace().bytes(),
         config.raftEngine().purgeThreshold().bytes(),
         () -> loadLimits(settings.get().split()),
@@ -170,9 +184,20 @@ public final class ComponentConfigs {
     return new MemoryQuota("requests in flight on this store", bytes, clock);
   }
 
-  private static FlowLimits flowLimits(StoreServerConfig.Storage.FlowControl flow) {
+  private static FlowLimits flowLimits(StoreServerConfig config) {
+    var flow = config.storage().flowControl();
+    var rocksdb = config.rocksdb();
+    int trigger =
+        Stream.of(rocksdb.defaultcf(), rocksdb.writecf(), rocksdb.lockcf())
+            .mapToInt(FamilySettings::level0FileNumCompactionTrigger)
+            .max()
+            .orElseThrow();
+    // Up to the trigger no compaction runs, and as many files again arrive while a healthy one
+    // does.
+    int paced = Math.clamp(2L * trigger, flow.l0FilesThreshold() / 2, Integer.MAX_VALUE);
     return flow.enable()
         ? new FlowLimits(
+            paced,
             flow.l0FilesThreshold(),
             flow.softPendingCompactionBytesLimit().bytes(),
             flow.hardPendingCompactionBytesLimit().bytes())

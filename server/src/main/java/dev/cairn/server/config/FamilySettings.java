@@ -15,7 +15,8 @@ import java.util.List;
 /// @param writeBufferSize Size of one memtable, from 1MiB up to `rocksdb.write-buffer-limit`. 0
 ///   means half of that limit.
 /// @param targetFileSizeBase Target size of an SST file. Not 0.
-/// @param maxBytesForLevelBase Target size of the first level below level 0. Not 0.
+/// @param maxBytesForLevelBase Target size of the first level below level 0. 0 means
+///   `write-buffer-size` times `level0-file-num-compaction-trigger`, and at least 256MiB.
 /// @param level0FileNumCompactionTrigger Number of level-0 files that starts a compaction. At least
 ///   1, and at most `storage.flow-control.l0-files-threshold` unless it is the default.
 public record FamilySettings(
@@ -43,7 +44,6 @@ public record FamilySettings(
     }
     ConfigChecks.requireAtLeastOne("bloom-filter-bits-per-key", bloomFilterBitsPerKey);
     ConfigChecks.requireNonZero("target-file-size-base", targetFileSizeBase);
-    ConfigChecks.requireNonZero("max-bytes-for-level-base", maxBytesForLevelBase);
     ConfigChecks.requireAtLeastOne(
         "level0-file-num-compaction-trigger", level0FileNumCompactionTrigger);
   }

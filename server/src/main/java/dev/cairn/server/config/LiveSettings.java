@@ -134,7 +134,8 @@ public final class LiveSettings {
     return new TreeMap<>(changed);
   }
 
-  /// Calls `listener` now and after every change, in order. It must not block.
+  /// Calls `listener` now and after every change, in order. It may wait for the disk, as a change
+  /// does, but for nothing else.
   public synchronized void follow(Consumer<StoreServerConfig> listener) {
     listeners.add(listener);
     listener.accept(effective);

@@ -138,6 +138,7 @@ public record StoreServerConfig(
   ///   if that is a wildcard address.
   /// @param labels Location labels such as zone, rack and host, which PD uses to place replicas.
   /// @param grpcConcurrency Number of event loop threads that serve gRPC requests. At least 1.
+  ///   Grows with the machine.
   /// @param grpcConcurrentStream Maximum number of concurrent calls on one connection. At least 1.
   /// @param inFlightMax Memory for all requests in flight, above which new ones get ServerIsBusy.
   ///   Capped at 40% of the heap; not 0.
@@ -275,9 +276,9 @@ public record StoreServerConfig(
 
     /// The `[storage.flow-control]` section: rejection of writes while compaction is behind.
     ///
-    /// @param enable Whether to reject writes while compaction is behind.
+    /// @param enable Whether to delay and reject writes while compaction is behind.
     /// @param l0FilesThreshold Number of level-0 files in one column family at which all writes are
-    ///   rejected. At least 1.
+    ///   rejected. Writes are delayed from half of it. At least 1.
     /// @param softPendingCompactionBytesLimit Pending compaction bytes at which some writes are
     ///   rejected. Not 0.
     /// @param hardPendingCompactionBytesLimit Pending compaction bytes at which all writes are
@@ -334,8 +335,10 @@ public record StoreServerConfig(
   /// @param maxPeerDownDuration Time without a response after which the leader reports a peer to PD
   ///   as down.
   /// @param readTimeout Time after which a read that no quorum has confirmed is rejected.
-  /// @param storePoolSize Number of threads that drive the Raft groups. At least 1.
-  /// @param applyPoolSize Number of threads that apply committed entries. At least 1.
+  /// @param storePoolSize Number of threads that drive the Raft groups. At least 1. Grows with the
+  ///   machine.
+  /// @param applyPoolSize Number of threads that apply committed entries. At least 1. Grows with
+  ///   the machine.
   /// @param notifyCapacity Maximum number of requests queued for one Region. At least 1.
   /// @param rightDeriveWhenSplit Whether the rightmost Region of a split keeps the original id; if
   ///   false, the leftmost does.
@@ -526,10 +529,13 @@ public record StoreServerConfig(
   /// The `[rocksdb]` section: the storage engine.
   ///
   /// @param writeBufferLimit Memory for all memtables, above which they are flushed. Capped at half
-  ///   of the block cache.
-  /// @param maxOpenFiles Maximum number of files that RocksDB keeps open. -1 means no limit.
-  /// @param maxBackgroundJobs Maximum number of concurrent flushes and compactions.
-  /// @param maxSubCompactions Number of threads that one compaction may use. 0 means 1.
+  ///   of the block cache. Grows with the machine.
+  /// @param maxOpenFiles Maximum number of files that RocksDB keeps open. -1 means no limit. Grows
+  ///   with the machine.
+  /// @param maxBackgroundJobs Maximum number of concurrent flushes and compactions. Grows with the
+  ///   machine.
+  /// @param maxSubCompactions Number of threads that one compaction may use. 0 means 1. Grows with
+  ///   the machine.
   /// @param rateBytesPerSec Bytes per second that flushes and compactions may write. 0 means no
   ///   limit.
   /// @param defaultcf The column family of raw pairs and of long transactional values.
@@ -566,10 +572,11 @@ public record StoreServerConfig(
     }
   }
 
-  /// The `[readpool]` section. It sizes two pools: one for scans and batch reads, and one for reads
-  /// that must wait for Raft.
+  /// The `[readpool]` section. It sizes three pools: for scans and batch reads, for reads that must
+  /// wait for Raft, and for transaction commands that had to wait.
   ///
-  /// @param maxThreadCount Number of threads in each of the two read pools. At least 1.
+  /// @param maxThreadCount Number of threads in each read pool and in the transaction pool. At
+  ///   least 1. Grows with the machine.
   /// @param maxTasks Queue length of each read pool and of the transaction pool, above which
   ///   requests get ServerIsBusy. At least 1.
   public record Readpool(int maxThreadCount, int maxTasks) {

@@ -6,12 +6,24 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Rejects writes before an engine write stall can block the apply threads. It rejects all writes
-/// while there are too many L0 files, and a growing share as pending compaction bytes rise from the
-/// soft limit to the hard limit.
+/// Slows writes down before an engine write stall can block the apply threads. It delays them more
+/// and more as L0 files or unflushed memtables pile up, and rejects all while there are too many L0
+/// files. It rejects a growing share as pending compaction bytes rise from the soft to the hard
+/// limit.
 ///
-/// Thread-safe.
+/// Thread-safe, except that one thread at a time calls [#update].
 public final class FlowControl {
+  /// The error for a write that [WritePacer] cannot delay for long enough.
+  public static final RegionError TOO_FAST =
+      new RegionError.ServerBusy(
+          "writes arrive faster than the engine flushes and compacts them",
+          FlowControl.BACKOFF_MILLIS);
+
+  /// One waiting memtable is an ordinary flush, and the engine stops writes at three.
+  private static final int IMMUTABLE_MEMTABLES_PACED = 2;
+
+  private static final double MEMTABLE_PRESSURE = 0.5;
+  private static final String IMMUTABLE_MEMTABLES = "immutable_memtables.";
   private static final String L0_FILES = "level0_files.";
   private static final String PENDING_COMPACTION_BYTES = "pending_compaction_bytes";
   private static final int PER_MILLE = 1_000;
@@ -23,12 +35,20 @@ public final class FlowControl {
 
   private final Supplier<FlowLimits> limits;
   private final Dice random;
+  private final WritePacer pacer;
+  private final WriteRateController rate = new WriteRateController();
   private volatile Throttle throttle = UNTHROTTLED;
 
   /// Starts by accepting all writes. `limits` may change at any time.
-  public FlowControl(Supplier<FlowLimits> limits, Dice random) {
+  public FlowControl(Supplier<FlowLimits> limits, Dice random, WritePacer pacer) {
     this.limits = limits;
     this.random = random;
+    this.pacer = pacer;
+  }
+
+  /// Every write that [#checkWrite] accepts must then pass this.
+  public WritePacer pacer() {
+    return pacer;
   }
 
   /// Whether flow control is enabled and needs engine statistics.
@@ -36,17 +56,18 @@ public final class FlowControl {
     return !limits.get().equals(FlowLimits.OFF);
   }
 
-  /// Updates the rejection rate from [dev.cairn.engine.Engine#statistics].
+  /// Updates the write rate and the rejection rate from [dev.cairn.engine.Engine#statistics].
   public void update(Map<String, Long> statistics) {
     var currentLimits = limits.get();
-    for (var statistic : statistics.entrySet()) {
-      if (statistic.getKey().startsWith(L0_FILES)
-          && statistic.getValue() >= currentLimits.l0FilesMax()) {
-        throttle =
-            new Throttle(
-                PER_MILLE, "engine has " + statistic.getValue() + " L0 files awaiting compaction");
-        return;
-      }
+    long files = maxOverFamilies(statistics, L0_FILES);
+    double pressure = l0Pressure(files, currentLimits);
+    if (maxOverFamilies(statistics, IMMUTABLE_MEMTABLES) >= IMMUTABLE_MEMTABLES_PACED) {
+      pressure = Math.max(pressure, MEMTABLE_PRESSURE);
+    }
+    pacer.setRate(rate.update(pressure, pacer.takeAcceptedRate()));
+    if (files >= currentLimits.l0FilesMax()) {
+      throttle = new Throttle(PER_MILLE, "engine has " + files + " L0 files awaiting compaction");
+      return;
     }
     long pending = statistics.getOrDefault(PENDING_COMPACTION_BYTES, 0L);
     long soft = currentLimits.pendingSoftBytes();
@@ -61,7 +82,25 @@ public final class FlowControl {
             (int) (share * PER_MILLE), "engine has " + pending + " pending compaction bytes");
   }
 
-  /// Why writes are currently throttled; empty if they are not.
+  private static long maxOverFamilies(Map<String, Long> statistics, String prefix) {
+    return statistics.entrySet().stream()
+        .filter(statistic -> statistic.getKey().startsWith(prefix))
+        .mapToLong(Map.Entry::getValue)
+        .max()
+        .orElse(0);
+  }
+
+  private static double l0Pressure(long files, FlowLimits limits) {
+    long unpaced = limits.l0FilesPaced() - 1L;
+    if (files <= unpaced) {
+      return 0;
+    }
+    return files >= limits.l0FilesMax()
+        ? 1
+        : (double) (files - unpaced) / (limits.l0FilesMax() - unpaced);
+  }
+
+  /// Why writes are currently rejected; empty if they are not.
   public String throttleReason() {
     return throttle.reason;
   }

@@ -83,10 +83,27 @@ public final class WriteSubmitter {
     var request =
         new WriteRequest(
             region.epoch().version(), context.readTerm(), encoded, context.stages(), callback);
-    var busy = services.submit(region.id(), new WriteMessage.Write(request));
+    var write = new WriteMessage.Write(request);
+    var busy =
+        flow.pacer().tryPass(encoded.length)
+            ? services.submit(region.id(), write)
+            : submitLater(region.id(), write, encoded.length, callback);
     if (busy == null) {
       services.disk().onWriteAccepted(encoded.length);
     }
     return busy;
+  }
+
+  /// The peer checks leadership and epoch again, so the delay cannot let an outdated write through.
+  private @Nullable RegionError submitLater(
+      long region, WriteMessage write, int bytes, WriteListener callback) {
+    Runnable submit =
+        () -> {
+          var busy = services.submit(region, write);
+          if (busy != null) {
+            callback.accept(new WriteOutcome.Refused(busy));
+          }
+        };
+    return flow.pacer().delay(bytes, submit) ? null : FlowControl.TOO_FAST;
   }
 }

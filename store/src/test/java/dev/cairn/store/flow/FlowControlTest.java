@@ -4,14 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.engine.replicated.RegionError;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class FlowControlTest {
   private static final int TRIES = 2_000;
 
+  private static final int MEBIBYTE = 1 << 20;
+
+  /// A MiB every 5 ms, for the half second between two updates.
+  private static final int OFFERED = 100;
+
+  private final ManualTime time = new ManualTime();
   private final FlowControl flow =
-      new FlowControl(() -> new FlowLimits(20, 1_000, 2_000), SystemEnv.create().dice());
+      new FlowControl(
+          () -> new FlowLimits(10, 20, 1_000, 2_000),
+          SystemEnv.create().dice(),
+          new WritePacer(time, () -> time));
 
   private long refused() {
     long refused = 0;
@@ -19,6 +30,45 @@ final class FlowControlTest {
       refused += flow.checkWrite() == null ? 0 : 1;
     }
     return refused;
+  }
+
+  /// Offers writes at a constant rate for some updates. Returns how many passed after each.
+  private List<Integer> passed(Map<String, Long> statistics, int updates) {
+    var counts = new ArrayList<Integer>();
+    for (int i = 0; i < updates; i++) {
+      flow.update(statistics);
+      int count = 0;
+      for (int write = 0; write < OFFERED; write++) {
+        time.advanceMillis(5);
+        count += flow.pacer().tryPass(MEBIBYTE) ? 1 : 0;
+      }
+      counts.add(count);
+    }
+    return counts;
+  }
+
+  @Test
+  void theWriteRateFollowsTheL0FilesInSmallSteps() {
+    var counts = passed(Map.of("level0_files.write", 9L), 5);
+    assertThat(counts).containsOnly(OFFERED);
+    counts.addAll(passed(Map.of("level0_files.write", 12L), 20));
+    assertThat(counts.getLast()).isBetween(70, 76);
+    counts.addAll(passed(Map.of("level0_files.write", 18L), 20));
+    assertThat(counts.getLast()).isBetween(15, 21);
+    assertThat(refused()).isZero();
+    counts.addAll(passed(Map.of("level0_files.write", 0L), 60));
+    assertThat(counts.getLast()).isEqualTo(OFFERED);
+    for (int i = 1; i < counts.size(); i++) {
+      assertThat(Math.abs(counts.get(i) - counts.get(i - 1))).isLessThan(15);
+    }
+    assertThat(flow.pacer().tryPass(1_000 * MEBIBYTE)).isTrue();
+    assertThat(flow.pacer().tryPass(MEBIBYTE)).as("no limit remains").isTrue();
+  }
+
+  @Test
+  void memtablesThatWaitForAFlushSlowWritesDown() {
+    assertThat(passed(Map.of("immutable_memtables.default", 1L), 5)).containsOnly(OFFERED);
+    assertThat(passed(Map.of("immutable_memtables.default", 2L), 20).getLast()).isBetween(47, 53);
   }
 
   @Test
