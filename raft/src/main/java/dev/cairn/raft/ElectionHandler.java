@@ -130,6 +130,14 @@ final class ElectionHandler {
     }
   }
 
+  /// Like a campaign after the election timeout, but as soon as no lease forbids it.
+  void campaignEarly() {
+    boolean mayRestart = state.role() instanceof Follower || state.role() instanceof PreCandidate;
+    if (mayRestart && !defersCampaign()) {
+      var _ = campaignNow();
+    }
+  }
+
   /// Whether this is the only voter and no pending conf change could have added another.
   private boolean isSoleVoter() {
     return state.configuration().isSoleVoter(state.self()) && !log.hasPendingChange();

@@ -333,6 +333,18 @@ public final class RaftNode {
     elections.onLeaderSilent();
   }
 
+  /// Ends this peer's promise not to vote, until the next message from a leader. The caller must
+  /// know that the lease of the current term's leader cannot depend on that promise any more.
+  public void leaderLeaseExpired() {
+    state.expireLeaderLease();
+  }
+
+  /// Campaigns as if the election timeout had passed. Unlike [#campaign], this follows the
+  /// [RaftPolicy] and does not interrupt an election in which this peer is already a candidate.
+  public void campaignEarly() {
+    elections.campaignEarly();
+  }
+
   /// Reports that messages to a peer are being lost.
   public void reportUnreachable(long peer) {
     replication.onUnreachable(peer);

@@ -12,6 +12,8 @@ public final class CallDeadline {
   private final Duration timeout;
   private volatile String lastError = "no attempt was made";
   private volatile boolean prefersLeader;
+  private volatile boolean redirected;
+  private volatile boolean skippedLastDelay;
 
   CallDeadline(Duration timeout, Clock clock) {
     this.deadline = Deadline.in(timeout, clock);
@@ -31,6 +33,20 @@ public final class CallDeadline {
   /// The time left, capped at `limit`.
   public Duration remainingAtMost(Duration limit) {
     return deadline.remainingAtMost(limit);
+  }
+
+  /// The wait before a retry: `backoff`, or none if the last response named the leader. Two waits
+  /// in a row are never skipped, because stores may name each other or a leader that is down.
+  public Duration retryDelay(Duration backoff) {
+    boolean skip = redirected && !skippedLastDelay;
+    redirected = false;
+    skippedLastDelay = skip;
+    return skip ? Duration.ZERO : remainingAtMost(backoff);
+  }
+
+  /// Records that a store has named another one as the leader.
+  void recordRedirect() {
+    redirected = true;
   }
 
   /// Records the cause of a retry.

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// | result of a request | cache | next request goes to |
 /// |---|---|---|
-/// | NotLeader | takes the leader that it names | that leader, or a random peer |
+/// | NotLeader | takes the leader that it names | that leader at once, or a random peer |
 /// | EpochNotMatch | takes the Regions that it lists | a random peer of the new Region |
 /// | a temporary error, such as ServerIsBusy | unchanged | the same peer |
 /// | any other Region error | drops the Region | the leader according to PD |
@@ -187,7 +187,11 @@ public final class Router {
           .forEach(region -> update(region, UNKNOWN_LEADER));
     } else if (error.hasNotLeader()) {
       if (!isReplicaRead) {
-        cache.updateLeader(location, error.getNotLeader().getLeader());
+        var leader = error.getNotLeader().getLeader();
+        cache.updateLeader(location, leader);
+        if (leader.getStoreId() != 0 && leader.getStoreId() != target.store()) {
+          call.recordRedirect();
+        }
       }
     } else if (!isTemporary(error)) {
       cache.remove(location);

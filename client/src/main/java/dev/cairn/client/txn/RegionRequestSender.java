@@ -81,7 +81,7 @@ final class RegionRequestSender {
   void sleepBeforeRetry(Duration time, CallDeadline deadline) {
     checkDeadline(deadline);
     router.metrics().onRetry(ClientMetrics.RetryLevel.REQUEST);
-    cluster.pause(deadline.remainingAtMost(time));
+    cluster.pause(deadline.retryDelay(time));
   }
 
   private static void checkDeadline(CallDeadline deadline) {

@@ -71,6 +71,21 @@ final class RouterTest {
   }
 
   @Test
+  void aLeaderHintSkipsOneWaitButNotTwoInARow() {
+    var wait = Duration.ofMillis(400);
+    var hint = Error.newBuilder().setNotLeader(NotLeader.newBuilder().setLeader(peer(3)));
+    fail(Error.newBuilder().setNotLeader(NotLeader.getDefaultInstance()));
+    assertThat(call.retryDelay(wait)).isEqualTo(wait);
+    fail(hint);
+    assertThat(call.retryDelay(wait)).isZero();
+    fail(hint);
+    assertThat(call.retryDelay(wait)).isEqualTo(wait);
+    assertThat(call.retryDelay(wait)).isEqualTo(wait);
+    fail(hint);
+    assertThat(call.retryDelay(wait)).isZero();
+  }
+
+  @Test
   void takesTheRegionsOfAnEpochError() {
     var middle = ByteString.copyFromUtf8("m");
     var regions =

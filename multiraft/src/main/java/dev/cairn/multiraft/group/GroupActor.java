@@ -24,6 +24,7 @@ public final class GroupActor<C, R> implements Actor<GroupInput<C, R>> {
   private final Hibernation hibernation;
   private final RaftStateMachine<C, R> stateMachine;
   private final ReadyHandler ready;
+  private final EarlyElection earlyElection;
 
   /// Creates the group and its state machine. Ticks start once the mailbox is added to `poller`.
   public GroupActor(
@@ -42,6 +43,7 @@ public final class GroupActor<C, R> implements Actor<GroupInput<C, R>> {
     this.hibernation = group.hibernation();
     this.stateMachine = factory.create(group, new GroupInbox<>(box, group.progress()));
     this.ready = group.attach(stateMachine, box);
+    this.earlyElection = new EarlyElection(group);
   }
 
   /// Any thread.
@@ -81,6 +83,7 @@ public final class GroupActor<C, R> implements Actor<GroupInput<C, R>> {
       case GroupEvent.FromPeer(var message) -> {
         hibernation.wakeUp(message.from().id());
         ready.step(message);
+        earlyElection.onMessage(message);
       }
       case GroupEvent.Hibernate(var message) -> {
         if (ready.isRunning()) {
@@ -91,6 +94,11 @@ public final class GroupActor<C, R> implements Actor<GroupInput<C, R>> {
         hibernation.wakeUp(group.self().id());
         if (isLeaderOn(store) && isTimedOut.getAsBoolean()) {
           node.leaderSilent();
+        }
+      }
+      case GroupEvent.StoreDisconnected disconnected -> {
+        if (ready.isRunning()) {
+          earlyElection.onDisconnected(disconnected);
         }
       }
       case GroupEvent.Persisted(var output) -> ready.onPersisted(output);

@@ -20,6 +20,12 @@ public final class Lease {
     this.lengthNanos = lengthNanos;
   }
 
+  /// The length, rounded up; 0 if it does not fit into an int.
+  public int lengthMillis() {
+    long millis = Math.ceilDiv(lengthNanos, 1_000_000);
+    return millis > Integer.MAX_VALUE ? 0 : (int) millis;
+  }
+
   /// Renews the lease after a quorum has acknowledged messages sent at `sentAtNanos`.
   public void renew(long sentAtNanos) {
     long until = sentAtNanos + lengthNanos;

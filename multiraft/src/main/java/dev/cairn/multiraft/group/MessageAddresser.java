@@ -51,8 +51,9 @@ final class MessageAddresser {
         message instanceof Message.ReadIndexRequest request
             ? stateMachine.readIntent(request.id())
             : null;
+    int lease = message instanceof Message.Heartbeat ? stateMachine.leaseMillis() : 0;
     return new GroupMessage.OfRaft(
-        group.id(), group.self(), to, stateMachine.stamp(), message, keys, intent, null);
+        group.id(), group.self(), to, stateMachine.stamp(), message, keys, intent, null, lease);
   }
 
   List<GroupMessage> addressAll(List<Message> messages) {

@@ -64,6 +64,12 @@ public interface RaftStateMachine<C, R> {
   /// A quorum has acknowledged messages sent at `sentAtNanos` (monotonic) or later.
   void onQuorumResponse(long sentAtNanos);
 
+  /// An upper bound on the lease that [#onQuorumResponse] starts, constant while the group is open.
+  /// Followers rely on it to elect a new leader early. With 0 they wait for the election timeout.
+  default int leaseMillis() {
+    return 0;
+  }
+
   /// The read index request `id` may be served once `index` is applied.
   void onReadIndexReady(long id, long index);
 

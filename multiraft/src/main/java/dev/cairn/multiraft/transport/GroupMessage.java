@@ -27,6 +27,8 @@ public sealed interface GroupMessage {
   /// @param intent for a ReadIndexRequest: the timestamp and ranges to be read, if the leader's
   ///   store must check them
   /// @param snapshot for an InstallSnapshot that has arrived at this store: its files
+  /// @param leaseMillis for a Heartbeat: the longest lease that the sender takes in this term; 0 if
+  ///   it does not say
   record OfRaft(
       long group,
       PeerRef from,
@@ -35,9 +37,10 @@ public sealed interface GroupMessage {
       Message message,
       @Nullable KeyRange keys,
       @Nullable ReadIntent intent,
-      @Nullable ReceivedSnapshot snapshot)
+      @Nullable ReceivedSnapshot snapshot,
+      int leaseMillis)
       implements GroupMessage {
-    /// Creates a message without a read intent.
+    /// Creates a message without a read intent or a lease.
     public OfRaft(
         long group,
         PeerRef from,
@@ -46,7 +49,12 @@ public sealed interface GroupMessage {
         Message message,
         @Nullable KeyRange keys,
         @Nullable ReceivedSnapshot snapshot) {
-      this(group, from, to, epoch, message, keys, null, snapshot);
+      this(group, from, to, epoch, message, keys, null, snapshot, 0);
+    }
+
+    /// The same message, announcing a lease of that length.
+    public OfRaft withLease(int millis) {
+      return new OfRaft(group, from, to, epoch, message, keys, intent, snapshot, millis);
     }
   }
 

@@ -14,6 +14,12 @@ public interface TransportListener {
   /// Reports that a message to a peer was dropped because its store is unreachable.
   void onUnreachable(long group, long peer);
 
+  /// Reports that the connection to a store broke or could not be made. The store may be alive.
+  default void onDisconnected(long store) {}
+
+  /// Reports that a connection to a store was made.
+  default void onConnected(long store) {}
+
   /// Reports that a store was permanently removed, so peers can stop sending to it. Called once for
   /// each removed store that the transport tried to send to.
   default void onStoreRemoved(long store) {}

@@ -2,7 +2,9 @@ package dev.cairn.raft.story;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.raft.RaftPolicy;
 import dev.cairn.raft.log.Entry;
+import dev.cairn.raft.role.RoleKind;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -75,6 +77,43 @@ class HibernationStoryTest {
     cluster.node(3).leaderSilent();
     cluster.ticks(5);
     cluster.assertLeader(2);
+  }
+
+  @Test
+  void anEarlyElectionNeedsAQuorumThatKnowsTheLeaseIsOver() {
+    Cluster cluster = idleCluster();
+    cluster.crash(1);
+    cluster.node(2).campaignEarly();
+    cluster.settle();
+    cluster.assertFollower(2);
+
+    cluster.node(2).leaderLeaseExpired();
+    cluster.node(2).campaignEarly();
+    cluster.settle();
+    assertThat(cluster.node(2).role()).isEqualTo(RoleKind.PRE_CANDIDATE);
+
+    cluster.node(3).leaderLeaseExpired();
+    cluster.node(2).campaignEarly();
+    cluster.settle();
+    cluster.assertLeader(2);
+  }
+
+  @Test
+  void aPeerThatAvoidsLeadershipDoesNotCampaignEarly() {
+    Cluster cluster = idleCluster();
+    cluster.crash(1);
+    cluster
+        .node(2)
+        .setPolicy(
+            new RaftPolicy() {
+              @Override
+              public boolean avoidsLeadership() {
+                return true;
+              }
+            });
+    cluster.node(2).leaderLeaseExpired();
+    cluster.node(2).campaignEarly();
+    cluster.assertFollower(2);
   }
 
   @Test

@@ -101,7 +101,7 @@ final class StoreDefaults {
         /* raftBaseTickInterval= */ Duration.ofMillis(250),
         /* raftHeartbeatTicks= */ 2,
         /* raftElectionTimeoutTicks= */ 10,
-        /* raftStoreMaxLeaderLease= */ Duration.ofSeconds(2),
+        /* raftStoreMaxLeaderLease= */ Duration.ofSeconds(1),
         /* raftMaxSizePerMsg= */ ByteSize.ofMib(1),
         /* raftMaxInflightMsgs= */ 256,
         /* raftEntryMaxSize= */ ByteSize.ofMib(8),

@@ -50,7 +50,9 @@ public enum FaultKind {
   SLOW_READ("reads from a store's engine snapshots are slow"),
   /// One disk hangs for longer than a failover may take.
   IO_HANG(
-      "a store's syncs or reads hang for 12 to 16 s, often with a configuration change pending");
+      "a store's syncs or reads hang for 12 to 16 s, often with a configuration change pending"),
+  /// Unlike after a crash, the store may go on serving reads under its lease.
+  RESET("a store's connections with the other stores are reset and refused while it runs");
 
   private final String description;
   private final boolean onByDefault;

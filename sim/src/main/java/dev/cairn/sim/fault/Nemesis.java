@@ -53,6 +53,7 @@ public final class Nemesis {
       case PARTITION -> network::partition;
       case ONE_WAY -> network::cutOneWay;
       case PARTIAL -> network::cutStorePair;
+      case RESET -> network::resetConnections;
       case LOSS -> network::dropMessages;
       case DUPLICATE -> network::duplicate;
       case REORDER -> network::reorder;

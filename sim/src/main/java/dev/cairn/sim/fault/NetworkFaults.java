@@ -73,6 +73,23 @@ final class NetworkFaults {
     }
   }
 
+  /// Spares the client links, and sometimes one store.
+  void resetConnections() {
+    var machine = context.randomStore().machine();
+    int spared = context.random().nextBoolean(0.3) ? context.randomStore().machine().number() : 0;
+    var links = new ArrayList<Link>();
+    for (var store : context.stores()) {
+      int other = store.machine().number();
+      if (other != machine.number() && other != spared) {
+        links.add(link(machine.number(), other));
+        links.add(link(other, machine.number()));
+      }
+    }
+    context.traceFault(machine.name(), FaultKind.RESET, "");
+    links.forEach(Link::refuse);
+    context.scheduleHeal(machine.name(), FaultKind.RESET, () -> links.forEach(Link::reconnect));
+  }
+
   /// Clients may still reach the member that the other members cannot.
   void isolatePdMember() {
     var members = context.cluster().pd().members();

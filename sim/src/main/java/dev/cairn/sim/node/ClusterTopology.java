@@ -29,8 +29,6 @@ public record ClusterTopology(
   /// The minimum election timeout.
   static final int ELECTION_TICKS = 10;
 
-  static final int LEASE_TICKS = 8;
-
   /// No fewer stores than replicas.
   public static final int STORES_MIN = 3;
 

@@ -9,6 +9,8 @@ public enum Mutant {
   ACK_BEFORE_QUORUM("a write is acknowledged before a quorum has it"),
   /// Leases last three election timeouts.
   LEASE_TOO_LONG("a leader's lease outlasts the election timeout"),
+  /// Heartbeats announce a lease of 1 ms.
+  LEASE_NOT_AWAITED("followers vote as soon as their connection to the leader breaks"),
   VOTE_NOT_PERSISTED("votes are not persisted"),
   APPLIED_AHEAD_OF_DATA("a crash keeps the applied index but loses the applied data"),
   SNAPSHOT_WITHOUT_TAIL("snapshot files lack their last key"),

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /// A store's transport that detects removed stores, as the real one does: it asks PD about
-/// unreachable stores and sends nothing more to a tombstone.
+/// unreachable stores and sends nothing more to a tombstone. It also reports broken connections.
 ///
 /// Used by the process's fibers.
 final class SimStoreTransport implements Transport {
@@ -26,6 +26,7 @@ final class SimStoreTransport implements Transport {
   private final Map<Long, Long> checkedAt = new HashMap<>();
   private final Map<Long, Long> lastConfChange = new HashMap<>();
   private final Set<Long> removed = new HashSet<>();
+  private final Set<Long> broken = new HashSet<>();
 
   SimStoreTransport(SimulatedCluster cluster, StoreNode self, SimPdClient pd, Transport delegate) {
     this.cluster = cluster;
@@ -44,7 +45,34 @@ final class SimStoreTransport implements Transport {
     if (!isConnected(store)) {
       checkRemoved(store);
     }
-    delegate.send(message);
+    reportConnection(store);
+    delegate.send(
+        message instanceof GroupMessage.OfRaft raft && raft.leaseMillis() > 0
+            ? raft.withLease(announcedLease(raft.leaseMillis()))
+            : message);
+  }
+
+  private int announcedLease(int millis) {
+    if (cluster.mutant() == Mutant.LEASE_NOT_AWAITED) {
+      return 1;
+    }
+    return self.announcesLease() ? millis : 0;
+  }
+
+  /// A sender notices a dead process or a refused connection. A link that is only cut stays silent.
+  private void reportConnection(long id) {
+    var node = cluster.nodeOf(id);
+    if (node == null) {
+      return;
+    }
+    var link = cluster.network().link(self.machine().number(), node.machine().number());
+    if (link.isRefused() || (!link.isCut() && !isConnected(id))) {
+      if (broken.add(id)) {
+        self.onDisconnected(id);
+      }
+    } else if (!link.isCut() && broken.remove(id)) {
+      self.onConnected(id);
+    }
   }
 
   private boolean refusesTransfer(GroupMessage message) {

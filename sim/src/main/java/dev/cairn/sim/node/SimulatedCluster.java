@@ -126,13 +126,13 @@ public final class SimulatedCluster {
         4096);
   }
 
-  StoreConfig storeConfig(Path home, int machine) {
+  StoreConfig storeConfig(Path home, int machine, LeaseSetting lease) {
     var replication = new SemiSyncConfig(semiSync, "zone-" + machine % 2, Duration.ofSeconds(1));
     var tick = topology.tick();
     var peer =
         new PeerConfig(
             tick,
-            Duration.ofNanos(leaseNanos()),
+            Duration.ofNanos(leaseNanos(lease)),
             tick.multipliedBy(40),
             tick.multipliedBy(100),
             tick.multipliedBy(60),
@@ -163,11 +163,9 @@ public final class SimulatedCluster {
         () -> replication);
   }
 
-  long leaseNanos() {
+  long leaseNanos(LeaseSetting lease) {
     int ticks =
-        mutant == Mutant.LEASE_TOO_LONG
-            ? 3 * ClusterTopology.ELECTION_TICKS
-            : ClusterTopology.LEASE_TICKS;
+        mutant == Mutant.LEASE_TOO_LONG ? 3 * ClusterTopology.ELECTION_TICKS : lease.ticks();
     return topology.tick().multipliedBy(ticks).toNanos();
   }
 

@@ -52,6 +52,7 @@ public final class StoreNode implements RaftEndpoint {
   private MemoryEngine memory;
   private @Nullable Incarnation incarnation;
   private boolean stopping;
+  private int starts;
 
   /// The state of one run of the process.
   private static final class Incarnation {
@@ -123,6 +124,7 @@ public final class StoreNode implements RaftEndpoint {
   public void start() {
     cluster.trace().event(machine.name(), Kind.START, 0, 0, "");
     stopping = false;
+    starts++;
     var process = machine.start(this::onFatal);
     memory = memory.crash(process.env().disk());
     var indexes = new KeyIndexes(memory, process.env().clock(), cluster.mutant());
@@ -130,6 +132,20 @@ public final class StoreNode implements RaftEndpoint {
     incarnation = started;
 
     process.spawn("main", () -> boot(started));
+  }
+
+  /// Lease settings differ between stores and change with restarts, as during an upgrade. At the
+  /// first start, the first three stores have the default.
+  private LeaseSetting leaseSetting() {
+    return switch ((machine.number() + starts) % 5) {
+      case 0 -> LeaseSetting.LONG;
+      case 1 -> LeaseSetting.LONG_UNANNOUNCED;
+      default -> LeaseSetting.DEFAULT;
+    };
+  }
+
+  boolean announcesLease() {
+    return leaseSetting() != LeaseSetting.LONG_UNANNOUNCED;
   }
 
   private void onFatal(Throwable cause) {
@@ -168,7 +184,8 @@ public final class StoreNode implements RaftEndpoint {
       var transport = new SimStoreTransport(cluster, this, pdClient, simTransport);
       var dependencies =
           new Store.Dependencies(id, env, engine, log, transport, pdClient, this::onFatal);
-      var store = new Store(dependencies, cluster.storeConfig(HOME, machine.number()));
+      var store =
+          new Store(dependencies, cluster.storeConfig(HOME, machine.number(), leaseSetting()));
       store.start();
       started.log = log;
       started.store = store;
@@ -192,9 +209,10 @@ public final class StoreNode implements RaftEndpoint {
           new SkippedCheckMutant(store, cluster.mutant());
       case ACK_BEFORE_QUORUM -> new EarlyAckMutant(store);
       case STALE_READ_AFTER_TRANSFER ->
-          new StaleLeaseMutant(store, process.env().clock(), cluster.leaseNanos());
+          new StaleLeaseMutant(store, process.env().clock(), cluster.leaseNanos(leaseSetting()));
       case NONE,
           LEASE_TOO_LONG,
+          LEASE_NOT_AWAITED,
           VOTE_NOT_PERSISTED,
           APPLIED_AHEAD_OF_DATA,
           SNAPSHOT_WITHOUT_TAIL,
@@ -321,6 +339,14 @@ public final class StoreNode implements RaftEndpoint {
   @Override
   public void unreachable(long group, long peer) {
     runOnNetworkLoop(store -> store.inbound().onUnreachable(group, peer));
+  }
+
+  void onDisconnected(long other) {
+    runOnNetworkLoop(store -> store.inbound().onDisconnected(other));
+  }
+
+  void onConnected(long other) {
+    runOnNetworkLoop(store -> store.inbound().onConnected(other));
   }
 
   /// Notifies this store that another one was permanently removed.

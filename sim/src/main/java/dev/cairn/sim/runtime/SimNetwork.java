@@ -20,6 +20,7 @@ public final class SimNetwork {
     private double duplication;
     private boolean ordered = true;
     private boolean cut;
+    private boolean refused;
     private long lastArrivalNanos;
 
     public void setLatency(long minNanos, long maxNanos) {
@@ -51,9 +52,20 @@ public final class SimNetwork {
       cut = true;
     }
 
-    /// Undoes [#cut].
+    /// Like [#cut], but the sender sees that its connection is broken.
+    public void refuse() {
+      cut = true;
+      refused = true;
+    }
+
+    /// Undoes [#cut] and [#refuse].
     public void reconnect() {
       cut = false;
+      refused = false;
+    }
+
+    public boolean isRefused() {
+      return refused;
     }
 
     public boolean isCut() {
@@ -66,7 +78,7 @@ public final class SimNetwork {
       setLossRate(0);
       setDuplicationRate(0);
       ordered = true;
-      cut = false;
+      reconnect();
     }
   }
 

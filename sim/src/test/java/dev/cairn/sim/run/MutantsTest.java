@@ -49,6 +49,7 @@ final class MutantsTest {
       case ACK_BEFORE_QUORUM -> new Bound(10, Set.of(FaultKind.KILL, FaultKind.PARTITION));
       case LEASE_TOO_LONG ->
           new Bound(10, Set.of(FaultKind.PARTITION, FaultKind.TRANSFER, FaultKind.PAUSE));
+      case LEASE_NOT_AWAITED -> new Bound(10, Set.of(FaultKind.RESET));
       case VOTE_NOT_PERSISTED ->
           new Bound(
               50,

@@ -83,6 +83,7 @@ public final class RaftMessageRouter implements TransportListener {
   private void onRaftMessage(GroupMessage.OfRaft message) {
     if (message.message() instanceof Message.Heartbeat heartbeat) {
       evictor.onHeartbeat(message.group(), heartbeat);
+      liveness.onLeaseAnnounced(message.from().store(), message.leaseMillis());
     }
     if (hasEntries(message) && !acceptsEntries()) {
       // To Raft this is a lost message.
@@ -139,6 +140,16 @@ public final class RaftMessageRouter implements TransportListener {
   @Override
   public void onUnreachable(long group, long peer) {
     multiRaft.post(group, new GroupEvent.Unreachable(peer));
+  }
+
+  @Override
+  public void onDisconnected(long store) {
+    liveness.onDisconnected(store);
+  }
+
+  @Override
+  public void onConnected(long store) {
+    liveness.onConnected(store);
   }
 
   @Override

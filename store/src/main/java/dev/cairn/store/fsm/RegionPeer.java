@@ -246,6 +246,11 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
   }
 
   @Override
+  public int leaseMillis() {
+    return peer.lease().lengthMillis();
+  }
+
+  @Override
   public @Nullable PeerRef peer(long id) {
     var member = peer.region().peer(id);
     return member == null ? null : toRef(member);

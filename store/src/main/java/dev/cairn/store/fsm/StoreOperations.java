@@ -27,6 +27,9 @@ import dev.cairn.store.write.WriteApplier;
 /// Wires the store-wide parts of the operations, which all peers share.
 
 public final class StoreOperations {
+  /// How long a message for an unknown Region waits for the split that may create it.
+  private static final int SPLIT_WAIT_TICKS = 8;
+
   final PeerServices services;
   final SnapshotManager snapshots;
   final EngineMaintenance maintenance;
@@ -61,7 +64,9 @@ public final class StoreOperations {
             region -> services.multiRaft().send(region, new PeerMessage.YieldToSnapshot()));
     services.regions().onPublish(_ -> snapshotOverlaps.onRangesChanged());
     services.regions().onRelease(snapshotOverlaps::onRangesChanged);
-    this.pendingPeers = new PendingPeerCreations(services.clock(), services.config().lease());
+    this.pendingPeers =
+        new PendingPeerCreations(
+            services.clock(), services.config().tick().multipliedBy(SPLIT_WAIT_TICKS));
     this.registry = new PeerRegistry(services, checksums, this::createPeer);
     this.absentPeers = new AbsentPeerHandler(services, registry, pendingPeers);
     this.destroyer = new PeerDestroyer(services, registry, pendingPeers, flusher);

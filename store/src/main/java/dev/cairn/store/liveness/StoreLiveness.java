@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class StoreLiveness implements AutoCloseable {
   private static final int PING_TICKS = 2;
   private static final int TIMEOUT_TICKS_MIN = 12;
+  private static final int DISCONNECT_STEPS_PER_TICK = 5;
 
   private final PeerServices services;
   private final Runnable requestFlush;
@@ -25,6 +26,7 @@ public final class StoreLiveness implements AutoCloseable {
   private final QuorumLossTracker quorumLoss;
   private final StoreLivenessMonitor monitor;
   private final RemovedStoreTracker removedStores;
+  private final DisconnectMonitor disconnects;
 
   /// @param loop runs the timers; nothing slow may share it
   /// @param requestFlush is called every `flushInterval`
@@ -53,6 +55,13 @@ public final class StoreLiveness implements AutoCloseable {
             services.transport(),
             intervals,
             new Listener());
+    this.disconnects =
+        new DisconnectMonitor(
+            loop,
+            Duration.ofNanos(Math.ceilDiv(config.tick().toNanos(), DISCONNECT_STEPS_PER_TICK)),
+            timeout,
+            monitor::lastMessageNanos,
+            this::notifyFollowers);
     this.removedStores = new RemovedStoreTracker(services.regions(), services.multiRaft(), monitor);
     services.regions().onPublish(removedStores::onPublish);
   }
@@ -82,6 +91,21 @@ public final class StoreLiveness implements AutoCloseable {
     }
   }
 
+  /// Records the lease that a leader on `store` has announced in a heartbeat; 0 for none.
+  public void onLeaseAnnounced(long store, int leaseMillis) {
+    disconnects.onLeaseAnnounced(store, leaseMillis);
+  }
+
+  /// Records that the connection to `store` is broken.
+  public void onDisconnected(long store) {
+    disconnects.onDisconnected(store);
+  }
+
+  /// Records that a connection to `store` was made.
+  public void onConnected(long store) {
+    disconnects.onConnected(store);
+  }
+
   /// Records that `store` is a tombstone.
   public void onStoreRemoved(long store) {
     removedStores.add(store);
@@ -106,6 +130,16 @@ public final class StoreLiveness implements AutoCloseable {
     var event = new GroupEvent.StoreUnresponsive(store, () -> monitor.isTimedOut(store));
     for (var delegate : services.regions().all()) {
       if (delegate.region().peerOn(store) != null) {
+        services.multiRaft().post(delegate.region().id(), event);
+      }
+    }
+  }
+
+  private void notifyFollowers(GroupEvent.StoreDisconnected event) {
+    for (var delegate : services.regions().all()) {
+      var leader = delegate.role().leader();
+      // A peer knows no leader during its pre-vote, which it may have to repeat.
+      if (leader == null || leader.store() == event.store()) {
         services.multiRaft().post(delegate.region().id(), event);
       }
     }

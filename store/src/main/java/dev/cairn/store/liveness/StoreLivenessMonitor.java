@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -123,6 +124,12 @@ final class StoreLivenessMonitor implements AutoCloseable {
   void onMessage(long other) {
     lastMessages.merge(
         other, new LastMessage(clock.monotonicNanos(), lastRound), LastMessage::later);
+  }
+
+  /// When the last message from `other` arrived; empty if it is not monitored. Any thread.
+  OptionalLong lastMessageNanos(long other) {
+    var last = lastMessages.get(other);
+    return last == null ? OptionalLong.empty() : OptionalLong.of(last.nanos);
   }
 
   /// Whether `other` has sent nothing for longer than any lease granted to a leader there. Any

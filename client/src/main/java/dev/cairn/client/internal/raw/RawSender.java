@@ -231,9 +231,7 @@ final class RawSender {
         backoff = router.backoff();
       }
       router.metrics().onRetry(ClientMetrics.RetryLevel.REQUEST);
-      then(
-          cluster.timers().after(call.deadline.remainingAtMost(backoff.next())),
-          fired -> attempt());
+      then(cluster.timers().after(call.deadline.retryDelay(backoff.next())), fired -> attempt());
     }
   }
 }

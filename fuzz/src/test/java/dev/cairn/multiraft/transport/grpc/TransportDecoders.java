@@ -65,7 +65,10 @@ public final class TransportDecoders {
     var read = new Message.ReadIndexRequest(5, 6, 7, 1);
     return Stream.of(
         new GroupMessage.OfRaft(
-            2, FROM, TO, EPOCH, read, null, new ReadIntent(100, List.of(Samples.RANGE)), null),
+            2, FROM, TO, EPOCH, read, null, new ReadIntent(100, List.of(Samples.RANGE)), null, 0),
+        new GroupMessage.OfRaft(
+                2, FROM, TO, EPOCH, new Message.Heartbeat(5, 6, 7, 8, 8, 1), null, null)
+            .withLease(1_000),
         new GroupMessage.ReadIndexRejected(2, FROM, TO, EPOCH, 1, Samples.bytes("locked")),
         new GroupMessage.ResolvedTs(FROM, TO, List.of(new GroupResolvedTs(2, 4, 9, 100, 7))),
         new GroupMessage.Hibernate(2, FROM, TO, EPOCH, GroupMessage.Hibernate.Kind.REQUEST, 7, 9),

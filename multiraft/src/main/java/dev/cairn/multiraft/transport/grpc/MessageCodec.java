@@ -60,6 +60,9 @@ final class MessageCodec {
         if (raft.intent() != null) {
           proto.setExtraCtx(ReadCodec.encode(raft.intent()).toByteString());
         }
+        if (raft.leaseMillis() > 0) {
+          proto.setUnknownFields(LeaseField.encode(raft.leaseMillis()));
+        }
         yield proto.setMessage(encode(raft.message())).build();
       }
       case GroupMessage.Removed _ -> proto.setIsTombstone(true).build();
@@ -136,7 +139,13 @@ final class MessageCodec {
       var intent = ReadCodec.decodeIntent(proto.getExtraCtx());
       return intent == null
           ? null
-          : new GroupMessage.OfRaft(group, from, to, messageEpoch, message, null, intent, received);
+          : new GroupMessage.OfRaft(
+              group, from, to, messageEpoch, message, null, intent, received, 0);
+    }
+    if (message instanceof Message.Heartbeat) {
+      int lease = LeaseField.decode(proto.getUnknownFields());
+      return new GroupMessage.OfRaft(
+          group, from, to, messageEpoch, message, null, null, received, lease);
     }
     if (!(message instanceof Message.VoteRequest)) {
       return new GroupMessage.OfRaft(group, from, to, messageEpoch, message, null, received);

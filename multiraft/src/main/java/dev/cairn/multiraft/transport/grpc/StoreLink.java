@@ -256,6 +256,7 @@ final class StoreLink {
       if (state == State.CONNECTING) {
         state = State.OPEN;
         stream = call;
+        inbound.onConnected(store);
         if (reconnectPolicy.onConnected(clock.monotonicNanos())) {
           log.atInfo().addKeyValue("store", store).log("store is reachable again");
         }
@@ -303,6 +304,7 @@ final class StoreLink {
     current = null;
     address = "";
     retryAtNanos = now + wait.toNanos();
+    inbound.onDisconnected(store);
     dropQueued();
     return reconnectPolicy.shouldLogFailure(now);
   }

@@ -67,6 +67,17 @@ final class GrpcTransportTest {
   private static final class CountingListener implements TransportListener {
     private final AtomicInteger unreachable = new AtomicInteger();
     private final AtomicInteger removed = new AtomicInteger();
+    private final BlockingQueue<Boolean> connected = new LinkedBlockingQueue<>();
+
+    @Override
+    public void onDisconnected(long store) {
+      connected.add(false);
+    }
+
+    @Override
+    public void onConnected(long store) {
+      connected.add(true);
+    }
 
     @Override
     public void deliver(GroupMessage message) {}
@@ -122,6 +133,23 @@ final class GrpcTransportTest {
     } finally {
       server.shutdownNow();
     }
+  }
+
+  @Test
+  void aBrokenConnectionIsReportedWithoutAnotherMessage() throws IOException, InterruptedException {
+    var server =
+        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+            .addService(new Receiver(new LinkedBlockingQueue<>()))
+            .build()
+            .start();
+    try {
+      addresses.result = new StoreAddress.At("127.0.0.1:" + server.getPort());
+      sendStoreAlive();
+      assertThat(events.connected.poll(1, TimeUnit.MINUTES)).isTrue();
+    } finally {
+      server.shutdownNow();
+    }
+    assertThat(events.connected.poll(1, TimeUnit.MINUTES)).isFalse();
   }
 
   private static final class Receiver extends TikvGrpc.TikvImplBase {

@@ -190,13 +190,21 @@ final class MessageCodecTest {
   }
 
   @Test
+  void aHeartbeatAnnouncesALeaseOrNone() throws InvalidProtocolBufferException {
+    var plain = addressed(new Message.Heartbeat(1, 2, 7, 8, 8, 1));
+    assertThat(roundTrip(plain.withLease(1_000))).isEqualTo(plain.withLease(1_000));
+    assertThat(MessageCodec.encode(plain).getUnknownFields().asMap()).isEmpty();
+    assertThat(roundTrip(plain)).isEqualTo(plain);
+  }
+
+  @Test
   void aReadIntentRoundTrips() throws InvalidProtocolBufferException {
     for (var ranges : List.of(List.<KeyRange>of(), List.of(keys(), KeyRange.ALL))) {
       var intent = new ReadIntent(1 + random.nextInt(100), ranges);
       var request = new Message.ReadIndexRequest(number(), number(), number(), number());
       var message =
           new GroupMessage.OfRaft(
-              number(), peer(), peer(), randomEpoch(), request, null, intent, null);
+              number(), peer(), peer(), randomEpoch(), request, null, intent, null, 0);
       assertThat(roundTrip(message)).isEqualTo(message);
     }
   }

@@ -1,0 +1,127 @@
+package dev.cairn.sim.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.sim.node.ClusterTopology;
+import dev.cairn.sim.node.Mutant;
+import dev.cairn.sim.node.SimulatedCluster;
+import dev.cairn.sim.node.StoreNode;
+import dev.cairn.sim.runtime.SeededRandom;
+import dev.cairn.sim.runtime.SimNetwork.Link;
+import dev.cairn.sim.runtime.World;
+import dev.cairn.sim.trace.Trace;
+import dev.cairn.store.Store;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// Tests after how many ticks of virtual time the leaders of a failed store are replaced. The lease
+/// lasts 4 ticks, the election timeout at least 10, and a store sends a message every 2.
+@ExtendWith(QuietLogsExtension.class)
+final class FailoverTest {
+  private static final int REGIONS = 8;
+  private static final ClusterTopology TOPOLOGY = ClusterTopology.withDefaults(3, REGIONS);
+
+  private final World world = new World();
+  private final SimulatedCluster cluster =
+      new SimulatedCluster(
+          world, new Trace(world::now, null), new SeededRandom(1), TOPOLOGY, Mutant.NONE, 1);
+  private final StoreNode busiest;
+  private final List<StoreNode> others;
+
+  FailoverTest() {
+    cluster.start();
+    runTicks(300);
+    assertThat(cluster.monitor().convergenceProblem()).isEmpty();
+    var sorted =
+        cluster.stores().stream()
+            .sorted(Comparator.comparingInt(node -> store(node).leaderCount()))
+            .toList();
+    busiest = sorted.getLast();
+    others = sorted.subList(0, 2);
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.killAll();
+    assertThat(cluster.violation()).isNull();
+  }
+
+  private void runTicks(int ticks) {
+    world.runUntil(world.now() + ticks * TOPOLOGY.tick().toNanos());
+  }
+
+  private static Store store(StoreNode node) {
+    return Objects.requireNonNull(node.store());
+  }
+
+  private int leadersOnOthers() {
+    return others.stream().mapToInt(node -> store(node).leaderCount()).sum();
+  }
+
+  private void changeLinks(List<StoreNode> nodes, Consumer<Link> change) {
+    for (var node : nodes) {
+      change.accept(cluster.network().link(busiest.machine().number(), node.machine().number()));
+      change.accept(cluster.network().link(node.machine().number(), busiest.machine().number()));
+    }
+  }
+
+  @Test
+  void aKilledStoreIsReplacedBeforeTheElectionTimeout() {
+    busiest.kill(false);
+    runTicks(8);
+    assertThat(leadersOnOthers()).isEqualTo(REGIONS);
+  }
+
+  @Test
+  void aStoreThatRefusesConnectionsIsReplacedOnlyAfterItsLease() {
+    int before = leadersOnOthers();
+    changeLinks(others, Link::refuse);
+    runTicks(4);
+    assertThat(leadersOnOthers()).isEqualTo(before);
+    runTicks(4);
+    assertThat(leadersOnOthers()).isEqualTo(REGIONS);
+  }
+
+  @Test
+  void aSilentStoreKeepsItsLeadersUntilTheElectionTimeout() {
+    int before = leadersOnOthers();
+    changeLinks(others, Link::cut);
+    runTicks(7);
+    assertThat(leadersOnOthers()).isEqualTo(before);
+  }
+
+  @Test
+  void oneBrokenConnectionCausesNoElection() {
+    int elections = cluster.monitor().elections();
+    changeLinks(others.subList(0, 1), Link::refuse);
+    runTicks(30);
+    assertThat(cluster.monitor().elections()).isEqualTo(elections);
+  }
+
+  @Test
+  void aReconnectedStoreCountsAsSilentAgain() {
+    int before = leadersOnOthers();
+    changeLinks(others, Link::refuse);
+    runTicks(2);
+    changeLinks(others, Link::reconnect);
+    runTicks(3);
+    changeLinks(others, Link::cut);
+    runTicks(7);
+    assertThat(leadersOnOthers()).isEqualTo(before);
+  }
+
+  @Test
+  void heartbeatsRenewTheLeaseWithoutAGap() {
+    // With a peer down, no Region hibernates.
+    others.getFirst().kill(false);
+    runTicks(30);
+    long region = store(busiest).leaderRegions().getFirst().region().id();
+    long end = world.now() + 100 * TOPOLOGY.tick().toNanos();
+    assertThat(world.runUntil(() -> !store(busiest).hasValidLease(region), end)).isFalse();
+  }
+}
