@@ -8,12 +8,17 @@ import java.time.Duration;
 /// The deadline of one call, and what its requests have met so far. Thread-safe.
 
 public final class CallDeadline {
+  /// Enough to go from a failed leader to a follower and on to the new leader. There must be a
+  /// limit, because stores may name each other.
+  private static final int SKIPPED_DELAYS_MAX = 2;
+
   private final Deadline deadline;
   private final Duration timeout;
   private volatile String lastError = "no attempt was made";
   private volatile boolean prefersLeader;
-  private volatile boolean redirected;
-  private volatile boolean skippedLastDelay;
+  private volatile long unreachableStore;
+  private boolean redirected;
+  private int skippedDelays;
 
   CallDeadline(Duration timeout, Clock clock) {
     this.deadline = Deadline.in(timeout, clock);
@@ -35,18 +40,26 @@ public final class CallDeadline {
     return deadline.remainingAtMost(limit);
   }
 
-  /// The wait before a retry: `backoff`, or none if the last response named the leader. Two waits
-  /// in a row are never skipped, because stores may name each other or a leader that is down.
-  public Duration retryDelay(Duration backoff) {
-    boolean skip = redirected && !skippedLastDelay;
+  /// The wait before a retry: `backoff`, or none if the last failure showed where to go instead.
+  public synchronized Duration retryDelay(Duration backoff) {
+    boolean skip = redirected && skippedDelays < SKIPPED_DELAYS_MAX;
     redirected = false;
-    skippedLastDelay = skip;
+    skippedDelays = skip ? skippedDelays + 1 : 0;
     return skip ? Duration.ZERO : remainingAtMost(backoff);
   }
 
-  /// Records that a store has named another one as the leader.
-  void recordRedirect() {
+  /// Records that the next request goes to another store, which may serve it at once.
+  synchronized void recordRedirect() {
     redirected = true;
+  }
+
+  /// The store that last failed to respond as a leader, or 0.
+  long unreachableStore() {
+    return unreachableStore;
+  }
+
+  void setUnreachableStore(long store) {
+    unreachableStore = store;
   }
 
   /// Records the cause of a retry.

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// | EpochNotMatch | takes the Regions that it lists | a random peer of the new Region |
 /// | a temporary error, such as ServerIsBusy | unchanged | the same peer |
 /// | any other Region error | drops the Region | the leader according to PD |
-/// | no response from the leader | forgets the leader | a random peer |
+/// | no response from the leader | forgets the leader | another peer, at once |
 /// | no response from a random peer | drops the Region | the leader according to PD |
 /// | a failed replica read | unchanged | the leader |
 ///
@@ -139,23 +139,27 @@ public final class Router {
 
   /// The leader, or a random peer if the leader is unknown.
   public Target leader(RegionLocation location) {
-    var peer = location.hasLeader() ? location.leader() : randomPeer(location, UNKNOWN_LEADER);
+    return leader(location, 0);
+  }
+
+  private Target leader(RegionLocation location, long avoidedStore) {
+    var peer = location.hasLeader() ? location.leader() : randomPeer(location, avoidedStore);
     return new Target(location, peer, ReadMode.LEADER);
   }
 
-  /// The peer for the next attempt of a read.
+  /// The peer for the next attempt of a call.
   public Target replica(RegionLocation location, ReadMode mode, CallDeadline call) {
     if (mode == ReadMode.LEADER || call.prefersLeader()) {
-      return leader(location);
+      return leader(location, call.unreachableStore());
     }
-    var avoided = mode == ReadMode.FOLLOWER ? location.leader() : UNKNOWN_LEADER;
+    long avoided = mode == ReadMode.FOLLOWER ? location.leader().getStoreId() : 0;
     return new Target(location, randomPeer(location, avoided), mode);
   }
 
-  private Peer randomPeer(RegionLocation location, Peer avoided) {
+  private Peer randomPeer(RegionLocation location, long avoidedStore) {
     var all = location.region().getPeersList();
     var available = all.stream().filter(this::isAvailable).toList();
-    var preferred = available.stream().filter(peer -> peer.getId() != avoided.getId()).toList();
+    var preferred = available.stream().filter(peer -> peer.getStoreId() != avoidedStore).toList();
     var choices = preferred.isEmpty() ? available : preferred;
     var peers = choices.isEmpty() ? all : choices;
     return peers.get(random.nextInt(peers.size()));
@@ -189,7 +193,8 @@ public final class Router {
       if (!isReplicaRead) {
         var leader = error.getNotLeader().getLeader();
         cache.updateLeader(location, leader);
-        if (leader.getStoreId() != 0 && leader.getStoreId() != target.store()) {
+        long store = leader.getStoreId();
+        if (store != 0 && store != target.store() && store != call.unreachableStore()) {
           call.recordRedirect();
         }
       }
@@ -221,6 +226,10 @@ public final class Router {
     }
     if (target.location().hasLeader()) {
       cache.updateLeader(target.location(), UNKNOWN_LEADER);
+      call.setUnreachableStore(target.store());
+      if (target.location().region().getPeersCount() > 1) {
+        call.recordRedirect();
+      }
     } else {
       cache.remove(target.location());
     }

@@ -71,7 +71,7 @@ final class RouterTest {
   }
 
   @Test
-  void aLeaderHintSkipsOneWaitButNotTwoInARow() {
+  void leaderHintsSkipAtMostTwoWaitsInARow() {
     var wait = Duration.ofMillis(400);
     var hint = Error.newBuilder().setNotLeader(NotLeader.newBuilder().setLeader(peer(3)));
     fail(Error.newBuilder().setNotLeader(NotLeader.getDefaultInstance()));
@@ -79,10 +79,25 @@ final class RouterTest {
     fail(hint);
     assertThat(call.retryDelay(wait)).isZero();
     fail(hint);
+    assertThat(call.retryDelay(wait)).isZero();
+    fail(hint);
     assertThat(call.retryDelay(wait)).isEqualTo(wait);
     assertThat(call.retryDelay(wait)).isEqualTo(wait);
     fail(hint);
     assertThat(call.retryDelay(wait)).isZero();
+  }
+
+  @Test
+  void afterAnUnreachableLeaderAsksAnotherPeerAndWaitsIfThatNamesTheSameLeader() {
+    var wait = Duration.ofMillis(400);
+    router.onNotSent(router.leader(location), call);
+    assertThat(call.retryDelay(wait)).isZero();
+    assertThat(stores(() -> router.replica(cached(), ReadMode.LEADER, call))).containsOnly(2L, 3L);
+
+    var hint = Error.newBuilder().setNotLeader(NotLeader.newBuilder().setLeader(peer(1)));
+    router.onResponse(router.replica(cached(), ReadMode.LEADER, call), hint.build(), call);
+    assertThat(call.retryDelay(wait)).isEqualTo(wait);
+    assertThat(router.replica(cached(), ReadMode.LEADER, call).store()).isEqualTo(1);
   }
 
   @Test

@@ -7,6 +7,7 @@ import dev.cairn.client.error.UndeterminedException;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.internal.transport.Delivery;
 import dev.cairn.client.internal.transport.Futures;
+import dev.cairn.client.policy.ReadMode;
 import dev.cairn.client.routing.ClientMetrics;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.routing.RegionLocation;
@@ -156,7 +157,7 @@ final class RawSender {
     }
 
     private void send(RegionLocation location) {
-      var target = router.leader(location);
+      var target = router.replica(location, ReadMode.LEADER, call.deadline);
       var request = source.build(location, target.context(codec));
       if (rpc.isWrite()) {
         call.beforeWrite();
