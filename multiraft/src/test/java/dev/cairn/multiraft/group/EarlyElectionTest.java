@@ -27,9 +27,9 @@ final class EarlyElectionTest {
 
   private final GroupActor<String, String> actor = follower(SELF, OTHER);
 
-  private static GroupActor<String, String> follower(PeerRef self, PeerRef other) {
+  private static GroupActor<String, String> follower(PeerRef peer, PeerRef voter) {
     return FakeFollower.create(
-        self, Map.of("admits", true, "otherPeers", List.of(LEADER, other)), new ArrayList<>());
+        peer, Map.of("admits", true, "otherPeers", List.of(LEADER, voter)), new ArrayList<>());
   }
 
   private static void receive(
