@@ -78,6 +78,7 @@ public final class RocksEngine implements Engine {
     this.settings = opened.settings;
     this.errors = opened.errors;
     this.flushListener = opened.flushListener;
+    flushListener.add(slowScans::onFlushed);
     this.cache = cache;
     this.ownsCache = ownsCache;
     this.writeOptions =

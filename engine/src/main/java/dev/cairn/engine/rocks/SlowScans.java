@@ -11,6 +11,11 @@ import org.jspecify.annotations.Nullable;
 /// The ranges in which cursors have wasted the most work on deleted data. Thread-safe.
 final class SlowScans {
   private static final int RANGES_MAX = 64;
+
+  /// About a second of CPU. Every commit deletes locks and the resolved ts scans them all, so a low
+  /// limit would keep flushing small memtables under any transactional load.
+  static final long LOCK_WASTE_MIN = 40_000_000;
+
   private static final Comparator<Range> BY_WASTE = Comparator.comparingLong(Range::wasted);
 
   /// A range that has an end, with the key comparisons wasted in it.
@@ -50,9 +55,17 @@ final class SlowScans {
     ranges.add(joined);
   }
 
-  /// The range with the most waste, or null if there is none.
+  /// The range with the most waste among those worth a compaction, or null if there is none.
   synchronized @Nullable Range worst() {
-    return ranges.isEmpty() ? null : Collections.max(ranges, BY_WASTE);
+    return ranges.stream()
+        .filter(range -> range.family() != ColumnFamily.LOCK || range.wasted() >= LOCK_WASTE_MIN)
+        .max(BY_WASTE)
+        .orElse(null);
+  }
+
+  /// Drops the reports on locks: RocksDB by itself compacts a new file that is mostly tombstones.
+  synchronized void onFlushed() {
+    ranges.removeIf(range -> range.family() == ColumnFamily.LOCK);
   }
 
   /// Drops the reports that a compaction of `range` may have outdated.

@@ -131,8 +131,35 @@ final class PiledUpDeletesTest {
 
   @Test
   void deletedKeysInAMemtableAreRemovedOnceAScanMeetsThem() {
+    put(DEFAULT, 0, KEYS);
+    delete(DEFAULT, 0, DELETED);
+    assertScansRecover(DEFAULT, true, DELETED);
+  }
+
+  @Test
+  void periodicScansOfDeletedLocksAskForNoCompaction() {
+    put(LOCK, 0, DELETED + 1);
+    delete(LOCK, 0, DELETED);
+    for (int second = 0; second < 60; second++) {
+      assertThat(wastedByAScan(LOCK, true, DELETED)).isPositive();
+    }
+    assertThat(engine.slowScans().worst()).isNull();
+  }
+
+  @Test
+  void deletedLocksAreCompactedWhenTheyHaveCostMuchSinceTheLastFlush() {
+    var half = new SlowScans.Range(LOCK, range(0, KEYS), SlowScans.LOCK_WASTE_MIN / 2);
+    put(LOCK, 0, 1);
+    engine.slowScans().add(half);
+    engine.slowScans().add(half);
+    assertThat(engine.slowScans().worst()).isNotNull();
+    engine.flush();
+    await().atMost(WAIT_TIMEOUT).until(() -> engine.slowScans().worst() == null);
+
     put(LOCK, 0, KEYS);
     delete(LOCK, 0, DELETED);
+    engine.slowScans().add(half);
+    engine.slowScans().add(half);
     assertScansRecover(LOCK, true, DELETED);
   }
 
