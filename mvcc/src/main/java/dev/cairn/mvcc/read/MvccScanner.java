@@ -7,6 +7,8 @@ import dev.cairn.engine.Snapshot;
 import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.mvcc.record.Timestamps;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -15,13 +17,16 @@ import org.jspecify.annotations.Nullable;
 
 /// Scans a range of one snapshot, forward or backward. Not thread-safe.
 ///
-/// A forward scan makes one pass over the write records and merges in the locks. A backward scan
-/// meets a key's newest version last, so it does a point get per key.
+/// A forward scan makes one pass over the write records, in chunks, and merges in the locks of each
+/// chunk's range. An unbounded lock cursor would step over every deleted lock up to the end of the
+/// Region. A backward scan meets a key's newest version last, so it does a point get per key.
 public final class MvccScanner {
   private static final byte[] NO_BYTES = {};
 
   /// The number of one key's records to step over before seeking to the next key.
   private static final int SEEK_BOUND = 8;
+
+  private static final int CHUNK_ROWS_MAX = 256;
 
   private final Snapshot snapshot;
   private final KeyRange range;
@@ -53,53 +58,101 @@ public final class MvccScanner {
     this.keysOnly = keysOnly;
   }
 
+  /// A key's visible put, or with `isNewer` the version that fails a checked read.
+  private record Row(Key key, Version version, boolean isNewer) {}
+
   public void scanForward(Sink sink) {
+    scanForward(CHUNK_ROWS_MAX, sink);
+  }
+
+  /// The same, reading ahead no further than the `expected` number of results.
+  public void scanForward(long expected, Sink sink) {
     try (var writes = TxnCursor.writes(snapshot, range);
-        var locks = new LockCursor(new TreeMap<>(memoryLocks));
+        var values = new LongValueReader(snapshot, range);
         var getter = new PointGetter(snapshot, memoryLocks, latestWrites, options, keysOnly)) {
+      var start = range.start();
+      long remaining = expected;
       boolean more = writes.seekToFirst();
-      while (more || locks.key() != null) {
-        var committed = more ? StoredKeys.key(writes.key()) : null;
-        var locked = locks.key();
-        boolean isLocked =
-            locked != null && (committed == null || locked.compareTo(committed) <= 0);
-        Key key = isLocked ? locked : committed;
-        if (key == null) {
+      while (true) {
+        int size = remaining > 0 ? (int) Math.min(remaining, CHUNK_ROWS_MAX) : CHUNK_ROWS_MAX;
+        var rows = more ? readRows(writes, size) : List.<Row>of();
+        boolean isLast = rows.size() < size;
+        var end = isLast ? range.end() : rows.getLast().key().next();
+        if (!mergeLocks(rows, new KeyRange(start, end), values, getter, sink) || isLast) {
           return;
         }
-        GetResult result = isLocked ? getter.checkLock(key, locks.next()) : null;
-        boolean isCommitted = Objects.equals(key, committed);
-        if (result == null) {
-          result = isCommitted ? readKey(writes, key) : GetResult.NotFound.INSTANCE;
-        }
-        if (!(result instanceof GetResult.NotFound) && !sink.accept(key, result)) {
-          return;
-        }
-        more = isCommitted ? moveToNextKey(writes, key) : more;
+        start = end;
+        remaining -= size;
+        more = moveToNextKey(writes, rows.getLast().key());
       }
     }
   }
 
-  /// Reads the key; the cursor must be on its newest record.
-  private GetResult readKey(Cursor writes, Key key) {
-    var version = MvccReader.currentVersion(writes, key);
-    if (version != null
-        && options.isolation() == MvccReadOptions.Isolation.READ_COMMITTED_CHECKED
-        && Timestamps.isAfter(version.commitTs(), options.timestamp())) {
-      return new GetResult.NewerVersion(version);
-    }
-    var change =
-        version == null
-            ? null
-            : MvccReader.getPutOrDelete(writes, version, key, options.timestamp());
-    return change != null && change.isPut()
-        ? new GetResult.Value(keysOnly ? NO_BYTES : value(key, change), change.commitTs())
-        : GetResult.NotFound.INSTANCE;
+  /// Reads up to `size` rows from a valid cursor, and does not move on from the last of them.
+  private List<Row> readRows(Cursor writes, int size) {
+    var rows = new ArrayList<Row>(size);
+    Key key;
+    do {
+      key = StoredKeys.key(writes.key());
+      var row = readKey(writes, key);
+      if (row != null) {
+        rows.add(row);
+      }
+    } while (rows.size() < size && moveToNextKey(writes, key));
+    return rows;
   }
 
-  private byte[] value(Key key, Version version) {
-    byte[] value = version.record().shortValue();
-    return value != null ? value : MvccReader.loadValue(snapshot, key, version.record().startTs());
+  /// Reads the key; the cursor must be on its newest record.
+  private @Nullable Row readKey(Cursor writes, Key key) {
+    var version = MvccReader.currentVersion(writes, key);
+    if (version == null) {
+      return null;
+    }
+    if (options.isolation() == MvccReadOptions.Isolation.READ_COMMITTED_CHECKED
+        && Timestamps.isAfter(version.commitTs(), options.timestamp())) {
+      return new Row(key, version, true);
+    }
+    var change = MvccReader.getPutOrDelete(writes, version, key, options.timestamp());
+    return change != null && change.isPut() ? new Row(key, change, false) : null;
+  }
+
+  /// Passes on the results for `chunk`, whose rows are given. Returns false if the sink stops.
+  private boolean mergeLocks(
+      List<Row> rows, KeyRange chunk, LongValueReader values, PointGetter getter, Sink sink) {
+    try (var locks = new LockCursor(chunk)) {
+      int next = 0;
+      while (true) {
+        var row = next < rows.size() ? rows.get(next) : null;
+        Key key = locks.key();
+        GetResult result = null;
+        if (key != null && (row == null || key.compareTo(row.key()) <= 0)) {
+          result = getter.checkLock(key, locks.next());
+        } else if (row != null) {
+          key = row.key();
+        } else {
+          return true;
+        }
+        if (row != null && row.key().equals(key)) {
+          next++;
+          result = result == null ? result(row, values) : result;
+        }
+        if (result != null
+            && !(result instanceof GetResult.NotFound)
+            && !sink.accept(key, result)) {
+          return false;
+        }
+      }
+    }
+  }
+
+  private GetResult result(Row row, LongValueReader values) {
+    if (row.isNewer()) {
+      return new GetResult.NewerVersion(row.version());
+    }
+    var put = row.version().record();
+    byte[] value = keysOnly ? NO_BYTES : put.shortValue();
+    return new GetResult.Value(
+        value == null ? values.read(row.key(), put.startTs()) : value, row.version().commitTs());
   }
 
   /// Moves the cursor to the next key.
@@ -159,9 +212,11 @@ public final class MvccScanner {
     private boolean more;
     private @Nullable Key storedKey;
 
-    LockCursor(NavigableMap<Key, Lock> pendingMemoryLocks) {
-      this.pendingMemoryLocks = pendingMemoryLocks;
-      this.stored = TxnCursor.locks(snapshot, range);
+    LockCursor(KeyRange chunk) {
+      var from = memoryLocks.tailMap(chunk.start(), true);
+      this.pendingMemoryLocks =
+          new TreeMap<>(chunk.end().isEmpty() ? from : from.headMap(chunk.end(), false));
+      this.stored = TxnCursor.locks(snapshot, chunk);
       this.more = options.checksLocks() && stored.seekToFirst();
       this.storedKey = more ? Key.of(stored.key()) : null;
     }

@@ -104,7 +104,7 @@ final class KvScan implements RequestHandler<ScanRequest, ScanResponse> {
         if (range.reverse()) {
           reader.scanBackward(sink);
         } else {
-          reader.scanForward(sink);
+          reader.scanForward(sink.limit, sink);
         }
         recordReadStats(view, part, sink);
         return toResponse(sink);
