@@ -91,6 +91,7 @@ final class BackgroundWorkers implements AutoCloseable {
             new GcRunner.Dependencies(
                 store::leaderRegions,
                 store,
+                dependencies.txn().garbage(),
                 SAFE_POINT_POLL_INTERVAL,
                 () -> RaftstoreComponent.fetchSafePoints(dependencies.pd(), store),
                 loop,

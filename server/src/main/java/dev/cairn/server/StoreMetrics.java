@@ -122,6 +122,11 @@ final class StoreMetrics {
 
   static void register(PrometheusRegistry registry, GcRunner worker) {
     CounterWithCallback.builder()
+        .name("cairn_garbage_records_scanned_total")
+        .help("MVCC write records read by GC on this store")
+        .callback(counter -> counter.call((double) worker.scanned()))
+        .register(registry);
+    CounterWithCallback.builder()
         .name("cairn_garbage_records_deleted_total")
         .help("MVCC records deleted by GC on this store")
         .callback(counter -> counter.call((double) worker.reclaimed()))

@@ -9,6 +9,7 @@ import dev.cairn.engine.Engine;
 import dev.cairn.engine.PutListener;
 import dev.cairn.mvcc.TxnScheduler;
 import dev.cairn.mvcc.concurrency.MaxTsLimit;
+import dev.cairn.mvcc.gc.GarbageIndex;
 import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.mvcc.read.LatestWriteCache;
 import dev.cairn.mvcc.read.LatestWriteCacheLoader;
@@ -29,6 +30,7 @@ import dev.cairn.store.region.DataKeys;
 final class TransactionComponent implements AutoCloseable {
   private final ConcurrencyManager locks;
   private final LatestWriteCache newest;
+  private final GarbageIndex garbage = new GarbageIndex();
   private final DeadlockDetector detector;
   private final TxnHandlers.Dependencies dependencies;
   private final Teardown teardown;
@@ -52,6 +54,7 @@ final class TransactionComponent implements AutoCloseable {
         new LatestWriteCache(Timestamps.ofMillis(env.clock().wallMillis()), memory.newestRecords());
     var writeListener = writeRecordListener(newest);
     engine.onPut(ColumnFamily.WRITE, () -> writeListener);
+    engine.onPut(ColumnFamily.WRITE, garbage.listeners(DataKeys::decode));
     engine.onPut(
         ColumnFamily.LOCK, locks.lockedKeyFilter().listeners(key -> Key.of(DataKeys.decode(key))));
     detector = new DeadlockDetector(() -> termOfFirstRegion(gate), env.clock());
@@ -111,6 +114,10 @@ final class TransactionComponent implements AutoCloseable {
 
   ConcurrencyManager locks() {
     return locks;
+  }
+
+  GarbageIndex garbage() {
+    return garbage;
   }
 
   MaxTsLimit maxTsLimit() {

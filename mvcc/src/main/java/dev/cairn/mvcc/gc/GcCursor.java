@@ -25,6 +25,25 @@ record GcCursor(
     return new GcCursor(confirmed, true, remaining, keyState);
   }
 
+  /// The position at `start`, which lies between two keys; null at the end of the Region.
+  @Nullable GcCursor from(Key start) {
+    return start.equals(remaining.end())
+        ? null
+        : new GcCursor(view, isConfirmed, new KeyRange(start, remaining.end()), null);
+  }
+
+  /// The range of the records that remain of the partly scanned key, or null if there is none.
+  @Nullable KeyRange restOfKey() {
+    if (keyState == null) {
+      return null;
+    }
+    byte[] bytes = keyState.key().bytes().clone();
+    // The last byte of a stored key is below 0xFF.
+    bytes[bytes.length - 1]++;
+    var end = Key.of(bytes);
+    return remaining.contains(end) ? new KeyRange(remaining.start(), end) : remaining;
+  }
+
   /// The position after `last`.
   GcCursor after(byte[] last, GcFilter.@Nullable KeyState state) {
     return new GcCursor(

@@ -35,6 +35,7 @@ final class GcFilter {
   private long safePoint;
   private boolean removeOlder;
   private List<Mutation> deferred = List.of();
+  private long dueTs = GarbageIndex.NEVER;
 
   /// The state of a partly scanned key.
   ///
@@ -57,6 +58,13 @@ final class GcFilter {
     return deletions;
   }
 
+  /// The lowest safe point at which the records kept since the last call may include garbage.
+  long takeDueTs() {
+    long taken = dueTs;
+    dueTs = GarbageIndex.NEVER;
+    return taken;
+  }
+
   /// The state to resume from, or null.
   @Nullable KeyState keyState() {
     return key == null ? null : new KeyState(key, removeOlder, deferred);
@@ -70,33 +78,41 @@ final class GcFilter {
     removeOlder = false;
   }
 
-  /// Processes the next record of the `write` column family.
-  void filter(byte[] version, Supplier<byte[]> value) {
+  /// Processes the next record of the `write` column family. Returns whether it stays.
+  boolean filter(byte[] version, Supplier<byte[]> value) {
     var current = key;
     if (current == null || !StoredKeys.isVersionOf(version, current)) {
       finishKey();
       if (version.length < Long.BYTES) {
-        return;
+        return true;
       }
       current = StoredKeys.key(version);
       if (!MemComparable.isEncoded(current.bytes())) {
         // Possibly written by a RawKV client.
-        return;
+        return true;
       }
       startKey(current);
     }
-    if (Timestamps.isAfter(StoredKeys.timestamp(version), safePoint)) {
-      return;
+    long timestamp = StoredKeys.timestamp(version);
+    if (Timestamps.isAfter(timestamp, safePoint)) {
+      dueTs = GarbageIndex.earlier(dueTs, timestamp);
+      return true;
     }
     var record = WriteRecord.decode(version, value.get());
     if (removeOlder || !record.kind().isChange()) {
       deletions.addAll(deletion(current, version, record));
-    } else {
-      removeOlder = true;
-      if (record.kind() == WriteRecord.Kind.DELETE || !record.isValidAt(safePoint)) {
-        deferred = deletion(current, version, record);
-      }
+      return false;
     }
+    removeOlder = true;
+    if (record.kind() == WriteRecord.Kind.DELETE || !record.isValidAt(safePoint)) {
+      deferred = deletion(current, version, record);
+      return false;
+    }
+    var fence = record.gcFence();
+    if (fence != null && fence != 0) {
+      dueTs = GarbageIndex.earlier(dueTs, fence);
+    }
+    return true;
   }
 
   private void startKey(Key stored) {

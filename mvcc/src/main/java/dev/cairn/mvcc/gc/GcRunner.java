@@ -1,5 +1,6 @@
 package dev.cairn.mvcc.gc;
 
+import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.format.FormatGate;
 import dev.cairn.base.format.FormatLevel;
@@ -23,8 +24,9 @@ import org.slf4j.LoggerFactory;
 
 /// Runs MVCC GC: deletes obsolete versions whenever PD's safe point advances.
 ///
-/// A round scans every Region that this store leads, one [GcBatch] at a time, and pauses after each
-/// full batch of records. A Region that is busy, has split or has moved is left to the next round.
+/// A round scans the ranges that [GarbageIndex] reports in the Regions that this store leads, one
+/// [GcBatch] at a time, with pauses. A Region that is busy, has split or has moved is left to the
+/// next round.
 ///
 /// **No latches are needed.** An obsolete record stays obsolete: either a newer record at or below
 /// the safe point hides it, or it changes nothing. And every transaction that could commit below
@@ -36,6 +38,9 @@ import org.slf4j.LoggerFactory;
 /// delete record hides nothing. A Region with obsolete versions is therefore rescanned under a
 /// confirmed read, and the deletions are rejected if the leader has changed since.
 ///
+/// **Only the order within a key matters.** Any write may be rejected while a later one is applied.
+/// So several batches are in flight, but a key is resumed only after all of them have been applied.
+///
 /// Runs on its loop, except [#start], [#close] and the getters.
 public final class GcRunner implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(GcRunner.class);
@@ -44,15 +49,24 @@ public final class GcRunner implements AutoCloseable {
   /// The cost of starting a batch, counted in records.
   private static final int BATCH_COST_RECORDS = 32;
 
+  /// A deleted record counts this many times less towards a pause, so that GC keeps up with writes.
+  private static final int DELETED_COST_DIVISOR = 4;
+
+  static final int WRITES_IN_FLIGHT_MAX = 4;
+
   private final Dependencies dependencies;
   private final ArrayDeque<GcCursor> pending = new ArrayDeque<>();
   private final AtomicLong reclaimed = new AtomicLong();
+  private final AtomicLong scanned = new AtomicLong();
   private volatile GcSafePoints safePoints = GcSafePoints.NONE;
   private int recordsSincePause;
+  private int writesInFlight;
+  private boolean waitsForWrite;
 
   /// The runner's dependencies.
   ///
   /// @param leaderViews returns the Regions that this store currently leads
+  /// @param index notified of every write record that enters the engine
   /// @param interval between safe point requests to PD
   /// @param safePoints gets the safe points from PD
   /// @param loop owned and closed by the runner
@@ -60,6 +74,7 @@ public final class GcRunner implements AutoCloseable {
   public record Dependencies(
       Supplier<List<RegionView>> leaderViews,
       ReplicatedKv kv,
+      GarbageIndex index,
       Duration interval,
       Supplier<? extends CompletionStage<GcSafePoints>> safePoints,
       Loop loop,
@@ -77,6 +92,11 @@ public final class GcRunner implements AutoCloseable {
   /// The number of write records and values deleted since the start.
   public long reclaimed() {
     return reclaimed.get();
+  }
+
+  /// The number of write records read since the start.
+  public long scanned() {
+    return scanned.get();
   }
 
   /// The cluster-wide safe point of the current or last round.
@@ -105,20 +125,32 @@ public final class GcRunner implements AutoCloseable {
   }
 
   private void runNextBatch() {
-    var cursor = pending.poll();
-    if (cursor == null) {
+    var next = pending.peek();
+    boolean needsAllApplied = next == null || next.keyState() != null;
+    if (writesInFlight >= (needsAllApplied ? 1 : WRITES_IN_FLIGHT_MAX)) {
+      waitsForWrite = true;
+    } else if (next == null) {
       dependencies.loop().schedule(dependencies.interval(), this::fetchSafePoints);
-    } else if (cursor.view().confirm() != null) {
-      dependencies.loop().execute(this::runNextBatch);
+    } else if (recordsSincePause >= GcBatch.RECORDS_MAX) {
+      pause();
     } else {
-      scanBatch(cursor);
+      scanBatch(pending.remove());
     }
   }
 
   private void scanBatch(GcCursor cursor) {
+    var index = dependencies.index();
+    var range = cursor.restOfKey();
+    if (range == null) {
+      range = index.beginScan(cursor.remaining(), safePoints);
+    }
+    if (range == null || cursor.view().confirm() != null) {
+      dependencies.loop().execute(this::runNextBatch);
+      return;
+    }
     GcBatch batch;
     try {
-      batch = GcBatch.scan(cursor, safePoints);
+      batch = GcBatch.scan(cursor, range, safePoints, index.spanRecords());
     } catch (RecordException | CorruptDataException unreadable) {
       log.atWarn()
           .addKeyValue("region", cursor.view().region().id())
@@ -127,11 +159,13 @@ public final class GcRunner implements AutoCloseable {
       pause();
       return;
     }
-    recordsSincePause += BATCH_COST_RECORDS + batch.records();
+    scanned.addAndGet(batch.records());
+    int deleted = batch.records() - batch.kept();
+    recordsSincePause += BATCH_COST_RECORDS + batch.kept() + deleted / DELETED_COST_DIVISOR;
     if (batch.deletions().isEmpty()) {
       finishBatch(batch);
     } else if (cursor.isConfirmed()) {
-      delete(cursor, batch);
+      delete(cursor, range, batch);
     } else {
       dependencies
           .kv()
@@ -149,17 +183,20 @@ public final class GcRunner implements AutoCloseable {
     }
   }
 
-  private void delete(GcCursor cursor, GcBatch batch) {
+  private void delete(GcCursor cursor, KeyRange range, GcBatch batch) {
     if (cursor.view().confirm() != null) {
       pause();
       return;
     }
+    writesInFlight++;
     dependencies
         .kv()
         .write(
             context(cursor).restingOn(cursor.view()),
             command(batch),
-            outcome -> dependencies.loop().execute(() -> onWriteOutcome(batch, outcome)));
+            outcome ->
+                dependencies.loop().execute(() -> onWriteOutcome(cursor, range, batch, outcome)));
+    finishBatch(batch);
   }
 
   private WriteCommand command(GcBatch batch) {
@@ -174,26 +211,32 @@ public final class GcRunner implements AutoCloseable {
     return new RegionContext(region.id(), 0, 0, region.epoch(), 0, false);
   }
 
-  private void onWriteOutcome(GcBatch batch, WriteOutcome outcome) {
+  private void onWriteOutcome(
+      GcCursor cursor, KeyRange range, GcBatch batch, WriteOutcome outcome) {
+    writesInFlight--;
     if (outcome instanceof WriteOutcome.Applied) {
       reclaimed.addAndGet(batch.deletions().size());
-      finishBatch(batch);
     } else {
-      pause();
+      dependencies.index().markDue(range, 0);
+      long region = cursor.view().region().id();
+      pending.removeIf(rest -> rest.view().region().id() == region);
+      recordsSincePause = GcBatch.RECORDS_MAX;
+    }
+    if (waitsForWrite) {
+      waitsForWrite = false;
+      runNextBatch();
     }
   }
 
-  /// Finishes the current Region before moving to the next.
+  /// Updates the index as if the deletions were applied; a failed write undoes that. Finishes the
+  /// current Region before moving to the next.
   private void finishBatch(GcBatch batch) {
+    dependencies.index().finishScan(batch.spans());
     var next = batch.next();
     if (next != null) {
       pending.addFirst(next);
     }
-    if (recordsSincePause >= GcBatch.RECORDS_MAX) {
-      pause();
-    } else {
-      dependencies.loop().execute(this::runNextBatch);
-    }
+    dependencies.loop().execute(this::runNextBatch);
   }
 
   private void pause() {

@@ -27,6 +27,7 @@ final class GcRunnerTest {
           new GcRunner.Dependencies(
               () -> List.of(region),
               region,
+              region.follow(new GarbageIndex()),
               INTERVAL,
               () -> CompletableFuture.completedFuture(new GcSafePoints(safePoint, keyspaces)),
               loop,

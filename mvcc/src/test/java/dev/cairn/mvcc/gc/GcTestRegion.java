@@ -47,6 +47,16 @@ final class GcTestRegion implements RegionView, ReplicatedKv, AutoCloseable {
     return StoredKeys.of(Key.of(key).bytes());
   }
 
+  /// Reports all later write records to `index`, and returns it.
+  GarbageIndex follow(GarbageIndex index) {
+    engine.onPut(ColumnFamily.WRITE, index.listeners(key -> key));
+    return index;
+  }
+
+  Engine engine() {
+    return engine;
+  }
+
   void put(String key, long commitTs, String value) {
     put(key, commitTs, WriteRecord.of(kind('P'), commitTs - 1, Key.of(value).bytes()));
   }

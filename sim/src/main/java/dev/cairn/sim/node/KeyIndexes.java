@@ -6,6 +6,7 @@ import dev.cairn.base.env.Loop;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.PutListener;
+import dev.cairn.mvcc.gc.GarbageIndex;
 import dev.cairn.mvcc.read.LatestWriteCache;
 import dev.cairn.mvcc.read.LatestWriteCacheLoader;
 import dev.cairn.mvcc.read.LockedKeyFilter;
@@ -13,7 +14,8 @@ import dev.cairn.mvcc.record.Timestamps;
 import dev.cairn.store.region.DataKeys;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// A store's in-memory indexes of its engine: each key's newest record, and the locked keys.
+/// A store's in-memory indexes of its engine: each key's newest record, the locked keys, and the
+/// ranges with garbage.
 ///
 /// Create it before the store starts, as a real store does. A write batch that was filled before
 /// the listeners were added and is written after the initial scan would be missed by both.
@@ -22,6 +24,10 @@ final class KeyIndexes {
   private final Mutant mutant;
   private final LatestWriteCache newest;
   private final LockedKeyFilter locked = new LockedKeyFilter(0);
+
+  /// Small enough that the few keys of a run make it cut and join spans.
+  private final GarbageIndex garbage = new GarbageIndex(2, 1_024);
+
   private final AtomicLong puts = new AtomicLong();
 
   KeyIndexes(Engine engine, Clock clock, Mutant mutant) {
@@ -31,10 +37,15 @@ final class KeyIndexes {
     var locks = locked.listeners(key -> Key.of(DataKeys.decode(key)));
     engine.onPut(ColumnFamily.WRITE, () -> lossyIf(Mutant.RECORDS_MISSED, this::addRecord));
     engine.onPut(ColumnFamily.LOCK, () -> lossyIf(Mutant.LOCKS_MISSED, locks.get()));
+    engine.onPut(ColumnFamily.WRITE, garbage.listeners(DataKeys::decode));
   }
 
   LockedKeyFilter locked() {
     return locked;
+  }
+
+  GarbageIndex garbage() {
+    return garbage;
   }
 
   /// Starts the initial scan on `loop` and returns the index that it fills. Call it once.

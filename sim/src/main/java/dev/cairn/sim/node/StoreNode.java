@@ -289,7 +289,7 @@ public final class StoreNode implements RaftEndpoint {
             new SimTxnService(
                 kv, store, current.indexes, env, net, pdClient, cluster.mutant(), this::onFatal);
         store.setPreAdminHook(current.txnService::beforeChange);
-        startGc(store, env);
+        startGc(store, current.indexes, env);
       }
       work.accept(current.txnService);
     });
@@ -307,11 +307,12 @@ public final class StoreNode implements RaftEndpoint {
 
   /// Each store polls at its own interval, so followers often learn a safe point from the log
   /// first.
-  private void startGc(Store store, Env env) {
+  private void startGc(Store store, KeyIndexes indexes, Env env) {
     new GcRunner(
             new GcRunner.Dependencies(
                 store::leaderRegions,
                 store,
+                indexes.garbage(),
                 Duration.ofMillis(500L + env.dice().nextInt(5_000)),
                 () ->
                     CompletableFuture.completedFuture(
