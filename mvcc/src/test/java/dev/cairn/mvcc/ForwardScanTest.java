@@ -47,6 +47,17 @@ final class ForwardScanTest {
   }
 
   @Test
+  void valuesAreLookedUpWhereKeysHaveManyVersions() {
+    for (int i = 0; i < 100; i++) {
+      for (int ts = 10; ts <= 60; ts += 10) {
+        region.txn(ts).prewrites(key(i), ts + LONG).commitsAt(ts + 1);
+      }
+    }
+    assertThat(scan(70, 100, 100)).hasSize(100).allMatch(row -> row.endsWith("=60" + LONG));
+    assertThat(lookups).isGreaterThan(90);
+  }
+
+  @Test
   void locksAreReadOnlyUpToTheLastResult() {
     fill(100);
     assertThat(scan(30, 10, 10)).hasSize(10);

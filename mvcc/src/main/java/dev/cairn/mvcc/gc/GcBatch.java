@@ -88,7 +88,7 @@ record GcBatch(
       filter.finishKey();
       var start = spans.isEmpty() ? range.start() : spans.getLast().range().end();
       long dueTs = filter.takeDueTs();
-      long count = kept - keptBeforeSpan;
+      long count = (long) kept - keptBeforeSpan;
       keptBeforeSpan = kept;
       if (!spans.isEmpty() && count < spanRecords / 2) {
         // Otherwise each insert into a full span would split off a tiny one.

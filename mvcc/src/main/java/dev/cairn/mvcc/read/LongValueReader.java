@@ -12,8 +12,10 @@ import org.jspecify.annotations.Nullable;
 /// Reads the values in the `default` column family for a forward scan. They are in the same order
 /// as the write records, so a cursor step usually replaces a lookup. Not thread-safe.
 final class LongValueReader implements AutoCloseable {
-  /// The number of other values to step over before seeking.
-  private static final int SEEK_BOUND = 4;
+  /// The number of cursor steps that cost about as much as a lookup.
+  private static final int STEPS_MAX = 4;
+
+  private static final int BACKOFF_LOOKUPS_MAX = 64;
 
   /// After a longer value the next one is looked up, since steps would load its old versions.
   private static final int STEPPED_BYTES_MAX = 4_096;
@@ -22,8 +24,14 @@ final class LongValueReader implements AutoCloseable {
   private final KeyRange range;
   private @Nullable Cursor cursor;
 
-  /// False at first, because a cursor costs more than one lookup.
-  private boolean usesCursor;
+  /// Whether the cursor is on the value that was read last.
+  private boolean isPositioned;
+
+  /// The lookups before the cursor is used. One at first, because opening it costs more.
+  private int lookupsLeft = 1;
+
+  /// Doubles while steps fail to reach the next value, as they do if keys have many versions.
+  private int backoffLookups = 1;
 
   LongValueReader(Snapshot snapshot, KeyRange range) {
     this.snapshot = snapshot;
@@ -32,11 +40,13 @@ final class LongValueReader implements AutoCloseable {
 
   /// The value written at `startTs`. Keys must ascend.
   byte[] read(Key key, long startTs) {
-    byte[] value = usesCursor ? moveTo(StoredKeys.version(key, startTs)) : null;
+    byte[] value = lookupsLeft > 0 ? null : moveTo(StoredKeys.version(key, startTs));
+    isPositioned = value != null;
     if (value == null) {
       value = MvccReader.loadValue(snapshot, key, startTs);
+      lookupsLeft--;
     }
-    usesCursor = value.length <= STEPPED_BYTES_MAX;
+    lookupsLeft = Math.max(lookupsLeft, value.length > STEPPED_BYTES_MAX ? 1 : 0);
     return value;
   }
 
@@ -46,12 +56,18 @@ final class LongValueReader implements AutoCloseable {
       values = snapshot.cursor(ColumnFamily.DEFAULT, range);
       cursor = values;
     }
-    for (int steps = 0; steps < SEEK_BOUND && values.valid() && values.next(); steps++) {
+    if (!isPositioned) {
+      return values.seek(version) && Arrays.equals(values.key(), version) ? values.value() : null;
+    }
+    for (int steps = 0; steps < STEPS_MAX && values.next(); steps++) {
       if (Arrays.equals(values.key(), version)) {
+        backoffLookups = 1;
         return values.value();
       }
     }
-    return values.seek(version) && Arrays.equals(values.key(), version) ? values.value() : null;
+    lookupsLeft = backoffLookups;
+    backoffLookups = Math.min(2 * backoffLookups, BACKOFF_LOOKUPS_MAX);
+    return null;
   }
 
   @Override

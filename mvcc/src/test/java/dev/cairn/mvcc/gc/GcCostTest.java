@@ -227,7 +227,7 @@ final class GcCostTest {
 
   private static void compareWithFullScans(
       Random random, GcTestRegion skipped, GcTestRegion scanned) {
-    long bytesMax = 1_000 + random.nextInt(10_000);
+    long bytesMax = 1_000L + random.nextInt(10_000);
     var index = skipped.follow(new GarbageIndex(1 + random.nextInt(8), bytesMax));
     var store = new GcTestStore(skipped, index);
     for (long now = 100; now <= 3_000; now += 100) {
