@@ -57,6 +57,10 @@ public final class StoreCluster implements AutoCloseable {
   private static final Duration TICK = Duration.ofMillis(20);
   private static final long RAFT_LOG_BYTES_MAX = 1L << 30;
 
+  /// A busy machine looks like a degraded disk, which would move leaders and wake up Regions.
+  private static final DiskThresholds NEVER_DEGRADED =
+      new DiskThresholds(Duration.ofMinutes(1), Duration.ofMinutes(10), false);
+
   private final Env env = SystemEnv.create();
   private final Path root;
   private final SplitLimits limits;
@@ -129,7 +133,7 @@ public final class StoreCluster implements AutoCloseable {
         () -> 1 << 20,
         RAFT_LOG_BYTES_MAX,
         () -> LoadSplitLimits.DEFAULT,
-        new DiskMonitorConfig(dir.resolve("raft"), dir.resolve("db"), () -> DiskThresholds.DEFAULT),
+        new DiskMonitorConfig(dir.resolve("raft"), dir.resolve("db"), () -> NEVER_DEGRADED),
         () -> SemiSyncConfig.OFF);
   }
 
@@ -137,22 +141,32 @@ public final class StoreCluster implements AutoCloseable {
   public void kill(int number) throws IOException {
     var dir = root.resolve("store" + number);
     var crashImage = root.resolve("killed" + number);
-    for (String part : List.of("db", "raft")) {
-      FileCopier.copyDirectory(env.disk(), dir.resolve(part), crashImage.resolve(part));
+    // Copied after the store's last write, but before the engine closes, which flushes.
+    var node = halt(number);
+    try (var _ = node.log();
+        var _ = node.engine()) {
+      for (String part : List.of("db", "raft")) {
+        FileCopier.copyDirectory(env.disk(), dir.resolve(part), crashImage.resolve(part));
+      }
     }
-    stop(number);
     wipe(number);
     env.disk().rename(crashImage, dir);
   }
 
   /// Stops a store gracefully.
   public void stop(int number) {
+    var node = halt(number);
+    node.engine().close();
+    node.log().close();
+  }
+
+  /// Stops a store's threads, and leaves its engine and its Raft log open.
+  private Node halt(int number) {
     var node = node(number);
     nodes.remove(number);
     network.leave(node.id());
     node.store().close();
-    node.engine().close();
-    node.log().close();
+    return node;
   }
 
   /// Deletes the data of a stopped store.

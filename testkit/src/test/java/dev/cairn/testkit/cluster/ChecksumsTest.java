@@ -64,9 +64,12 @@ final class ChecksumsTest {
 
   /// Requests a checksum and returns each store's result, all for the same log index.
   private List<RegionChecksum> checksums(long region) {
+    int leader = leader();
+    long before = cluster.raftLog(leader).lastIndex(region);
     until(() -> requestChecksum(leader(), region) instanceof WriteOutcome.Applied);
-    until(() -> !checksumsOn(leader(), region).isEmpty());
-    long index = checksumsOn(leader(), region).getLast().at().index();
+    // It is computed in the background, so the latest one may still be from an earlier request.
+    until(() -> checksumsOn(leader, region).stream().anyMatch(one -> one.at().index() > before));
+    long index = checksumsOn(leader, region).getLast().at().index();
     var all = new ArrayList<RegionChecksum>();
     for (int number = 1; number <= 3; number++) {
       int store = number;

@@ -11,16 +11,31 @@ import dev.cairn.store.pd.LocalRecoveryPlan;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 
 /// Setup steps that the cluster tests share.
 final class ClusterSetup {
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+
   private ClusterSetup() {}
 
   static void until(Callable<Boolean> condition) {
-    await().atMost(Duration.ofMinutes(2)).pollInterval(Duration.ofMillis(10)).until(condition);
+    await().atMost(TIMEOUT).pollInterval(POLL_INTERVAL).until(condition);
+  }
+
+  /// The result of the first read that is not rejected. A pause can make any read time out.
+  static Optional<String> served(Callable<Optional<String>> read) {
+    return await()
+        .atMost(TIMEOUT)
+        .pollInSameThread()
+        .pollDelay(Duration.ZERO)
+        .pollInterval(POLL_INTERVAL)
+        .ignoreException(ReadRejectedException.class)
+        .until(read, _ -> true);
   }
 
   static void growToThree(StoreCluster cluster) throws IOException {

@@ -3,6 +3,7 @@ package dev.cairn.testkit.cluster;
 import static dev.cairn.testkit.cluster.ClusterSetup.growToThree;
 import static dev.cairn.testkit.cluster.ClusterSetup.loseAllBut;
 import static dev.cairn.testkit.cluster.ClusterSetup.runUnsafeRecovery;
+import static dev.cairn.testkit.cluster.ClusterSetup.served;
 import static dev.cairn.testkit.cluster.ClusterSetup.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -107,7 +108,8 @@ final class LostQuorumTest {
     until(() -> cluster.leaderStore().equals(Optional.of(survivor)));
     put("after", "rescue");
     for (int i = 0; i < 50; i++) {
-      assertThat(cluster.get(survivor, "k" + i, false)).contains("v" + i);
+      var key = "k" + i;
+      assertThat(served(() -> cluster.get(survivor, key, false))).contains("v" + i);
     }
     until(() -> cluster.region().orElseThrow().hasQuorumWithout(lost::contains));
     assertThat(cluster.region().orElseThrow().peers())
@@ -123,7 +125,7 @@ final class LostQuorumTest {
       }
     }
     ClusterSetup.addVoter(cluster, 4);
-    assertThat(cluster.get(survivor, "after", false)).contains("rescue");
+    assertThat(served(() -> cluster.get(survivor, "after", false))).contains("rescue");
   }
 
   /// The store was declared lost but was only partitioned.
@@ -153,7 +155,8 @@ final class LostQuorumTest {
       return cluster.put(survivor, "after", "crash") instanceof WriteOutcome.Applied;
     });
     for (int i = 0; i < 50; i++) {
-      assertThat(cluster.get(survivor, "k" + i, false)).contains("v" + i);
+      var key = "k" + i;
+      assertThat(served(() -> cluster.get(survivor, key, false))).contains("v" + i);
     }
   }
 

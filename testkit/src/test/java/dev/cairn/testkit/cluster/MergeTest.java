@@ -1,6 +1,7 @@
 package dev.cairn.testkit.cluster;
 
 import static dev.cairn.testkit.cluster.ClusterSetup.growToThree;
+import static dev.cairn.testkit.cluster.ClusterSetup.served;
 import static dev.cairn.testkit.cluster.ClusterSetup.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -75,18 +76,7 @@ final class MergeTest {
   }
 
   private String get(String key) {
-    until(() -> {
-      try {
-        return cluster
-            .get(cluster.leaderStore(right.id()).orElseThrow(), mergedRegion(), key)
-            .isPresent();
-      } catch (ReadRejectedException e) {
-        return false;
-      }
-    });
-    return cluster
-        .get(cluster.leaderStore(right.id()).orElseThrow(), mergedRegion(), key)
-        .orElseThrow();
+    return served(() -> cluster.get(leaderOf(right), mergedRegion(), key)).orElseThrow();
   }
 
   private Region mergedRegion() {
@@ -232,11 +222,17 @@ final class MergeTest {
             .filter(peer -> peer.store() != cluster.idOf(number))
             .findFirst()
             .orElseThrow();
-    cluster.sendCommand(
+    var demotion =
         new RegionScheduleCommand.ConfChange(
             right.id(),
             target.epoch(),
-            List.of(new PeerChange(Kind.ADD_LEARNER, learner.id(), learner.store()))));
+            List.of(new PeerChange(Kind.ADD_LEARNER, learner.id(), learner.store())));
+    long end = cluster.raftLog(number).lastIndex(right.id());
+    // After each quorum check, the leader rejects conf changes until a follower has responded.
+    until(() -> {
+      cluster.sendCommand(demotion);
+      return cluster.raftLog(number).lastIndex(right.id()) > end;
+    });
     until(() -> {
       requestMerge();
       return cluster.region(left.id()).orElseThrow().epoch().version() > left.epoch().version();

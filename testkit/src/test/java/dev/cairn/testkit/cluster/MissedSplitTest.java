@@ -54,7 +54,8 @@ final class MissedSplitTest {
     var parts = ((SplitOutcome.Done) cluster.split(leader, "m")).regions();
     long split = cluster.raftLog(leader).lastIndex(whole.id());
     until(() -> cluster.raftLog(late).lastIndex(whole.id()) >= split);
-    cluster.isolate(late);
+    // Its acknowledgement must still arrive: no merge starts while a peer may lack the split.
+    cluster.dropMessages(message -> message.to().store() == lateId);
 
     long part = parts.getFirst().id();
     until(() -> cluster.leaderStore(part).isPresent());
@@ -73,7 +74,6 @@ final class MissedSplitTest {
 
     cluster.stop(lost);
     cluster.dropMessages(_ -> false);
-    cluster.reconnect(late);
     until(() -> serves(left, part) || serves(late, part));
   }
 

@@ -1,6 +1,7 @@
 package dev.cairn.testkit.cluster;
 
 import static dev.cairn.testkit.cluster.ClusterSetup.growToThree;
+import static dev.cairn.testkit.cluster.ClusterSetup.served;
 import static dev.cairn.testkit.cluster.ClusterSetup.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -129,6 +130,10 @@ final class ReplicaReadsTest {
   /// Keeps publishing the leader's resolved ts until the store can serve a stale read.
   private void awaitSafeTs(int store, long timestamp) {
     until(() -> {
+      if (cluster.leaderStore().orElseThrow() == store) {
+        // The leader's own safe ts advances only under a lease, which ends in hibernation.
+        put("awake", "1");
+      }
       IntStream.rangeClosed(1, 3)
           .forEach(one -> cluster.store(one).publishResolvedTs(resolved(one, timestamp)));
       return servesStaleRead(store, timestamp);
@@ -164,7 +169,7 @@ final class ReplicaReadsTest {
     assertThat(servesStaleRead(follower, 500)).isTrue();
     cluster.dropMessages(_ -> false);
     awaitSafeTs(follower, 600);
-    assertThat(cluster.get(follower, "k", true)).contains("2");
+    assertThat(served(() -> cluster.get(follower, "k", true))).contains("2");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.cairn.testkit.cluster;
 
 import static dev.cairn.testkit.cluster.ClusterSetup.growToThree;
+import static dev.cairn.testkit.cluster.ClusterSetup.served;
 import static dev.cairn.testkit.cluster.ClusterSetup.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -84,9 +85,9 @@ final class StoreClusterTest {
     growToThree(cluster);
     assertThat(cluster.snapshotsDelivered()).isGreaterThanOrEqualTo(2);
     put("after", "growth");
-    for (int store = 1; store <= 3; store++) {
-      assertThat(cluster.get(store, "after", true)).contains("growth");
-      assertThat(cluster.get(store, "k199", true)).contains("v199");
+    for (int store : List.of(1, 2, 3)) {
+      assertThat(served(() -> cluster.get(store, "after", true))).contains("growth");
+      assertThat(served(() -> cluster.get(store, "k199", true))).contains("v199");
     }
   }
 
@@ -126,7 +127,8 @@ final class StoreClusterTest {
     until(() -> cluster.leaderStore().isPresent() && cluster.leaderStore().get() != old);
     put("after", "death");
     for (int i = 0; i < 50; i++) {
-      assertThat(cluster.get(leader(), "k" + i, false)).contains("v" + i);
+      var key = "k" + i;
+      assertThat(served(() -> cluster.get(leader(), key, false))).contains("v" + i);
     }
     cluster.start(old);
     until(() -> holds(old, "after", "death", true));
@@ -146,7 +148,8 @@ final class StoreClusterTest {
     }
     put("after", "restart");
     for (int i = 0; i < 100; i++) {
-      assertThat(cluster.get(leader(), "k" + i, false)).contains("v" + i);
+      var key = "k" + i;
+      assertThat(served(() -> cluster.get(leader(), key, false))).contains("v" + i);
     }
   }
 
@@ -160,7 +163,7 @@ final class StoreClusterTest {
       return cluster.leaderStore().orElse(0) == target;
     });
     put("a", "2");
-    assertThat(cluster.get(target, "a", false)).contains("2");
+    assertThat(served(() -> cluster.get(target, "a", false))).contains("2");
   }
 
   @Test
@@ -422,7 +425,7 @@ final class StoreClusterTest {
         .isEqualTo(new WriteOutcome.Refused(new RegionError.StaleCommand()));
     assertThat(cluster.put(first, address.restingOn(now), "k", "3"))
         .isInstanceOf(WriteOutcome.Applied.class);
-    assertThat(cluster.get(first, "k", false)).contains("3");
+    assertThat(served(() -> cluster.get(first, "k", false))).contains("3");
   }
 
   private RegionView view(int number) {
@@ -480,7 +483,11 @@ final class StoreClusterTest {
     long region = cluster.region().orElseThrow().id();
     assertThat(cluster.raftLog(1).truncatedIndex(region)).isEqualTo(5);
     cluster.engine(1).flush();
-    until(() -> cluster.raftLog(1).truncatedIndex(region) > 100);
+    until(() -> {
+      // The Region may have hibernated during the flush, and then compacts nothing.
+      put("awake", "1");
+      return cluster.raftLog(1).truncatedIndex(region) > 100;
+    });
     cluster.stop(1);
     cluster.start(1);
     until(() -> holds(1, "k299", "v299", false));
