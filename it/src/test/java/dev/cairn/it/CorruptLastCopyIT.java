@@ -3,7 +3,7 @@ package dev.cairn.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.client.CairnClient;
+import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.cluster.SstFiles;
@@ -49,7 +49,7 @@ final class CorruptLastCopyIT {
     for (int i = 0; i < 400; i++) {
       written.put("k%04d".formatted(i), UUID.randomUUID().toString().repeat(3));
     }
-    try (var client = CairnClient.connect(cluster.pdAddresses())) {
+    try (var client = CairnClients.patient(cluster.pdAddresses()).connect()) {
       client.raw().batchPut(written);
       var file = SstFiles.stopAndFlush(store);
       cluster.start();

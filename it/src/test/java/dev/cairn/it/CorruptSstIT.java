@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.client.CairnClient;
+import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
@@ -52,7 +53,7 @@ final class CorruptSstIT {
   static void split() {
     var cluster = CLUSTER.cluster();
     cluster.splitAndScatter(List.of("b", "c", "d", "e", "f", "z"));
-    client = CairnClient.connect(cluster.pdAddresses());
+    client = CairnClients.patient(cluster.pdAddresses()).connect();
     victim = cluster.stores().getFirst();
   }
 

@@ -133,11 +133,9 @@ final class CutOffClientIT {
 
   @Test
   void aStoreForwardsToAnotherStore() throws InterruptedException {
+    var cluster = CLUSTER.cluster();
     var leading =
-        RealCluster.retrying("the replicas", () -> CLUSTER.cluster().replicas(KEY)).stream()
-            .filter(Replica::isLeader)
-            .findFirst()
-            .orElseThrow();
+        RealCluster.retrying("the leader", () -> cluster.replica(cluster.awaitLeader(KEY), KEY));
     var channel = through(otherThan(leading), "tikv-forwarded-host", leading.address());
     var put =
         RawPutRequest.newBuilder()

@@ -6,6 +6,7 @@ import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.store.health.DiskThresholds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -48,7 +49,18 @@ final class DiskFaultIT {
 
   /// The cache is smaller than the data, so that gets read SST files.
   private static RealCluster create() {
-    var cluster = new RealCluster(3, List.of("--set", "storage.block-cache.capacity=16MiB"));
+    // The production thresholds, which other tests raise.
+    var disk = DiskThresholds.DEFAULT;
+    var cluster =
+        new RealCluster(
+            3,
+            List.of(
+                "--set",
+                "storage.block-cache.capacity=16MiB",
+                "--set",
+                "disk.slow-threshold=" + disk.slow().toMillis() + "ms",
+                "--set",
+                "disk.hang-threshold=" + disk.hang().toMillis() + "ms"));
     String library = cluster.home().resolve("stall.so").toString();
     try {
       var compiler =

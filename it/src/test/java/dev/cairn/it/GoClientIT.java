@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.client.CairnClient;
 import dev.cairn.client.Range;
+import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.ExternalProgram;
 import dev.cairn.it.cluster.RealCluster;
@@ -51,7 +51,7 @@ final class GoClientIT {
   void quickStartCommitsItsKeyAndIsInTheReadme() throws IOException {
     var pd = CLUSTER.cluster().pdAddresses();
     try (var program = ExternalProgram.start(programs.resolve("quickstart").toString(), pd);
-        var client = CairnClient.connect(pd)) {
+        var client = CairnClients.patient(pd).connect()) {
       assertThat(program.awaitSuccess(RealCluster.DEADLINE).lines()).contains("hello");
       assertThat(client.txn().snapshot().get("greeting")).contains("hello");
     }
@@ -69,7 +69,7 @@ final class GoClientIT {
     try (var bank =
             ExternalProgram.start(
                 programs.resolve("bank").toString(), "-pd", pd, "-duration", "1h");
-        var client = CairnClient.connect(pd)) {
+        var client = CairnClients.patient(pd).connect()) {
       awaitProgress(bank);
       var leader = cluster.awaitLeader(ByteString.EMPTY);
       leader.process().kill();

@@ -59,8 +59,9 @@ final class LostQuorumIT {
 
     // An unacknowledged write may still be applied, so use a key that is not checked later.
     var stuckKey = key(0, stuck.getFirst()) + "/other";
-    try (var client = OfficialClient.connectWithShortTimeout(cluster.pd().address())) {
-      assertThatThrownBy(() -> client.raw().put(shaded(stuckKey), shaded("x")))
+    try (var impatient = OfficialClient.connectWithShortTimeout(cluster.pd().address());
+        var client = cluster.client()) {
+      assertThatThrownBy(() -> impatient.raw().put(shaded(stuckKey), shaded("x")))
           .as("the official client times out")
           .isInstanceOf(RuntimeException.class);
       assertErrorNamesLostStores(cluster, stuckKey, lost);

@@ -68,8 +68,13 @@ final class PdMembersIT {
 
   private static void remove(Member pd) {
     var cluster = CLUSTER.cluster();
-    assertThat(Ctl.run(cluster, "member", "delete", "name", pd.name()).output())
-        .contains("removed, pd: " + pd.name());
+    // The leader refuses a removal while it has not just heard from enough other members.
+    var outcome =
+        RealCluster.awaiting("a quorum without " + pd.name())
+            .until(
+                () -> Ctl.run(cluster, "member", "delete", "name", pd.name()).output(),
+                output -> !output.contains("would lose the quorum"));
+    assertThat(outcome).contains("removed, pd: " + pd.name());
     assertThat(pd.process().awaitExit(RealCluster.DEADLINE)).isZero();
     assertThat(pd.process().logTail(20)).contains("was removed from its cluster");
     cluster.forgetPd(pd);

@@ -99,9 +99,12 @@ final class RawV2IT {
     var found = KeyspaceGrpc.newBlockingStub(pd.stub().getChannel()).loadKeyspace(request);
     assertThat(found.getKeyspace().getId()).isZero();
     var all = ScanRegionsRequest.newBuilder().setHeader(pd.header()).build();
-    assertThat(pd.stub().scanRegions(all).getRegionsList())
-        .extracting(one -> one.getRegion().getStartKey())
-        .contains(bound(0), bound(1));
+    // PD waits only briefly for the splits before it responds.
+    RealCluster.awaiting("Regions that start at the bounds")
+        .untilAsserted(() ->
+            assertThat(pd.stub().scanRegions(all).getRegionsList())
+                .extracting(one -> one.getRegion().getStartKey())
+                .contains(bound(0), bound(1)));
   }
 
   private static com.google.protobuf.ByteString bound(int keyspace) {

@@ -46,8 +46,9 @@ final class RegionCacheIT {
         users.add(PrivateKeysLoad.start(client.raw(), i));
       }
       for (int round = 0; round < ROUNDS; round++) {
-        splitAndScatter(random);
-        int parts = cluster.pdView().regions().size();
+        RealCluster.awaiting("a split").until(() -> splitAndScatter(random));
+        // The parts may have merged again before PD responds.
+        int parts = Math.max(2, cluster.pdView().regions().size());
         long before = users.stream().mapToLong(PrivateKeysLoad::completedCalls).sum();
         RealCluster.awaiting("Regions merge while clients make progress")
             .until(() ->
@@ -64,7 +65,8 @@ final class RegionCacheIT {
     assertThat(check.code()).as(check.output()).isZero();
   }
 
-  private static void splitAndScatter(SplittableRandom random) {
+  /// Returns whether any split has finished.
+  private static boolean splitAndScatter(SplittableRandom random) {
     var view = CLUSTER.cluster().pdView();
     var request =
         SplitAndScatterRegionsRequest.newBuilder().setHeader(view.header()).setRetryLimit(4);
@@ -74,5 +76,6 @@ final class RegionCacheIT {
     }
     var response = view.longDeadlineStub().splitAndScatterRegions(request.build());
     assertThat(response.getHeader().hasError()).as(response.toString()).isFalse();
+    return response.getSplitFinishedPercentage() > 0;
   }
 }

@@ -123,7 +123,7 @@ final class TlsIT {
 
   private static CairnProcess cairn(String name, String... arguments) {
     var line = new ArrayList<>(List.of(arguments));
-    line.addAll(List.of("--pd", PD, "--timeout", "10"));
+    line.addAll(List.of("--pd", PD, "--timeout", "60"));
     line.addAll(List.of("--ca-path", openssl.file("ca.pem")));
     line.addAll(List.of("--cert-path", openssl.file("client.pem")));
     line.addAll(List.of("--key-path", openssl.file("client.key")));

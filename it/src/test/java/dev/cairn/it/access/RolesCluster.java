@@ -12,7 +12,9 @@ import dev.cairn.cli.Main;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.client.ApiVersion;
 import dev.cairn.client.CairnClient;
+import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.Openssl;
+import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.EventLoops;
@@ -42,6 +44,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import kvproto.kvrpcpb.APIVersion;
 import kvproto.kvrpcpb.Context;
 import kvproto.pdpb.GetRegionRequest;
@@ -181,11 +184,13 @@ final class RolesCluster implements AutoCloseable {
   }
 
   PdServer leader() {
-    return pds.stream().filter(PdServer::leads).findAny().orElseThrow();
+    return RealCluster.awaiting("a PD leader")
+        .until(() -> pds.stream().filter(PdServer::leads).findAny(), Optional::isPresent)
+        .orElseThrow();
   }
 
   PdServer follower() {
-    return pds.stream().filter(pd -> !pd.leads()).findAny().orElseThrow();
+    return pds.get(1 - pds.indexOf(leader()));
   }
 
   List<String> auditLines(PdServer pd) throws IOException {
@@ -250,7 +255,7 @@ final class RolesCluster implements AutoCloseable {
   }
 
   CairnClient client(String name, String keyspace) {
-    return CairnClient.builder(leader().clientAddress())
+    return CairnClients.patient(leader().clientAddress())
         .tls(home.resolve("ca.pem"), home.resolve(name + ".pem"), home.resolve(name + ".key"))
         .apiVersion(ApiVersion.V2)
         .keyspace(keyspace)
@@ -304,7 +309,9 @@ final class RolesCluster implements AutoCloseable {
 
   /// The context for the Region of `key`. It always claims keyspace 1.
   Context context(ByteString key) {
-    var found = region(key);
+    var found =
+        RealCluster.awaiting("a Region leader")
+            .until(() -> region(key), GetRegionResponse::hasLeader);
     return Context.newBuilder()
         .setApiVersion(APIVersion.V2)
         .setKeyspaceId(1)

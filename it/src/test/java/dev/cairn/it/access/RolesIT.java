@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.cairn.client.CairnClient;
+import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.pd.PdServer;
 import io.grpc.Channel;
 import java.io.IOException;
@@ -156,8 +157,7 @@ final class RolesIT {
     assertThat(Calls.sendEmpty(cluster.pdChannel(ANONYMOUS, true), "pdpb.PD/GetMembers"))
         .isEqualTo("UNAUTHENTICATED PD requires a client certificate");
     var client = CairnClient.builder(cluster.leader().clientAddress()).tls(home.resolve("ca.pem"));
-    assertThatThrownBy(client.connectTimeout(Duration.ofSeconds(2))::connect)
-        .hasMessageContaining("certificate");
+    assertThat(CairnClients.connectFailure(client)).hasMessageContaining("certificate");
   }
 
   @Test

@@ -1,17 +1,14 @@
 package dev.cairn.it.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.CairnClientBuilder;
-import dev.cairn.client.error.UnavailableException;
+import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.cluster.Openssl;
-import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.net.port.FreePorts;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -45,11 +42,8 @@ final class ClientTlsIT {
         HOST + FreePorts.next(),
         "--status-addr",
         HOST + FreePorts.next());
-    try (var client =
-        trusting(home)
-            .timeout(RealCluster.DEADLINE)
-            .connectTimeout(RealCluster.DEADLINE)
-            .connect()) {
+    try (var client = trusting(home).connect()) {
+
       client.raw().get("a");
     }
   }
@@ -71,14 +65,13 @@ final class ClientTlsIT {
   }
 
   private static CairnClientBuilder trusting(Path authority) {
-    return CairnClient.builder(PD)
+    return CairnClients.patient(PD)
         .tls(authority.resolve("ca.pem"), home.resolve("client.pem"), home.resolve("client.key"));
   }
 
   private static void assertRefused(CairnClientBuilder builder, String cause) {
     Leaks.assertNoneAfter(() ->
-        assertThatThrownBy(builder.connectTimeout(Duration.ofSeconds(2))::connect)
-            .isInstanceOf(UnavailableException.class)
+        assertThat(CairnClients.connectFailure(builder))
             .hasMessageContaining(PD)
             .hasMessageFindingMatch(cause));
   }

@@ -10,6 +10,7 @@ import dev.cairn.client.KvSnapshot;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.policy.ReadMode;
+import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.Openssl;
@@ -38,7 +39,7 @@ final class ClientV1IT extends ClientContract {
 
   @BeforeAll
   static void connect() {
-    client = builder().timeout(RealCluster.DEADLINE).requestTimeout(RealCluster.DEADLINE).connect();
+    client = builder().connect();
     // The first test finds the cached Region split.
     client.raw().get("raw/");
     CLUSTER
@@ -52,7 +53,7 @@ final class ClientV1IT extends ClientContract {
   }
 
   private static CairnClientBuilder builder() {
-    return CairnClient.builder(CLUSTER.cluster().pdAddresses());
+    return CairnClients.patient(CLUSTER.cluster().pdAddresses());
   }
 
   @Override
@@ -106,14 +107,9 @@ final class ClientV1IT extends ClientContract {
 
   @Test
   void tlsToAPlaintextCluster(@TempDir Path directory) {
-    var builder =
-        builder()
-            .tls(Path.of(new Openssl(directory).file("ca.pem")))
-            .connectTimeout(Duration.ofSeconds(4));
+    var builder = builder().tls(Path.of(new Openssl(directory).file("ca.pem")));
     Leaks.assertNoneAfter(() ->
-        assertThatThrownBy(builder::connect)
-            .isInstanceOf(UnavailableException.class)
-            .hasMessageContaining("does not use TLS"));
+        assertThat(CairnClients.connectFailure(builder)).hasMessageContaining("does not use TLS"));
   }
 
   @Test

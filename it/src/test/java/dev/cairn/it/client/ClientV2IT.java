@@ -11,6 +11,7 @@ import dev.cairn.client.KeyValue;
 import dev.cairn.client.Range;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.routing.KeyCodec;
+import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
@@ -48,12 +49,8 @@ final class ClientV2IT extends ClientContract {
   @BeforeAll
   static void connect() throws IOException, InterruptedException {
     int id = createKeyspace("shop", "{}");
-    shop =
-        builder()
-            .keyspace("shop")
-            .timeout(RealCluster.DEADLINE)
-            .requestTimeout(RealCluster.DEADLINE)
-            .connect();
+    shop = builder().keyspace("shop").connect();
+
     var pd = CLUSTER.cluster().pdView();
     var split = SplitRegionsRequest.newBuilder().setHeader(pd.header()).setRetryLimit(20);
     RAW_BOUNDS.forEach(key -> split.addSplitKeys(stored(KeyCodec.raw(id), key)));
@@ -72,7 +69,7 @@ final class ClientV2IT extends ClientContract {
   }
 
   private static CairnClientBuilder builder() {
-    return CairnClient.builder(CLUSTER.cluster().pdAddresses());
+    return CairnClients.patient(CLUSTER.cluster().pdAddresses());
   }
 
   private static int createKeyspace(String name, String config)

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.client.CairnClient;
+import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.load.OfficialTransaction;
@@ -20,7 +21,8 @@ import org.tikv.shade.com.google.protobuf.ByteString;
 final class OfficialClientDataIT {
   @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.shared();
 
-  private final CairnClient client = CairnClient.connect(CLUSTER.cluster().pdAddresses());
+  private final CairnClient client =
+      CairnClients.patient(CLUSTER.cluster().pdAddresses()).connect();
 
   @AfterEach
   void disconnect() {

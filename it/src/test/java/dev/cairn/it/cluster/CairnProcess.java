@@ -233,7 +233,22 @@ public final class CairnProcess implements AutoCloseable {
     line.addAll(jvmOptions);
     line.addAll(List.of("-cp", classPath, MAIN_CLASS));
     line.addAll(arguments);
+    if (!arguments.isEmpty() && arguments.getFirst().equals("store")) {
+      // Before the test's own settings, which override them.
+      line.addAll(line.size() - arguments.size() + 1, busyMachineSettings());
+    }
     return line;
+  }
+
+  /// On a busy machine, a store would exit because PD starts late, or would take its disk for slow
+  /// and give up its leaders. The last release has no disk settings.
+  private List<String> busyMachineSettings() {
+    var settings = new ArrayList<>(List.of("--set", "pd.call-timeout=2m"));
+    if (classPath.equals(classPath())) {
+      settings.addAll(List.of("--set", "disk.slow-threshold=30s"));
+      settings.addAll(List.of("--set", "disk.hang-threshold=2m"));
+    }
+    return settings;
   }
 
   /// This JVM's class path without test-only entries. The official client in particular must be

@@ -1,7 +1,10 @@
 package dev.cairn.it.cluster;
 
+import ch.qos.logback.classic.LoggerContext;
+import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import org.slf4j.LoggerFactory;
 import org.tikv.common.TiConfiguration;
 import org.tikv.common.TiSession;
 import org.tikv.raw.RawKVClient;
@@ -14,6 +17,11 @@ public record OfficialClient(TiSession session, RawKVClient raw) implements Auto
 
   static {
     ORPHAN_CHANNEL_LOG.setLevel(Level.OFF);
+    // The client logs every retry while a store is down, and throws what matters. A configuration
+    // file would have no effect here, because the module cli configures Logback in code.
+    ((LoggerContext) LoggerFactory.getILoggerFactory())
+        .getLogger("org.tikv")
+        .setLevel(ch.qos.logback.classic.Level.OFF);
   }
 
   /// The client's default RPC timeout is 200 ms, which a small, loaded machine exceeds without any
@@ -71,10 +79,12 @@ public record OfficialClient(TiSession session, RawKVClient raw) implements Auto
     return of(configuration);
   }
 
-  /// Connects over TLS with these files and a short operation timeout.
+  /// Connects over TLS with these files.
   public static OfficialClient connectTls(
       String address, String authority, String certificate, String key) {
-    var configuration = configuration(address, SHORT_TIMEOUT_MILLIS);
+    var configuration = configuration(address, OPERATION_TIMEOUT_MILLIS);
+    // A session that fails to connect never stops the thread that reloads its files.
+    configuration.setCertReloadIntervalInSeconds(TimeUnit.DAYS.toSeconds(1));
     configuration.setTlsEnable(true);
     configuration.setTrustCertCollectionFile(authority);
     configuration.setKeyCertChainFile(certificate);

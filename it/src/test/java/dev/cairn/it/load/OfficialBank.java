@@ -133,6 +133,8 @@ public final class OfficialBank implements AutoCloseable {
   public void close() {
     stopping.set(true);
     threads.shutdownNow();
+    // Waits, so that no thread outlives the client and the cluster.
+    threads.close();
   }
 
   @Override

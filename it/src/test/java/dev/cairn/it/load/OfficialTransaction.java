@@ -6,6 +6,7 @@ import dev.cairn.it.cluster.OfficialClient;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.tikv.common.BytePairWrapper;
 import org.tikv.common.ByteWrapper;
 import org.tikv.common.util.BackOffer;
@@ -22,7 +23,7 @@ public final class OfficialTransaction {
   private final long startTs;
   private final TreeMap<String, String> pairs;
   private final byte[] primary;
-  private final TwoPhaseCommitter committer;
+  private final long ttlMillis;
 
   /// A transaction that starts at `startTs` and puts `pairs`, with a lock TTL of `ttlMillis`.
   public OfficialTransaction(
@@ -31,7 +32,19 @@ public final class OfficialTransaction {
     this.startTs = startTs;
     this.pairs = new TreeMap<>(pairs);
     this.primary = utf8(this.pairs.firstKey());
-    this.committer = new TwoPhaseCommitter(client.session(), startTs, ttlMillis);
+    this.ttlMillis = ttlMillis;
+  }
+
+  /// Each committer has a thread pool that lives until it is closed.
+  @SuppressWarnings({"try", "InterruptedExceptionSwallowed"}) // its close declares Exception
+  private void run(Consumer<TwoPhaseCommitter> step) {
+    try (var committer = new TwoPhaseCommitter(client.session(), startTs, ttlMillis)) {
+      step.accept(committer);
+    } catch (RuntimeException e) {
+      throw e;
+    } catch (Exception e) {
+      throw new IllegalStateException("the committer does not close", e);
+    }
   }
 
   /// The backoff budget for calls that are expected to succeed.
@@ -54,35 +67,38 @@ public final class OfficialTransaction {
 
   /// Prewrites all keys.
   public OfficialTransaction prewrite() {
-    committer.prewritePrimaryKey(backOffer(), primary, utf8(pairs.firstEntry().getValue()));
+    run(committer ->
+        committer.prewritePrimaryKey(backOffer(), primary, utf8(pairs.firstEntry().getValue())));
     var others =
         secondaries().stream()
             .map(key -> new BytePairWrapper(utf8(key), utf8(pairs.getOrDefault(key, ""))))
             .iterator();
-    committer.prewriteSecondaryKeys(primary, others, BACKOFF_MILLIS);
+    run(committer -> committer.prewriteSecondaryKeys(primary, others, BACKOFF_MILLIS));
     return this;
   }
 
   /// Commits the primary key, which commits the transaction, and returns the commit timestamp.
   public long commitPrimary() {
     long commitTs = client.timestamp();
-    committer.commitPrimaryKey(backOffer(), primary, commitTs);
+    run(committer -> committer.commitPrimaryKey(backOffer(), primary, commitTs));
     return commitTs;
   }
 
   /// For a commit that is expected to fail: uses a short budget, since the client retries every
   /// error.
   public void commitPrimary(long commitTs) {
-    committer.commitPrimaryKey(
-        ConcreteBackOffer.newCustomBackOff(SHORT_BACKOFF_MILLIS), primary, commitTs);
+    run(committer ->
+        committer.commitPrimaryKey(
+            ConcreteBackOffer.newCustomBackOff(SHORT_BACKOFF_MILLIS), primary, commitTs));
   }
 
   /// Commits all keys.
   public void commit() {
     long commitTs = commitPrimary();
-    committer.commitSecondaryKeys(
-        secondaries().stream().map(key -> new ByteWrapper(utf8(key))).iterator(),
-        commitTs,
-        BACKOFF_MILLIS);
+    run(committer ->
+        committer.commitSecondaryKeys(
+            secondaries().stream().map(key -> new ByteWrapper(utf8(key))).iterator(),
+            commitTs,
+            BACKOFF_MILLIS));
   }
 }

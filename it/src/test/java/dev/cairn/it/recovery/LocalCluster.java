@@ -10,7 +10,7 @@ import dev.cairn.cli.Main;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.client.ApiVersion;
 import dev.cairn.client.CairnClient;
-import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.net.port.FreePorts;
 import dev.cairn.pd.PdConfig;
 import dev.cairn.pd.PdPeers;
@@ -97,11 +97,9 @@ final class LocalCluster implements AutoCloseable {
   }
 
   CairnClient client(String keyspace) {
-    return CairnClient.builder(pdAddresses())
+    return CairnClients.patient(pdAddresses())
         .apiVersion(ApiVersion.V2)
         .keyspace(keyspace)
-        .timeout(RealCluster.DEADLINE)
-        .connectTimeout(RealCluster.DEADLINE)
         .connect();
   }
 

@@ -6,6 +6,7 @@ import dev.cairn.client.CairnClient;
 import dev.cairn.client.saga.RunState;
 import dev.cairn.client.saga.RunStatus;
 import dev.cairn.client.saga.StepAction;
+import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.RealCluster;
 import java.io.IOException;
@@ -25,7 +26,7 @@ final class SagaTakeoverIT {
 
   @Test
   void runsKilledAtEveryStepEndAllDoneOrAllCompensated() throws IOException, InterruptedException {
-    try (var client = CairnClient.connect(CLUSTER.cluster().pdAddresses())) {
+    try (var client = CairnClients.patient(CLUSTER.cluster().pdAddresses()).connect()) {
       killAtEveryPoint(client, "first");
       killAtEveryPoint(client, "second");
 
