@@ -174,15 +174,16 @@ final class StoreServerTest {
       await()
           .atMost(Duration.ofMinutes(1))
           .untilAsserted(() -> assertThat(http(server, "/ready")).isEqualTo("ok\n"));
-      put(server);
-      // A request is counted after its response is sent.
+      // A request is counted after its response is sent, and an idle Region hibernates.
       await()
           .atMost(Duration.ofMinutes(1))
-          .untilAsserted(() ->
-              assertThat(http(server, "/metrics"))
-                  .contains("tikv_grpc_msg_duration_seconds_count{type=\"raw_put\"}")
-                  .contains("tikv_raftstore_region_count{type=\"leader\"} 1")
-                  .contains("tikv_raftstore_hibernated_peer_state{state=\"awaken\"} 1"));
+          .untilAsserted(() -> {
+            put(server);
+            assertThat(http(server, "/metrics"))
+                .contains("tikv_grpc_msg_duration_seconds_count{type=\"raw_put\"}")
+                .contains("tikv_raftstore_region_count{type=\"leader\"} 1")
+                .contains("tikv_raftstore_hibernated_peer_state{state=\"awaken\"} 1");
+          });
     }
   }
 
