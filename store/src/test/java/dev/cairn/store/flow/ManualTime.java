@@ -2,7 +2,6 @@ package dev.cairn.store.flow;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loop;
-import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
