@@ -9,16 +9,21 @@ import java.util.List;
 /// Finds the peak rate of batched puts of 1 KiB in a closed loop, then offers three times that in
 /// an open loop. Goodput is the rate of successful responses within the timeout.
 ///
-/// The load generator takes more of the machine at the higher rate, so the servers' CPU is shown.
+/// The servers are confined to half of the cores. Otherwise the load generator could not offer
+/// three times their capacity, and would take CPU from them at the higher rate.
 record OverloadSuite(Settings settings) {
   private static final int FACTOR = 3;
   private static final int TIMEOUT_SECONDS = 1;
 
   void run(Processes processes) throws IOException, InterruptedException {
     var cluster = CairnCluster.start(settings, processes, "");
+    int cores = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+    processes.confineServers(cores);
     var load =
         "--batch --value-size 1024 --keys %d --pd %s".formatted(settings.keys(), cluster.pd());
-    print("overload: 1 KiB puts over %,d keys, timeout %d s", settings.keys(), TIMEOUT_SECONDS);
+    print(
+        "overload: 1 KiB puts over %,d keys, timeout %d s, servers on %d core(s)",
+        settings.keys(), TIMEOUT_SECONDS, cores);
     double peak = 0;
     int warmUp = settings.firstWarmUpSeconds();
     for (int callers : List.of(256, 2048)) {

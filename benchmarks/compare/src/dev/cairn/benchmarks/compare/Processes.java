@@ -121,6 +121,13 @@ final class Processes implements AutoCloseable {
     }
   }
 
+  /// Confines all threads of the servers to the first `cores` cores.
+  void confineServers(int cores) throws IOException, InterruptedException {
+    for (var server : servers.values()) {
+      run(command("taskset", "-a -c -p 0-%d %d".formatted(cores - 1, server.pid())));
+    }
+  }
+
   /// The CPU time that all servers have used so far.
   Duration cpu() {
     return servers.values().stream()
