@@ -114,8 +114,11 @@ public final class WritePacer implements AutoCloseable {
   private void release() {
     var next = takeTurn();
     while (next != null) {
-      next.write.run();
-      next = finishAndTakeTurn();
+      try {
+        next.write.run();
+      } finally {
+        next = finishAndTakeTurn();
+      }
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.cairn.store.flow;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,21 @@ final class WritePacerTest {
   void withoutALimitNothingWaits() {
     offer(10_000);
     assertThat(written).hasSize(10_000);
+  }
+
+  @Test
+  void aWriteThatThrowsDoesNotRunAgainOnClose() {
+    pacer.setRate(100 * BYTES);
+    Runnable failing =
+        () -> {
+          written.add(-1);
+          throw new IllegalStateException("a bug in a callback");
+        };
+    assertThat(pacer.delay(BYTES, failing)).isTrue();
+    offer(1);
+    assertThatIllegalStateException().isThrownBy(() -> time.advanceMillis(100));
+    pacer.close();
+    assertThat(written).containsExactly(-1, 0);
   }
 
   @Test
