@@ -14,6 +14,7 @@ import dev.cairn.store.maintenance.EngineMaintenance;
 import dev.cairn.store.merge.MergedSourceCleaner;
 import dev.cairn.store.message.ApplyResult;
 import dev.cairn.store.message.PeerMessage;
+import dev.cairn.store.peer.PeerConfig;
 import dev.cairn.store.peer.PeerServices;
 import dev.cairn.store.recovery.UnsafeRecoveryExecutor;
 import dev.cairn.store.region.LocalPeerState;
@@ -27,9 +28,6 @@ import dev.cairn.store.write.WriteApplier;
 /// Wires the store-wide parts of the operations, which all peers share.
 
 public final class StoreOperations {
-  /// How long a message for an unknown Region waits for the split that may create it.
-  private static final int SPLIT_WAIT_TICKS = 8;
-
   final PeerServices services;
   final SnapshotManager snapshots;
   final EngineMaintenance maintenance;
@@ -66,7 +64,7 @@ public final class StoreOperations {
     services.regions().onRelease(snapshotOverlaps::onRangesChanged);
     this.pendingPeers =
         new PendingPeerCreations(
-            services.clock(), services.config().tick().multipliedBy(SPLIT_WAIT_TICKS));
+            services.clock(), services.config().tick().multipliedBy(PeerConfig.SPLIT_WAIT_TICKS));
     this.registry = new PeerRegistry(services, checksums, this::createPeer);
     this.absentPeers = new AbsentPeerHandler(services, registry, pendingPeers);
     this.destroyer = new PeerDestroyer(services, registry, pendingPeers, flusher);

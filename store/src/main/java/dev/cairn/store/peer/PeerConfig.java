@@ -37,6 +37,9 @@ public record PeerConfig(
     Supplier<SplitLimits> split,
     long bucketBytes,
     boolean encodedKeys) {
+  /// How long other stores may take to apply a split that the leader's store has applied.
+  public static final int SPLIT_WAIT_TICKS = 8;
+
   /// Converts a duration to ticks, at least one.
   public int ticks(Duration duration) {
     return (int) Math.max(1, duration.toNanos() / tick.toNanos());
