@@ -1,0 +1,55 @@
+// One metric of the heat map API as a grid: columns are time spans, rows are key ranges.
+
+/** @typedef {import("../widgets.js").Key} Key */
+
+/**
+ * @typedef {object} HeatGrid
+ * @property {number[]} times the edges of the columns
+ * @property {Key[]} keys the edges of the rows
+ * @property {?number[][]} columns null where there was no report
+ * @property {number} rows
+ * @property {number} max the largest value
+ */
+
+/**
+ * @param {object} heatmap an answer of the heat map API
+ * @param {string} metric such as "writeBytes"
+ * @returns {?HeatGrid} from the first column with a report; null if there is none
+ */
+export function heatGrid(heatmap, metric) {
+  const first = heatmap[metric].findIndex((column) => column !== null);
+  if (first < 0 || heatmap.keys.length < 2) return null;
+  const columns = heatmap[metric].slice(first);
+  const max = Math.max(...columns.map((column) => Math.max(0, ...(column ?? []))));
+  return { times: heatmap.times.slice(first), keys: heatmap.keys, columns, rows: heatmap.keys.length - 1, max };
+}
+
+/**
+ * The rows with any load, hottest first. Averages are over the time for which there are reports.
+ * @param {HeatGrid} grid
+ * @returns {{row: number, start: Key, end: Key, average: number, peak: number, share: number}[]}
+ */
+export function hottestRanges({ times, keys, columns, rows }) {
+  const sums = new Array(rows).fill(0);
+  const peaks = new Array(rows).fill(0);
+  let reportedMillis = 0;
+  columns.forEach((column, i) => {
+    if (column === null) return;
+    const millis = times[i + 1] - times[i];
+    reportedMillis += millis;
+    column.forEach((value, row) => {
+      sums[row] += value * millis;
+      peaks[row] = Math.max(peaks[row], value);
+    });
+  });
+  const total = sums.reduce((a, b) => a + b, 0);
+  const range = (sum, row) => ({
+    row,
+    start: keys[row],
+    end: keys[row + 1],
+    average: sum / reportedMillis,
+    peak: peaks[row],
+    share: sum / total,
+  });
+  return sums.map(range).filter(({ average }) => average > 0).sort((a, b) => b.average - a.average);
+}

@@ -1,0 +1,94 @@
+// Builds and updates elements. Strings only ever become text nodes or attribute values.
+
+/** @typedef {Node | string | number | false | null | undefined | Child[]} Child */
+
+/**
+ * Creates an element. Null and undefined attributes are left out; `style` is a map of properties.
+ * @param {string} tag
+ * @param {Record<string, unknown>} [attributes]
+ * @param {...Child} children
+ * @returns {HTMLElement}
+ */
+export function h(tag, attributes = {}, ...children) {
+  return fill(document.createElement(tag), attributes, children);
+}
+
+/**
+ * Creates an SVG element.
+ * @param {string} tag
+ * @param {Record<string, unknown>} attributes
+ * @param {...Child} children
+ * @returns {SVGElement}
+ */
+export function svg(tag, attributes, ...children) {
+  return fill(document.createElementNS("http://www.w3.org/2000/svg", tag), attributes, children);
+}
+
+/**
+ * Makes the children of `parent` equal to `children` while reusing the existing nodes, so that
+ * focus, selection, scroll positions and opened details survive a refresh. Siblings are matched by
+ * `data-key`, otherwise by tag and order. Listeners are not copied: add them to `parent`.
+ * @param {Element} parent
+ * @param {...Child} children
+ */
+export function patch(parent, ...children) {
+  const focused = document.activeElement;
+  patchChildren(parent, toNodes(children));
+  // Moving an element takes the focus from it.
+  if (focused !== document.activeElement && focused?.isConnected) {
+    focused.focus({ preventScroll: true });
+  }
+}
+
+function fill(element, attributes, children) {
+  for (const [name, value] of Object.entries(attributes)) {
+    // The content security policy forbids style attributes but allows the CSS object model.
+    if (name === "style") Object.assign(element.style, value);
+    else if (value != null) element.setAttribute(name, String(value));
+  }
+  element.append(...toNodes(children));
+  return element;
+}
+
+function toNodes(children) {
+  return children
+    .flat(Infinity)
+    .filter((child) => child != null && child !== false && child !== "")
+    .map((child) => (child instanceof Node ? child : document.createTextNode(String(child))));
+}
+
+function identity(node) {
+  return `${node.nodeName} ${node.dataset?.key ?? ""}`;
+}
+
+function patchChildren(parent, wanted) {
+  const unused = Map.groupBy(parent.childNodes, identity);
+  const nodes = wanted.map((node) => {
+    const existing = unused.get(identity(node))?.shift();
+    if (existing) patchNode(existing, node);
+    return existing ?? node;
+  });
+  for (const leftovers of unused.values()) leftovers.forEach((node) => node.remove());
+  let next = parent.firstChild;
+  for (const node of nodes) {
+    if (node === next) next = next.nextSibling;
+    else parent.insertBefore(node, next);
+  }
+}
+
+function patchNode(existing, wanted) {
+  if (existing.isEqualNode(wanted)) return;
+  if (existing.nodeType === Node.TEXT_NODE) {
+    existing.data = wanted.data;
+    return;
+  }
+  for (const name of new Set([...existing.getAttributeNames(), ...wanted.getAttributeNames()])) {
+    const value = wanted.getAttribute(name);
+    // Once a details element is shown, only the user opens and closes it.
+    if (name === "open" || value === existing.getAttribute(name)) continue;
+    if (name === "style") existing.style.cssText = wanted.style.cssText;
+    else if (value === null) existing.removeAttribute(name);
+    else existing.setAttribute(name, value);
+  }
+  patchChildren(existing, [...wanted.childNodes]);
+}
