@@ -29,7 +29,9 @@ export async function get(view, params = {}) {
   if (status === 400 || status === 404) throw new InvalidRequest(errorMessage(text));
   if (status !== 200) {
     const problem = `answered ${status}: ${errorMessage(text)}`;
-    throw UNAVAILABLE_STATUSES.includes(status) ? failOver(origin, problem) : new Error(`${origin} ${problem}`);
+    throw UNAVAILABLE_STATUSES.includes(status)
+      ? failOver(origin, problem)
+      : new Error(`${origin} ${problem}`);
   }
   const body = JSON.parse(text);
   if (origin !== location.origin && body.meta.clusterId !== clusterId) {
@@ -42,11 +44,18 @@ export async function get(view, params = {}) {
 async function request(origin, path) {
   try {
     const signal = AbortSignal.timeout(TIMEOUT_MILLIS);
-    const response = await fetch(origin + path, { credentials: "include", cache: "no-store", signal });
+    const response = await fetch(origin + path, {
+      credentials: "include",
+      cache: "no-store",
+      signal,
+    });
     return { status: response.status, text: await response.text() };
   } catch (error) {
     const timedOut = error.name === "TimeoutError" || error.name === "AbortError";
-    throw failOver(origin, timedOut ? `did not answer within ${TIMEOUT_MILLIS / 1000} s` : "cannot be reached");
+    throw failOver(
+      origin,
+      timedOut ? `did not answer within ${TIMEOUT_MILLIS / 1000} s` : "cannot be reached",
+    );
   }
 }
 

@@ -32,10 +32,15 @@ const RANGES = [
  * @returns {Choice}
  */
 export function choice({ id, label, param, options, initial = options[0][0], onChange }) {
-  const select = h("select", { id }, options.map(([value, title]) => h("option", { value }, title)));
+  const select = h(
+    "select",
+    { id },
+    options.map(([value, title]) => h("option", { value }, title)),
+  );
   const changed = onChange ?? ((value) => setParams({ [param]: value }));
   select.addEventListener("change", () => changed(select.value));
-  const read = (params) => (options.some(([value]) => value === params[param]) ? params[param] : initial);
+  const read = (params) =>
+    options.some(([value]) => value === params[param]) ? params[param] : initial;
   const show = (params) => {
     select.value = read(params);
   };

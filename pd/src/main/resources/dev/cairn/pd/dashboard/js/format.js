@@ -5,7 +5,10 @@ export const UNKNOWN = "–";
 
 const INTEGER = new Intl.NumberFormat("en-US", { maximumFractionDigits: 0 });
 const ROUNDED = new Intl.NumberFormat("en-US", { maximumSignificantDigits: 3 });
-const COMPACT = new Intl.NumberFormat("en-US", { maximumSignificantDigits: 3, notation: "compact" });
+const COMPACT = new Intl.NumberFormat("en-US", {
+  maximumSignificantDigits: 3,
+  notation: "compact",
+});
 const BYTE_UNITS = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
 
 /** @type {(value: ?number) => string} */
@@ -53,7 +56,11 @@ export function duration(millis) {
   ];
   const first = parts.findIndex(([amount]) => amount > 0);
   if (first < 0) return "0 s";
-  return parts.slice(first, first + 2).filter(([amount]) => amount > 0).flat().join(" ");
+  return parts
+    .slice(first, first + 2)
+    .filter(([amount]) => amount > 0)
+    .flat()
+    .join(" ");
 }
 
 /**

@@ -39,7 +39,12 @@ function alertNotice(cluster, page) {
   const headline = cluster.error ? "No current data from PD." : "This page could not be updated.";
   const shown = page.updatedAt !== null && `The data below is from ${moment(page.updatedAt)}. `;
   // The cause changes with each member that is tried; a screen reader announces only the headline.
-  const cause = h("span", { class: "muted", "aria-live": "off" }, "Retrying. Last error: ", text(error.message));
+  const cause = h(
+    "span",
+    { class: "muted", "aria-live": "off" },
+    "Retrying. Last error: ",
+    text(error.message),
+  );
   return notice("warning", h("strong", {}, headline), " ", shown, cause);
 }
 

@@ -22,6 +22,9 @@ export class Freshness {
 
   /** @returns {boolean} */
   get stale() {
-    return this.error !== null || (this.updatedAt !== null && Date.now() - this.updatedAt > AGE_MILLIS_MAX);
+    return (
+      this.error !== null ||
+      (this.updatedAt !== null && Date.now() - this.updatedAt > AGE_MILLIS_MAX)
+    );
   }
 }

@@ -48,7 +48,12 @@ function openPage(name) {
   const page = create(left.signal);
   const loading = h("p", { class: "empty muted" }, "Loading…");
   const heading = h("div", {}, h("h1", {}, title), h("p", {}, page.summary));
-  const head = h("div", { class: "page-head" }, heading, h("div", { class: "controls" }, page.controls));
+  const head = h(
+    "div",
+    { class: "page-head" },
+    heading,
+    h("div", { class: "controls" }, page.controls),
+  );
   page.body.classList.add("data");
   page.body.hidden = true;
   main.replaceChildren(...[head, page.form, loading, page.body].filter(Boolean));
@@ -73,7 +78,11 @@ function navigate() {
   }
   open.rendered = false;
   open.page.showParams?.(params);
-  open.stopPolling = poll(() => open.page.load(params), (data) => showData(data, params), showPageError);
+  open.stopPolling = poll(
+    () => open.page.load(params),
+    (data) => showData(data, params),
+    showPageError,
+  );
   renderNavigation(name);
   renderStatus();
 }

@@ -26,7 +26,11 @@ import { h } from "./dom.js";
 export function table({ label, id, columns, items, attributes, after }) {
   const titles = columns.map(({ title, kind }) => h("th", { scope: "col", class: kind }, title));
   const rows = items.map((item) => [
-    h("tr", attributes?.(item), columns.map(({ cell, kind }) => h("td", { class: kind }, cell(item)))),
+    h(
+      "tr",
+      attributes?.(item),
+      columns.map(({ cell, kind }) => h("td", { class: kind }, cell(item))),
+    ),
     after?.(item),
   ]);
   return h(

@@ -4,7 +4,11 @@
 export const VERDICTS = {
   healthy: { tone: "ok", label: "Healthy", headline: "The cluster is healthy" },
   degraded: { tone: "warning", label: "Degraded", headline: "The cluster is degraded" },
-  unavailable: { tone: "critical", label: "Unavailable", headline: "Some or all data is unavailable" },
+  unavailable: {
+    tone: "critical",
+    label: "Unavailable",
+    headline: "Some or all data is unavailable",
+  },
   starting: { tone: "info", label: "Starting", headline: "The cluster is starting" },
   unknown: { tone: "neutral", label: "Unknown", headline: "The cluster's state is unknown" },
 };

@@ -12,7 +12,10 @@ const CIRCLE = "M8 .5a7.5 7.5 0 1 0 0 15a7.5 7.5 0 0 0 0-15z";
 // Each tone has its own outline and mark, so that colour is never the only signal.
 const ICONS = {
   ok: [CIRCLE, "M4.8 8.3l2.2 2.2l4.2-4.6"],
-  warning: ["M7 1.2a1.2 1.2 0 0 1 2 0l6.8 12.3a1 1 0 0 1-.9 1.5H1.1a1 1 0 0 1-.9-1.5z", "M8 6v3.5M8 12.2v.1"],
+  warning: [
+    "M7 1.2a1.2 1.2 0 0 1 2 0l6.8 12.3a1 1 0 0 1-.9 1.5H1.1a1 1 0 0 1-.9-1.5z",
+    "M8 6v3.5M8 12.2v.1",
+  ],
   critical: ["M5 .5h6L15.5 5v6L11 15.5H5L.5 11V5z", "M5.5 5.5l5 5M10.5 5.5l-5 5"],
   info: [CIRCLE, "M8 7.5v4M8 4.6v.1"],
   neutral: [CIRCLE, "M5 8h6"],
@@ -21,18 +24,31 @@ const ICONS = {
 /** @type {(tone: Tone) => SVGElement} */
 export function icon(tone) {
   const [shape, mark] = ICONS[tone] ?? ICONS.neutral;
-  const attributes = { class: "icon", viewBox: "0 0 16 16", "data-tone": tone, "aria-hidden": true };
-  return svg("svg", attributes, svg("path", { class: "shape", d: shape }), svg("path", { class: "mark", d: mark }));
+  const attributes = {
+    class: "icon",
+    viewBox: "0 0 16 16",
+    "data-tone": tone,
+    "aria-hidden": true,
+  };
+  return svg(
+    "svg",
+    attributes,
+    svg("path", { class: "shape", d: shape }),
+    svg("path", { class: "mark", d: mark }),
+  );
 }
 
 /** @type {(tone: Tone, label: string) => HTMLElement} */
-export const badge = (tone, label) => h("span", { class: "badge", "data-tone": tone }, icon(tone), label);
+export const badge = (tone, label) =>
+  h("span", { class: "badge", "data-tone": tone }, icon(tone), label);
 
 /** @type {(tone: Tone, ...content: Child[]) => HTMLElement} */
-export const iconLine = (tone, ...content) => h("span", { class: "icon-line" }, icon(tone), h("span", {}, content));
+export const iconLine = (tone, ...content) =>
+  h("span", { class: "icon-line" }, icon(tone), h("span", {}, content));
 
 /** @type {(tone: Tone, ...content: Child[]) => HTMLElement} */
-export const notice = (tone, ...content) => h("div", { class: "notice", "data-tone": tone }, iconLine(tone, content));
+export const notice = (tone, ...content) =>
+  h("div", { class: "notice", "data-tone": tone }, iconLine(tone, content));
 
 /** @type {(...content: Child[]) => HTMLElement} */
 export const muted = (...content) => h("span", { class: "muted" }, content);
@@ -48,13 +64,14 @@ export const text = (value) => h("bdi", {}, value);
  * @type {(boundary: Key, side: "start" | "end") => HTMLElement}
  */
 export function key(boundary, side) {
-  if (boundary.text === "") return muted(side === "start" ? "(first key)" : "(last key)");
+  if (boundary.text === "") return muted(side === "start" ? "(start)" : "(end)");
   const shown = boundary.text + (boundary.truncated ? "…" : "");
   return h("bdi", { class: "key", dir: "ltr", title: shown }, shown);
 }
 
 /** @type {(id: string) => HTMLElement} */
-export const storeLink = (id) => h("a", { href: link("topology", { store: id }) }, `Store\u00a0${id}`);
+export const storeLink = (id) =>
+  h("a", { href: link("topology", { store: id }) }, `Store\u00a0${id}`);
 
 /** @type {(id: string) => HTMLElement} */
 export const regionLink = (id) => h("a", { href: link("regions", { by: "id", q: id }) }, id);
@@ -66,7 +83,8 @@ export function card(title, aside, ...content) {
 }
 
 /** @type {(title: string, ...hint: Child[]) => HTMLElement} */
-export const empty = (title, ...hint) => h("div", { class: "empty" }, h("strong", {}, title), h("p", {}, hint));
+export const empty = (title, ...hint) =>
+  h("div", { class: "empty" }, h("strong", {}, title), h("p", {}, hint));
 
 /**
  * A headline number.
@@ -75,7 +93,13 @@ export const empty = (title, ...hint) => h("div", { class: "empty" }, h("strong"
  */
 export function tile({ label, value, note, tone, href }) {
   const number = h("strong", {}, value, tone && icon(tone));
-  return h(href ? "a" : "div", { class: "card tile", href }, muted(label), number, h("small", {}, note));
+  return h(
+    href ? "a" : "div",
+    { class: "card tile", href },
+    muted(label),
+    number,
+    h("small", {}, note),
+  );
 }
 
 /**
@@ -93,5 +117,9 @@ export function meter(fraction, tone = "info") {
  */
 export function facts(entries) {
   const known = entries.filter(([, value]) => value != null && value !== false && value !== "");
-  return h("dl", { class: "facts" }, known.map(([name, value]) => [h("dt", {}, name), h("dd", {}, value)]));
+  return h(
+    "dl",
+    { class: "facts" },
+    known.map(([name, value]) => [h("dt", {}, name), h("dd", {}, value)]),
+  );
 }

@@ -21,7 +21,13 @@ export function heatGrid(heatmap, metric) {
   if (first < 0 || heatmap.keys.length < 2) return null;
   const columns = heatmap[metric].slice(first);
   const max = Math.max(...columns.map((column) => Math.max(0, ...(column ?? []))));
-  return { times: heatmap.times.slice(first), keys: heatmap.keys, columns, rows: heatmap.keys.length - 1, max };
+  return {
+    times: heatmap.times.slice(first),
+    keys: heatmap.keys,
+    columns,
+    rows: heatmap.keys.length - 1,
+    max,
+  };
 }
 
 /**
@@ -51,5 +57,8 @@ export function hottestRanges({ times, keys, columns, rows }) {
     peak: peaks[row],
     share: sum / total,
   });
-  return sums.map(range).filter(({ average }) => average > 0).sort((a, b) => b.average - a.average);
+  return sums
+    .map(range)
+    .filter(({ average }) => average > 0)
+    .sort((a, b) => b.average - a.average);
 }

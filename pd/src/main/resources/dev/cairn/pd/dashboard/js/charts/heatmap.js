@@ -8,7 +8,8 @@ import { hottestRanges } from "./heat-grid.js";
 import { heatColor, heatGradient } from "./heat-scale.js";
 import { position, timeTicks } from "./time-axis.js";
 
-const HINT = "Point at the map, or focus it and use the arrow keys. A click or Enter opens the range's Regions.";
+const HINT =
+  "Point at the map, or focus it and use the arrow keys. A click or Enter opens the range's Regions.";
 const KEY_LABEL_PIXELS_MIN = 26;
 const SHIFT_STEP = 10;
 
@@ -21,11 +22,21 @@ export class Heatmap {
   element;
   /** @type {HTMLElement} the legend of the colours */
   scale = h("span", { class: "scale" });
-  #canvas = h("canvas", { id: "heatmap", tabindex: 0, role: "application", "aria-label": `Heat map. ${HINT}` });
+  #canvas = h("canvas", {
+    id: "heatmap",
+    tabindex: 0,
+    role: "application",
+    "aria-label": `Heat map. ${HINT}`,
+  });
   #box = h("div", { class: "heatmap-cursor", hidden: "" });
   #keyAxis = h("div", { class: "key-axis", "aria-hidden": true });
   #timeAxis = h("div", { class: "time-axis", "aria-hidden": true });
-  #readout = h("div", { id: "heatmap-readout", class: "readout", "aria-live": "polite", "aria-atomic": true });
+  #readout = h("div", {
+    id: "heatmap-readout",
+    class: "readout",
+    "aria-live": "polite",
+    "aria-atomic": true,
+  });
   #grid = null;
   #format;
   #cursor = null;
@@ -36,13 +47,21 @@ export class Heatmap {
    */
   constructor(openRange, signal) {
     const plot = h("div", { class: "heatmap-plot" }, this.#canvas, this.#box);
-    this.element = h("div", {}, h("div", { class: "heatmap" }, this.#keyAxis, plot, this.#timeAxis), this.#readout);
+    this.element = h(
+      "div",
+      {},
+      h("div", { class: "heatmap" }, this.#keyAxis, plot, this.#timeAxis),
+      this.#readout,
+    );
     const open = () => this.#cursor && openRange(this.#grid.keys[this.#cursor.row]);
     const on = (type, listener) => this.#canvas.addEventListener(type, listener);
     on("pointermove", (event) => this.#point(event));
     on("pointerdown", (event) => this.#point(event));
     on("click", open);
-    on("focus", () => this.#cursor ?? this.#moveTo(Infinity, hottestRanges(this.#grid)[0]?.row ?? 0));
+    on(
+      "focus",
+      () => this.#cursor ?? this.#moveTo(Infinity, hottestRanges(this.#grid)[0]?.row ?? 0),
+    );
     on("keydown", (event) => (event.key === "Enter" ? open() : this.#onKey(event)));
     const resizes = new ResizeObserver(() => this.#draw());
     resizes.observe(plot);
@@ -66,8 +85,14 @@ export class Heatmap {
     // Columns and rows shift between refreshes; the cursor stays on its time and key.
     const time = previous.times[this.#cursor.column];
     const { hex } = previous.keys[this.#cursor.row];
-    const row = hex === null ? this.#cursor.row : grid.keys.slice(0, -1).findLastIndex((edge) => edge.hex <= hex);
-    this.#moveTo(grid.times.findLastIndex((edge) => edge <= time), row);
+    const row =
+      hex === null
+        ? this.#cursor.row
+        : grid.keys.slice(0, -1).findLastIndex((edge) => edge.hex <= hex);
+    this.#moveTo(
+      grid.times.findLastIndex((edge) => edge <= time),
+      row,
+    );
   }
 
   #window() {
@@ -94,7 +119,13 @@ export class Heatmap {
     });
     this.#renderAxes();
     const ramp = h("span", { class: "ramp", style: { background: heatGradient() } });
-    patch(this.scale, "0", ramp, this.#format(max), columns.includes(null) && " · hatched: no report");
+    patch(
+      this.scale,
+      "0",
+      ramp,
+      this.#format(max),
+      columns.includes(null) && " · hatched: no report",
+    );
   }
 
   #renderAxes() {
@@ -102,7 +133,10 @@ export class Heatmap {
     const every = Math.ceil((rows * KEY_LABEL_PIXELS_MIN) / this.#canvas.clientHeight);
     const keyLabels = keys.map((edge, row) => {
       const labelled = row === rows || (row % every === 0 && row + every <= rows);
-      return labelled && h("span", { style: { top: percent(row / rows) } }, key(edge, row === 0 ? "start" : "end"));
+      return (
+        labelled &&
+        h("span", { style: { top: percent(row / rows) } }, key(edge, row === 0 ? "start" : "end"))
+      );
     });
     patch(this.#keyAxis, keyLabels);
     const timeLabels = timeTicks(this.#window(), this.#canvas.clientWidth).map(({ time, label }) =>
@@ -115,7 +149,10 @@ export class Heatmap {
     const { from, to } = this.#window();
     const time = from + (offsetX / this.#canvas.clientWidth) * (to - from);
     const row = Math.floor((offsetY / this.#canvas.clientHeight) * this.#grid.rows);
-    this.#moveTo(this.#grid.times.findLastIndex((edge) => edge <= time), row);
+    this.#moveTo(
+      this.#grid.times.findLastIndex((edge) => edge <= time),
+      row,
+    );
   }
 
   #onKey(event) {
@@ -138,7 +175,9 @@ export class Heatmap {
     const column = clamp(wantedColumn, columns.length);
     const row = clamp(wantedRow, rows);
     this.#cursor = { column, row };
-    const [left, right] = [times[column], times[column + 1]].map((time) => position(this.#window(), time));
+    const [left, right] = [times[column], times[column + 1]].map((time) =>
+      position(this.#window(), time),
+    );
     this.#box.hidden = false;
     Object.assign(this.#box.style, {
       left: percent(left),
@@ -148,6 +187,13 @@ export class Heatmap {
     });
     const value = columns[column] ? this.#format(columns[column][row]) : "No report";
     const when = muted(` at ${clock(times[column])}–${clock(times[column + 1])}, from `);
-    patch(this.#readout, h("b", {}, value), when, key(keys[row], "start"), muted(" to "), key(keys[row + 1], "end"));
+    patch(
+      this.#readout,
+      h("b", {}, value),
+      when,
+      key(keys[row], "start"),
+      muted(" to "),
+      key(keys[row + 1], "end"),
+    );
   }
 }

@@ -28,7 +28,7 @@ export class LineChart {
   #spec;
   #plot = null;
   #legend = h("div", { class: "legend" });
-  #empty = h("div", { class: "chart-empty" }, "No requests in this range");
+  #empty = h("div", { class: "chart-empty" }, "No data in this range");
   #window;
   #marks = [];
 
@@ -83,8 +83,14 @@ export class LineChart {
     const axis = { font: FONT, stroke: () => color("muted"), ticks: { show: false } };
     const grid = { stroke: () => color("line"), width: 1 };
     const ticks = () => timeTicks(this.#window, this.element.clientWidth - PLOT_LEFT - PLOT_RIGHT);
-    const timeLabels = { splits: () => ticks().map((t) => t.time), values: () => ticks().map((t) => t.label) };
-    const valueLabels = { values: (_, splits) => splits.map(format), ...(binary && { incrs: BINARY_STEPS }) };
+    const timeLabels = {
+      splits: () => ticks().map((t) => t.time),
+      values: () => ticks().map((t) => t.label),
+    };
+    const valueLabels = {
+      values: (_, splits) => splits.map(format),
+      ...(binary && { incrs: BINARY_STEPS }),
+    };
     return {
       ...this.#size(),
       ms: 1,
@@ -100,7 +106,10 @@ export class LineChart {
         { ...axis, ...valueLabels, grid, size: PLOT_LEFT, gap: 10, space: 32 },
       ],
       series: [{}, ...lines.map(lineOptions)],
-      hooks: { setCursor: [(plot) => this.#renderLegend(plot)], draw: [(plot) => this.#drawMarks(plot)] },
+      hooks: {
+        setCursor: [(plot) => this.#renderLegend(plot)],
+        draw: [(plot) => this.#drawMarks(plot)],
+      },
     };
   }
 
@@ -111,7 +120,12 @@ export class LineChart {
     for (const [name, marks] of Map.groupBy(this.#marks, (mark) => mark.color)) {
       ctx.fillStyle = color(name);
       for (const { time } of marks) {
-        ctx.fillRect(Math.round(plot.valToPos(time, "x", true)), bbox.top, devicePixelRatio, bbox.height);
+        ctx.fillRect(
+          Math.round(plot.valToPos(time, "x", true)),
+          bbox.top,
+          devicePixelRatio,
+          bbox.height,
+        );
       }
     }
     ctx.restore();
@@ -119,13 +133,21 @@ export class LineChart {
 
   #renderLegend(plot) {
     const [times, ...values] = plot.data;
-    const index = plot.cursor.idx ?? times.findLastIndex((_, i) => values.some((line) => line[i] !== null));
+    const index =
+      plot.cursor.idx ?? times.findLastIndex((_, i) => values.some((line) => line[i] !== null));
     const entries = this.#spec.lines.map((line, i) => {
-      const style = { color: `var(--${line.color})`, borderTopStyle: line.dashed ? "dashed" : "solid" };
+      const style = {
+        color: `var(--${line.color})`,
+        borderTopStyle: line.dashed ? "dashed" : "solid",
+      };
       const value = h("b", {}, this.#spec.format(values[i][index]));
       return h("span", {}, h("span", { class: "swatch", style }), `${line.label} `, value);
     });
-    patch(this.#legend, entries, index in times && h("span", { class: "when muted" }, `at ${clock(times[index])}`));
+    patch(
+      this.#legend,
+      entries,
+      index in times && h("span", { class: "when muted" }, `at ${clock(times[index])}`),
+    );
   }
 
   #onKey(event) {
@@ -134,7 +156,8 @@ export class LineChart {
     event.preventDefault();
     const times = this.#plot.data[0];
     const time = times[(this.#plot.cursor.idx ?? times.length) + step];
-    if (time >= this.#window.from) this.#plot.setCursor({ left: this.#plot.valToPos(time, "x"), top: 0 });
+    if (time >= this.#window.from)
+      this.#plot.setCursor({ left: this.#plot.valToPos(time, "x"), top: 0 });
   }
 }
 
@@ -150,6 +173,8 @@ function lineOptions(line) {
 // A value between two gaps has no line segment and would be invisible.
 function isolatedPoints(plot, seriesIndex) {
   const values = plot.data[seriesIndex];
-  const isolated = [...values.keys()].filter((i) => values[i] != null && values[i - 1] == null && values[i + 1] == null);
+  const isolated = [...values.keys()].filter(
+    (i) => values[i] != null && values[i - 1] == null && values[i + 1] == null,
+  );
   return isolated.length > 0 ? isolated : null;
 }

@@ -18,10 +18,19 @@ const percentiles = (kind) => [
 export const THROUGHPUT = { title: "Throughput", lines: readsAndWrites("Ops"), format: rate };
 
 /** @type {ChartSpec} */
-export const TRAFFIC = { title: "Data read and written", lines: readsAndWrites("Bytes"), format: byteRate, binary: true };
+export const TRAFFIC = {
+  title: "Data read and written",
+  lines: readsAndWrites("Bytes"),
+  format: byteRate,
+  binary: true,
+};
 
 /** @type {ChartSpec} */
 export const READ_LATENCY = { title: "Read latency", lines: percentiles("read"), format: latency };
 
 /** @type {ChartSpec} */
-export const WRITE_LATENCY = { title: "Write latency", lines: percentiles("write"), format: latency };
+export const WRITE_LATENCY = {
+  title: "Write latency",
+  lines: percentiles("write"),
+  format: latency,
+};

@@ -5,7 +5,9 @@ import { clock } from "../format.js";
 /** @typedef {{from: number, to: number}} TimeWindow */
 
 const MINUTE = 60_000;
-const TICK_STEPS = [1 / 12, 1 / 6, 0.25, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 180, 360, 720].map((m) => m * MINUTE);
+const TICK_STEPS = [1 / 12, 1 / 6, 0.25, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 180, 360, 720].map(
+  (m) => m * MINUTE,
+);
 const TICK_PIXELS_MIN = 84;
 
 /**
@@ -17,7 +19,9 @@ const TICK_PIXELS_MIN = 84;
  */
 export function timeWindow(series, minutes, otherTimes = []) {
   const to = series.meta.time;
-  const firstReport = series.time.find((_, i) => series.readOps[i] !== null || series.writeOps[i] !== null);
+  const firstReport = series.time.find(
+    (_, i) => series.readOps[i] !== null || series.writeOps[i] !== null,
+  );
   const earliest = Math.min(firstReport ?? to, to - MINUTE, ...otherTimes);
   return { from: Math.max(earliest, to - minutes * MINUTE), to };
 }
@@ -35,7 +39,9 @@ export function position({ from, to }, time) {
  * @type {(window: TimeWindow, pixels: number) => {time: number, label: string}[]}
  */
 export function timeTicks({ from, to }, pixels) {
-  const step = TICK_STEPS.find((millis) => (millis / (to - from)) * pixels >= TICK_PIXELS_MIN) ?? TICK_STEPS.at(-1);
+  const step =
+    TICK_STEPS.find((millis) => (millis / (to - from)) * pixels >= TICK_PIXELS_MIN) ??
+    TICK_STEPS.at(-1);
   const offset = new Date(from).getTimezoneOffset() * MINUTE;
   const ticks = [];
   for (let time = Math.ceil((from - offset) / step) * step + offset; time <= to; time += step) {

@@ -17,7 +17,9 @@ const LANES = [
 
 /** @type {(event: ClusterEvent) => import("../widgets.js").Tone} */
 export function eventTone(event) {
-  return event.kind === "store-recovered" || event.kind === "eviction-ended" ? "ok" : event.severity;
+  return event.kind === "store-recovered" || event.kind === "eviction-ended"
+    ? "ok"
+    : event.severity;
 }
 
 /** @type {(event: ClusterEvent) => string} */
@@ -57,13 +59,19 @@ export class Timeline {
 
   #render() {
     const selected = this.#events.find((event) => eventKey(event) === this.#selectedKey);
-    patch(this.element, LANES.map((lane) => this.#lane(lane, selected ?? this.#events.at(-1))));
-    const hint = this.#events.length > 0
-      ? "Point at a marker, or focus one and use the arrow keys, to read its event."
-      : "No events in this range.";
+    patch(
+      this.element,
+      LANES.map((lane) => this.#lane(lane, selected ?? this.#events.at(-1))),
+    );
+    const hint =
+      this.#events.length > 0
+        ? "Point at a marker, or focus one and use the arrow keys, to read its event."
+        : "No events in this range.";
     patch(
       this.readout,
-      selected ? iconLine(eventTone(selected), muted(moment(selected.time)), " ", text(selected.text)) : muted(hint),
+      selected
+        ? iconLine(eventTone(selected), muted(moment(selected.time)), " ", text(selected.text))
+        : muted(hint),
     );
   }
 
@@ -97,10 +105,14 @@ export class Timeline {
   #onKey(event) {
     const keys = [...new Set(this.#events.map(eventKey))];
     const index = keys.indexOf(event.target.dataset.key);
-    const next = { ArrowLeft: index - 1, ArrowRight: index + 1, Home: 0, End: keys.length - 1 }[event.key];
+    const next = { ArrowLeft: index - 1, ArrowRight: index + 1, Home: 0, End: keys.length - 1 }[
+      event.key
+    ];
     if (next === undefined || event.altKey || event.metaKey) return;
     event.preventDefault();
-    [...this.element.querySelectorAll(".marker")].find((marker) => marker.dataset.key === keys[next])?.focus();
+    [...this.element.querySelectorAll(".marker")]
+      .find((marker) => marker.dataset.key === keys[next])
+      ?.focus();
   }
 }
 

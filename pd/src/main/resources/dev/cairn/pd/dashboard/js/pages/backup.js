@@ -20,7 +20,11 @@ export function backupPage() {
       patch(
         body,
         h("div", { class: "stack" }, tasks, fullBackupsCard(fullBackups)),
-        h("div", { class: "stack" }, gc.map((scope) => gcCard(scope, meta.time))),
+        h(
+          "div",
+          { class: "stack" },
+          gc.map((scope) => gcCard(scope, meta.time)),
+        ),
       );
     },
   };
@@ -31,14 +35,21 @@ function command(line) {
 }
 
 function noTaskCard() {
-  const hint = ["Start one with ", command("cairn backup log start"), " to be able to restore to a point in time."];
+  const hint = [
+    "Start one with ",
+    command("cairn log start"),
+    " to be able to restore to a point in time.",
+  ];
   return card("Log backup", null, empty("No log backup task", hint));
 }
 
 function taskCard(task) {
   const { window } = task;
   const summary = facts([
-    ["Checkpoint lag", h("b", {}, duration(task.lagMillis))],
+    [
+      "Checkpoint lag",
+      [h("b", {}, duration(task.lagMillis)), " ", task.lagging && badge("warning", "Lagging")],
+    ],
     ["Checkpoint", dateTime(task.checkpointTime)],
     ["Recoverable window", window ? recoverableWindow(window) : "None yet"],
     ["Started", dateTime(task.startTime)],
@@ -50,26 +61,43 @@ function taskCard(task) {
     attributes: ({ id }) => ({ "data-key": id }),
     columns: [
       { title: "Store", kind: "tight", cell: ({ id }) => storeLink(id) },
-      { title: "Checkpoint", kind: "tight", cell: ({ checkpointTime }) => dateTime(checkpointTime) },
+      {
+        title: "Checkpoint",
+        kind: "tight",
+        cell: ({ checkpointTime }) => dateTime(checkpointTime),
+      },
       { title: "Lag", kind: "number", cell: ({ lagMillis }) => duration(lagMillis) },
-      { title: "Error", kind: "wide", cell: ({ error }) => (error ? iconLine("critical", text(error)) : muted("None")) },
+      {
+        title: "Error",
+        kind: "wide",
+        cell: ({ error }) => (error ? iconLine("critical", text(error)) : muted("None")),
+      },
     ],
   });
   return card(
     ["Log backup ", muted(text(task.name))],
-    badge(task.error ? "critical" : (TASK_TONES[task.state.toLowerCase()] ?? "neutral"), capitalize(task.state)),
+    badge(
+      task.error ? "critical" : (TASK_TONES[task.state.toLowerCase()] ?? "neutral"),
+      capitalize(task.state),
+    ),
     h("div", { class: "card-body" }, summary, task.error && notice("critical", text(task.error))),
     task.stores.length > 0 && h("div", { class: "limited" }, stores),
   );
 }
 
 function recoverableWindow({ from, to, note }) {
-  return [`${dateTime(from)} to ${dateTime(to)} (${duration(to - from)})`, note && h("p", { class: "muted" }, text(note))];
+  return [
+    `${dateTime(from)} to ${dateTime(to)} (${duration(to - from)})`,
+    note && h("p", { class: "muted" }, text(note)),
+  ];
 }
 
 function fullBackupsCard(backups) {
   if (backups.length === 0) {
-    const hint = [command("cairn backup list"), " shows the finished backups in a storage location."];
+    const hint = [
+      command("cairn backup list"),
+      " shows the finished backups in a storage location.",
+    ];
     return card("Full backups", null, empty("No full backup is running", hint));
   }
   const columns = [
@@ -77,27 +105,49 @@ function fullBackupsCard(backups) {
     { title: "Snapshot time", kind: "tight", cell: ({ backupTime }) => dateTime(backupTime) },
     { title: "Holds GC until", kind: "tight", cell: ({ expiresAt }) => dateTime(expiresAt) },
   ];
-  return card("Full backups", "Running now", table({ label: "Running full backups", columns, items: backups }));
+  return card(
+    "Full backups",
+    "Running now",
+    table({ label: "Running full backups", columns, items: backups }),
+  );
 }
 
 function gcCard(gc, now) {
-  const point = (time) => (time ? [dateTime(time), muted(` · ${duration(now - time)} ago`)] : "Not set yet");
+  const point = (time) =>
+    time ? [dateTime(time), muted(` · ${duration(now - time)} ago`)] : "Not set yet";
   const summary = facts([
     ["Safe point", point(gc.safePointTime)],
     ["Transaction safe point", point(gc.txnSafePointTime)],
     ["Held back by", gc.heldBy ? h("b", {}, text(gc.heldBy)) : "Nothing"],
     ["Advanced by", gc.owner ? text(gc.owner) : UNKNOWN],
-    ["Life time", duration(gc.lifeTimeMillis)],
+    ["Life time", lifeTime(gc.lifeTimeMillis)],
   ]);
-  const name = (barrier) => [text(barrier.name), barrier.name === gc.heldBy && [" ", badge("info", "Holds GC")]];
+  const name = (barrier) => [
+    text(barrier.name),
+    barrier.name === gc.heldBy && [" ", badge("info", "Holds GC")],
+  ];
   const barriers = table({
     label: "GC barriers",
     items: gc.barriers,
     columns: [
       { title: "Barrier", kind: "wide", cell: name },
       { title: "Keeps versions from", kind: "tight", cell: ({ time }) => dateTime(time) },
-      { title: "Expires", kind: "tight", cell: ({ expiresAt }) => (expiresAt ? `in ${duration(expiresAt - now)}` : "Never") },
+      {
+        title: "Expires",
+        kind: "tight",
+        cell: ({ expiresAt }) => (expiresAt ? `in ${duration(expiresAt - now)}` : "Never"),
+      },
     ],
   });
-  return card(["Garbage collection ", muted(text(gc.scope))], null, h("div", { class: "card-body" }, summary), gc.barriers.length > 0 && barriers);
+  return card(
+    ["Garbage collection ", muted(text(gc.scope))],
+    gc.stalled && badge("warning", "Stalled"),
+    h("div", { class: "card-body" }, summary),
+    gc.barriers.length > 0 && barriers,
+  );
+}
+
+function lifeTime(millis) {
+  if (millis === null) return "Chosen by the client that runs GC";
+  return millis === 0 ? "GC is disabled" : duration(millis);
 }

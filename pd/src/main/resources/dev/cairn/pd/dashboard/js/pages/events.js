@@ -18,17 +18,28 @@ export function eventsPage(signal) {
   const range = rangeChoice();
   const timeline = new Timeline();
   const chart = new LineChart({ ...THROUGHPUT, height: 200 }, signal);
-  const top = card("Timeline and throughput", "Requests per second, all stores", timeline.element, chart.element, timeline.readout);
+  const top = card(
+    "Timeline and throughput",
+    "Requests per second, all stores",
+    timeline.element,
+    chart.element,
+    timeline.readout,
+  );
   const tables = h("div", { class: "event-tables limited" });
   return {
     summary: "Store failures, evictions and leader moves, and their effect on throughput.",
     controls: [range.element],
     body: h("div", { class: "stack" }, top, tables),
     showParams: range.show,
-    load: (params) => Promise.all(["events", "series"].map((view) => get(view, { minutes: range.read(params) }))),
+    load: (params) =>
+      Promise.all(["events", "series"].map((view) => get(view, { minutes: range.read(params) }))),
     render([history, series], params) {
       const { events } = history;
-      const window = timeWindow(series, Number(range.read(params)), events.map(({ time }) => time));
+      const window = timeWindow(
+        series,
+        Number(range.read(params)),
+        events.map(({ time }) => time),
+      );
       const marks = events
         .map((event) => ({ time: event.time, color: eventTone(event) }))
         .filter(({ time, color }) => color !== "info" && time >= window.from);
@@ -41,23 +52,32 @@ export function eventsPage(signal) {
 
 function recoveriesCard({ recoveries, recoveriesOmitted }) {
   if (recoveries.length === 0) {
-    const hint = "When a store fails or is evicted, each Region it led appears here with the time until it had a new leader.";
+    const hint =
+      "When a store fails or is evicted, each Region it led appears here with the time until it had a new leader.";
     return card("Recoveries", null, empty("No recoveries in this range", hint));
   }
-  const tally = [...Map.groupBy(recoveries, ({ state }) => state)].map(([state, rows]) => `${count(rows.length)} ${state}`);
+  const tally = [...Map.groupBy(recoveries, ({ state }) => state)].map(
+    ([state, rows]) => `${count(rows.length)} ${state}`,
+  );
   if (recoveriesOmitted > 0) tally.push(`${count(recoveriesOmitted)} more not shown`);
   const rows = table({
     label: "Recoveries",
     id: "recoveries",
     items: recoveries,
-    attributes: ({ time, region, state }) => ({ "data-key": `${time} ${region}`, "data-state": state }),
+    attributes: ({ time, region, state }) => ({
+      "data-key": `${time} ${region}`,
+      "data-state": state,
+    }),
     columns: [
       { title: "Time", kind: "tight", cell: ({ time }) => muted(moment(time)) },
       { title: "Region", cell: ({ region }) => regionLink(region) },
       { title: "From", cell: ({ from }) => storeLink(from) },
       { title: "To", cell: ({ to }) => (to === null ? UNKNOWN : storeLink(to)) },
       { title: "Cause", kind: "tight", cell: ({ cause }) => capitalize(cause) },
-      { title: "State", cell: ({ state }) => badge(RECOVERY_TONES[state] ?? "neutral", capitalize(state)) },
+      {
+        title: "State",
+        cell: ({ state }) => badge(RECOVERY_TONES[state] ?? "neutral", capitalize(state)),
+      },
       { title: "Seconds", kind: "number", cell: ({ seconds }) => seconds?.toFixed(1) ?? UNKNOWN },
     ],
   });
@@ -66,7 +86,11 @@ function recoveriesCard({ recoveries, recoveriesOmitted }) {
 
 function eventsCard(events) {
   if (events.length === 0) {
-    return card("Event log", null, empty("No events in this range", "Choose a longer range to look further back."));
+    return card(
+      "Event log",
+      null,
+      empty("No events in this range", "Choose a longer range to look further back."),
+    );
   }
   const rows = table({
     label: "Event log",

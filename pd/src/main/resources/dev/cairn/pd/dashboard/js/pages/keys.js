@@ -25,12 +25,21 @@ export function keysPage(signal) {
   const range = rangeChoice();
   const heatmap = new Heatmap((start) => location.assign(regionsLink(start)), signal);
   const heading = h("span");
-  const noReports = empty("No load reported yet", "Stores report the load of their Regions with each heartbeat.");
+  const noReports = empty(
+    "No load reported yet",
+    "Stores report the load of their Regions with each heartbeat.",
+  );
   const hottest = h("div");
   return {
-    summary: "Load by key range over time. A horizontal band is a hot range; a diagonal is sequential access.",
+    summary:
+      "Load by key range over time. A horizontal band is a hot range; a diagonal is sequential access.",
     controls: [metric.element, range.element],
-    body: h("div", { class: "stack" }, card(heading, heatmap.scale, heatmap.element, noReports), hottest),
+    body: h(
+      "div",
+      { class: "stack" },
+      card(heading, heatmap.scale, heatmap.element, noReports),
+      hottest,
+    ),
     showParams(params) {
       metric.show(params);
       range.show(params);
@@ -43,7 +52,10 @@ export function keysPage(signal) {
       heatmap.element.hidden = heatmap.scale.hidden = grid === null;
       noReports.hidden = grid !== null;
       if (grid) heatmap.show(grid, format);
-      patch(hottest, grid && hottestCard(hottestRanges(grid).slice(0, HOTTEST_RANGES_MAX), title, format));
+      patch(
+        hottest,
+        grid && hottestCard(hottestRanges(grid).slice(0, HOTTEST_RANGES_MAX), title, format),
+      );
     },
   };
 }
@@ -54,7 +66,8 @@ function regionsLink(start) {
 }
 
 function hottestCard(ranges, title, format) {
-  const open = ({ start }) => (start.hex === null ? muted("Redacted") : h("a", { href: regionsLink(start) }, "View Regions"));
+  const open = ({ start }) =>
+    start.hex === null ? muted("Redacted") : h("a", { href: regionsLink(start) }, "View Regions");
   const rows = table({
     label: "Hottest ranges",
     id: "hottest-ranges",
@@ -65,10 +78,19 @@ function hottestCard(ranges, title, format) {
       { title: "End key", cell: ({ end }) => key(end, "end") },
       { title: "Average", kind: "number", cell: ({ average }) => format(average) },
       { title: "Peak", kind: "number", cell: ({ peak }) => format(peak) },
-      { title: "Share", kind: "wide", cell: ({ share }) => h("span", { class: "share" }, percent(share), meter(share)) },
+      {
+        title: "Share",
+        kind: "wide",
+        cell: ({ share }) => h("span", { class: "share" }, percent(share), meter(share)),
+      },
       { title: "Regions", kind: "tight", cell: open },
     ],
   });
-  const idle = empty(`No ${title.toLowerCase()} in this range`, "Choose another metric, or create load with ", h("code", {}, "cairn bench raw"), ".");
+  const idle = empty(
+    `No ${title.toLowerCase()} in this range`,
+    "Choose another metric, or create load with ",
+    h("code", {}, "cairn bench raw"),
+    ".",
+  );
   return card("Hottest ranges", `${title}, over the time shown`, ranges.length > 0 ? rows : idle);
 }

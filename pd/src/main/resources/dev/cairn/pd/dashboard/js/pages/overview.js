@@ -44,15 +44,22 @@ function verdictCard({ verdict, reasons, meta }, stale) {
   const { tone, headline } = VERDICTS[stale ? "unknown" : verdict];
   const note = stale
     ? `The last verdict, at ${moment(meta.time)}, was “${verdict}”.`
-    : verdict === "healthy" && "Every store is up, and every Region has a leader and all its replicas.";
+    : verdict === "healthy" &&
+      "Every store is up, and every Region has a leader and all its replicas.";
   const list = reasons.length > 0 && h("ul", {}, reasons.map(reasonItem));
   const words = h("div", {}, h("h2", {}, headline), note && h("p", { class: "muted" }, note), list);
   return h("section", { class: "card verdict" }, icon(tone), words);
 }
 
 function reasonItem({ severity, text: reason, page, filter }) {
-  const details = page && h("a", { href: link(page, { filter }) }, `View\u00a0${page === "regions" ? "Regions" : page}`);
-  return h("li", {}, iconLine(severity, h("span", { class: "unseen" }, `${severity}: `), text(reason), " ", details));
+  const details =
+    page &&
+    h("a", { href: link(page, { filter }) }, `View\u00a0${page === "regions" ? "Regions" : page}`);
+  return h(
+    "li",
+    {},
+    iconLine(severity, h("span", { class: "unseen" }, `${severity}: `), text(reason), " ", details),
+  );
 }
 
 function tiles({ stores, pds, regions, capacity }) {
@@ -75,15 +82,21 @@ function tiles({ stores, pds, regions, capacity }) {
     nodes("Stores", stores),
     nodes("PD members", pds),
     { label: "Regions", value: count(regions.total), note: pending, href: link("regions") },
-    problem("Under-replicated", regions.underReplicated, "Regions missing a replica", "under-replicated", "warning"),
+    problem(
+      "Under-replicated",
+      regions.underReplicated,
+      "Regions missing a replica",
+      "under-replicated",
+      "warning",
+    ),
     problem("Leaderless", regions.leaderless, "Regions without a leader", "leaderless", "critical"),
     capacityTile(capacity),
   ].map(tile);
 }
 
 function capacityTile({ total, available, used }) {
-  if (!total) return { label: "Capacity", value: UNKNOWN, note: "No store has reported yet" };
+  if (!total) return { label: "Free capacity", value: UNKNOWN, note: "No store has reported yet" };
   const full = 1 - available / total;
-  const note = [`${bytes(used)} of data, ${percent(full)} full`, meter(full)];
-  return { label: `Free of ${bytes(total)}`, value: bytes(available), note, href: link("topology") };
+  const note = [`${bytes(used)} stored · ${percent(full)} full`, meter(full)];
+  return { label: "Free capacity", value: bytes(available), note, href: link("topology") };
 }

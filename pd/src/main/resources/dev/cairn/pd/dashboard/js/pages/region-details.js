@@ -12,19 +12,31 @@ import { badge, card, facts, iconLine, key, storeLink, text } from "../widgets.j
  */
 export function regionDetails(region, details) {
   const { start, end, operator } = region;
-  const hex = (boundary) => boundary.hex && h("bdi", { class: "key" }, boundary.hex, boundary.truncated && "…");
+  const hex = (boundary) =>
+    boundary.hex && h("bdi", { class: "key" }, boundary.hex, boundary.truncated && "…");
   const summary = facts([
     ["Start key", key(start, "start")],
     ["Start in hex", hex(start)],
     ["End key", key(end, "end")],
     ["End in hex", hex(end)],
     ["Epoch", `version ${region.version}, configuration ${region.confVer}`],
-    ["Operator", operator && [text(operator.name), ` (${operator.kind}), running for ${duration(operator.seconds * 1000)}`]],
+    [
+      "Operator",
+      operator && [
+        text(operator.name),
+        ` (${operator.kind}), running for ${duration(operator.seconds * 1000)}`,
+      ],
+    ],
     ["Step", operator && [`${operator.stepIndex + 1} of ${operator.steps}: `, text(operator.step)]],
   ]);
   const error = details.error ?? details.lag.error;
   const problem = error && h("div", { class: "card-body" }, iconLine("warning", text(error)));
-  return h("div", { class: "pair" }, card("Peers", "Positions in the Raft log", problem, peerTable(region, details.lag)), summary);
+  return h(
+    "div",
+    { class: "pair" },
+    card("Peers", "Positions in the Raft log", problem, peerTable(region, details.lag)),
+    summary,
+  );
 }
 
 function peerTable(region, lag) {
@@ -46,6 +58,7 @@ function peerTable(region, lag) {
 }
 
 function peerState({ state, downSeconds }) {
-  if (state === "down") return badge("critical", downSeconds ? `Down ${duration(downSeconds * 1000)}` : "Down");
+  if (state === "down")
+    return badge("critical", downSeconds ? `Down ${duration(downSeconds * 1000)}` : "Down");
   return state === "pending" ? badge("warning", "Pending") : badge("ok", "OK");
 }

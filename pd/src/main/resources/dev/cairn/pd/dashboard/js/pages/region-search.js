@@ -7,7 +7,11 @@ import { setParams } from "../route.js";
 
 /** @typedef {import("../route.js").Params} Params */
 
-const KINDS = [["key", "Key"], ["hex", "Key in hex"], ["id", "Region id"]];
+const KINDS = [
+  ["key", "Key"],
+  ["hex", "Key in hex"],
+  ["id", "Region id"],
+];
 const FILTERS = [
   ["all", "All Regions"],
   ["under-replicated", "Under-replicated"],
@@ -15,7 +19,11 @@ const FILTERS = [
   ["pending", "With a pending peer"],
   ["operator", "With an operator"],
 ];
-const PLACEHOLDERS = { key: "user:42, with \\xHH for other bytes", hex: "757365723a3432", id: "42" };
+const PLACEHOLDERS = {
+  key: "user:42, with \\xHH for other bytes",
+  hex: "757365723a3432",
+  id: "42",
+};
 
 /**
  * @returns {{
@@ -26,11 +34,36 @@ const PLACEHOLDERS = { key: "user:42, with \\xHH for other bytes", hex: "7573657
  * }} `query` gives the parameters for the API, or throws InvalidRequest
  */
 export function regionSearch() {
-  const input = h("input", { id: "region-query", type: "search", "aria-label": "Key or id", autocomplete: "off", spellcheck: false });
-  const by = choice({ id: "region-by", label: "Search by", param: "by", options: KINDS, onChange: showPlaceholder });
-  const filter = choice({ id: "region-filter", label: "Show", param: "filter", options: FILTERS, onChange: submit });
+  const input = h("input", {
+    id: "region-query",
+    type: "search",
+    "aria-label": "Key or id",
+    autocomplete: "off",
+    spellcheck: false,
+  });
+  const by = choice({
+    id: "region-by",
+    label: "Search by",
+    param: "by",
+    options: KINDS,
+    onChange: showPlaceholder,
+  });
+  const filter = choice({
+    id: "region-filter",
+    label: "Show",
+    param: "filter",
+    options: FILTERS,
+    onChange: submit,
+  });
   const button = h("button", { type: "submit" }, "Search");
-  const element = h("form", { class: "controls search", role: "search" }, by.element, input, button, filter.element);
+  const element = h(
+    "form",
+    { class: "controls search", role: "search" },
+    by.element,
+    input,
+    button,
+    filter.element,
+  );
   let shownSearch = null;
 
   function showPlaceholder() {
@@ -38,7 +71,13 @@ export function regionSearch() {
   }
 
   function submit() {
-    setParams({ by: by.select.value, q: input.value, filter: filter.select.value, from: null, open: null });
+    setParams({
+      by: by.select.value,
+      q: input.value,
+      filter: filter.select.value,
+      from: null,
+      open: null,
+    });
   }
 
   element.addEventListener("submit", (event) => {
@@ -58,7 +97,10 @@ export function regionSearch() {
       input.value = params.q ?? "";
       showPlaceholder();
     },
-    query: (params) => ({ ...searchParams(by.read(params), params.q ?? ""), filter: filter.read(params) }),
+    query: (params) => ({
+      ...searchParams(by.read(params), params.q ?? ""),
+      filter: filter.read(params),
+    }),
     setRedacted(redacted) {
       for (const option of by.select.options) option.disabled = redacted && option.value !== "id";
       if (redacted) by.select.value = "id";
@@ -70,9 +112,12 @@ export function regionSearch() {
 function searchParams(by, typed) {
   const q = by === "key" ? typed : typed.trim();
   if (q === "") return {};
-  if (by === "id" && !/^\d+$/.test(q)) throw new InvalidRequest("A Region id is a decimal number, such as 42.");
+  if (by === "id" && !/^\d+$/.test(q))
+    throw new InvalidRequest("A Region id is a decimal number, such as 42.");
   if (by === "hex" && !/^([0-9a-f]{2})+$/i.test(q)) {
-    throw new InvalidRequest("A key in hex has two digits (0-9, a-f) for each byte, such as 757365723a3432.");
+    throw new InvalidRequest(
+      "A key in hex has two digits (0-9, a-f) for each byte, such as 757365723a3432.",
+    );
   }
   return { by, q };
 }

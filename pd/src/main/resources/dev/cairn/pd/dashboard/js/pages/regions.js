@@ -16,6 +16,7 @@ const PROBLEM_TONES = { leaderless: "critical", "under-replicated": "warning", p
 export function regionsPage() {
   const search = regionSearch();
   const body = h("div");
+  let shownFrom;
   return {
     summary: "Key ranges and their replicas. Open a Region to see how far each peer lags.",
     form: search.element,
@@ -24,10 +25,16 @@ export function regionsPage() {
     showOverview: ({ meta }) => search.setRedacted(meta.redacted),
     async load(params) {
       try {
-        const list = await get("regions", { ...search.query(params), from: params.from, limit: PAGE_SIZE });
+        const list = await get("regions", {
+          ...search.query(params),
+          from: params.from,
+          limit: PAGE_SIZE,
+        });
         const opened = openedRegion(list, params);
         // The list stays usable when the stores do not answer.
-        const details = opened && (await get("region", { id: opened }).catch((error) => ({ error: error.message })));
+        const details =
+          opened &&
+          (await get("region", { id: opened }).catch((error) => ({ error: error.message })));
         return { list, opened, details };
       } catch (error) {
         if (error instanceof InvalidRequest) return { refusal: error.message };
@@ -35,7 +42,14 @@ export function regionsPage() {
       }
     },
     render({ refusal, ...found }, params) {
-      patch(body, refusal ? h("div", { role: "alert" }, notice("warning", text(refusal))) : results(found, params));
+      patch(
+        body,
+        refusal
+          ? h("div", { role: "alert" }, notice("warning", text(refusal)))
+          : results(found, params),
+      );
+      if (params.from !== shownFrom) scrollTo(0, 0);
+      shownFrom = params.from;
     },
   };
 }
@@ -48,13 +62,21 @@ function openedRegion({ regions }, params) {
 
 function results({ list, opened, details }, params) {
   const { regions, matched, total, next } = list;
-  const title = matched === total ? plural(total, "Region") : `${count(matched)} of ${plural(total, "Region")}`;
+  const title =
+    matched === total ? plural(total, "Region") : `${count(matched)} of ${plural(total, "Region")}`;
   const pageLink = (label, from) =>
     h("a", { class: "button", "data-key": label, href: linkWith({ from, open: null }) }, label);
-  const paging = [params.from && pageLink("First page", null), next && pageLink("Next page", next)].filter(Boolean);
+  const paging = [
+    params.from && pageLink("First page", null),
+    next && pageLink("Next page", next),
+  ].filter(Boolean);
   const columns = regionColumns(opened);
   const detailsRow = (region) =>
-    h("tr", { class: "region-details", "data-key": "details" }, h("td", { colspan: columns.length }, regionDetails(region, details)));
+    h(
+      "tr",
+      { class: "region-details", "data-key": "details" },
+      h("td", { colspan: columns.length }, regionDetails(region, details)),
+    );
   const rows = table({
     label: "Regions",
     columns,
@@ -78,7 +100,11 @@ function nothingFound(total) {
 
 function regionColumns(opened) {
   const toggle = ({ id, match }) => [
-    h("a", { href: linkWith({ open: id === opened ? "none" : id }), "aria-expanded": id === opened }, `${id === opened ? "▾" : "▸"} ${id}`),
+    h(
+      "a",
+      { href: linkWith({ open: id === opened ? "none" : id }), "aria-expanded": id === opened },
+      `${id === opened ? "▾" : "▸"} ${id}`,
+    ),
     match && [" ", h("span", { class: "chip", "data-tone": "info" }, "match")],
   ];
   return [
@@ -87,16 +113,28 @@ function regionColumns(opened) {
     { title: "End key", cell: ({ end }) => key(end, "end") },
     { title: "Size", kind: "number", cell: ({ size }) => bytes(size) },
     { title: "Keys", kind: "number", cell: ({ keys }) => count(keys) },
-    { title: "Peers by store", cell: ({ peers }) => h("span", { class: "chips peers" }, peers.map(peerChip)) },
-    { title: "Status", cell: ({ problems }) => h("span", { class: "chips" }, statusBadges(problems)) },
+    {
+      title: "Peers by store",
+      cell: ({ peers }) => h("span", { class: "chips peers" }, peers.map(peerChip)),
+    },
+    {
+      title: "Status",
+      cell: ({ problems }) => h("span", { class: "chips" }, statusBadges(problems)),
+    },
     { title: "Operator", cell: ({ operator }) => operatorSummary(operator) },
   ];
 }
 
 function peerChip({ store, role, leader, state }) {
   const tone = { down: "critical", pending: "warning" }[state];
-  const words = [leader && "★", store, role !== "voter" && role, state !== "ok" && state].filter(Boolean);
-  return h("span", { class: "chip peer", "data-tone": tone, "data-leader": leader }, words.join(" "));
+  const words = [leader && "★", store, role !== "voter" && role, state !== "ok" && state].filter(
+    Boolean,
+  );
+  return h(
+    "span",
+    { class: "chip peer", "data-tone": tone, "data-leader": leader },
+    words.join(" "),
+  );
 }
 
 function statusBadges(problems) {
@@ -106,5 +144,9 @@ function statusBadges(problems) {
 
 function operatorSummary(operator) {
   if (!operator) return muted("None");
-  return [h("bdi", { class: "name" }, operator.name), " ", muted(`${operator.stepIndex + 1}/${operator.steps}`)];
+  return [
+    h("bdi", { class: "name" }, operator.name),
+    " ",
+    muted(`${operator.stepIndex + 1}/${operator.steps}`),
+  ];
 }

@@ -30,13 +30,25 @@ export function storeNode(store, view) {
   const eviction = store.evicted && iconLine("warning", "Leaders evicted: ", text(store.evicted));
   return node(store, view, {
     attributes: { "data-key": `store ${store.id}`, "data-store-id": store.id },
-    title: [h("b", {}, `Store ${store.id}`), muted(text(store.address)), store.state !== "Up" && chip(store.state)],
+    title: [
+      h("b", {}, `Store ${store.id}`),
+      muted(text(store.address)),
+      store.state !== "Up" && chip(store.state),
+    ],
     summary: [numbers, reasons, eviction],
     details: [
       ["State", store.state],
-      ["Last heartbeat", store.heartbeatAgeMillis != null && `${duration(store.heartbeatAgeMillis)} ago`],
+      [
+        "Last heartbeat",
+        store.heartbeatAgeMillis != null && `${duration(store.heartbeatAgeMillis)} ago`,
+      ],
       ["Started", store.startTime ? dateTime(store.startTime) : null],
-      ["Disk", store.capacity ? `${bytes(store.used)} of data, ${bytes(store.available)} free of ${bytes(store.capacity)}` : null],
+      [
+        "Disk",
+        store.capacity
+          ? `${bytes(store.used)} of data, ${bytes(store.available)} free of ${bytes(store.capacity)}`
+          : null,
+      ],
       ["Status address", store.statusAddress && text(store.statusAddress)],
       ["Version", store.version && text(store.version)],
     ],
@@ -45,12 +57,23 @@ export function storeNode(store, view) {
 
 /** @type {(pd: object, view: View) => HTMLElement} */
 export function pdNode(pd, view) {
-  return node(pd, view, {
-    attributes: { "data-key": `pd ${pd.id}`, "data-pd-name": pd.name },
-    title: [h("b", {}, "PD ", text(pd.name)), pd.leader && chip("Leader")],
-    summary: [],
-    details: [["Client URL", pd.url && text(pd.url)], ["Member id", pd.id]],
-  });
+  return node(
+    pd,
+    { ...view, open: false },
+    {
+      attributes: { "data-key": `pd ${pd.id}`, "data-pd-name": pd.name },
+      title: [
+        h("b", {}, "PD ", text(pd.name)),
+        pd.leader && chip("Leader"),
+        pd.voter === false && chip("Joining"),
+      ],
+      summary: [],
+      details: [
+        ["Client URL", pd.url && text(pd.url)],
+        ["Member id", pd.id],
+      ],
+    },
+  );
 }
 
 function healthOf(member) {
@@ -63,7 +86,10 @@ function chip(...content) {
 
 function node(member, view, { attributes, title, summary, details }) {
   const health = healthOf(member);
-  const status = member.state === "Tombstone" ? badge("neutral", "Removed") : badge(HEALTH_TONES[health], capitalize(health));
+  const status =
+    member.state === "Tombstone"
+      ? badge("neutral", "Removed")
+      : badge(HEALTH_TONES[health], capitalize(health));
   const chips = member.labels.map(({ key, value }) => chip(muted(text(key), "="), text(value)));
   const labels = chips.length > 0 && h("span", { class: "chips" }, chips);
   const showReadiness = !view.compact || member.readiness?.ready === false;
@@ -78,7 +104,13 @@ function node(member, view, { attributes, title, summary, details }) {
       showReadiness && readinessSummary(member.readiness),
       !view.compact && labels,
     ),
-    h("div", { class: "node-details" }, checks(member.readiness, view.now), facts(details), view.compact && labels),
+    h(
+      "div",
+      { class: "node-details" },
+      checks(member.readiness, view.now),
+      facts(details),
+      view.compact && labels,
+    ),
   );
 }
 
@@ -93,13 +125,25 @@ function readinessSummary(readiness) {
 function checks(readiness, now) {
   if (!readiness) return null;
   const items = readiness.checks.map(({ name, status, detail }) =>
-    h("li", {}, iconLine(CHECK_TONES[status], text(name), h("span", { class: "unseen" }, ` ${status}`), " ", muted(text(detail)))),
+    h(
+      "li",
+      {},
+      iconLine(
+        CHECK_TONES[status],
+        text(name),
+        h("span", { class: "unseen" }, ` ${status}`),
+        " ",
+        muted(text(detail)),
+      ),
+    ),
   );
   return h(
     "ul",
     { class: "checks", "aria-label": "Readiness checks" },
     items,
     readiness.error && h("li", {}, iconLine("neutral", text(readiness.error))),
-    readiness.checkedAt ? h("li", { class: "muted" }, `Checked ${duration(now - readiness.checkedAt)} ago`) : null,
+    readiness.checkedAt
+      ? h("li", { class: "muted" }, `Checked ${duration(now - readiness.checkedAt)} ago`)
+      : null,
   );
 }

@@ -11,6 +11,8 @@ import { needsAttention, pdNode, storeNode } from "./topology-node.js";
 const DEFAULT_LEVELS = ["zone", "rack", "host"];
 /** With more nodes than this, each takes two lines until it is opened. */
 const EXPANDED_NODES_MAX = 12;
+/** Up to this many nodes, the stores start out opened. */
+const OPENED_NODES_MAX = 6;
 
 const naturalOrder = new Intl.Collator("en", { numeric: true }).compare;
 const isStore = (node) => "address" in node;
@@ -18,7 +20,10 @@ const labelValue = (node, name) => node.labels.find(({ key }) => key === name)?.
 
 /** @type {() => import("../main.js").Page} */
 export function topologyPage() {
-  const options = [["all", "All nodes"], ["problems", "Nodes with problems"]];
+  const options = [
+    ["all", "All nodes"],
+    ["problems", "Nodes with problems"],
+  ];
   const filter = choice({ id: "node-filter", label: "Show", param: "show", options });
   const body = h("div", { class: "stack" });
   return {
@@ -29,22 +34,32 @@ export function topologyPage() {
     load: () => get("topology"),
     render(topology, params) {
       const stores = topology.stores.toSorted((a, b) => naturalOrder(a.id, b.id));
-      const all = [...topology.pds, ...stores];
+      const all = [...topology.pds.map((pd) => ({ labels: [], ...pd })), ...stores];
       const nodes = params.store
         ? stores.filter(({ id }) => id === params.store)
         : all.filter((node) => filter.read(params) === "all" || needsAttention(node));
       const wanted = topology.locationLabels.length > 0 ? topology.locationLabels : DEFAULT_LEVELS;
       const levels = wanted.filter((name) => all.some((node) => labelValue(node, name)));
-      const view = { compact: nodes.length > EXPANDED_NODES_MAX, open: nodes.length === 1, now: topology.meta.time };
+      const compact = nodes.length > EXPANDED_NODES_MAX;
+      const view = { compact, open: nodes.length <= OPENED_NODES_MAX, now: topology.meta.time };
       const showAll = h("a", { href: link("topology") }, "Show all nodes");
       patch(
         body,
         params.store && notice("info", "Showing only store ", text(params.store), ". ", showAll),
         stores.length === 0 && notice("info", "No store has joined this cluster yet."),
+        compact && filter.read(params) === "all" && problemsNotice(all),
         nodes.length > 0 ? zones(nodes, levels, view) : nothingFound(params),
       );
     },
   };
+}
+
+function problemsNotice(nodes) {
+  const problems = nodes.filter(needsAttention).length;
+  const show = h("a", { href: link("topology", { show: "problems" }) }, "Show only these");
+  return (
+    problems > 0 && notice("warning", `Problems on ${problems} of ${nodes.length} nodes. `, show)
+  );
 }
 
 function nothingFound(params) {
@@ -54,36 +69,51 @@ function nothingFound(params) {
   return h("div", { class: "card" }, message);
 }
 
-function zones(nodes, [level, ...lower], view) {
-  const groups = level
-    ? groupBy(nodes, level).map(([value, members]) => [value, locationName(level, value, members), members])
-    : [...Map.groupBy(nodes, (node) => (isStore(node) ? "Stores" : "PD members"))].map(([name, of]) => [name, name, of]);
-  const cards = groups.map(([key, title, members]) => {
-    const zone = card(title, census(members), locations(members, lower, view));
-    zone.dataset.key = key;
-    return zone;
+// One card for each value of the top level. Nodes without any location get a full-width card.
+function zones(nodes, levels, view) {
+  const [top, ...lower] = levels;
+  const isLocated = (node) => levels.some((level) => labelValue(node, level));
+  const kind = (node) => (isStore(node) ? "Stores without location labels" : "PD members");
+  const unlocated = Map.groupBy(
+    nodes.filter((node) => !isLocated(node)),
+    kind,
+  );
+  const wideCards = [...unlocated].map(([title, members]) => {
+    const grid = h("div", { class: "node-grid" }, locations(members, [], view));
+    return h("div", { "data-key": title }, card(title, census(members), grid));
   });
-  return h("div", { class: view.compact ? "zones compact" : "zones", "data-key": "zones" }, cards);
+  const zoneCards = groupBy(nodes.filter(isLocated), top).map(([value, members]) => {
+    const zone = card(locationName(top, value), census(members), locations(members, lower, view));
+    return h("div", { "data-key": value }, zone);
+  });
+  return h(
+    "div",
+    { class: view.compact ? "stack nodes compact" : "stack nodes", "data-key": "nodes" },
+    wideCards,
+    zoneCards.length > 0 && h("div", { class: "zones" }, zoneCards),
+  );
 }
 
 function locations(nodes, [level, ...lower], view) {
-  if (!level) return nodes.map((node) => (isStore(node) ? storeNode(node, view) : pdNode(node, view)));
+  if (!level)
+    return nodes.map((node) => (isStore(node) ? storeNode(node, view) : pdNode(node, view)));
   return groupBy(nodes, level).map(([value, members]) => {
     const content = locations(members, lower, view);
     if (value === "") return content;
-    const heading = h("h3", { class: "location-name" }, locationName(level, value, members));
+    const heading = h("h3", { class: "location-name" }, locationName(level, value));
     return h("div", { class: "location", "data-key": `${level}=${value}` }, heading, content);
   });
 }
 
 // Nodes without the label come first, so that they do not appear under another group's heading.
 function groupBy(nodes, level) {
-  return [...Map.groupBy(nodes, (node) => labelValue(node, level))].sort(([a], [b]) => naturalOrder(a, b));
+  return [...Map.groupBy(nodes, (node) => labelValue(node, level))].sort(([a], [b]) =>
+    naturalOrder(a, b),
+  );
 }
 
-function locationName(level, value, members) {
-  if (value !== "") return [muted(text(level)), " ", text(value)];
-  return members.some(isStore) ? ["No ", text(level), " label"] : "PD members";
+function locationName(level, value) {
+  return value === "" ? ["No ", text(level), " label"] : [muted(text(level)), " ", text(value)];
 }
 
 function census(nodes) {
@@ -95,5 +125,7 @@ function census(nodes) {
     pds > 0 && plural(pds, "PD"),
     stores.length > 0 && `${plural(stores.length, "store")} · ${plural(leaders, "leader")}`,
     problems > 0 && `${problems} with problems`,
-  ].filter(Boolean).join(" · ");
+  ]
+    .filter(Boolean)
+    .join(" · ");
 }
