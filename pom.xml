@@ -73,6 +73,7 @@
     <prometheus.version>1.9.0</prometheus.version>
     <zstd.version>1.5.7-28</zstd.version>
     <picocli.version>4.7.7</picocli.version>
+    <uplot.version>1.6.30</uplot.version>
     <jackson.version>2.22.4</jackson.version>
     <awssdk.version>2.59.7</awssdk.version>
     <s3proxy.version>3.0.0</s3proxy.version>
@@ -147,6 +148,7 @@
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-instrumentation-jvm</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
+      <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>${uplot.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
       <dependency><groupId>com.linecorp.armeria</groupId><artifactId>armeria</artifactId><version>${armeria.version}</version></dependency>

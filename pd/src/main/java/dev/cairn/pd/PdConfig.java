@@ -25,6 +25,7 @@ import java.time.Duration;
 /// @param tls TLS settings; with TLS, all URLs must begin with `https://`
 /// @param rolesPath the file that assigns roles to certificate names; empty means no roles
 /// @param auditLogPath the file to which administrative actions are appended; may be empty
+/// @param redactKeys whether the dashboard hides user keys; `security.redact-info-log`
 public record PdConfig(
     String name,
     Path dataDir,
@@ -37,7 +38,8 @@ public record PdConfig(
     Duration tsoWindow,
     TlsConfig tls,
     String rolesPath,
-    String auditLogPath) {
+    String auditLogPath,
+    boolean redactKeys) {
 
   public PdConfig {
     require(!name.isBlank(), "--name must not be empty");
@@ -53,6 +55,36 @@ public record PdConfig(
             + mergedBytes
             + " bytes, too small to merge any Region: give the size with a unit, such as \"54MiB\"");
     require(tsoWindow.toMillis() >= 1, "tso-save-interval must be at least 1 ms");
+  }
+
+  /// Without key redaction.
+  public PdConfig(
+      String name,
+      Path dataDir,
+      String clientUrl,
+      String advertiseClientUrl,
+      PdPeers peers,
+      ScheduleConfig schedule,
+      ReplicationConfig replication,
+      HealthConfig health,
+      Duration tsoWindow,
+      TlsConfig tls,
+      String rolesPath,
+      String auditLogPath) {
+    this(
+        name,
+        dataDir,
+        clientUrl,
+        advertiseClientUrl,
+        peers,
+        schedule,
+        replication,
+        health,
+        tsoWindow,
+        tls,
+        rolesPath,
+        auditLogPath,
+        /* redactKeys= */ false);
   }
 
   /// Without roles and without an audit log.
@@ -111,7 +143,8 @@ public record PdConfig(
         tsoWindow,
         tls,
         rolesPath,
-        auditLogPath);
+        auditLogPath,
+        redactKeys);
   }
 
   /// Returns a copy with the given advertised client URL.
@@ -128,7 +161,8 @@ public record PdConfig(
         tsoWindow,
         tls,
         rolesPath,
-        auditLogPath);
+        auditLogPath,
+        redactKeys);
   }
 
   /// Returns a copy with the given number of replicas.
@@ -145,7 +179,8 @@ public record PdConfig(
         tsoWindow,
         tls,
         rolesPath,
-        auditLogPath);
+        auditLogPath,
+        redactKeys);
   }
 
   /// Returns a copy with the given peer settings.
@@ -162,7 +197,8 @@ public record PdConfig(
         tsoWindow,
         tls,
         rolesPath,
-        auditLogPath);
+        auditLogPath,
+        redactKeys);
   }
 
   /// Returns a copy with the given TLS settings.
@@ -179,7 +215,8 @@ public record PdConfig(
         tsoWindow,
         other,
         rolesPath,
-        auditLogPath);
+        auditLogPath,
+        redactKeys);
   }
 
   /// Returns a copy with the given roles file.
@@ -196,7 +233,8 @@ public record PdConfig(
         tsoWindow,
         tls,
         other,
-        auditLogPath);
+        auditLogPath,
+        redactKeys);
   }
 
   /// Returns a copy with the given audit log file.
@@ -213,6 +251,25 @@ public record PdConfig(
         tsoWindow,
         tls,
         rolesPath,
+        other,
+        redactKeys);
+  }
+
+  /// Returns a copy that hides or shows user keys in the dashboard.
+  public PdConfig withRedactKeys(boolean other) {
+    return new PdConfig(
+        name,
+        dataDir,
+        clientUrl,
+        advertiseClientUrl,
+        peers,
+        schedule,
+        replication,
+        health,
+        tsoWindow,
+        tls,
+        rolesPath,
+        auditLogPath,
         other);
   }
 

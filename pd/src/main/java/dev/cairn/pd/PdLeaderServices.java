@@ -1,12 +1,15 @@
 package dev.cairn.pd;
 
 import com.linecorp.armeria.server.ServerBuilder;
+import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.pd.admission.MethodLimitRegistry;
+import dev.cairn.pd.dashboard.Dashboard;
+import dev.cairn.pd.dashboard.LeaderState;
 import dev.cairn.pd.driver.PlacementDriver;
 import dev.cairn.pd.format.ClusterNode;
 import dev.cairn.pd.format.FormatCoordinator;
@@ -46,6 +49,7 @@ import dev.cairn.pd.tso.TsoClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -92,6 +96,7 @@ final class PdLeaderServices implements LeadershipListener {
       ClientPort port,
       MemberInfoFetcher memberInfoFetcher,
       StoreHealthProber probes,
+      Dashboard dashboard,
       DataDirectory directory,
       Loops.Pool commitPool,
       Loops.Pool slowQueryPool,
@@ -258,11 +263,11 @@ final class PdLeaderServices implements LeadershipListener {
         new LogBackupTaskService(
             logTasks, membership.clusterId(), threads, dependencies.onFatal()));
     var limits = new MethodLimitRegistry(meta, env.clock(), ClientPort.methods());
-    Consumer<ServerBuilder> routes =
-        server -> http.registerRoutes(server, limits, keyspaces, gc, oracle);
-    dependencies
-        .port()
-        .serveAsLeader(service, limits, extraServices, routes.andThen(recoveryRoutes::register));
+    var routes =
+        dashboardRoutes(oracle.clock(), driver, membershipService, gc, logTasks)
+            .andThen(server -> http.registerRoutes(server, limits, keyspaces, gc, oracle))
+            .andThen(recoveryRoutes::register);
+    dependencies.port().serveAsLeader(service, limits, extraServices, routes);
 
     var timer = env.loops().open("pd-timer", this::onFailure);
     scheduleDriver(timer, service, driver, membershipService);
@@ -276,6 +281,24 @@ final class PdLeaderServices implements LeadershipListener {
     logReady(leaderTerm);
     return new RunningServices(
         meta, hold, service, etcd, gcController, lockResolver, List.of(jobLoop, timer));
+  }
+
+  private Consumer<ServerBuilder> dashboardRoutes(
+      Clock clock,
+      PlacementDriver driver,
+      MembershipService membershipService,
+      GcStateManager gc,
+      LogBackupTasks logTasks) {
+    var state =
+        new LeaderState(
+            clock,
+            driver,
+            dependencies.config().health(),
+            membershipService::isAlive,
+            gc,
+            logTasks,
+            dependencies.probes().peerLogReader());
+    return dependencies.dashboard().leaderRoutes(state, Map.of());
   }
 
   private void scheduleDriver(

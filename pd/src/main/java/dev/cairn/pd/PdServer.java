@@ -24,6 +24,7 @@ import dev.cairn.net.status.StatusRoute;
 import dev.cairn.net.status.StatusRoutes;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.pd.admission.SlowQueryExecutor;
+import dev.cairn.pd.dashboard.Dashboard;
 import dev.cairn.pd.driver.PlacementDriver;
 import dev.cairn.pd.format.StoredFormatLevels;
 import dev.cairn.pd.grpc.ClientPort;
@@ -155,9 +156,11 @@ public final class PdServer implements AutoCloseable {
     var routeDependencies =
         new LocalStatusRoutes.Dependencies(slowQueryPool, env.loops(), tls.tls());
     var metrics = new PrometheusRegistry();
+    var dashboard = openDashboard(env, config, membership, tls, onFatal, resources);
     var routes =
         statusRoutes(failure, readiness, leaderServicesRef::get, routeDependencies, metrics)
-            .withSlowRoutes(extraRoutes);
+            .withSlowRoutes(extraRoutes)
+            .withPages(dashboard::addMemberRoutes);
     var times = new RpcLatencyMetrics(metrics, env.clock());
     var port = ClientPort.open(listenAddress, membership, routes, tls, VERSION, times, env.clock());
     resources.add(port::close);
@@ -182,6 +185,7 @@ public final class PdServer implements AutoCloseable {
                 port,
                 new MemberInfoFetcher(local.links(), membership),
                 probes,
+                dashboard,
                 directory,
                 commitPool,
                 slowQueryPool,
@@ -225,6 +229,20 @@ public final class PdServer implements AutoCloseable {
     var pdTls = new PdTls(tls, access);
     resources.add(pdTls::close);
     return pdTls;
+  }
+
+  private static Dashboard openDashboard(
+      Env env,
+      PdConfig config,
+      Membership membership,
+      PdTls tls,
+      Consumer<Throwable> onFatal,
+      CloseStack resources) {
+    var dependencies =
+        new Dashboard.Dependencies(env, membership, tls, VERSION, config.redactKeys());
+    var dashboard = new Dashboard(dependencies, onFatal);
+    resources.add(dashboard::close);
+    return dashboard;
   }
 
   private static void logStarted(PdConfig config, ClientUrl advertised, Membership membership) {

@@ -5,7 +5,7 @@
 /// `membership`, `tso`, `cluster` and `safepoint` keep their state. `operator` and `checker` decide
 /// on Region changes, `unsaferecovery` restores Regions that have lost their quorum, and `driver`
 /// runs these under one lock. `etcd` stores the data of etcd clients. `grpc` and `http` serve the
-/// APIs on one port.
+/// APIs on one port, and `dashboard` the web pages.
 @NullMarked
 package dev.cairn.pd;
 

@@ -15,6 +15,7 @@ import dev.cairn.net.status.Visitor;
 import dev.cairn.net.tls.Tls;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +24,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param fastRoutes routes that read cached state and run on the event loop
 /// @param slowRoutes routes that may block and run on another thread
+/// @param pages registers the dashboard's pages
 public record LocalStatusRoutes(
-    List<StatusRoute> fastRoutes, List<StatusRoute> slowRoutes, Dependencies dependencies) {
+    List<StatusRoute> fastRoutes,
+    List<StatusRoute> slowRoutes,
+    Consumer<ServerBuilder> pages,
+    Dependencies dependencies) {
   /// What the slow routes need.
   ///
   /// @param slowQueryPool runs the public routes
@@ -35,13 +40,28 @@ public record LocalStatusRoutes(
   private static final List<HttpMethod> READ_METHODS = List.of(HttpMethod.GET, HttpMethod.HEAD);
   private static final List<String> PING_PATHS = List.of("/pd/ping", "/pd/api/v1/ping");
 
+  /// Without pages.
+  public LocalStatusRoutes(
+      List<StatusRoute> fastRoutes, List<StatusRoute> slowRoutes, Dependencies dependencies) {
+    this(fastRoutes, slowRoutes, _ -> {}, dependencies);
+  }
+
   /// Returns a copy with additional slow routes.
   public LocalStatusRoutes withSlowRoutes(List<StatusRoute> more) {
     return new LocalStatusRoutes(
-        fastRoutes, Stream.concat(slowRoutes.stream(), more.stream()).toList(), dependencies);
+        fastRoutes,
+        Stream.concat(slowRoutes.stream(), more.stream()).toList(),
+        pages,
+        dependencies);
+  }
+
+  /// Returns a copy with the given pages.
+  public LocalStatusRoutes withPages(Consumer<ServerBuilder> other) {
+    return new LocalStatusRoutes(fastRoutes, slowRoutes, other, dependencies);
   }
 
   void addTo(ServerBuilder server) {
+    pages.accept(server);
     for (var path : PING_PATHS) {
       server.service(
           path, (_, _) -> HttpResponse.of(HttpStatus.OK, MediaType.PLAIN_TEXT_UTF_8, ""));

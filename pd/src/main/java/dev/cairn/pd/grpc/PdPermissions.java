@@ -60,7 +60,7 @@ final class PdPermissions {
           // client-go reads the GC safe point with an etcd client, which also lists the members.
           .with(Permission.CLIENT, "etcdserverpb.", "KV/Range", "Cluster/MemberList")
           .with(Permission.CLIENT, "meta_storagepb.MetaStorage/", "Get")
-          .with(Permission.INSPECT, "GET /", "pd/api/*")
+          .with(Permission.INSPECT, "GET /", "pd/api/*", "dashboard", "dashboard/*")
           // The metadata holds the credentials of the log backup task.
           .with(Permission.ADMIN, "GET ", RecoveryApi.METADATA)
           .with(Permission.MEMBER, "POST ", RecoveryApi.POLL)

@@ -5,6 +5,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.tls.Tls;
+import dev.cairn.pd.dashboard.PeerLogReader;
 import dev.cairn.pd.driver.PlacementDriver;
 import dev.cairn.pd.gc.LockResolverClient;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -36,6 +37,11 @@ public final class StoreHealthProber implements AutoCloseable {
   /// through `driver`.
   public LockResolverClient lockResolverClient(PlacementDriver driver) {
     return new GrpcLockResolverClient(channels, driver);
+  }
+
+  /// A thread-safe reader of peers' log positions that shares these connections.
+  public PeerLogReader peerLogReader() {
+    return new GrpcPeerLogReader(channels);
   }
 
   @Override

@@ -10,6 +10,7 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
@@ -144,6 +145,16 @@ public final class OperatorController {
     return running.values().stream()
         .map(active -> new OperatorStatus(active.operator, OperatorStatus.State.RUNNING, ""))
         .toList();
+  }
+
+  /// The progress of the Region's running operator, if it has one.
+  public Optional<OperatorProgress> progress(long regionId) {
+    return Optional.ofNullable(running.get(regionId))
+        .map(active ->
+            new OperatorProgress(
+                active.operator,
+                active.stepsDone,
+                Duration.ofNanos(clock.monotonicNanos() - active.startedNanos)));
   }
 
   /// The operator event counters.

@@ -50,6 +50,7 @@ public final class GcStateManager {
 
   private boolean publishFailed;
   private volatile List<GcState> recentStates = List.of();
+  private volatile List<GcBarrier> recentGlobalBarriers = List.of();
 
   /// The lowest keyspace id that [#loadNewKeyspaces] has not seen.
   private int nextKeyspace;
@@ -118,6 +119,16 @@ public final class GcStateManager {
     return recentStates;
   }
 
+  /// The global barriers as of the last [#update] or [#tick]. Never waits.
+  public List<GcBarrier> recentGlobalBarriers() {
+    return recentGlobalBarriers;
+  }
+
+  private void recordRecent() {
+    recentStates = states();
+    recentGlobalBarriers = globalBarriers();
+  }
+
   /// Runs `change` with exclusive access to a scope, then brings the scope's etcd key up to date.
   public synchronized <T extends @Nullable Object> T update(
       GcScope scope, Function<SafePoints, T> change) {
@@ -125,7 +136,7 @@ public final class GcStateManager {
     T result = change.apply(safePointsOf(scope));
     unpublished.add(scope);
     publish();
-    recentStates = states();
+    recordRecent();
     return result;
   }
 
@@ -176,7 +187,7 @@ public final class GcStateManager {
     loadNewKeyspaces();
     scopes.values().forEach(points -> points.barriers().removeExpired());
     publish();
-    recentStates = states();
+    recordRecent();
   }
 
   private GcBarrier updateNativeBr(long timestamp, long ttlSeconds) {

@@ -13,4 +13,9 @@ public record Scheduler(
     String name,
     Set<Operator.Kind> kinds,
     OnlineConfig<? extends SchedulerConfig> settings,
-    SchedulingStrategy strategy) {}
+    SchedulingStrategy strategy) {
+  /// Whether it forbids transferring leaders to the store.
+  public boolean blocksLeaderTransferIn(long store) {
+    return strategy.blocksLeaderTransferIn(store);
+  }
+}

@@ -69,6 +69,11 @@ public final class PdTls implements AutoCloseable {
     return withFactory(WebClient.builder(tls.scheme() + "://" + pd.getAuthority()));
   }
 
+  /// A client for the HTTP/1.1 server at `host:port`, such as a store's status port.
+  public WebClientBuilder http1Client(String address) {
+    return withFactory(WebClient.builder((tls.isOn() ? "h1://" : "h1c://") + address));
+  }
+
   /// A client for any of the given members.
   public WebClientBuilder client(EndpointGroup pds) {
     return withFactory(WebClient.builder(protocol(), pds));

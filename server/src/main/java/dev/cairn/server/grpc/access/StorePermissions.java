@@ -63,6 +63,7 @@ public final class StorePermissions {
               "RawCompareAndSwap")
           .with(Permission.INSPECT, "GET /", "config", "config/changed")
           .with(Permission.INSPECT, TIKV, "GetLockWaitInfo")
+          .with(Permission.INSPECT, "debugpb.Debug/", "RegionInfo")
           .with(Permission.INSPECT, "deadlock.Deadlock/", "GetWaitForEntries")
           .with(
               Permission.INSPECT,

@@ -1,0 +1,112 @@
+package dev.cairn.pd.dashboard;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import kvproto.cairnpb.LogStoreStatus;
+import kvproto.cairnpb.LogTaskStatusResponse;
+import org.jspecify.annotations.Nullable;
+
+/// The log backup task, the running full backups and the GC state. Thread-safe.
+final class BackupView implements DashboardView {
+  static final String PAUSED = "paused";
+
+  /// A full backup is known to PD only by its GC barrier, whose id starts with this.
+  private static final String FULL_BACKUP_PREFIX = "full-backup-";
+
+  /// How far beyond its flush interval a task may be behind, as in the LogBackupLagging alert.
+  private static final Duration LAG_ALLOWANCE = Duration.ofMinutes(5);
+
+  private static final String WINDOW_NOTE =
+      "A restore also needs a full backup taken in this window, before the target time. PD does"
+          + " not know the full backups in storage, or whether the log was truncated.";
+
+  private final LeaderState leader;
+  private final long termStartNanos;
+
+  record Backup(List<LogTask> logTasks, List<FullBackup> fullBackups, List<GcJson> gc) {}
+
+  /// @param storage without credentials
+  /// @param window null until the first checkpoint
+  record LogTask(
+      String name,
+      String state,
+      String storage,
+      long startTime,
+      long checkpointTime,
+      long lagMillis,
+      boolean lagging,
+      @Nullable String error,
+      @Nullable Window window,
+      List<LogStore> stores) {}
+
+  /// The time that the log covers.
+  record Window(long from, long to, String note) {}
+
+  /// The checkpoint is null until the store reports one to this PD leader.
+  record LogStore(
+      String id, @Nullable Long checkpointTime, @Nullable Long lagMillis, @Nullable String error) {}
+
+  record FullBackup(String name, long backupTime, @Nullable Long expiresAt) {}
+
+  BackupView(LeaderState leader) {
+    this.leader = leader;
+    this.termStartNanos = leader.clock().monotonicNanos();
+  }
+
+  @Override
+  public Backup answer(ViewRequest request) {
+    long now = leader.clock().wallMillis();
+    var termAge = Duration.ofNanos(leader.clock().monotonicNanos() - termStartNanos);
+    var lifeTime =
+        leader
+            .driver()
+            .withCoordinator(scheduling -> scheduling.settings().schedule().gcLifeTime());
+    var status = leader.logTasks().status();
+    var states = leader.gc().recentStates();
+    var global = leader.gc().recentGlobalBarriers();
+    var fullBackups =
+        Stream.concat(global.stream(), states.stream().flatMap(state -> state.barriers().stream()))
+            .filter(barrier -> barrier.id().startsWith(FULL_BACKUP_PREFIX))
+            .map(barrier -> GcJson.Barrier.of(barrier, now))
+            .map(barrier -> new FullBackup(barrier.name(), barrier.time(), barrier.expiresAt()));
+    return new Backup(
+        status.hasTask() ? List.of(logTask(status, now, request)) : List.of(),
+        fullBackups.toList(),
+        states.stream().map(state -> GcJson.of(state, global, lifeTime, now, termAge)).toList());
+  }
+
+  static LogTask logTask(LogTaskStatusResponse status, long nowMillis, ViewRequest request) {
+    var task = status.getTask();
+    long start = GcJson.millis(task.getStartTs());
+    long checkpoint = GcJson.millis(task.getCheckpoint());
+    long lag = Math.max(0, nowMillis - checkpoint);
+    var stateWithoutError = task.getPaused() ? PAUSED : "running";
+    return new LogTask(
+        task.getName(),
+        task.getError().isEmpty() ? stateWithoutError : "failed",
+        task.getStorageUrl(),
+        start,
+        checkpoint,
+        lag,
+        lag > task.getFlushIntervalMs() + LAG_ALLOWANCE.toMillis(),
+        error(task.getError(), request),
+        task.getCheckpoint() > task.getStartTs()
+            ? new Window(start, checkpoint, WINDOW_NOTE)
+            : null,
+        status.getStoresList().stream().map(store -> logStore(store, nowMillis, request)).toList());
+  }
+
+  private static LogStore logStore(LogStoreStatus store, long nowMillis, ViewRequest request) {
+    var checkpoint = GcJson.millisIfSet(store.getCheckpoint());
+    return new LogStore(
+        Long.toUnsignedString(store.getStoreId()),
+        checkpoint,
+        checkpoint == null ? null : Math.max(0, nowMillis - checkpoint),
+        error(store.getError(), request));
+  }
+
+  private static @Nullable String error(String text, ViewRequest request) {
+    return text.isEmpty() ? null : request.message(text);
+  }
+}

@@ -1,0 +1,176 @@
+package dev.cairn.pd.dashboard;
+
+import com.linecorp.armeria.common.HttpHeaderNames;
+import com.linecorp.armeria.common.HttpMethod;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.server.HttpService;
+import com.linecorp.armeria.server.ServerBuilder;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.cairn.base.env.Env;
+import dev.cairn.base.env.Loops;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.pd.member.Membership;
+import dev.cairn.pd.tls.PdTls;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The dashboard of one PD member: registers its routes and runs their requests on its own threads.
+/// A request that fails gets an error response and does not affect PD. Thread-safe.
+public final class Dashboard implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(Dashboard.class);
+
+  private static final String ROOT = "/dashboard";
+  private static final String ASSETS = ROOT + "/assets/";
+  private static final String API = ROOT + "/api/";
+  private static final int THREADS = 3;
+  private static final int QUEUE_MAX = 256;
+
+  private final Dependencies dependencies;
+  private final Loops.Pool pool;
+
+  /// The objects that outlive a term.
+  ///
+  /// @param version PD's version, `x.y.z`
+  /// @param redactKeys whether responses through this member hide user keys
+  public record Dependencies(
+      Env env, Membership membership, PdTls tls, String version, boolean redactKeys) {}
+
+  /// Starts the threads. `onFatal` receives only errors of the JVM.
+  public Dashboard(Dependencies dependencies, Consumer<Throwable> onFatal) {
+    this.dependencies = dependencies;
+    this.pool = dependencies.env().loops().pool("pd-dashboard", THREADS, QUEUE_MAX, onFatal);
+  }
+
+  /// Registers what a member serves in every role.
+  public void addMemberRoutes(ServerBuilder server) {
+    server.decoratorUnder(
+        ROOT + "/",
+        new BrowserPolicy(dependencies.membership(), scheme(), dependencies.redactKeys()));
+    get(server, ROOT, (_, _) -> HttpResponse.ofRedirect(ROOT + "/"));
+    get(server, ROOT + "/", (context, _) -> asset(context, "index.html"));
+    get(
+        server,
+        "prefix:" + ASSETS,
+        (context, _) -> asset(context, context.path().substring(ASSETS.length())));
+  }
+
+  /// The API of one term as leader.
+  ///
+  /// @param moreViews views to serve besides those of the current state, by name
+  public Consumer<ServerBuilder> leaderRoutes(
+      LeaderState leader, Map<String, DashboardView> moreViews) {
+    var stores = new StoreStates(leader.driver(), leader.health());
+    var census = new RegionCensusCache(leader, stores);
+    var readiness =
+        new ReadinessCache(leader.clock(), new ReadinessClient(dependencies.tls(), leader.clock()));
+    var topology = new TopologyView(leader, dependencies.membership(), scheme(), stores, readiness);
+    var backup = new BackupView(leader);
+    var views = new TreeMap<>(moreViews);
+    views.put("overview", new OverviewView(topology, census, backup));
+    views.put("topology", topology);
+    views.put(
+        "regions", new RegionsView(leader.driver(), census, new PageCursors(leader.driver())));
+    views.put("region", new RegionView(leader.driver(), census, leader.peerLogs()));
+    views.put("backup", backup);
+    return server -> {
+      views.forEach((name, view) ->
+          get(server, API + name, (context, _) -> run(context, () -> answer(context, view))));
+      server.serviceUnder(API, (context, _) -> refuse(context, views.keySet()));
+    };
+  }
+
+  private static void get(ServerBuilder server, String path, HttpService service) {
+    server.route().path(path).methods(HttpMethod.GET, HttpMethod.HEAD).build(service);
+  }
+
+  private static HttpResponse refuse(ServiceRequestContext context, Set<String> views) {
+    if (context.method() == HttpMethod.GET || context.method() == HttpMethod.HEAD) {
+      return JsonResponses.error(
+          HttpStatus.NOT_FOUND, "no such view; available: " + String.join(", ", views));
+    }
+    context.addAdditionalResponseHeader(HttpHeaderNames.ALLOW, "GET, HEAD");
+    return JsonResponses.error(HttpStatus.METHOD_NOT_ALLOWED, "the dashboard is read-only");
+  }
+
+  private HttpResponse asset(ServiceRequestContext context, String name) {
+    var cachedTags = context.request().headers().get(HttpHeaderNames.IF_NONE_MATCH, "");
+    return run(context, () -> DashboardAssets.serve(name, cachedTags));
+  }
+
+  private HttpResponse answer(ServiceRequestContext context, DashboardView view) {
+    boolean redacted =
+        dependencies.redactKeys()
+            || context.request().headers().contains(BrowserPolicy.REDACT_HEADER);
+    var request = new ViewRequest(context.queryParams(), redacted);
+    try {
+      return JsonResponses.ok(meta(redacted), view.answer(request));
+    } catch (IllegalArgumentException e) {
+      return JsonResponses.error(
+          HttpStatus.BAD_REQUEST, request.message(String.valueOf(e.getMessage())));
+    } catch (NoSuchElementException e) {
+      return JsonResponses.error(HttpStatus.NOT_FOUND, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private JsonResponses.Meta meta(boolean redacted) {
+    var membership = dependencies.membership();
+    var urls = new ArrayList<JsonResponses.MemberUrl>();
+    for (var member : membership.allMembers()) {
+      MemberOrigins.of(member, scheme())
+          .ifPresent(url -> urls.add(new JsonResponses.MemberUrl(member.name(), url)));
+    }
+    return new JsonResponses.Meta(
+        dependencies.env().clock().wallMillis(),
+        Long.toUnsignedString(membership.clusterId()),
+        dependencies.version(),
+        membership.self().name(),
+        redacted,
+        urls);
+  }
+
+  private HttpResponse run(ServiceRequestContext context, Supplier<HttpResponse> handler) {
+    var response = new CompletableFuture<HttpResponse>();
+    boolean accepted =
+        pool.tryExecute(() -> {
+          try {
+            response.complete(handler.get());
+          } catch (RuntimeException e) {
+            response.complete(failure(context, e));
+          }
+        });
+    return accepted
+        ? HttpResponse.of(response)
+        : JsonResponses.error(HttpStatus.SERVICE_UNAVAILABLE, "the dashboard is busy; try again");
+  }
+
+  private static HttpResponse failure(ServiceRequestContext context, RuntimeException thrown) {
+    if (thrown instanceof CairnException e && e.code() == ErrorCode.PD_NOT_LEADING) {
+      return JsonResponses.error(
+          HttpStatus.SERVICE_UNAVAILABLE, "this PD member is no longer the leader; try again");
+    }
+    log.atError()
+        .addKeyValue("path", context.path())
+        .setCause(thrown)
+        .log("dashboard request failed with 500; PD keeps running; report this as a bug");
+    return JsonResponses.error(HttpStatus.INTERNAL_SERVER_ERROR, "internal error; see PD's log");
+  }
+
+  private String scheme() {
+    return dependencies.tls().tls().scheme();
+  }
+
+  @Override
+  public void close() {
+    pool.close();
+  }
+}

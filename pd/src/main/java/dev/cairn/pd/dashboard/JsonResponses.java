@@ -1,0 +1,59 @@
+package dev.cairn.pd.dashboard;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.linecorp.armeria.common.HttpData;
+import com.linecorp.armeria.common.HttpHeaderNames;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.MediaType;
+import com.linecorp.armeria.common.ResponseHeaders;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import java.util.List;
+
+/// Writes the API's responses.
+final class JsonResponses {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  /// What every successful response says about its source.
+  ///
+  /// @param leader the name of the member that answered
+  /// @param members where the page can turn if its member stops answering
+  record Meta(
+      long time,
+      String clusterId,
+      String version,
+      String leader,
+      boolean redacted,
+      List<MemberUrl> members) {}
+
+  record MemberUrl(String name, String url) {}
+
+  private record Success(Meta meta, @JsonUnwrapped Record view) {}
+
+  private record Failure(String error) {}
+
+  private JsonResponses() {}
+
+  static HttpResponse ok(Meta meta, Record view) {
+    return respond(HttpStatus.OK, new Success(meta, view));
+  }
+
+  static HttpResponse error(HttpStatus status, String message) {
+    return respond(status, new Failure(message));
+  }
+
+  private static HttpResponse respond(HttpStatus status, Record body) {
+    var headers =
+        ResponseHeaders.builder(status)
+            .contentType(MediaType.JSON_UTF_8)
+            .set(HttpHeaderNames.CACHE_CONTROL, "no-store");
+    try {
+      return HttpResponse.of(headers.build(), HttpData.wrap(JSON.writeValueAsBytes(body)));
+    } catch (JsonProcessingException e) {
+      throw new CairnException(ErrorCode.BUG, "cannot serialize the response as JSON", e);
+    }
+  }
+}

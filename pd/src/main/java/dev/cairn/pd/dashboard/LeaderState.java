@@ -1,0 +1,22 @@
+package dev.cairn.pd.dashboard;
+
+import dev.cairn.base.env.Clock;
+import dev.cairn.pd.driver.PlacementDriver;
+import dev.cairn.pd.health.HealthConfig;
+import dev.cairn.pd.logbackup.LogBackupTasks;
+import dev.cairn.pd.member.Member;
+import dev.cairn.pd.safepoint.GcStateManager;
+import java.util.function.Predicate;
+
+/// The services of the current term that the views read.
+///
+/// @param clock the clock that timestamps follow
+/// @param isAlive whether a PD member has responded to the leader recently
+public record LeaderState(
+    Clock clock,
+    PlacementDriver driver,
+    HealthConfig health,
+    Predicate<Member> isAlive,
+    GcStateManager gc,
+    LogBackupTasks logTasks,
+    PeerLogReader peerLogs) {}

@@ -1,0 +1,60 @@
+package dev.cairn.pd.dashboard;
+
+import dev.cairn.pd.cluster.StoreInfo;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The verdict on the whole cluster, with its reasons and the totals.
+record OverviewView(TopologyView topology, RegionCensusCache census, BackupView backup)
+    implements DashboardView {
+
+  record Overview(
+      String verdict,
+      List<Verdict.Reason> reasons,
+      Nodes stores,
+      Nodes pds,
+      RegionCensus.Counts regions,
+      Capacity capacity) {}
+
+  record Nodes(long total, long healthy) {}
+
+  /// The sums over the stores that respond; null if none has reported its disk.
+  record Capacity(@Nullable Long total, @Nullable Long available, @Nullable Long used) {}
+
+  @Override
+  public Overview answer(ViewRequest request) {
+    var nodes = topology.answer(request);
+    var stores =
+        nodes.stores().stream()
+            .filter(store -> !store.hasState(StoreInfo.Condition.TOMBSTONE))
+            .toList();
+    var regions = census.get().counts();
+    var verdict = new Verdict(nodes.pds(), stores, regions, backup.answer(request));
+    return new Overview(
+        verdict.label(),
+        verdict.reasons(),
+        new Nodes(
+            stores.size(),
+            stores.stream().filter(store -> store.health().equals(StoreJson.HEALTHY)).count()),
+        new Nodes(
+            nodes.pds().size(), nodes.pds().stream().filter(TopologyView.Pd::healthy).count()),
+        regions,
+        new Capacity(
+            sum(stores, StoreJson::capacity),
+            sum(stores, StoreJson::available),
+            sum(stores, StoreJson::used)));
+  }
+
+  private static @Nullable Long sum(
+      List<StoreJson> stores, Function<StoreJson, @Nullable Long> bytes) {
+    Long sum = null;
+    for (var store : stores) {
+      var value = bytes.apply(store);
+      if (value != null && !store.health().equals(StoreJson.UNHEALTHY)) {
+        sum = sum == null ? value : sum + value;
+      }
+    }
+    return sum;
+  }
+}

@@ -1,0 +1,109 @@
+package dev.cairn.pd.dashboard;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.linecorp.armeria.client.ResponseTimeoutException;
+import com.linecorp.armeria.client.ResponseTimeoutMode;
+import com.linecorp.armeria.common.AggregatedHttpResponse;
+import com.linecorp.armeria.common.ContentTooLargeException;
+import com.linecorp.armeria.common.util.Exceptions;
+import dev.cairn.base.env.Clock;
+import dev.cairn.pd.tls.PdTls;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+
+/// Asks a node for `/ready?verbose`, with PD's certificate. Thread-safe.
+final class ReadinessClient implements ReadinessCache.Source {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  private static final int RESPONSE_BYTES_MAX = 256 << 10;
+  private static final int CHECKS_MAX = 64;
+  private static final int TEXT_LENGTH_MAX = 500;
+  private static final Pattern ADDRESS =
+      Pattern.compile("(?:[\\w.-]+|\\[[0-9A-Fa-f:.]+]):[0-9]{1,5}");
+
+  private final PdTls tls;
+  private final Clock clock;
+
+  ReadinessClient(PdTls tls, Clock clock) {
+    this.tls = tls;
+    this.clock = clock;
+  }
+
+  @Override
+  public CompletableFuture<NodeReadiness> fetch(String address) {
+    try {
+      if (ADDRESS.matcher(address).matches()) {
+        return tls.http1Client(address)
+            .responseTimeout(TIMEOUT)
+            .responseTimeoutMode(ResponseTimeoutMode.FROM_START)
+            .maxResponseLength(RESPONSE_BYTES_MAX)
+            .build()
+            .get("/ready?verbose")
+            .aggregate()
+            .thenApply(this::parse)
+            .exceptionally(thrown -> failed(describe(thrown)));
+      }
+    } catch (IllegalArgumentException e) {
+      return CompletableFuture.completedFuture(failed(cut("invalid address: " + e.getMessage())));
+    }
+    return CompletableFuture.completedFuture(failed(cut("'" + address + "' is not host:port")));
+  }
+
+  private NodeReadiness parse(AggregatedHttpResponse response) {
+    JsonNode report;
+    try {
+      report = JSON.readTree(response.contentUtf8());
+    } catch (JsonProcessingException e) {
+      return notAReport(response);
+    }
+    if (!report.path("ready").isBoolean()) {
+      return notAReport(response);
+    }
+    var checks =
+        report
+            .path("subsystems")
+            .valueStream()
+            .flatMap(JsonNode::propertyStream)
+            .limit(CHECKS_MAX)
+            .map(check -> check(check.getKey(), check.getValue()));
+    return new NodeReadiness(
+        report.path("ready").asBoolean(), null, clock.wallMillis(), checks.toList());
+  }
+
+  private static NodeReadiness.Check check(String name, JsonNode fields) {
+    var failure = fields.path("counts").asBoolean() ? NodeReadiness.FAIL : NodeReadiness.WARN;
+    return new NodeReadiness.Check(
+        cut(name),
+        fields.path("ready").asBoolean() ? NodeReadiness.OK : failure,
+        cut(fields.path("message").asText()));
+  }
+
+  private NodeReadiness notAReport(AggregatedHttpResponse response) {
+    return failed("the response (HTTP " + response.status().code() + ") is not a readiness report");
+  }
+
+  private NodeReadiness failed(String reason) {
+    return new NodeReadiness(null, reason, clock.wallMillis(), List.of());
+  }
+
+  private static String describe(Throwable thrown) {
+    var cause = Exceptions.peel(thrown);
+    while (cause.getCause() != null) {
+      cause = cause.getCause();
+    }
+    return switch (cause) {
+      case ResponseTimeoutException _ -> "no response within " + TIMEOUT.toSeconds() + " s";
+      case ContentTooLargeException _ -> "the response exceeds " + RESPONSE_BYTES_MAX + " bytes";
+      default -> cut(Objects.requireNonNullElse(cause.getMessage(), "the connection failed"));
+    };
+  }
+
+  private static String cut(String text) {
+    return text.length() <= TEXT_LENGTH_MAX ? text : text.substring(0, TEXT_LENGTH_MAX) + "...";
+  }
+}

@@ -1,0 +1,55 @@
+package dev.cairn.pd.dashboard;
+
+import dev.cairn.pd.cluster.RegionInfo;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+
+/// All Regions at about one moment, in key order, with their problems. Immutable.
+final class RegionCensus {
+  private final List<RegionInfo> regions;
+  private final RegionDiagnosis diagnosis;
+  private final Map<RegionProblem, List<RegionInfo>> byProblem = new EnumMap<>(RegionProblem.class);
+
+  RegionCensus(List<RegionInfo> regions, RegionDiagnosis diagnosis) {
+    this.regions = List.copyOf(regions);
+    this.diagnosis = diagnosis;
+    for (var problem : RegionProblem.values()) {
+      byProblem.put(
+          problem, regions.stream().filter(info -> diagnosis.has(info, problem)).toList());
+    }
+  }
+
+  /// @param withoutQuorum the leaderless Regions that cannot elect a leader
+  /// @param unreported the Regions that a new PD leader has not heard from yet
+  record Counts(
+      int total,
+      int underReplicated,
+      int leaderless,
+      int withoutQuorum,
+      int pendingPeer,
+      int unreported) {}
+
+  List<RegionInfo> all() {
+    return regions;
+  }
+
+  List<RegionInfo> with(RegionProblem problem) {
+    return byProblem.getOrDefault(problem, List.of());
+  }
+
+  RegionDiagnosis diagnosis() {
+    return diagnosis;
+  }
+
+  Counts counts() {
+    var leaderless = with(RegionProblem.LEADERLESS);
+    return new Counts(
+        regions.size(),
+        with(RegionProblem.UNDER_REPLICATED).size(),
+        leaderless.size(),
+        (int) leaderless.stream().filter(info -> !diagnosis.hasQuorum(info)).count(),
+        with(RegionProblem.PENDING).size(),
+        with(RegionProblem.UNREPORTED).size());
+  }
+}

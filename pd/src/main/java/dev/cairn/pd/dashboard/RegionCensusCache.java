@@ -1,0 +1,82 @@
+package dev.cairn.pd.dashboard;
+
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.env.Clock;
+import dev.cairn.pd.cluster.RaftCluster;
+import dev.cairn.pd.cluster.RegionInfo;
+import dev.cairn.pd.driver.PlacementDriver;
+import dev.cairn.pd.driver.SchedulingCoordinator;
+import java.lang.ref.WeakReference;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Takes a [RegionCensus] on demand, a chunk at a time so that heartbeats get the driver's lock in
+/// between, and shares it among the requests of the next second. Thread-safe.
+final class RegionCensusCache {
+  private static final Duration AGE_MAX = Duration.ofSeconds(1);
+  private static final int REGIONS_PER_CHUNK = 1024;
+
+  /// Twice the default interval of Region heartbeats.
+  private static final Duration REPORTS_DUE_AFTER = Duration.ofMinutes(2);
+
+  private final Clock clock;
+  private final PlacementDriver driver;
+  private final StoreStates stores;
+  private final long termStartNanos;
+
+  /// Weak, so that an unused dashboard does not keep old Region reports in memory.
+  private WeakReference<@Nullable RegionCensus> cached = new WeakReference<>(null);
+
+  private long cachedNanos;
+
+  RegionCensusCache(LeaderState leader, StoreStates stores) {
+    this.clock = leader.clock();
+    this.driver = leader.driver();
+    this.stores = stores;
+    this.termStartNanos = clock.monotonicNanos();
+  }
+
+  synchronized RegionCensus get() {
+    var census = cached.get();
+    if (census == null || clock.monotonicNanos() - cachedNanos >= AGE_MAX.toNanos()) {
+      census = new RegionCensus(scan(), diagnosis());
+      cached = new WeakReference<>(census);
+      cachedNanos = clock.monotonicNanos();
+    }
+    return census;
+  }
+
+  /// A diagnosis by the current rules and store states.
+  RegionDiagnosis diagnosis() {
+    long sinceBootstrapMillis =
+        clock.wallMillis() - driver.withCluster(RaftCluster::bootstrappedMillis);
+    return new RegionDiagnosis(
+        driver.withCoordinator(SchedulingCoordinator::effectiveRules),
+        stores.liveIds(),
+        clock.monotonicNanos() - termStartNanos < REPORTS_DUE_AFTER.toNanos()
+            || sinceBootstrapMillis < REPORTS_DUE_AFTER.toMillis());
+  }
+
+  private List<RegionInfo> scan() {
+    var regions = new ArrayList<RegionInfo>();
+    var from = Key.EMPTY;
+    do {
+      var chunk = driver.scan(new KeyRange(from, Key.EMPTY), REGIONS_PER_CHUNK);
+      if (chunk.isEmpty()) {
+        break;
+      }
+      // A merge between two chunks replaces the last Regions of the earlier one.
+      var start = chunk.getFirst().region().range().start();
+      while (!regions.isEmpty()
+          && regions.getLast().region().range().start().compareTo(start) >= 0) {
+        regions.removeLast();
+      }
+      regions.addAll(chunk);
+      from = chunk.getLast().region().range().end();
+    } while (!from.isEmpty());
+    return regions;
+  }
+}

@@ -1,0 +1,111 @@
+package dev.cairn.pd.dashboard;
+
+import dev.cairn.pd.cluster.StoreInfo;
+import dev.cairn.pd.cluster.StoreMeta;
+import dev.cairn.pd.dashboard.StoreStates.StoreState;
+import dev.cairn.pd.health.StoreHealthStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// A store as the dashboard shows it. The statistics are null until it reports them.
+///
+/// @param health [#UNHEALTHY] if it does not respond, [#SUSPECT] if it has any other problem
+/// @param reasons why it is not healthy
+/// @param heartbeatAgeMillis null if it has not contacted this PD leader
+/// @param evicted why its leaders are evicted; null if they are not
+record StoreJson(
+    String id,
+    String address,
+    String statusAddress,
+    String version,
+    List<StoreMeta.Label> labels,
+    String state,
+    String health,
+    List<String> reasons,
+    @Nullable Long slowScore,
+    int leaders,
+    int regions,
+    @Nullable Long capacity,
+    @Nullable Long available,
+    @Nullable Long used,
+    @Nullable Long heartbeatAgeMillis,
+    @Nullable Long startTime,
+    @Nullable String evicted,
+    NodeReadiness readiness) {
+  static final String HEALTHY = "healthy";
+  static final String SUSPECT = "suspect";
+  static final String UNHEALTHY = "unhealthy";
+
+  /// The only reason of a store about which nothing is known yet.
+  static final String NOT_HEARD_FROM = "it has not reported to this PD leader yet";
+
+  static StoreJson of(StoreState store, NodeReadiness readiness) {
+    var info = store.info();
+    var meta = info.meta();
+    var stats = info.stats();
+    var reasons = reasons(store, readiness);
+    boolean hasDisk = stats.capacity() > 0;
+    boolean failed = store.isDead() || store.checks() == StoreHealthStatus.OFFLINE;
+    var healthIfResponding = reasons.isEmpty() ? HEALTHY : SUSPECT;
+    return new StoreJson(
+        Long.toUnsignedString(info.id()),
+        meta.address(),
+        meta.endpoints().status(),
+        meta.build().version(),
+        meta.labels(),
+        info.condition().label(),
+        failed ? UNHEALTHY : healthIfResponding,
+        reasons,
+        stats.slowScore() > 0 && !store.isDead() ? stats.slowScore() : null,
+        store.totals().leaders(),
+        store.totals().peers(),
+        hasDisk ? stats.capacity() : null,
+        hasDisk ? stats.available() : null,
+        hasDisk ? stats.usedSize() : null,
+        info.heartbeatSeen() ? info.millisSinceHeartbeat() : null,
+        meta.startTimestamp() > 0 ? TimeUnit.SECONDS.toMillis(meta.startTimestamp()) : null,
+        store.evicted(),
+        readiness);
+  }
+
+  boolean hasState(StoreInfo.Condition condition) {
+    return state.equals(condition.label());
+  }
+
+  private static List<String> reasons(StoreState store, NodeReadiness readiness) {
+    var info = store.info();
+    if (info.condition() == StoreInfo.Condition.TOMBSTONE) {
+      return List.of("it was removed from the cluster");
+    }
+    if (store.isDead()) {
+      return List.of(
+          "it has sent no heartbeat for "
+              + (info.heartbeatSeen() ? "" : "at least ")
+              + Wording.duration(info.millisSinceHeartbeat()));
+    }
+    var reasons = new ArrayList<>(store.checkReasons());
+    var stats = info.stats();
+    if (!info.heartbeatSeen()) {
+      reasons.add(NOT_HEARD_FROM);
+    }
+    if (stats.hasSlowDisk()) {
+      reasons.add("its disk is slow (slow score " + stats.slowScore() + ")");
+    }
+    if (stats.isLowOnSpace()) {
+      reasons.add("it is low on disk space");
+    }
+    if (!stats.damagedRegions().isEmpty()) {
+      reasons.add(
+          "it has corrupt data in " + Wording.count(stats.damagedRegions().size(), "Region"));
+    }
+    if (stats.stopping()) {
+      reasons.add("it is shutting down");
+    }
+    readiness
+        .describe(NodeReadiness.FAIL)
+        .forEach(check -> reasons.add("it is not ready (" + check + ")"));
+    return reasons;
+  }
+}

@@ -1,0 +1,86 @@
+package dev.cairn.pd.dashboard;
+
+import dev.cairn.pd.cluster.RegionsInfo;
+import dev.cairn.pd.cluster.StoreInfo;
+import dev.cairn.pd.cluster.StoresInfo;
+import dev.cairn.pd.driver.PlacementDriver;
+import dev.cairn.pd.driver.SchedulingCoordinator;
+import dev.cairn.pd.health.HealthConfig;
+import dev.cairn.pd.health.StoreHealthStatus;
+import dev.cairn.pd.scheduler.SchedulerType;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Reads what PD knows about each store. Thread-safe.
+final class StoreStates {
+  private static final Map<SchedulerType, String> EVICTIONS =
+      new EnumMap<>(
+          Map.of(
+              SchedulerType.EVICT_LEADER, "requested by an administrator",
+              SchedulerType.EVICT_SLOW_STORE, "slow disk",
+              SchedulerType.EVICT_STOPPING_STORE, "shutting down"));
+
+  private final PlacementDriver driver;
+  private final long silenceMillisMax;
+
+  /// @param isDead whether the store was removed or its heartbeats have stopped. Unlike `checks`,
+  ///   this also holds when most stores fail at once.
+  /// @param checks the result of PD's health checks
+  /// @param evicted why the store's leaders are evicted; null if they are not
+  record StoreState(
+      StoreInfo info,
+      boolean isDead,
+      StoreHealthStatus checks,
+      List<String> checkReasons,
+      RegionsInfo.StoreTotals totals,
+      @Nullable String evicted) {}
+
+  StoreStates(PlacementDriver driver, HealthConfig health) {
+    this.driver = driver;
+    this.silenceMillisMax =
+        Math.min(health.leaseTtl().toMillis(), StoresInfo.DISCONNECTED_AFTER.toMillis());
+  }
+
+  /// All stores including tombstones, ordered by id.
+  List<StoreState> all() {
+    return driver.withCoordinator(
+        scheduling -> driver.stores().stream().map(store -> state(store, scheduling)).toList());
+  }
+
+  /// The ids of the stores that are not dead.
+  Set<Long> liveIds() {
+    return driver.stores().stream()
+        .filter(store -> !isDead(store))
+        .map(StoreInfo::id)
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  private boolean isDead(StoreInfo store) {
+    return store.condition() == StoreInfo.Condition.TOMBSTONE
+        || store.millisSinceHeartbeat() > silenceMillisMax;
+  }
+
+  private StoreState state(StoreInfo store, SchedulingCoordinator scheduling) {
+    return new StoreState(
+        store,
+        isDead(store),
+        scheduling.health().healthOf(store.id()),
+        scheduling.health().reasons(store.id()),
+        driver.storeTotals(store.id()),
+        eviction(store.id(), scheduling));
+  }
+
+  private static @Nullable String eviction(long store, SchedulingCoordinator scheduling) {
+    for (var eviction : EVICTIONS.entrySet()) {
+      var scheduler = scheduling.schedulers().get(eviction.getKey().text());
+      if (scheduler != null && scheduler.blocksLeaderTransferIn(store)) {
+        return eviction.getValue();
+      }
+    }
+    return scheduling.health().offlineStores().contains(store) ? "failed health checks" : null;
+  }
+}

@@ -1,0 +1,215 @@
+package dev.cairn.pd.dashboard;
+
+import dev.cairn.pd.cluster.StoreInfo;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Judges the cluster. The first row that applies is the verdict.
+///
+/// | verdict | when |
+/// |---|---|
+/// | unavailable | a Region has no leader |
+/// | starting | the PD leader has not heard from most Regions, or there are none |
+/// | degraded | there is a warning |
+/// | starting | the PD leader has not heard from some Region or store |
+/// | healthy | otherwise |
+final class Verdict {
+  private static final String CRITICAL = "critical";
+  private static final String WARNING = "warning";
+  private static final String INFO = "info";
+  private static final List<String> SEVERITIES = List.of(CRITICAL, WARNING, INFO);
+
+  /// Further reasons of one severity on one page are only counted.
+  private static final int REASONS_PER_GROUP_MAX = 5;
+
+  private final List<Reason> reasons = new ArrayList<>();
+  private final RegionCensus.Counts regions;
+  private boolean awaitsStores;
+
+  /// @param page the dashboard page with the details
+  /// @param filter the filter for the Regions page, if any
+  record Reason(String severity, String text, String page, @Nullable String filter) {}
+
+  /// `stores` has no tombstones.
+  Verdict(
+      List<TopologyView.Pd> pds,
+      List<StoreJson> stores,
+      RegionCensus.Counts regions,
+      BackupView.Backup backup) {
+    this.regions = regions;
+    judgeRegions();
+    pds.forEach(this::judgePd);
+    stores.stream()
+        .sorted(Comparator.comparing(store -> !store.health().equals(StoreJson.UNHEALTHY)))
+        .forEach(this::judgeStore);
+    judgeUnknownReadiness(stores);
+    backup.logTasks().forEach(this::judgeLogTask);
+    backup.gc().forEach(this::judgeGc);
+  }
+
+  String label() {
+    if (has(CRITICAL)) {
+      return "unavailable";
+    }
+    if (regions.total() == 0 || regions.unreported() > regions.total() / 2) {
+      return "starting";
+    }
+    if (has(WARNING)) {
+      return "degraded";
+    }
+    return regions.unreported() > 0 || awaitsStores ? "starting" : "healthy";
+  }
+
+  /// The reasons, most severe first.
+  List<Reason> reasons() {
+    var groups = new LinkedHashMap<List<String>, List<Reason>>();
+    reasons.stream()
+        .sorted(Comparator.comparingInt(reason -> SEVERITIES.indexOf(reason.severity)))
+        .forEach(reason ->
+            groups
+                .computeIfAbsent(List.of(reason.severity, reason.page), _ -> new ArrayList<>())
+                .add(reason));
+    var shown = new ArrayList<Reason>();
+    for (var group : groups.values()) {
+      group.stream().limit(REASONS_PER_GROUP_MAX).forEach(shown::add);
+      if (group.size() > REASONS_PER_GROUP_MAX) {
+        var text = "And %d more".formatted(group.size() - REASONS_PER_GROUP_MAX);
+        shown.add(new Reason(group.getFirst().severity, text, group.getFirst().page, null));
+      }
+    }
+    return shown;
+  }
+
+  private boolean has(String severity) {
+    return reasons.stream().anyMatch(reason -> reason.severity.equals(severity));
+  }
+
+  private void judgeRegions() {
+    if (regions.total() == 0) {
+      add(INFO, "topology", "No store has joined the cluster yet");
+    }
+    addRegions(
+        CRITICAL,
+        regions.withoutQuorum(),
+        RegionProblem.LEADERLESS,
+        "%s without a majority of live replicas");
+    addRegions(
+        CRITICAL,
+        regions.leaderless() - regions.withoutQuorum(),
+        RegionProblem.LEADERLESS,
+        "%s without a leader");
+    addRegions(
+        WARNING,
+        regions.underReplicated(),
+        RegionProblem.UNDER_REPLICATED,
+        "%s with a missing or unreachable replica");
+    addRegions(
+        INFO,
+        regions.pendingPeer(),
+        RegionProblem.PENDING,
+        "%s with a replica that is catching up");
+    if (regions.unreported() > 0) {
+      add(
+          INFO,
+          "regions",
+          "The PD leader has not heard from "
+              + Wording.count(regions.unreported(), "Region")
+              + " yet");
+    }
+  }
+
+  private void addRegions(String severity, int count, RegionProblem problem, String template) {
+    if (count > 0) {
+      var text = template.replace("%s", Wording.count(count, "Region"));
+      reasons.add(new Reason(severity, text, "regions", problem.label()));
+    }
+  }
+
+  private void judgePd(TopologyView.Pd pd) {
+    var name = "PD member " + (pd.name().isEmpty() ? pd.id() : pd.name());
+    var failed = pd.readiness().describe(NodeReadiness.FAIL);
+    if (!pd.voter()) {
+      add(INFO, "topology", name + " is joining and does not vote yet");
+    } else if (!failed.isEmpty()) {
+      add(WARNING, "topology", name + " is not ready (" + String.join("; ", failed) + ")");
+    } else if (!pd.healthy()) {
+      add(WARNING, "topology", name + " does not respond to the leader");
+    } else {
+      judgeChecks(name, pd.readiness());
+    }
+  }
+
+  private void judgeStore(StoreJson store) {
+    var name = "Store " + store.id();
+    if (store.reasons().equals(List.of(StoreJson.NOT_HEARD_FROM))) {
+      awaitsStores = true;
+      add(INFO, "topology", name + " has not reported to this PD leader yet");
+    } else if (!store.health().equals(StoreJson.HEALTHY)) {
+      add(
+          WARNING,
+          "topology",
+          name + " is " + store.health() + ": " + String.join("; ", store.reasons()));
+    } else {
+      judgeChecks(name, store.readiness());
+      if (store.evicted() != null) {
+        add(INFO, "topology", name + " gets no leaders: " + store.evicted());
+      }
+    }
+    if (store.hasState(StoreInfo.Condition.OFFLINE)) {
+      add(
+          INFO,
+          "topology",
+          name
+              + " is being removed and has "
+              + Wording.count(store.regions(), "replica")
+              + " left");
+    }
+  }
+
+  /// The node serves requests in spite of these checks.
+  private void judgeChecks(String node, NodeReadiness readiness) {
+    var warnings = readiness.describe(NodeReadiness.WARN);
+    if (!warnings.isEmpty()) {
+      add(INFO, "topology", node + " reports " + String.join("; ", warnings));
+    }
+  }
+
+  private void judgeUnknownReadiness(List<StoreJson> stores) {
+    long unknown =
+        stores.stream()
+            .filter(store -> store.health().equals(StoreJson.HEALTHY))
+            .filter(store -> store.readiness().ready() == null)
+            .count();
+    if (unknown > 0) {
+      add(INFO, "topology", "The readiness of " + Wording.count(unknown, "store") + " is unknown");
+    }
+  }
+
+  private void judgeLogTask(BackupView.LogTask task) {
+    var name = "Log backup task " + task.name();
+    if (task.error() != null) {
+      add(WARNING, "backup", name + " has failed: " + task.error());
+    } else if (task.lagging()) {
+      add(
+          WARNING,
+          "backup",
+          name + " is " + task.state() + " and " + Wording.duration(task.lagMillis()) + " behind");
+    } else if (task.state().equals(BackupView.PAUSED)) {
+      add(INFO, "backup", name + " is paused");
+    }
+  }
+
+  private void judgeGc(GcJson gc) {
+    if (gc.stalled()) {
+      var cause = gc.heldBy() == null ? "; see PD's log" : ": it is held by " + gc.heldBy();
+      add(WARNING, "backup", "The GC safe point (" + gc.scope() + ") is stalled" + cause);
+    }
+  }
+
+  private void add(String severity, String page, String text) {
+    reasons.add(new Reason(severity, text, page, null));
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.cairn.pd.dashboard;
+
+import org.jspecify.annotations.NullMarked;
