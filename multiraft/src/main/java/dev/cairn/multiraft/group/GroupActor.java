@@ -127,7 +127,8 @@ public final class GroupActor<C, R> implements Actor<GroupInput<C, R>> {
     if (ready.isRunning()) {
       node.tick();
       stateMachine.onTick();
-      hibernation.tick();
+      // This tick's heartbeats go first: after a request to hibernate they would wake the group.
+      hibernation.tick(ready::handleReady);
     }
   }
 

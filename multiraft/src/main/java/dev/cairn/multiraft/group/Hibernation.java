@@ -62,13 +62,15 @@ final class Hibernation {
     }
   }
 
-  void tick() {
+  /// @param sendPending sends the Raft node's pending messages
+  void tick(Runnable sendPending) {
     long last = node.lastIndex();
     if (last != lastIndexSeen) {
       lastIndexSeen = last;
       state.reset();
     }
     if (state.tick() && group.isLeader() && group.isIdle()) {
+      sendPending.run();
       var others = group.stateMachine().otherPeers();
       state.startRequest(node.term(), last);
       others.forEach(other -> send(other, Hibernate.Kind.REQUEST));

@@ -110,8 +110,7 @@ final class PeerRemovalTest {
       cluster.sendCommand(List.of(new PeerChange(Kind.REMOVE, peer.id(), peer.store())));
       return cluster.region().orElseThrow().peer(peer.id()) == null;
     });
-    // Once a later write is applied, the leader has sent its removal notice, which is lost.
-    put("a", "2");
+    until(() -> cluster.store(leader()).hibernatedCount() == 1);
     cluster.dropMessages(_ -> false);
     until(() -> cluster.store(victim).regionCount() == 0);
   }

@@ -15,6 +15,8 @@ import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteOutcome;
+import dev.cairn.multiraft.transport.GroupMessage;
+import dev.cairn.raft.Message;
 import dev.cairn.store.message.SplitOutcome;
 import dev.cairn.store.peer.SplitLimits;
 import dev.cairn.store.region.LocalStateStorage;
@@ -27,7 +29,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -114,6 +119,30 @@ final class StoreClusterTest {
     }
     put("k", "w");
     until(() -> holds(1, "k", "w", true) && holds(2, "k", "w", true) && holds(3, "k", "w", true));
+  }
+
+  /// The idle time is a multiple of the heartbeat interval, so after a write that follows a
+  /// heartbeat, every request to hibernate falls on the tick of a heartbeat.
+  @Test
+  void aRegionHibernatesAlsoOnTheTickOfAHeartbeat() throws IOException, InterruptedException {
+    growToThree(cluster);
+    var heartbeats = new Semaphore(0);
+    cluster.dropMessages(message -> {
+      if (message instanceof GroupMessage.OfRaft raft
+          && raft.message() instanceof Message.Heartbeat) {
+        heartbeats.release();
+      }
+      return false;
+    });
+    for (int round = 0; round < 3; round++) {
+      put("k", "v");
+      int leader = leader();
+      heartbeats.drainPermits();
+      // No polling here, which would delay the write past the next tick.
+      var _ = heartbeats.tryAcquire(3, 1, TimeUnit.SECONDS);
+      var _ = cluster.put(leader, "k", "w");
+      until(() -> IntStream.of(1, 2, 3).allMatch(n -> cluster.store(n).hibernatedCount() == 1));
+    }
   }
 
   @Test
