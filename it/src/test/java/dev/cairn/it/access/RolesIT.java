@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.cairn.client.CairnClient;
@@ -191,6 +193,41 @@ final class RolesIT {
       assertThatThrownBy(() -> raw.delete(key)).isInstanceOf(RuntimeException.class);
       assertThat(raw.get(key)).hasValue(key);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyAnAdminSeesTheDashboard(boolean forwarded) throws IOException, InterruptedException {
+    var pd = (forwarded ? cluster.follower() : cluster.leader()).clientAddress();
+    for (var path : List.of("/", "/assets/uplot/uPlot.esm.js", "/api/overview")) {
+      var route = "GET /dashboard" + path;
+      assertThat(cluster.http("admin", pd, route, "").statusCode()).isEqualTo(200);
+      for (var name : List.of("reader", "one", "stranger", ANONYMOUS)) {
+        assertThat(cluster.http(name, pd, route, "").statusCode()).isEqualTo(403);
+      }
+    }
+  }
+
+  @Test
+  void theDashboardAsksTheOtherNodesOverTls() {
+    var pd = cluster.leader().clientAddress();
+    await()
+        .atMost(RolesCluster.TIMEOUT)
+        .untilAsserted(() -> {
+          assertThat(dashboardView(pd, "topology").findValues("readiness"))
+              .hasSize(3)
+              .allMatch(readiness -> !readiness.path("checks").isEmpty());
+          var region = dashboardView(pd, "regions").at("/regions/0/id").asText();
+          assertThat(
+                  dashboardView(pd, "region?id=" + region).at("/lag/peers/0/appliedIndex").asLong())
+              .isPositive();
+        });
+  }
+
+  private static JsonNode dashboardView(String pd, String view)
+      throws IOException, InterruptedException {
+    return new ObjectMapper()
+        .readTree(cluster.http("admin", pd, "GET /dashboard/api/" + view, "").body());
   }
 
   @Test

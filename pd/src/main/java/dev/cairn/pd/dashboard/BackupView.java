@@ -47,6 +47,7 @@ final class BackupView implements DashboardView {
   record LogStore(
       String id, @Nullable Long checkpointTime, @Nullable Long lagMillis, @Nullable String error) {}
 
+  /// A backup that is running, or has failed and can be resumed until `expiresAt`.
   record FullBackup(String name, long backupTime, @Nullable Long expiresAt) {}
 
   BackupView(LeaderState leader) {

@@ -69,19 +69,9 @@ public final class Dashboard implements AutoCloseable {
   /// @param moreViews views to serve besides those of the current state, by name
   public Consumer<ServerBuilder> leaderRoutes(
       LeaderState leader, Map<String, DashboardView> moreViews) {
-    var stores = new StoreStates(leader.driver(), leader.health());
-    var census = new RegionCensusCache(leader, stores);
-    var readiness =
-        new ReadinessCache(leader.clock(), new ReadinessClient(dependencies.tls(), leader.clock()));
-    var topology = new TopologyView(leader, dependencies.membership(), scheme(), stores, readiness);
-    var backup = new BackupView(leader);
+    var nodes = new ReadinessClient(dependencies.tls(), leader.clock());
     var views = new TreeMap<>(moreViews);
-    views.put("overview", new OverviewView(topology, census, backup));
-    views.put("topology", topology);
-    views.put(
-        "regions", new RegionsView(leader.driver(), census, new PageCursors(leader.driver())));
-    views.put("region", new RegionView(leader.driver(), census, leader.peerLogs()));
-    views.put("backup", backup);
+    views.putAll(LiveViews.of(leader, dependencies.membership(), scheme(), nodes).byName());
     return server -> {
       views.forEach((name, view) ->
           get(server, API + name, (context, _) -> run(context, () -> answer(context, view))));

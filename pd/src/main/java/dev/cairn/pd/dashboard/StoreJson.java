@@ -106,6 +106,9 @@ record StoreJson(
     readiness
         .describe(NodeReadiness.FAIL)
         .forEach(check -> reasons.add("it is not ready (" + check + ")"));
+    readiness
+        .describe(NodeReadiness.WARN)
+        .forEach(check -> reasons.add("it fails a check (" + check + ")"));
     return reasons;
   }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// | verdict | when |
 /// |---|---|
 /// | unavailable | a Region has no leader |
-/// | starting | the PD leader has not heard from most Regions, or there are none |
+/// | starting | the PD leader has not heard from more than a tenth of the Regions, or there are none |
 /// | degraded | there is a warning |
 /// | starting | the PD leader has not heard from some Region or store |
 /// | healthy | otherwise |
@@ -54,7 +54,7 @@ final class Verdict {
     if (has(CRITICAL)) {
       return "unavailable";
     }
-    if (regions.total() == 0 || regions.unreported() > regions.total() / 2) {
+    if (regions.total() == 0 || regions.unreported() > regions.total() / 10) {
       return "starting";
     }
     if (has(WARNING)) {
@@ -131,14 +131,15 @@ final class Verdict {
   private void judgePd(TopologyView.Pd pd) {
     var name = "PD member " + (pd.name().isEmpty() ? pd.id() : pd.name());
     var failed = pd.readiness().describe(NodeReadiness.FAIL);
+    var warnings = pd.readiness().describe(NodeReadiness.WARN);
     if (!pd.voter()) {
       add(INFO, "topology", name + " is joining and does not vote yet");
     } else if (!failed.isEmpty()) {
       add(WARNING, "topology", name + " is not ready (" + String.join("; ", failed) + ")");
     } else if (!pd.healthy()) {
       add(WARNING, "topology", name + " does not respond to the leader");
-    } else {
-      judgeChecks(name, pd.readiness());
+    } else if (!warnings.isEmpty()) {
+      add(WARNING, "topology", name + " fails a check (" + String.join("; ", warnings) + ")");
     }
   }
 
@@ -152,11 +153,8 @@ final class Verdict {
           WARNING,
           "topology",
           name + " is " + store.health() + ": " + String.join("; ", store.reasons()));
-    } else {
-      judgeChecks(name, store.readiness());
-      if (store.evicted() != null) {
-        add(INFO, "topology", name + " gets no leaders: " + store.evicted());
-      }
+    } else if (store.evicted() != null) {
+      add(INFO, "topology", name + " gets no leaders: " + store.evicted());
     }
     if (store.hasState(StoreInfo.Condition.OFFLINE)) {
       add(
@@ -166,14 +164,6 @@ final class Verdict {
               + " is being removed and has "
               + Wording.count(store.regions(), "replica")
               + " left");
-    }
-  }
-
-  /// The node serves requests in spite of these checks.
-  private void judgeChecks(String node, NodeReadiness readiness) {
-    var warnings = readiness.describe(NodeReadiness.WARN);
-    if (!warnings.isEmpty()) {
-      add(INFO, "topology", node + " reports " + String.join("; ", warnings));
     }
   }
 

@@ -1,0 +1,44 @@
+package dev.cairn.pd.dashboard;
+
+import dev.cairn.pd.member.Membership;
+import java.util.Map;
+
+/// The views of the cluster's current state, which share their caches for one term.
+record LiveViews(
+    OverviewView overview,
+    TopologyView topology,
+    RegionsView regions,
+    RegionView region,
+    BackupView backup) {
+
+  /// `scheme` is that of the members' URLs.
+  static LiveViews of(
+      LeaderState leader, Membership membership, String scheme, ReadinessCache.Source nodes) {
+    var driver = leader.driver();
+    var stores = new StoreStates(driver, leader.health());
+    var census = new RegionCensusCache(leader, stores);
+    var readiness = new ReadinessCache(leader.clock(), nodes);
+    var topology = new TopologyView(leader, membership, scheme, stores, readiness);
+    var backup = new BackupView(leader);
+    return new LiveViews(
+        new OverviewView(topology, census, backup),
+        topology,
+        new RegionsView(driver, census, new PageCursors(driver)),
+        new RegionView(driver, census, leader.peerLogs()),
+        backup);
+  }
+
+  Map<String, DashboardView> byName() {
+    return Map.of(
+        "overview",
+        overview,
+        "topology",
+        topology,
+        "regions",
+        regions,
+        "region",
+        region,
+        "backup",
+        backup);
+  }
+}

@@ -1,0 +1,207 @@
+package dev.cairn.pd.dashboard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.engine.replicated.Peer;
+import dev.cairn.pd.cluster.RegionInfo;
+import dev.cairn.pd.rule.PlacementRule;
+import dev.cairn.pd.scheduler.SchedulerType;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+final class VerdictTest {
+  private static final String ONE_UNDER_REPLICATED =
+      "1 Region with a missing or unreachable replica";
+
+  private final ViewCluster cluster = new ViewCluster();
+
+  @Test
+  void aClusterWithoutProblemsIsHealthy() {
+    assertThat(cluster.verdict()).containsExactly("healthy");
+    assertThat(cluster.overview().capacity())
+        .isEqualTo(new OverviewView.Capacity(4000L, 3200L, 400L));
+  }
+
+  @Test
+  void aDeadFollowerDegradesTheClusterUntilItReturns() {
+    cluster.kill(3);
+    assertThat(cluster.verdict())
+        .containsExactly(
+            "degraded",
+            ONE_UNDER_REPLICATED,
+            "Store 3 is unhealthy: it has sent no heartbeat for 11 s");
+    assertThat(cluster.overview().stores()).isEqualTo(new OverviewView.Nodes(4, 3));
+    assertThat(cluster.overview().capacity().total()).isEqualTo(3000);
+
+    cluster.silentStores.clear();
+    cluster.pass(Duration.ofSeconds(1));
+    assertThat(cluster.verdict()).containsExactly("healthy");
+  }
+
+  @Test
+  void aRegionWhoseLeaderIsOnADeadStoreIsLeaderlessUntilAnotherReports() {
+    cluster.kill(1);
+    assertThat(cluster.verdict()).startsWith("unavailable", "1 Region without a leader");
+    assertThat(cluster.regions("filter=leaderless").regions().getFirst().leaderStore()).isNull();
+
+    cluster.report(10, "", "", 2, 1, 3);
+    cluster.pass(Duration.ofSeconds(1));
+    assertThat(cluster.verdict()).startsWith("degraded", ONE_UNDER_REPLICATED);
+  }
+
+  @Test
+  void aLiveLeaderWithoutAMajorityDoesNotCount() {
+    cluster.kill(2, 3);
+    assertThat(cluster.verdict())
+        .startsWith("unavailable", "1 Region without a majority of live replicas");
+  }
+
+  @Test
+  void aLearnerDoesNotReplaceAMissingVoter() {
+    var peers = new ArrayList<>(ViewCluster.voters(10, 1, 2));
+    peers.add(new Peer(99, 3, Peer.Role.LEARNER));
+    cluster.report(10, KeyRange.ALL, peers, List.of(), List.of());
+    assertThat(cluster.verdict()).containsExactly("degraded", ONE_UNDER_REPLICATED);
+  }
+
+  @Test
+  void thePlacementRulesSayHowManyReplicasAreNeeded() {
+    var learner =
+        new PlacementRule(
+            new PlacementRule.Id("pd", "extra"),
+            new PlacementRule.Priority(1, false),
+            new KeyRange(Key.of("m"), Key.EMPTY),
+            PlacementRule.Role.LEARNER,
+            1,
+            List.of(),
+            PlacementRule.Location.NONE);
+    cluster.report(10, "", "m", 1, 2, 3);
+    cluster.report(11, "m", "", 1, 2, 3);
+    cluster.driver.withCoordinator(scheduling -> {
+      scheduling.rules().update(draft -> draft.put(learner));
+      return true;
+    });
+    assertThat(cluster.regions("filter=under-replicated").regions())
+        .map(RegionJson::id)
+        .containsExactly("11");
+  }
+
+  @Test
+  void aPeerThatItsLeaderReportsDownCountsAlthoughItsStoreIsAlive() {
+    var peers = ViewCluster.voters(10, 1, 2, 3);
+    cluster.report(
+        10,
+        KeyRange.ALL,
+        peers,
+        List.of(peers.get(1)),
+        List.of(new RegionInfo.DownPeer(peers.get(2), 400)));
+    assertThat(cluster.verdict())
+        .containsExactly(
+            "degraded", ONE_UNDER_REPLICATED, "1 Region with a replica that is catching up");
+  }
+
+  @Test
+  void aNewLeaderIsStartingUntilItHasHeardFromTheCluster() {
+    cluster.failOver();
+    assertThat(cluster.verdict())
+        .startsWith("starting", "The PD leader has not heard from 1 Region yet")
+        .contains("Store 1 has not reported to this PD leader yet");
+    assertThat(cluster.overview().capacity().total()).isNull();
+
+    cluster.pass(Duration.ofSeconds(1));
+    assertThat(cluster.overview().verdict()).isEqualTo("starting");
+
+    cluster.report(10, "", "", 1, 2, 3);
+    cluster.pass(Duration.ofSeconds(1));
+    assertThat(cluster.verdict()).containsExactly("healthy");
+  }
+
+  @Test
+  void aRegionThatNeverReportsToANewLeaderIsLeaderless() {
+    cluster.failOver();
+    cluster.pass(Duration.ofMinutes(3));
+    assertThat(cluster.verdict()).containsExactly("unavailable", "1 Region without a leader");
+  }
+
+  @Test
+  void aNewLeaderDoesNotCallDeadStoresStarting() {
+    cluster.failOver();
+    cluster.kill(1, 2, 3, 4);
+    assertThat(cluster.verdict())
+        .startsWith("unavailable")
+        .contains("Store 1 is unhealthy: it has sent no heartbeat for at least 11 s");
+  }
+
+  @Test
+  void slowAndFullDisksDegradeTheCluster() {
+    cluster.stats.put(1L, ViewCluster.disk(800, 100));
+    cluster.stats.put(2L, ViewCluster.disk(10, 1));
+    cluster.pass(Duration.ZERO);
+    assertThat(cluster.verdict())
+        .containsExactly(
+            "degraded",
+            "Store 1 is suspect: its disk is slow (slow score 100)",
+            "Store 2 is suspect: it is low on disk space");
+  }
+
+  @Test
+  void failingReadinessChecksDegradeTheCluster() {
+    cluster.readiness.put("pd:2379", failing(NodeReadiness.WARN, "clock", "behind"));
+    cluster.readiness.put(
+        "store2:20180", failing(NodeReadiness.FAIL, "raft-log", "cannot write ‹k1›"));
+    assertThat(cluster.verdict())
+        .containsExactly(
+            "degraded",
+            "PD member pd fails a check (clock: behind)",
+            "Store 2 is suspect: it is not ready (raft-log: cannot write k1)");
+    assertThat(cluster.views.overview().answer(ViewCluster.redacted("")).toString())
+        .contains("cannot write ?")
+        .doesNotContain("k1");
+  }
+
+  @Test
+  void anUnreachableStatusPortIsMentionedButIsNoFailure() {
+    cluster.readiness.put("store2:20180", NodeReadiness.unknown("refused"));
+    assertThat(cluster.verdict()).containsExactly("healthy", "The readiness of 1 store is unknown");
+  }
+
+  @Test
+  void anEvictedStoreIsMentioned() {
+    cluster.driver.withCoordinator(scheduling -> {
+      scheduling.schedulers().addStore(SchedulerType.EVICT_LEADER.text(), 2);
+      return true;
+    });
+    assertThat(cluster.verdict())
+        .containsExactly("healthy", "Store 2 gets no leaders: requested by an administrator");
+  }
+
+  @Test
+  void aRemovedStoreIsListedButNotJudged() {
+    cluster.driver.takeOffline(4, true);
+    cluster.driver.tick();
+    cluster.kill(4);
+    assertThat(cluster.views.topology().answer(ViewCluster.request("")).stores().getLast().state())
+        .isEqualTo("Tombstone");
+    assertThat(cluster.verdict()).containsExactly("healthy");
+  }
+
+  @Test
+  void manyFailedStoresAreCounted() {
+    LongStream.rangeClosed(5, 12).forEach(cluster::join);
+    cluster.kill(5, 6, 7, 8, 9, 10, 11, 12);
+    assertThat(cluster.verdict()).hasSize(7).endsWith("And 3 more");
+  }
+
+  private static NodeReadiness failing(String status, String check, String detail) {
+    return new NodeReadiness(
+        !status.equals(NodeReadiness.FAIL),
+        null,
+        1L,
+        List.of(new NodeReadiness.Check(check, status, detail)));
+  }
+}
