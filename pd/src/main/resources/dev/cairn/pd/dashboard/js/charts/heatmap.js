@@ -88,7 +88,7 @@ export class Heatmap {
     const row =
       hex === null
         ? this.#cursor.row
-        : grid.keys.slice(0, -1).findLastIndex((edge) => edge.hex <= hex);
+        : grid.keys.slice(0, -1).findLastIndex((edge) => edge.hex !== null && edge.hex <= hex);
     this.#moveTo(
       grid.times.findLastIndex((edge) => edge <= time),
       row,

@@ -11,6 +11,9 @@ import { UNKNOWN, capitalize, count, moment, plural } from "../format.js";
 import { table } from "../table.js";
 import { badge, card, empty, iconLine, muted, regionLink, storeLink, text } from "../widgets.js";
 
+const SECONDS_NOTE =
+  "Seconds run from the store's last heartbeat, or the start of the eviction, to the new " +
+  "leader's report. They can be up to 3 s too high.";
 const RECOVERY_TONES = { recovered: "ok", waiting: "warning", "no quorum": "critical" };
 
 /** @type {(signal: AbortSignal) => import("../main.js").Page} */
@@ -81,7 +84,7 @@ function recoveriesCard({ recoveries, recoveriesOmitted }) {
       { title: "Seconds", kind: "number", cell: ({ seconds }) => seconds?.toFixed(1) ?? UNKNOWN },
     ],
   });
-  return card("Recoveries", tally.join(" · "), rows);
+  return card("Recoveries", tally.join(" · "), rows, h("p", { class: "card-note" }, SECONDS_NOTE));
 }
 
 function eventsCard(events) {

@@ -14,8 +14,8 @@ const HOTTEST_RANGES_MAX = 10;
 const METRICS = {
   writeBytes: { title: "Bytes written", format: byteRate },
   readBytes: { title: "Bytes read", format: byteRate },
-  writeKeys: { title: "Keys written", format: rate },
-  readKeys: { title: "Keys read", format: rate },
+  writeKeys: { title: "Writes", format: rate },
+  readKeys: { title: "Reads", format: rate },
 };
 
 /** @type {(signal: AbortSignal) => import("../main.js").Page} */
@@ -23,7 +23,7 @@ export function keysPage(signal) {
   const options = Object.entries(METRICS).map(([name, { title }]) => [name, title]);
   const metric = choice({ id: "heatmap-metric", label: "Metric", param: "metric", options });
   const range = rangeChoice();
-  const heatmap = new Heatmap((start) => location.assign(regionsLink(start)), signal);
+  const heatmap = new Heatmap(openRange, signal);
   const heading = h("span");
   const noReports = empty(
     "No load reported yet",
@@ -60,9 +60,13 @@ export function keysPage(signal) {
   };
 }
 
-// A redacted key has no hex form, so its link opens the first page of Regions.
+// A redacted key has no hex form to search for.
+function openRange(start) {
+  if (start.hex !== null) location.assign(regionsLink(start));
+}
+
 function regionsLink(start) {
-  return link("regions", { from: start.hex });
+  return link("regions", { by: "hex", q: start.hex });
 }
 
 function hottestCard(ranges, title, format) {

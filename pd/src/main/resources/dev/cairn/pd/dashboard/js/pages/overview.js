@@ -45,6 +45,7 @@ function verdictCard({ verdict, reasons, meta }, stale) {
   const note = stale
     ? `The last verdict, at ${moment(meta.time)}, was “${verdict}”.`
     : verdict === "healthy" &&
+      reasons.length === 0 &&
       "Every store is up, and every Region has a leader and all its replicas.";
   const list = reasons.length > 0 && h("ul", {}, reasons.map(reasonItem));
   const words = h("div", {}, h("h2", {}, headline), note && h("p", { class: "muted" }, note), list);

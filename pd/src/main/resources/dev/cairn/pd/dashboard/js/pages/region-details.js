@@ -34,7 +34,12 @@ export function regionDetails(region, details) {
   return h(
     "div",
     { class: "pair" },
-    card("Peers", "Positions in the Raft log", problem, peerTable(region, details.lag)),
+    card(
+      "Peers",
+      "Raft log indexes; behind = committed but not applied",
+      problem,
+      peerTable(region, details.lag),
+    ),
     summary,
   );
 }
@@ -50,7 +55,7 @@ function peerTable(region, lag) {
       { title: "Store", cell: ({ store }) => storeLink(store) },
       { title: "Role", cell: ({ leader, role }) => (leader ? "Leader" : capitalize(role)) },
       { title: "State", cell: peerState },
-      { title: "Matched", kind: "number", cell: progress("matchIndex") },
+      { title: "Last", kind: "number", cell: progress("lastIndex") },
       { title: "Applied", kind: "number", cell: progress("appliedIndex") },
       { title: "Behind", kind: "number", cell: progress("entriesBehind") },
     ],

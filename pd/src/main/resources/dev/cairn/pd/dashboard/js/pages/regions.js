@@ -5,12 +5,17 @@ import { h, patch } from "../dom.js";
 import { bytes, capitalize, count, plural } from "../format.js";
 import { linkWith } from "../route.js";
 import { table } from "../table.js";
-import { badge, card, empty, key, muted, notice, text } from "../widgets.js";
+import { badge, card, empty, iconLine, key, muted, notice, text } from "../widgets.js";
 import { regionDetails } from "./region-details.js";
 import { regionSearch } from "./region-search.js";
 
 const PAGE_SIZE = "50";
-const PROBLEM_TONES = { leaderless: "critical", "under-replicated": "warning", pending: "warning" };
+const PROBLEM_TONES = {
+  leaderless: "critical",
+  "under-replicated": "warning",
+  pending: "warning",
+  unreported: "neutral",
+};
 
 /** @type {() => import("../main.js").Page} */
 export function regionsPage() {
@@ -42,16 +47,16 @@ export function regionsPage() {
       }
     },
     render({ refusal, ...found }, params) {
-      patch(
-        body,
-        refusal
-          ? h("div", { role: "alert" }, notice("warning", text(refusal)))
-          : results(found, params),
-      );
+      patch(body, refusal ? refusalNotice(refusal, params) : results(found, params));
       if (params.from !== shownFrom) scrollTo(0, 0);
       shownFrom = params.from;
     },
   };
+}
+
+function refusalNotice(message, params) {
+  const restart = params.from && h("a", { href: linkWith({ from: null }) }, "First page");
+  return h("div", { role: "alert" }, notice("warning", text(message), " ", restart));
 }
 
 // The result of a search by id is open until the user closes it.
@@ -61,7 +66,7 @@ function openedRegion({ regions }, params) {
 }
 
 function results({ list, opened, details }, params) {
-  const { regions, matched, total, next } = list;
+  const { regions, matched, total, next, note } = list;
   const title =
     matched === total ? plural(total, "Region") : `${count(matched)} of ${plural(total, "Region")}`;
   const pageLink = (label, from) =>
@@ -87,6 +92,7 @@ function results({ list, opened, details }, params) {
   return card(
     title,
     regions.length > 0 && `${count(regions.length)} shown, in key order · ★ marks the leader`,
+    note && h("div", { class: "card-body" }, iconLine("info", text(note))),
     regions.length > 0 ? rows : nothingFound(total),
     paging.length > 0 && h("nav", { class: "card-foot", "aria-label": "Result pages" }, paging),
   );

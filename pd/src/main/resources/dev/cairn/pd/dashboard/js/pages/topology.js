@@ -34,6 +34,7 @@ export function topologyPage() {
     load: () => get("topology"),
     render(topology, params) {
       const stores = topology.stores.toSorted((a, b) => naturalOrder(a.id, b.id));
+      // PD members have no labels.
       const all = [...topology.pds.map((pd) => ({ labels: [], ...pd })), ...stores];
       const nodes = params.store
         ? stores.filter(({ id }) => id === params.store)
