@@ -60,9 +60,7 @@ final class BackupView implements DashboardView {
     long now = leader.clock().wallMillis();
     var termAge = Duration.ofNanos(leader.clock().monotonicNanos() - termStartNanos);
     var lifeTime =
-        leader
-            .driver()
-            .withCoordinator(scheduling -> scheduling.settings().schedule().gcLifeTime());
+        leader.driver().inspect(scheduling -> scheduling.settings().schedule().gcLifeTime());
     var status = leader.logTasks().status();
     var states = leader.gc().recentStates();
     var global = leader.gc().recentGlobalBarriers();

@@ -3,7 +3,6 @@ package dev.cairn.pd.dashboard;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Clock;
-import dev.cairn.pd.cluster.RaftCluster;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.driver.PlacementDriver;
 import dev.cairn.pd.driver.SchedulingCoordinator;
@@ -51,10 +50,9 @@ final class RegionCensusCache {
 
   /// A diagnosis by the current rules and store states.
   RegionDiagnosis diagnosis() {
-    long sinceBootstrapMillis =
-        clock.wallMillis() - driver.withCluster(RaftCluster::bootstrappedMillis);
+    long sinceBootstrapMillis = clock.wallMillis() - driver.bootstrappedMillis();
     return new RegionDiagnosis(
-        driver.withCoordinator(SchedulingCoordinator::effectiveRules),
+        driver.inspect(SchedulingCoordinator::effectiveRules),
         stores.liveIds(),
         clock.monotonicNanos() - termStartNanos < REPORTS_DUE_AFTER.toNanos()
             || sinceBootstrapMillis < REPORTS_DUE_AFTER.toMillis());

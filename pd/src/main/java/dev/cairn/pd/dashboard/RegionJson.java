@@ -94,7 +94,7 @@ record RegionJson(
 
     private @Nullable OperatorJson operator(long region) {
       return driver
-          .withCoordinator(scheduling -> scheduling.operators().progress(region))
+          .inspect(scheduling -> scheduling.operators().progress(region))
           .map(this::operator)
           .orElse(null);
     }

@@ -106,7 +106,7 @@ record RegionsView(PlacementDriver driver, RegionCensusCache censusCache, PageCu
 
   private List<RegionInfo> withOperator(RegionCensus census) {
     var ids =
-        driver.withCoordinator(scheduling -> scheduling.operators().all()).stream()
+        driver.inspect(scheduling -> scheduling.operators().all()).stream()
             .map(status -> status.operator().regionId())
             .collect(Collectors.toSet());
     return census.all().stream().filter(info -> ids.contains(info.id())).toList();

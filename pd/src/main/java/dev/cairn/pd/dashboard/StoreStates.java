@@ -47,7 +47,7 @@ final class StoreStates {
 
   /// All stores including tombstones, ordered by id.
   List<StoreState> all() {
-    return driver.withCoordinator(
+    return driver.inspect(
         scheduling -> driver.stores().stream().map(store -> state(store, scheduling)).toList());
   }
 

@@ -61,9 +61,7 @@ record TopologyView(
             .sorted(Comparator.comparing(Member::name))
             .map(member -> pd(member, readinessAt.apply(endpoint(member))))
             .toList(),
-        leader
-            .driver()
-            .withCoordinator(scheduling -> scheduling.settings().replication().locationLabels()),
+        leader.driver().inspect(scheduling -> scheduling.settings().replication().locationLabels()),
         states.stream()
             .map(store -> StoreJson.of(store, readinessAt.apply(endpoint(store))))
             .toList());

@@ -108,6 +108,17 @@ public final class PlacementDriver {
     return cluster.isBootstrapped();
   }
 
+  /// The bootstrap time in Unix milliseconds, or 0 before bootstrap.
+  public synchronized long bootstrappedMillis() {
+    return cluster.bootstrappedMillis();
+  }
+
+  /// Runs `work`, which must change nothing, on the scheduling state under the lock. Never waits
+  /// for the disk.
+  public synchronized <T> T inspect(Function<SchedulingCoordinator, T> work) {
+    return work.apply(coordinator);
+  }
+
   /// Bootstraps the cluster.
   public BootstrapOutcome bootstrap(StoreMeta store, Region region) {
     return runDurably(() -> cluster.bootstrap(store, region));
