@@ -9,6 +9,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.pd.admission.MethodLimitRegistry;
 import dev.cairn.pd.dashboard.Dashboard;
+import dev.cairn.pd.dashboard.HistoryViews;
 import dev.cairn.pd.dashboard.LeaderState;
 import dev.cairn.pd.driver.PlacementDriver;
 import dev.cairn.pd.format.ClusterNode;
@@ -23,6 +24,7 @@ import dev.cairn.pd.grpc.MemberInfoFetcher;
 import dev.cairn.pd.grpc.PdService;
 import dev.cairn.pd.grpc.StoreHealthProber;
 import dev.cairn.pd.grpc.etcd.EtcdServices;
+import dev.cairn.pd.history.HistoryService;
 import dev.cairn.pd.http.ApiJson;
 import dev.cairn.pd.http.HttpApi;
 import dev.cairn.pd.http.RecoveryRoutes;
@@ -49,7 +51,6 @@ import dev.cairn.pd.tso.TsoClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -97,6 +98,7 @@ final class PdLeaderServices implements LeadershipListener {
       MemberInfoFetcher memberInfoFetcher,
       StoreHealthProber probes,
       Dashboard dashboard,
+      HistoryService history,
       DataDirectory directory,
       Loops.Pool commitPool,
       Loops.Pool slowQueryPool,
@@ -250,6 +252,7 @@ final class PdLeaderServices implements LeadershipListener {
             ids,
             gc,
             formats,
+            dependencies.history().startRecording(driver, dependencies.self().name()),
             PdServer.VERSION);
     var service = new PdService(components, threads, jobLoop, dependencies.onFatal());
     var http = openHttpApi(membershipService, formats, driver, service);
@@ -298,7 +301,10 @@ final class PdLeaderServices implements LeadershipListener {
             gc,
             logTasks,
             dependencies.probes().peerLogReader());
-    return dependencies.dashboard().leaderRoutes(state, Map.of());
+    return dependencies
+        .dashboard()
+        .leaderRoutes(
+            state, HistoryViews.of(dependencies.history().history(), dependencies.env().clock()));
   }
 
   private void scheduleDriver(
@@ -477,6 +483,7 @@ final class PdLeaderServices implements LeadershipListener {
 
   private void stopServices() {
     dependencies.port().serveAsFollower();
+    dependencies.history().stopRecording();
     currentDriver = null;
     tsoClock = null;
     gcStates = null;

@@ -33,6 +33,7 @@ import dev.cairn.pd.grpc.MemberInfoFetcher;
 import dev.cairn.pd.grpc.PeerConnections;
 import dev.cairn.pd.grpc.RpcLatencyMetrics;
 import dev.cairn.pd.grpc.StoreHealthProber;
+import dev.cairn.pd.history.HistoryService;
 import dev.cairn.pd.http.JoinClient;
 import dev.cairn.pd.logbackup.LogBackupTasks;
 import dev.cairn.pd.member.Member;
@@ -41,6 +42,7 @@ import dev.cairn.pd.meta.EngineView;
 import dev.cairn.pd.meta.MetaKeys;
 import dev.cairn.pd.meta.MetaNumberCodec;
 import dev.cairn.pd.metrics.GcMetrics;
+import dev.cairn.pd.metrics.HistoryMetrics;
 import dev.cairn.pd.metrics.LogBackupMetrics;
 import dev.cairn.pd.metrics.PdMetrics;
 import dev.cairn.pd.metrics.TsoMetrics;
@@ -186,6 +188,7 @@ public final class PdServer implements AutoCloseable {
                 new MemberInfoFetcher(local.links(), membership),
                 probes,
                 dashboard,
+                openHistory(unwatched, local, metrics, resources),
                 directory,
                 commitPool,
                 slowQueryPool,
@@ -243,6 +246,15 @@ public final class PdServer implements AutoCloseable {
     var dashboard = new Dashboard(dependencies, onFatal);
     resources.add(dashboard::close);
     return dashboard;
+  }
+
+  /// `env` is unwatched, because a slow history must not make PD unready.
+  private static HistoryService openHistory(
+      Env env, LocalReplica local, PrometheusRegistry metrics, CloseStack resources) {
+    var history = local.links().openHistory(env, local.membership()::leader);
+    resources.add(history::close);
+    HistoryMetrics.register(metrics, history);
+    return history;
   }
 
   private static void logStarted(PdConfig config, ClientUrl advertised, Membership membership) {

@@ -32,6 +32,7 @@ import dev.cairn.server.grpc.access.RequestAuthorizer;
 import dev.cairn.server.grpc.access.RequestPolicy;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.importer.Importer;
+import dev.cairn.server.pd.RequestCounts;
 import dev.cairn.server.raw.RawHandlers;
 import dev.cairn.server.raw.RawImportFormat;
 import dev.cairn.server.region.HealthFeedbackSource;
@@ -55,6 +56,7 @@ import org.jspecify.annotations.Nullable;
 /// [StartupGate] rejects requests.
 final class GrpcComponent implements AutoCloseable {
   private final GrpcServer server;
+  private final GrpcMetrics metrics;
   private final Teardown teardown;
 
   /// What the services use from other components.
@@ -95,7 +97,8 @@ final class GrpcComponent implements AutoCloseable {
                   config.readpool().maxTasks(),
                   context.onFatal());
       opened.push("read pool", readPool::close);
-      var tikv = tikvService(context, dependencies, readPool, openTracing(context, opened));
+      metrics = new GrpcMetrics(context.metrics(), env.clock(), openTracing(context, opened));
+      var tikv = tikvService(context, dependencies, readPool, metrics);
       var compactions =
           new CompactHandler(
               dependencies.engine(), env.loops().pool("compact", 1, 1, context.onFatal()));
@@ -137,6 +140,10 @@ final class GrpcComponent implements AutoCloseable {
     }
   }
 
+  RequestCounts requestCounts() {
+    return metrics.requestCounts();
+  }
+
   private static RequestAuthorizer authorizer(ServerContext context, AccessControl access) {
     var format = context.config().storage().rawFormat();
     return new RequestAuthorizer(
@@ -155,10 +162,7 @@ final class GrpcComponent implements AutoCloseable {
   }
 
   private static TikvService tikvService(
-      ServerContext context,
-      Dependencies dependencies,
-      Loops.Pool readPool,
-      CompletedRequest.Listener tracing) {
+      ServerContext context, Dependencies dependencies, Loops.Pool readPool, GrpcMetrics metrics) {
     var clock = context.env().clock();
     var config = context.config();
     var memory = context.memory();
@@ -185,7 +189,7 @@ final class GrpcComponent implements AutoCloseable {
             RegionHandlers.create(
                 gate, gate, config.storage().rawFormat(), dependencies.safeTimestamp(), feedback)),
         gate,
-        new GrpcMetrics(context.metrics(), clock, tracing),
+        metrics,
         new TikvService.LoadTracking(
             quota::loadPercent,
             new ResponseMemoryQuota(responses),

@@ -271,7 +271,9 @@ public final class StoreServer implements AutoCloseable {
     teardown.push("gRPC", grpc::close);
 
     var self = StoreRegistration.describe(context.config(), grpc.address(), handles.statusAddress);
-    var placement = new StorePdClient(pd, self, context.env(), handles.pdContact, handles.format);
+    var placement =
+        new StorePdClient(
+            pd, self, context.env(), handles.pdContact, handles.format, grpc::requestCounts);
     long storeId = registerStore(handles, storage, placement);
     var raftstore =
         new RaftstoreComponent(

@@ -31,6 +31,7 @@ import dev.cairn.pd.operator.OperatorStatus;
 import dev.cairn.pd.operator.OperatorStep;
 import dev.cairn.pd.operator.ScheduleCommand;
 import dev.cairn.pd.operator.SplitPolicy;
+import dev.cairn.pd.scheduler.SchedulerType;
 import dev.cairn.pd.unsaferecovery.StoreRecoveryPlan;
 import dev.cairn.pd.unsaferecovery.SurvivingPeerReport;
 import dev.cairn.pd.unsaferecovery.UnsafeRecoveryController;
@@ -217,6 +218,22 @@ public final class PlacementDriver {
   /// The store's health according to recent checks.
   public synchronized StoreHealthStatus health(long store) {
     return coordinator.health().healthOf(store);
+  }
+
+  /// Whether the store's leaders are being evicted because it failed its health checks.
+  public synchronized boolean isEvictedAsFailed(long store) {
+    return coordinator.health().offlineStores().contains(store);
+  }
+
+  /// Whether the eviction scheduler of that type keeps leaders off the store.
+  public synchronized boolean isEvictedBy(SchedulerType type, long store) {
+    var scheduler = coordinator.schedulers().get(type.text());
+    return scheduler != null && scheduler.blocksLeaderTransferIn(store);
+  }
+
+  /// The ids of up to `limit` Regions that the store leads.
+  public synchronized List<Long> regionsLedBy(long store, int limit) {
+    return cluster.regions().regionsLedBy(store).stream().limit(limit).toList();
   }
 
   /// Handles a store heartbeat.

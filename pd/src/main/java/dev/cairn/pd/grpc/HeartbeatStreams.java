@@ -5,6 +5,7 @@ import dev.cairn.base.env.Loop;
 import dev.cairn.pd.admission.CpuThrottle;
 import dev.cairn.pd.driver.PlacementDriver;
 import dev.cairn.pd.driver.RegionHeartbeatResult;
+import dev.cairn.pd.history.HistoryRecorder;
 import dev.cairn.pd.operator.ScheduleCommand;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -35,6 +36,7 @@ public final class HeartbeatStreams {
 
   private final RpcDispatcher dispatcher;
   private final PlacementDriver driver;
+  private final HistoryRecorder history;
   private final Clock clock;
   private final Loop resumeLoop;
   private final CpuThrottle throttle;
@@ -42,7 +44,13 @@ public final class HeartbeatStreams {
   private volatile boolean closed;
 
   /// `resumeLoop` resumes throttled streams.
-  HeartbeatStreams(RpcDispatcher dispatcher, PlacementDriver driver, Clock clock, Loop resumeLoop) {
+  HeartbeatStreams(
+      RpcDispatcher dispatcher,
+      PlacementDriver driver,
+      HistoryRecorder history,
+      Clock clock,
+      Loop resumeLoop) {
+    this.history = history;
     this.dispatcher = dispatcher;
     this.driver = driver;
     this.clock = clock;
@@ -125,7 +133,12 @@ public final class HeartbeatStreams {
       }
       RegionHeartbeatResult outcome;
       try {
-        outcome = driver.regionHeartbeat(PdpbCodec.fromProto(heartbeat));
+        var info = PdpbCodec.fromProto(heartbeat);
+        var previous = driver.region(info.id());
+        outcome = driver.regionHeartbeat(info);
+        if (outcome instanceof RegionHeartbeatResult.Accepted) {
+          history.onRegionHeartbeat(previous, info, HistoryReports.period(heartbeat));
+        }
       } catch (IllegalArgumentException e) {
         outcome = new RegionHeartbeatResult.Invalid(String.valueOf(e.getMessage()));
       } catch (dev.cairn.base.error.CairnException e) {

@@ -5,6 +5,7 @@ import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
 import dev.cairn.pd.driver.PlacementDriver;
 import dev.cairn.pd.format.FormatCoordinator;
+import dev.cairn.pd.history.HistoryRecorder;
 import dev.cairn.pd.member.Membership;
 import dev.cairn.pd.meta.IdAllocator;
 import dev.cairn.pd.safepoint.GcStateManager;
@@ -131,6 +132,7 @@ public final class PdService extends PDGrpc.PDImplBase {
       IdAllocator ids,
       GcStateManager safePoints,
       FormatCoordinator formats,
+      HistoryRecorder history,
       String version) {}
 
   /// The pools for RPCs that must not block an event loop.
@@ -154,13 +156,19 @@ public final class PdService extends PDGrpc.PDImplBase {
     this.discovery = new MemberDiscoveryHandler(components.membership, components.version);
     this.stores =
         new StoreHandler(
-            dispatcher, components.driver, components.ids, components.version, components.formats);
-    this.regions = new RegionHandler(dispatcher, components.driver);
+            dispatcher,
+            components.driver,
+            components.ids,
+            components.version,
+            components.formats,
+            components.history);
+    this.regions = new RegionHandler(dispatcher, components.driver, components.history);
     this.queries = new QueryRegionHandler(dispatcher, components.driver, regions);
     this.gc = new GcHandler(dispatcher, components.safePoints);
     this.legacyGc = new LegacyGcHandler(dispatcher, components.safePoints);
     this.heartbeats =
-        new HeartbeatStreams(dispatcher, components.driver, components.clock, jobLoop);
+        new HeartbeatStreams(
+            dispatcher, components.driver, components.history, components.clock, jobLoop);
     this.splitScatter =
         new SplitScatterHandler(dispatcher, components.driver, jobLoop, heartbeats::send);
   }

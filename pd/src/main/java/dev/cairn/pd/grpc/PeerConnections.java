@@ -14,6 +14,8 @@ import dev.cairn.multiraft.transport.grpc.Recipient;
 import dev.cairn.multiraft.transport.grpc.SnapshotLimits;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.EventLoops;
+import dev.cairn.pd.history.HistoryCursor;
+import dev.cairn.pd.history.HistoryService;
 import dev.cairn.pd.member.Member;
 import dev.cairn.pd.member.Membership;
 import dev.cairn.pd.member.PeerHints;
@@ -25,6 +27,8 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -43,6 +47,7 @@ public final class PeerConnections implements AutoCloseable {
   private final GrpcPeerProbe probe;
   private final PeerLocator locator;
   private final PeerRaftService raftService = new PeerRaftService();
+  private final PeerHistoryRoute historyRoute;
   private final @Nullable GrpcTransport transport;
   private final Deque<Runnable> closeActions = new ArrayDeque<>();
   private volatile Member self;
@@ -63,6 +68,7 @@ public final class PeerConnections implements AutoCloseable {
     this.tls = tls;
     this.membership = membership;
     this.listen = listen;
+    this.historyRoute = new PeerHistoryRoute(membership::clusterId);
     this.self = membership.self().withClientUrls(List.of());
     var eventLoops = EventLoops.open("pd-peers", EVENT_LOOPS);
     closeActions.push(eventLoops::close);
@@ -118,6 +124,21 @@ public final class PeerConnections implements AutoCloseable {
     }
   }
 
+  /// Starts this member's history, which it copies from the leader and serves to the other members.
+  /// The caller closes it.
+  public HistoryService openHistory(Env historyEnv, Supplier<@Nullable Member> leader) {
+    var history = new HistoryService(historyEnv, cursor -> fetchHistory(leader.get(), cursor));
+    historyRoute.open(history);
+    return history;
+  }
+
+  private CompletionStage<byte[]> fetchHistory(@Nullable Member leader, HistoryCursor cursor) {
+    var address = leader == null || leader.id() == self.id() ? null : locator.address(leader.id());
+    return address == null
+        ? CompletableFuture.failedStage(new IllegalStateException("no other member is the leader"))
+        : historyRoute.fetch(tls, address, cursor);
+  }
+
   /// The transport for Raft messages to the other members.
   public Transport transport() {
     return transport == null ? new NoopTransport() : transport;
@@ -145,11 +166,15 @@ public final class PeerConnections implements AutoCloseable {
         ReconfigurableServer.open(
             portConfig,
             server ->
-                server.service(
-                    ReconfigurableServer.grpcServiceBuilder()
-                        .addService(raftService)
-                        .addService(members)
-                        .build()));
+                server
+                    .route()
+                    .get(PeerHistoryRoute.PATH)
+                    .build(historyRoute)
+                    .service(
+                        ReconfigurableServer.grpcServiceBuilder()
+                            .addService(raftService)
+                            .addService(members)
+                            .build()));
     closeActions.push(port::close);
   }
 

@@ -7,6 +7,7 @@ import dev.cairn.pd.cluster.MetapbCodec;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.driver.AskSplitResult;
 import dev.cairn.pd.driver.PlacementDriver;
+import dev.cairn.pd.history.HistoryRecorder;
 import dev.cairn.pd.operator.OperatorStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,8 +34,10 @@ import org.jspecify.annotations.Nullable;
 final class RegionHandler {
   private final RpcDispatcher dispatcher;
   private final PlacementDriver driver;
+  private final HistoryRecorder history;
 
-  RegionHandler(RpcDispatcher dispatcher, PlacementDriver driver) {
+  RegionHandler(RpcDispatcher dispatcher, PlacementDriver driver, HistoryRecorder history) {
+    this.history = history;
     this.dispatcher = dispatcher;
     this.driver = driver;
   }
@@ -175,9 +178,9 @@ final class RegionHandler {
   ReportBatchSplitResponse reportSplit(ReportBatchSplitRequest request) {
     var header = dispatcher.bootstrapCheckedHeader();
     if (!header.hasError()) {
-      var error =
-          driver.reportSplit(
-              request.getRegionsList().stream().map(MetapbCodec::fromProto).toList());
+      var regions = request.getRegionsList().stream().map(MetapbCodec::fromProto).toList();
+      history.onSplit(regions);
+      var error = driver.reportSplit(regions);
       if (error != null) {
         header = dispatcher.errorHeader(ErrorType.UNKNOWN, error);
       }

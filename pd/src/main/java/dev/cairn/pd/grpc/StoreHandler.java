@@ -10,6 +10,7 @@ import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.pd.driver.PlacementDriver;
 import dev.cairn.pd.format.FormatCoordinator;
 import dev.cairn.pd.format.FormatRefusedException;
+import dev.cairn.pd.history.HistoryRecorder;
 import dev.cairn.pd.meta.IdAllocator;
 import io.grpc.Status;
 import kvproto.metapb.NodeState;
@@ -40,13 +41,16 @@ final class StoreHandler {
   private final IdAllocator ids;
   private final String version;
   private final FormatCoordinator formats;
+  private final HistoryRecorder history;
 
   StoreHandler(
       RpcDispatcher dispatcher,
       PlacementDriver driver,
       IdAllocator ids,
       String version,
-      FormatCoordinator formats) {
+      FormatCoordinator formats,
+      HistoryRecorder history) {
+    this.history = history;
     this.dispatcher = dispatcher;
     this.driver = driver;
     this.ids = ids;
@@ -180,6 +184,7 @@ final class StoreHandler {
     switch (driver.storeHeartbeat(id, PdpbCodec.fromProto(request.getStats()))) {
       case ACCEPTED -> {
         formats.onStoreReport(id, FormatFields.member(request.getStats()));
+        HistoryReports.record(history, request.getStats());
         var store = driver.store(id);
         out.setHeader(header)
             .setClusterVersion(version)

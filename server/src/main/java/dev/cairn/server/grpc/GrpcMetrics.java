@@ -2,20 +2,62 @@ package dev.cairn.server.grpc;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.engine.replicated.Stages;
+import dev.cairn.net.placement.RequestTotals;
+import dev.cairn.server.pd.RequestCounts;
 import dev.cairn.server.trace.CompletedRequest;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
 import kvproto.kvrpcpb.Context;
 
 /// Measures request durations from arrival to response, under TiKV's metric name.
 public final class GrpcMetrics {
-  private static final double FIRST_BUCKET_SECONDS = 0.00005;
-  private static final int BUCKETS = 22;
+  private static final double FIRST_BUCKET_SECONDS = RequestTotals.FIRST_BUCKET_SECONDS;
+  private static final int BUCKETS = RequestTotals.BUCKETS - 1;
   private static final double NANOS_PER_SECOND = 1e9;
 
   /// The low bits of the nanosecond clock are random enough to sample by.
   private static final long SAMPLE_MASK = 15;
+
+  /// The request types that count as client reads and writes. Diagnostic and administrative
+  /// requests are neither.
+  private static final Set<String> READS =
+      Set.of(
+          "raw_get",
+          "raw_batch_get",
+          "raw_scan",
+          "raw_batch_scan",
+          "raw_get_key_ttl",
+          "raw_checksum",
+          "kv_get",
+          "kv_batch_get",
+          "kv_buffer_batch_get",
+          "kv_scan");
+
+  private static final Set<String> WRITES =
+      Set.of(
+          "raw_put",
+          "raw_batch_put",
+          "raw_delete",
+          "raw_batch_delete",
+          "raw_delete_range",
+          "raw_compare_and_swap",
+          "kv_prewrite",
+          "kv_commit",
+          "kv_flush",
+          "kv_pessimistic_lock",
+          "kv_pessimistic_rollback",
+          "kv_batch_rollback",
+          "kv_cleanup",
+          "kv_resolve_lock",
+          "kv_check_txn_status",
+          "kv_check_secondary_locks",
+          "kv_txn_heart_beat",
+          "kv_delete_range");
 
   private final Clock clock;
   private final CompletedRequest.Listener listener;
@@ -45,6 +87,24 @@ public final class GrpcMetrics {
             .classicExponentialUpperBounds(FIRST_BUCKET_SECONDS, 2, BUCKETS)
             .register(registry);
     this.errors = new KeyErrorMetrics(registry);
+  }
+
+  /// The reads and writes answered so far, from the duration histogram.
+  public RequestCounts requestCounts() {
+    var byType = durations.collect().getDataPoints();
+    return new RequestCounts(sumBuckets(byType, READS), sumBuckets(byType, WRITES));
+  }
+
+  private static List<Long> sumBuckets(List<HistogramDataPointSnapshot> byType, Set<String> types) {
+    var sums = new long[RequestTotals.BUCKETS];
+    for (var point : byType) {
+      if (types.contains(point.getLabels().get("type"))) {
+        for (int i = 0; i < sums.length; i++) {
+          sums[i] += point.getClassicBuckets().getCount(i);
+        }
+      }
+    }
+    return Arrays.stream(sums).boxed().toList();
   }
 
   Timer timer(String type) {

@@ -1,7 +1,9 @@
 package dev.cairn.server.pd;
 
+import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemLoad;
 import dev.cairn.engine.replicated.Epoch;
@@ -11,6 +13,7 @@ import dev.cairn.net.placement.FormatFields;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.PdRefusedException;
 import dev.cairn.net.placement.RegionHeartbeats;
+import dev.cairn.net.placement.RequestTotals;
 import dev.cairn.store.command.ChangePeers;
 import dev.cairn.store.pd.PdGateway;
 import dev.cairn.store.pd.PeerReport;
@@ -18,18 +21,22 @@ import dev.cairn.store.pd.RegionBuckets;
 import dev.cairn.store.pd.RegionReport;
 import dev.cairn.store.pd.RegionScheduleCommand;
 import dev.cairn.store.pd.SplitRegionIds;
+import dev.cairn.store.pd.StoreFlow;
 import dev.cairn.store.pd.StoreReport;
 import dev.cairn.store.region.RegionCodec;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import kvproto.metapb.Buckets;
 import kvproto.metapb.Store;
 import kvproto.pdpb.CheckPolicy;
 import kvproto.pdpb.ErrorType;
+import kvproto.pdpb.PeerStat;
 import kvproto.pdpb.PeerStats;
 import kvproto.pdpb.RecordPair;
 import kvproto.pdpb.RegionHeartbeatRequest;
@@ -55,6 +62,9 @@ public final class StorePdClient implements PdGateway {
   private final PutStoreRetrier registration;
   private final PdHeartbeatStatus heartbeatStatus;
   private final StoreFormat format;
+  private final Supplier<RequestCounts> requests;
+  private final Clock clock;
+  private final long startedNanos;
   private final AtomicBoolean heartbeatFailing = new AtomicBoolean();
   private volatile @Nullable RegionHeartbeats heartbeats;
   private volatile @Nullable CommandListener commandListener;
@@ -64,7 +74,15 @@ public final class StorePdClient implements PdGateway {
   /// Acts for the store described by `self`, whose id is filled in later. `heartbeatStatus` is
   /// notified of each accepted heartbeat.
   public StorePdClient(
-      PdClient pd, Store self, Env env, PdHeartbeatStatus heartbeatStatus, StoreFormat format) {
+      PdClient pd,
+      Store self,
+      Env env,
+      PdHeartbeatStatus heartbeatStatus,
+      StoreFormat format,
+      Supplier<RequestCounts> requests) {
+    this.requests = requests;
+    this.clock = env.clock();
+    this.startedNanos = clock.monotonicNanos();
     this.pd = pd;
     this.heartbeatStatus = heartbeatStatus;
     this.format = format;
@@ -102,7 +120,9 @@ public final class StorePdClient implements PdGateway {
             .setIsBusy(report.busy())
             .setSlowScore(report.slowScore())
             .addAllDamagedRegionsId(report.damagedRegions())
+            .addAllPeerStats(report.flow().busiest().stream().map(StorePdClient::toProto).toList())
             .setUnknownFields(FormatFields.of(format.report()))
+            .mergeUnknownFields(requestTotals(report.flow()))
             .build();
     var _ =
         pd.storeHeartbeat(stats, peers)
@@ -118,6 +138,33 @@ public final class StorePdClient implements PdGateway {
                 listener.onRecoveryPlan(UnsafeRecoveryCodec.fromProto(response.getRecoveryPlan()));
               }
             });
+  }
+
+  private UnknownFieldSet requestTotals(StoreFlow flow) {
+    RequestCounts counts;
+    try {
+      counts = requests.get();
+    } catch (IllegalStateException busy) {
+      // The histogram gave up waiting for a stalled thread. The next totals include these.
+      return UnknownFieldSet.getDefaultInstance();
+    }
+    return new RequestTotals(
+            TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - startedNanos),
+            flow.totalReadBytes(),
+            flow.totalWrittenBytes(),
+            counts.reads(),
+            counts.writes())
+        .toFields();
+  }
+
+  private static PeerStat toProto(StoreFlow.RegionFlow flow) {
+    return PeerStat.newBuilder()
+        .setRegionId(flow.region())
+        .setReadKeys(flow.reads())
+        .setReadBytes(flow.readBytes())
+        .setWrittenKeys(flow.writes())
+        .setWrittenBytes(flow.writtenBytes())
+        .build();
   }
 
   /// Returns the previous value if the load cannot be read, so that a store out of file descriptors

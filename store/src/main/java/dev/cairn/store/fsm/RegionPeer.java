@@ -87,7 +87,9 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
     this.group = group;
     this.peer = new LocalPeer(group, inbox, store.services, applier, initialized, this::onStop);
     this.zones = new ZoneCommitRule(group.id(), store.services.semiSync());
-    this.writeQueue = new WriteQueue(group, store.services.multiRaft().metrics());
+    this.writeQueue =
+        new WriteQueue(
+            group, store.services.multiRaft().metrics(), () -> peer.delegate().writeLoad());
     this.writes = new WriteHandler(peer, writeQueue);
     this.reads = new ReadQueue(peer);
     this.lease = new LeaseKeeper(peer);

@@ -44,6 +44,8 @@ final class RegionFlowTracker {
             total.reads() - reportedReads.reads(),
             Math.min(reportedMillis, now),
             now);
+    current.markReported(total);
+    writes.markReported();
     reportedReads = total;
     reportedWrites = writes.totalWrites();
     reportedBytes = writes.totalBytes();

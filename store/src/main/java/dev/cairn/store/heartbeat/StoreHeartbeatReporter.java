@@ -9,8 +9,11 @@ import dev.cairn.store.message.PeerMessage;
 import dev.cairn.store.pd.PdGateway;
 import dev.cairn.store.pd.StoreReport;
 import dev.cairn.store.peer.PeerServices;
+import dev.cairn.store.peer.RegionMap;
 import java.time.Duration;
+import java.util.Set;
 import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
 
 /// Sends the store's heartbeats to PD: periodically, and at once when the slow score crosses a
 /// level that PD acts on or a corrupt file is found or removed. It never touches the disk, and
@@ -31,6 +34,8 @@ public final class StoreHeartbeatReporter {
   private final IntSupplier sendingSnapshots;
   private final IntSupplier applyingSnapshots;
   private final DamagedRegions damaged;
+  private final RegionMap regions;
+  private final StoreFlowTracker flowTracker = new StoreFlowTracker();
   private final long startedMillis;
   private volatile Space space = new Space(0, 0, 0, false);
   private volatile int slowScore = 1;
@@ -47,6 +52,7 @@ public final class StoreHeartbeatReporter {
     this.store = services.store();
     this.clock = services.clock();
     this.pd = services.pd();
+    this.regions = services.regions();
     this.interval = interval;
     this.multiRaft = services.multiRaft();
     this.sendingSnapshots = sendingSnapshots;
@@ -93,6 +99,14 @@ public final class StoreHeartbeatReporter {
         last.low() || damaged.fileCount() > 0,
         multiRaft.metrics().takeMeanCommitDuration(),
         slowScore,
-        damaged.ids());
+        damaged.ids(),
+        flowTracker.take(flowCounters()));
+  }
+
+  private Set<StoreFlowTracker.Counters> flowCounters() {
+    return regions.all().stream()
+        .map(peer ->
+            new StoreFlowTracker.Counters(peer.region().id(), peer.load(), peer.writeLoad()))
+        .collect(Collectors.toSet());
   }
 }

@@ -13,6 +13,7 @@ public final class ReadLoad {
   private final LongAdder bytes = new LongAdder();
   private volatile @Nullable ReadSampler reservoir;
   private volatile Counts total = new Counts(0, 0);
+  private volatile Counts reported = new Counts(0, 0);
 
   /// Records a point read that returned `byteCount` bytes.
   public void count(byte[] key, long byteCount) {
@@ -54,6 +55,22 @@ public final class ReadLoad {
   /// The cumulative counts as of the last reset.
   public Counts total() {
     return total;
+  }
+
+  /// The cumulative counts up to now. Too low for a moment while they are being reset.
+  public Counts current() {
+    var taken = total;
+    return new Counts(taken.reads + reads.sum(), taken.bytes + bytes.sum());
+  }
+
+  /// Records that a Region heartbeat has reported the reads up to `counts`.
+  public void markReported(Counts counts) {
+    reported = counts;
+  }
+
+  /// The cumulative counts as of the last Region heartbeat.
+  public Counts reported() {
+    return reported;
   }
 
   /// Stops sampling, if active, and returns the samples.

@@ -27,4 +27,5 @@ public record StoreReport(
     boolean busy,
     Duration writeLatency,
     int slowScore,
-    List<Long> damagedRegions) {}
+    List<Long> damagedRegions,
+    StoreFlow flow) {}

@@ -13,6 +13,7 @@ import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.multiraft.group.Lease;
 import dev.cairn.store.load.ReadLoad;
+import dev.cairn.store.load.WriteLoad;
 import dev.cairn.store.region.DataReads;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -53,6 +54,7 @@ public final class ReadDelegate implements RegionView {
     private final Supplier<GcSafePoints> gcSafePoints;
     private final RegionReadProgress readProgress = new RegionReadProgress();
     private final ReadLoad load = new ReadLoad();
+    private final WriteLoad writeLoad = new WriteLoad();
     private volatile boolean invalidated;
 
     /// @param applied supplies the Region's applied index
@@ -136,6 +138,10 @@ public final class ReadDelegate implements RegionView {
   /// The read statistics.
   public ReadLoad load() {
     return data.load;
+  }
+
+  public WriteLoad writeLoad() {
+    return data.writeLoad;
   }
 
   /// Whether the leader lease is valid, so that a local read is allowed.

@@ -10,9 +10,11 @@ import dev.cairn.raft.ProposeResult;
 import dev.cairn.raft.Transition;
 import dev.cairn.store.command.LogEntryCodec;
 import dev.cairn.store.command.WriteCodec;
+import dev.cairn.store.load.WriteLoad;
 import dev.cairn.store.message.WriteRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /// Batches a peer's writes into log entries and tracks their callbacks until the entries commit.
 ///
@@ -28,6 +30,7 @@ public final class WriteQueue {
 
   private final Group group;
   private final PendingProposals proposed;
+  private final Supplier<WriteLoad> load;
   private List<byte[]> writes = new ArrayList<>();
   private List<WriteListener> batchCallbacks = new ArrayList<>();
   private EntryTimes nextEntryTimes = new EntryTimes();
@@ -37,7 +40,9 @@ public final class WriteQueue {
   private long totalWrites;
   private long totalBytes;
 
-  public WriteQueue(Group group, RaftstoreMetrics metrics) {
+  /// @param load supplies the current write counter, which is replaced along with the data
+  public WriteQueue(Group group, RaftstoreMetrics metrics, Supplier<WriteLoad> load) {
+    this.load = load;
     this.group = group;
     this.proposed = new PendingProposals(metrics);
   }
@@ -92,6 +97,7 @@ public final class WriteQueue {
     }
     totalWrites += accepted.size();
     totalBytes += size;
+    load.get().count(accepted.size(), size);
     propose(LogEntryCodec.writes(version, accepted, size), callbacks);
   }
 
@@ -103,6 +109,11 @@ public final class WriteQueue {
   /// Their total size in bytes.
   public long totalBytes() {
     return totalBytes;
+  }
+
+  /// Records that a Region heartbeat has reported the writes proposed so far.
+  public void markReported() {
+    load.get().markReported();
   }
 
   /// Proposes a checksum entry, after the writes collected so far.

@@ -1,0 +1,42 @@
+package dev.cairn.pd.history;
+
+import dev.cairn.base.bytes.Key;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Traffic per second by key range and time.
+///
+/// @param times the edges of the columns: one more than there are columns
+/// @param keys the edges of the rows; the first and the last are empty
+/// @param columns the rows' rates in each column; an empty list where nothing was recorded
+public record HeatMap(List<Long> times, List<Key> keys, List<List<Flow>> columns) {
+  private static final double MILLIS_PER_SECOND = 1000;
+
+  /// The heat map for the `window` before `now`, at the finest resolution that is kept so long.
+  public static HeatMap of(History history, long now, Duration window) {
+    var table =
+        HeatRecorder.TABLES.stream()
+            .filter(candidate -> candidate.retentionMillis() >= window.toMillis())
+            .findFirst()
+            .orElse(HeatRecorder.TABLES.getLast());
+    long step = table.stepMillis();
+    int count = Math.toIntExact(Math.ceilDiv(window.toMillis(), step));
+    long first = table.stepStart(now) - (count - 1) * step;
+    var recorded = history.between(table, HeatColumn.class, first, now);
+    var rows = HeatRows.of(recorded);
+    var times = new ArrayList<>(List.of(first));
+    var columns = new ArrayList<List<Flow>>();
+    for (int i = 1; i <= count; i++) {
+      times.add(first + i * step);
+      columns.add(List.of());
+    }
+    for (var column : recorded) {
+      double perSecond = MILLIS_PER_SECOND / column.recordedMillis();
+      columns.set(
+          (int) ((column.time() - first) / step),
+          rows.distribute(column).stream().map(flow -> flow.times(perSecond)).toList());
+    }
+    return new HeatMap(times, rows.edges(), columns);
+  }
+}

@@ -1,0 +1,105 @@
+package dev.cairn.pd.history;
+
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.pd.history.HeatColumn.Span;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+/// The rows shared by the columns of one heat map. The busiest Regions of the window keep their
+/// boundaries; the other rows use an even selection of the remaining boundaries.
+final class HeatRows {
+  private static final int ROWS_MAX = 256;
+
+  private final KeyGrid rows;
+
+  private HeatRows(KeyGrid rows) {
+    this.rows = rows;
+  }
+
+  static HeatRows of(List<HeatColumn> columns) {
+    var flows = new HashMap<KeyRange, Flow>();
+    var cellEdges = new TreeSet<Key>();
+    for (var column : columns) {
+      column.busiest().forEach(span -> flows.merge(span.range(), span.flow(), Flow::plus));
+      column.cells().forEach(span -> addEdges(cellEdges, span.range()));
+    }
+    var edges = new TreeSet<>(List.of(Key.EMPTY));
+    busiest(flows).forEach(range -> addEdges(edges, range));
+    addEvenly(edges, cellEdges, ROWS_MAX - edges.size());
+    var otherEdges = new TreeSet<Key>();
+    flows.keySet().forEach(range -> addEdges(otherEdges, range));
+    addEvenly(edges, otherEdges, ROWS_MAX - edges.size());
+    return new HeatRows(KeyGrid.at(edges));
+  }
+
+  private static List<KeyRange> busiest(Map<KeyRange, Flow> flows) {
+    var total = flows.values().stream().reduce(Flow.NONE, Flow::plus);
+    return flows.entrySet().stream()
+        .sorted(Comparator.comparingDouble(entry -> -entry.getValue().shareOf(total)))
+        .limit(HeatColumn.BUSIEST_MAX)
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private static void addEdges(Set<Key> edges, KeyRange range) {
+    edges.add(range.start());
+    edges.add(range.end());
+  }
+
+  private static void addEvenly(Set<Key> edges, Collection<Key> candidates, int countMax) {
+    var unused = candidates.stream().filter(key -> !edges.contains(key)).toList();
+    int count = Math.min(countMax, unused.size());
+    for (long i = 0; i < count; i++) {
+      edges.add(unused.get((int) (i * unused.size() / count)));
+    }
+  }
+
+  /// The rows' start keys, followed by the empty key that ends the last row.
+  List<Key> edges() {
+    var edges = new ArrayList<>(rows.starts());
+    edges.add(Key.EMPTY);
+    return edges;
+  }
+
+  /// The column's traffic by row. A range that covers several rows, such as a Region that has since
+  /// split, is divided equally among them.
+  List<Flow> distribute(HeatColumn column) {
+    var sums = new Flow[rows.size()];
+    Arrays.fill(sums, Flow.NONE);
+    // A row that is exactly one of the listed Regions has no part in the cell around it.
+    var exact = new BitSet();
+    for (var span : column.busiest()) {
+      int row = rows.first(span.range());
+      if (rows.range(row).equals(span.range())) {
+        exact.set(row);
+      }
+      divide(span, overlapping(span).toArray(), sums);
+    }
+    for (var span : column.cells()) {
+      var others = overlapping(span).filter(row -> !exact.get(row)).toArray();
+      divide(span, others.length > 0 ? others : overlapping(span).toArray(), sums);
+    }
+    return List.of(sums);
+  }
+
+  private IntStream overlapping(Span span) {
+    return IntStream.rangeClosed(rows.first(span.range()), rows.last(span.range()));
+  }
+
+  private static void divide(Span span, int[] among, Flow[] sums) {
+    var share = span.flow().times(1.0 / among.length);
+    for (int row : among) {
+      sums[row] = sums[row].plus(share);
+    }
+  }
+}

@@ -1,0 +1,9 @@
+package dev.cairn.pd.history;
+
+/// The time from `from` to `to`, which is later.
+record Interval(long from, long to) {
+  /// The fraction of this interval that lies between `start` and `end`.
+  double shareIn(long start, long end) {
+    return Math.max(0, Math.min(to, end) - Math.max(from, start)) / (double) (to - from);
+  }
+}

@@ -1,0 +1,64 @@
+package dev.cairn.pd.history;
+
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.pd.driver.PlacementDriver;
+import java.util.Collections;
+import java.util.List;
+import java.util.TreeSet;
+
+/// A division of the whole key space into consecutive ranges.
+///
+/// @param starts the ranges' start keys in order; the first is empty
+record KeyGrid(List<Key> starts) {
+  private static final int SCAN_BATCH = 1024;
+
+  /// The grid with a boundary at each of `keys`.
+  static KeyGrid at(Iterable<Key> keys) {
+    var starts = new TreeSet<Key>();
+    starts.add(Key.EMPTY);
+    keys.forEach(starts::add);
+    return new KeyGrid(List.copyOf(starts));
+  }
+
+  /// At most `cellsMax` ranges with equal numbers of Regions. Takes the driver's lock in batches.
+  static KeyGrid ofRegions(PlacementDriver driver, int cellsMax) {
+    int regionsPerCell = Math.max(1, Math.ceilDiv(driver.regionCount(), cellsMax));
+    var starts = new TreeSet<>(List.of(Key.EMPTY));
+    var from = Key.EMPTY;
+    long seen = 0;
+    do {
+      var batch = driver.scan(new KeyRange(from, Key.EMPTY), SCAN_BATCH);
+      for (var info : batch) {
+        if (seen++ % regionsPerCell == 0 && starts.size() < cellsMax) {
+          starts.add(HeatColumn.cut(info.region().range().start()));
+        }
+      }
+      from = batch.isEmpty() ? Key.EMPTY : batch.getLast().region().range().end();
+    } while (!from.isEmpty());
+    return at(starts);
+  }
+
+  int size() {
+    return starts.size();
+  }
+
+  KeyRange range(int index) {
+    return new KeyRange(starts.get(index), index + 1 < size() ? starts.get(index + 1) : Key.EMPTY);
+  }
+
+  /// The index of the first range that overlaps `range`.
+  int first(KeyRange range) {
+    int found = Collections.binarySearch(starts, range.start());
+    return found >= 0 ? found : -found - 2;
+  }
+
+  /// The index of the last range that overlaps `range`.
+  int last(KeyRange range) {
+    if (range.end().isEmpty()) {
+      return size() - 1;
+    }
+    int found = Collections.binarySearch(starts, range.end());
+    return Math.max(first(range), found >= 0 ? found - 1 : -found - 2);
+  }
+}

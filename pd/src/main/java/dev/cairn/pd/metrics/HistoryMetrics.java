@@ -1,0 +1,19 @@
+package dev.cairn.pd.metrics;
+
+import dev.cairn.pd.history.HistoryService;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+
+/// Metrics of the dashboard's history, which every member keeps.
+public final class HistoryMetrics {
+  private HistoryMetrics() {}
+
+  /// Adds the metrics to `registry`.
+  public static void register(PrometheusRegistry registry, HistoryService history) {
+    GaugeWithCallback.builder()
+        .name("cairn_pd_history_bytes")
+        .help("An upper estimate of the memory that the dashboard's history takes")
+        .callback(gauge -> gauge.call((double) history.heapBytes()))
+        .register(registry);
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.cairn.pd.history;
+
+import org.jspecify.annotations.NullMarked;

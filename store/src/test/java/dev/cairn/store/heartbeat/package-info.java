@@ -1,0 +1,4 @@
+@NullMarked
+package dev.cairn.store.heartbeat;
+
+import org.jspecify.annotations.NullMarked;
