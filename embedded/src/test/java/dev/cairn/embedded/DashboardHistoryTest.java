@@ -63,6 +63,8 @@ final class DashboardHistoryTest {
             assertThat(row.get("state").asText()).isEqualTo("recovered");
           });
     });
+    assertThat(HEAT_STEP_SECONDS * sum(get("heatmap").get("writeKeys")))
+        .isCloseTo(201, withinPercentage(3));
   }
 
   private static void eventually(ThrowingRunnable assertion) {
