@@ -9,6 +9,7 @@ import dev.cairn.base.bytes.KeyRange;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class HistoryTest {
@@ -29,6 +30,7 @@ final class HistoryTest {
   }
 
   @Test
+  @Tag("full")
   void aFullDayOf100000RegionsWithLongKeysTakesUnder64MibAndIsCopiedWhole() {
     var grid =
         KeyGrid.at(

@@ -29,18 +29,18 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /// A driver and a history recorder with stores 1 to 3. The test sends the Region heartbeats.
-final class RecordedCluster {
+public final class RecordedCluster {
   private static final Set<Long> STORES = Set.of(1L, 2L, 3L);
 
-  final TestClock clock = new TestClock();
-  final Set<Long> alive = new TreeSet<>(STORES);
-  History history = new History();
+  public final TestClock clock = new TestClock();
+  public final Set<Long> alive = new TreeSet<>(STORES);
+  public History history = new History();
   PlacementDriver driver;
   HistoryRecorder recorder;
   private final MapMetaStore meta = new MapMetaStore();
   private long seconds;
 
-  RecordedCluster() {
+  public RecordedCluster() {
     driver = newDriver();
     driver.bootstrap(
         store(1, 1), new Region(10, KeyRange.ALL, new Epoch(1, 1), List.of(peer(10, 1))));
@@ -70,11 +70,11 @@ final class RecordedCluster {
     return new Peer(region * 10 + store, store, Peer.Role.VOTER);
   }
 
-  static KeyRange range(String start, String end) {
+  public static KeyRange range(String start, String end) {
     return new KeyRange(Key.of(start), Key.of(end));
   }
 
-  static Region region(long id, KeyRange range, long version) {
+  public static Region region(long id, KeyRange range, long version) {
     return new Region(
         id, range, new Epoch(version, version), List.of(peer(id, 1), peer(id, 2), peer(id, 3)));
   }
@@ -88,12 +88,12 @@ final class RecordedCluster {
   }
 
   /// A heartbeat without traffic.
-  void lead(Region region, long store, long term) {
+  public void lead(Region region, long store, long term) {
     report(region, store, term, 0);
   }
 
   /// A heartbeat from store 1 with the bytes written in the last minute.
-  void write(Region region, long bytes) {
+  public void write(Region region, long bytes) {
     report(region, 1, 6, bytes);
   }
 
@@ -107,7 +107,7 @@ final class RecordedCluster {
   }
 
   /// Advances time, with heartbeats from the live stores every second and health checks every five.
-  void run(int count) {
+  public void run(int count) {
     for (int i = 0; i < count; i++) {
       clock.advance(Duration.ofSeconds(1));
       alive.forEach(store -> driver.storeHeartbeat(store, StoreStats.NONE));
