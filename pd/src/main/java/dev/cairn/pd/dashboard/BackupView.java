@@ -106,6 +106,6 @@ final class BackupView implements DashboardView {
   }
 
   private static @Nullable String error(String text, ViewRequest request) {
-    return text.isEmpty() ? null : request.message(text);
+    return text.isEmpty() ? null : request.reported(text);
   }
 }

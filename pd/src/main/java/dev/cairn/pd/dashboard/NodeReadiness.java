@@ -1,6 +1,7 @@
 package dev.cairn.pd.dashboard;
 
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// What a store or a PD member says at `/ready`.
@@ -14,7 +15,8 @@ record NodeReadiness(
   static final String FAIL = "fail";
 
   /// @param status [#FAIL] if it makes the node not ready, [#WARN] if it fails without that effect
-  record Check(String name, String status, String detail) {}
+  /// @param degrades whether its failure makes the cluster degraded, or is only mentioned
+  record Check(String name, String status, String detail, boolean degrades) {}
 
   static NodeReadiness unknown(String reason) {
     return new NodeReadiness(null, reason, null, List.of());
@@ -24,14 +26,30 @@ record NodeReadiness(
   NodeReadiness shownTo(ViewRequest request) {
     var shown =
         checks.stream()
-            .map(check -> new Check(check.name, check.status, request.message(check.detail)));
+            .map(check ->
+                new Check(
+                    check.name, check.status, request.reported(check.detail), check.degrades));
     return new NodeReadiness(ready, error, checkedAt, shown.toList());
   }
 
-  /// The checks with that status, each as `name: detail`.
-  List<String> describe(String status) {
+  /// The checks that make the node not ready.
+  List<String> failures() {
+    return describe(check -> check.status.equals(FAIL));
+  }
+
+  /// The other failing checks that degrade the cluster.
+  List<String> warnings() {
+    return describe(check -> check.status.equals(WARN) && check.degrades);
+  }
+
+  /// The failing checks that are only mentioned.
+  List<String> notices() {
+    return describe(check -> check.status.equals(WARN) && !check.degrades);
+  }
+
+  private List<String> describe(Predicate<Check> selected) {
     return checks.stream()
-        .filter(check -> check.status.equals(status))
+        .filter(selected)
         .map(check -> check.detail.isEmpty() ? check.name : check.name + ": " + check.detail)
         .toList();
   }

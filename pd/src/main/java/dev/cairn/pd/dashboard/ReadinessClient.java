@@ -26,6 +26,12 @@ final class ReadinessClient implements ReadinessCache.Source {
   private static final Pattern ADDRESS =
       Pattern.compile("(?:[\\w.-]+|\\[[0-9A-Fa-f:.]+]):[0-9]{1,5}");
 
+  /// Checks such as `raft-leaders` fail for a moment during every election or split.
+  private static final Duration LASTING_AFTER = Duration.ofSeconds(10);
+
+  /// A new PD leader fails this check until the Regions report, which the verdict judges itself.
+  private static final String AWAITS_REGIONS_CHECK = "regions";
+
   private final PdTls tls;
   private final Clock clock;
 
@@ -54,7 +60,7 @@ final class ReadinessClient implements ReadinessCache.Source {
     return CompletableFuture.completedFuture(failed(cut("'" + address + "' is not host:port")));
   }
 
-  private NodeReadiness parse(AggregatedHttpResponse response) {
+  NodeReadiness parse(AggregatedHttpResponse response) {
     JsonNode report;
     try {
       report = JSON.readTree(response.contentUtf8());
@@ -76,11 +82,22 @@ final class ReadinessClient implements ReadinessCache.Source {
   }
 
   private static NodeReadiness.Check check(String name, JsonNode fields) {
-    var failure = fields.path("counts").asBoolean() ? NodeReadiness.FAIL : NodeReadiness.WARN;
+    boolean passes = fields.path("ready").asBoolean();
+    boolean counts = fields.path("counts").asBoolean();
+    var failure = counts ? NodeReadiness.FAIL : NodeReadiness.WARN;
     return new NodeReadiness.Check(
         cut(name),
-        fields.path("ready").asBoolean() ? NodeReadiness.OK : failure,
-        cut(fields.path("message").asText()));
+        passes ? NodeReadiness.OK : failure,
+        cut(fields.path("message").asText()),
+        !passes && (counts || isLastingProblem(name, fields)));
+  }
+
+  /// The cluster works while an advisory check fails. Both times are by the node's own clock.
+  private static boolean isLastingProblem(String name, JsonNode fields) {
+    long millis = fields.path("last_look_unix_ms").asLong() - fields.path("since_unix_ms").asLong();
+    return !fields.path("level").asText().equals("advisory")
+        && !name.equals(AWAITS_REGIONS_CHECK)
+        && millis >= LASTING_AFTER.toMillis();
   }
 
   private NodeReadiness notAReport(AggregatedHttpResponse response) {

@@ -103,12 +103,8 @@ record StoreJson(
     if (stats.stopping()) {
       reasons.add("it is shutting down");
     }
-    readiness
-        .describe(NodeReadiness.FAIL)
-        .forEach(check -> reasons.add("it is not ready (" + check + ")"));
-    readiness
-        .describe(NodeReadiness.WARN)
-        .forEach(check -> reasons.add("it fails a check (" + check + ")"));
+    readiness.failures().forEach(check -> reasons.add("it is not ready (" + check + ")"));
+    readiness.warnings().forEach(check -> reasons.add("it fails a check (" + check + ")"));
     return reasons;
   }
 }

@@ -130,8 +130,8 @@ final class Verdict {
 
   private void judgePd(TopologyView.Pd pd) {
     var name = "PD member " + (pd.name().isEmpty() ? pd.id() : pd.name());
-    var failed = pd.readiness().describe(NodeReadiness.FAIL);
-    var warnings = pd.readiness().describe(NodeReadiness.WARN);
+    var failed = pd.readiness().failures();
+    var warnings = pd.readiness().warnings();
     if (!pd.voter()) {
       add(INFO, "topology", name + " is joining and does not vote yet");
     } else if (!failed.isEmpty()) {
@@ -140,6 +140,8 @@ final class Verdict {
       add(WARNING, "topology", name + " does not respond to the leader");
     } else if (!warnings.isEmpty()) {
       add(WARNING, "topology", name + " fails a check (" + String.join("; ", warnings) + ")");
+    } else {
+      mentionChecks(name, pd.readiness());
     }
   }
 
@@ -156,6 +158,9 @@ final class Verdict {
     } else if (store.evicted() != null) {
       add(INFO, "topology", name + " gets no leaders: " + store.evicted());
     }
+    if (store.health().equals(StoreJson.HEALTHY)) {
+      mentionChecks(name, store.readiness());
+    }
     if (store.hasState(StoreInfo.Condition.OFFLINE)) {
       add(
           INFO,
@@ -164,6 +169,13 @@ final class Verdict {
               + " is being removed and has "
               + Wording.count(store.regions(), "replica")
               + " left");
+    }
+  }
+
+  private void mentionChecks(String node, NodeReadiness readiness) {
+    var notices = readiness.notices();
+    if (!notices.isEmpty()) {
+      add(INFO, "topology", node + " fails a check (" + String.join("; ", notices) + ")");
     }
   }
 

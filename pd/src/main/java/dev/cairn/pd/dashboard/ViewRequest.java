@@ -57,6 +57,12 @@ public final class ViewRequest {
     return redacted && !boundary.isEmpty() ? KeyJson.REDACTED : KeyJson.of(boundary);
   }
 
+  /// A message from another node for display. It may quote a key without marking it, so redaction
+  /// hides all of it.
+  String reported(String text) {
+    return redacted && !text.isEmpty() ? "details hidden because keys are redacted" : message(text);
+  }
+
   /// A message for display, without the keys that it quotes if they are redacted.
   public String message(String text) {
     return MARKED.matcher(text).replaceAll(redacted ? "?" : "$1");

@@ -67,6 +67,17 @@ final class BackupViewTest {
   }
 
   @Test
+  void redactionHidesAStoresErrorBecauseItMayQuoteAKey() {
+    cluster.logTasks.heartbeat(startTask().setFatal(true).setError("cannot scan [k1, k2)").build());
+    var redacted = cluster.views.backup().answer(ViewCluster.redacted(""));
+    assertThat(redacted.logTasks().getFirst().state()).isEqualTo("failed");
+    assertThat(redacted.toString()).doesNotContain("k1");
+    assertThat(cluster.views.overview().answer(ViewCluster.redacted("")).toString())
+        .contains("has failed")
+        .doesNotContain("k1");
+  }
+
+  @Test
   void aFullBackupIsKnownByItsBarrier() {
     long start = cluster.clock.wallMillis();
     cluster.gc.setGlobalBarrier("full-backup-7", cluster.timestamp(), 1800);

@@ -59,9 +59,9 @@ final class ReadinessClientTest {
     assertThat(readiness.ready()).isFalse();
     assertThat(readiness.checks())
         .containsExactly(
-            new NodeReadiness.Check("a", "ok", ""),
-            new NodeReadiness.Check("b", "warn", "slow"),
-            new NodeReadiness.Check("c", "fail", "stuck"));
+            new NodeReadiness.Check("a", "ok", "", false),
+            new NodeReadiness.Check("b", "warn", "slow", false),
+            new NodeReadiness.Check("c", "fail", "stuck", true));
   }
 
   @ParameterizedTest

@@ -2,12 +2,17 @@ package dev.cairn.pd.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.linecorp.armeria.common.AggregatedHttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.MediaType;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.replicated.Peer;
+import dev.cairn.net.tls.Tls;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.rule.PlacementRule;
 import dev.cairn.pd.scheduler.SchedulerType;
+import dev.cairn.pd.tls.PdTls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -151,17 +156,61 @@ final class VerdictTest {
 
   @Test
   void failingReadinessChecksDegradeTheCluster() {
-    cluster.readiness.put("pd:2379", failing(NodeReadiness.WARN, "clock", "behind"));
+    cluster.readiness.put("pd:2379", failing(NodeReadiness.WARN, "heap", "full"));
     cluster.readiness.put(
         "store2:20180", failing(NodeReadiness.FAIL, "raft-log", "cannot write ‹k1›"));
     assertThat(cluster.verdict())
         .containsExactly(
             "degraded",
-            "PD member pd fails a check (clock: behind)",
+            "PD member pd fails a check (heap: full)",
             "Store 2 is suspect: it is not ready (raft-log: cannot write k1)");
     assertThat(cluster.views.overview().answer(ViewCluster.redacted("")).toString())
-        .contains("cannot write ?")
+        .contains("raft-log")
         .doesNotContain("k1");
+  }
+
+  @Test
+  void redactionHidesAKeyThatANodeDidNotMark() {
+    cluster.readiness.put("store2:20180", failing(NodeReadiness.FAIL, "engine", "bad key k1"));
+    assertThat(cluster.views.overview().answer(ViewCluster.redacted("")).toString())
+        .contains("engine")
+        .doesNotContain("k1");
+    assertThat(cluster.views.topology().answer(ViewCluster.redacted("")).toString())
+        .doesNotContain("k1");
+  }
+
+  @Test
+  void aBriefOrAdvisoryFailureIsMentionedButDoesNotDegradeTheCluster() {
+    cluster.readiness.put("pd:2379", reported("clock", "advisory", 3_600_000));
+    cluster.readiness.put("store2:20180", reported("raft-leaders", "full", 1000));
+    assertThat(cluster.verdict())
+        .containsExactly(
+            "healthy",
+            "PD member pd fails a check (clock: why)",
+            "Store 2 fails a check (raft-leaders: why)");
+
+    cluster.readiness.put("store2:20180", reported("raft-leaders", "full", 10_000));
+    cluster.pass(Duration.ofSeconds(3));
+    assertThat(cluster.verdict())
+        .startsWith("degraded", "Store 2 is suspect: it fails a check (raft-leaders: why)");
+  }
+
+  @Test
+  void aNewLeaderThatHasJustHeardFromTheRegionsIsNotDegraded() {
+    cluster.readiness.put("pd:2379", reported("regions", "full", 50_000));
+    assertThat(cluster.overview().verdict()).isEqualTo("healthy");
+  }
+
+  /// A ready node's report with one check that has failed for that long.
+  private NodeReadiness reported(String check, String level, long millis) {
+    var report =
+        """
+        {"ready": true, "subsystems": {"any": {"%s": {"ready": false, "counts": false,
+          "level": "%s", "since_unix_ms": 5, "last_look_unix_ms": %d, "message": "why"}}}}
+        """
+            .formatted(check, level, 5 + millis);
+    return new ReadinessClient(new PdTls(Tls.NONE, null), cluster.clock)
+        .parse(AggregatedHttpResponse.of(HttpStatus.OK, MediaType.JSON, report));
   }
 
   @Test
@@ -202,6 +251,6 @@ final class VerdictTest {
         !status.equals(NodeReadiness.FAIL),
         null,
         1L,
-        List.of(new NodeReadiness.Check(check, status, detail)));
+        List.of(new NodeReadiness.Check(check, status, detail, /* degrades= */ true)));
   }
 }
