@@ -1,5 +1,6 @@
 package dev.cairn.it;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.it.cluster.CairnProcess;
@@ -7,6 +8,7 @@ import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.net.port.FreePorts;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,6 +29,7 @@ final class PlaygroundIT {
       playground.start();
       awaitReady(playground);
       assertThat(playground.output()).contains("127.0.0.1:" + pdPort);
+      assertServesThePrintedDashboard(playground, pdPort);
       writeAndRead(pdPort);
       assertThat(playground.stop(RealCluster.DEADLINE)).isIn(0, 143);
     }
@@ -55,6 +58,30 @@ final class PlaygroundIT {
             .contains(ByteString.copyFromUtf8("world"));
       }
       playground.kill();
+    }
+  }
+
+  @Test
+  void separateProcessesServeTheDashboardToo() throws IOException {
+    int pdPort = FreePorts.next();
+    try (var playground = playground(home, pdPort, List.of("--separate-processes"))) {
+      playground.start();
+      try {
+        awaitReady(playground);
+        assertServesThePrintedDashboard(playground, pdPort);
+      } finally {
+        // SIGKILL would leave the servers running.
+        playground.stop(RealCluster.DEADLINE);
+      }
+    }
+  }
+
+  private static void assertServesThePrintedDashboard(CairnProcess playground, int pdPort)
+      throws IOException {
+    var url = "http://127.0.0.1:" + pdPort + "/dashboard/";
+    assertThat(playground.output()).contains("dashboard " + url);
+    try (var page = URI.create(url).toURL().openStream()) {
+      assertThat(page).asString(UTF_8).containsIgnoringCase("<!doctype html>");
     }
   }
 

@@ -175,15 +175,16 @@ public final class PlaygroundCommand implements Callable<Integer> {
         "Cairn is ready after %d.%d s: %d stores, %d replicas per Region."
             .formatted(took.toSeconds(), took.toMillisPart() / 100, stores, config.replicas()));
     console.say("");
-    console.say("  PD      " + config.pdAddress() + "   (give this address to clients)");
+    console.say("  dashboard http://" + config.pdAddress() + "/dashboard/");
+    console.say("  PD        " + config.pdAddress() + "   (give this address to clients)");
     for (int n = 0; n < stores; n++) {
       var server = config.stores().get(n).server();
       console.say(
-          "  store %d %s   http://%s/ready?verbose"
+          "  store %-3d %s   http://%s/ready?verbose"
               .formatted(n + 1, server.addr(), server.statusAddr()));
     }
     console.say(
-        "  data    " + config.dir() + (dataDir == null ? "   (removed on exit)" : "   (kept)"));
+        "  data      " + config.dir() + (dataDir == null ? "   (removed on exit)" : "   (kept)"));
     console.say("");
     console.say("Try, in another terminal:");
     var pd = pdPort == 2379 ? "" : " --pd " + config.pdAddress();
