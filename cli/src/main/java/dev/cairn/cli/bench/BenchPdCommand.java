@@ -7,6 +7,8 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.tools.bench.DashboardBenchmark;
+import dev.cairn.tools.bench.DashboardReport;
 import dev.cairn.tools.bench.FakeTopology;
 import dev.cairn.tools.bench.LatencyRecorder;
 import dev.cairn.tools.bench.OperationStats;
@@ -16,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -68,6 +71,13 @@ public final class BenchPdCommand implements Callable<Integer> {
   private int storm;
 
   @Option(
+      names = "--dashboard",
+      description =
+          "Also request the data of one dashboard page each second, and report each page's time"
+              + " and the size of PD's history.")
+  private boolean dashboard;
+
+  @Option(
       names = "--duration",
       paramLabel = "TIME",
       description = "Measurement time, after all Regions are registered. Default: 60s.")
@@ -105,8 +115,17 @@ public final class BenchPdCommand implements Callable<Integer> {
               (System.nanoTime() - startNanos) / 1e9));
       load.start(rate);
       load.startOverload(storm);
-      double seconds = ProgressTicker.runFor(measured, (since, _) -> printProgress(load, since));
-      printResults(load.stats(seconds));
+      var pages = dashboard ? new DashboardBenchmark(flags.address()) : null;
+      double seconds =
+          ProgressTicker.runFor(
+              measured,
+              (since, _) -> {
+                printProgress(load, since);
+                if (pages != null) {
+                  pages.loadNextPage();
+                }
+              });
+      printResults(load.stats(seconds), pages == null ? null : pages.report());
     }
     return Exit.OK;
   }
@@ -130,14 +149,21 @@ public final class BenchPdCommand implements Callable<Integer> {
     }
   }
 
-  private void printResults(List<OperationStats> stats) {
+  private void printResults(List<OperationStats> stats, @Nullable DashboardReport pages) {
     if (json) {
       var out = JsonNodeFactory.instance.objectNode();
       out.put("regions", regions).put("stores", stores).put("heartbeats_per_second", rate);
       stats.forEach(entry -> out.set(entry.name().replace(' ', '_'), entry.json()));
+      if (pages != null) {
+        out.set("dashboard", pages.json());
+      }
       console.say(out.toString());
     } else {
       OperationStats.table(stats).forEach(console::say);
+      if (pages != null) {
+        console.say("");
+        pages.table().forEach(console::say);
+      }
     }
   }
 }

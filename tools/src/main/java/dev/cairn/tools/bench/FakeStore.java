@@ -2,9 +2,13 @@ package dev.cairn.tools.bench;
 
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.net.placement.RegionHeartbeats;
+import dev.cairn.net.placement.RequestTotals;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import kvproto.metapb.Region;
 import kvproto.pdpb.RegionHeartbeatRequest;
@@ -16,12 +20,15 @@ import kvproto.pdpb.StoreStats;
 /// operators. Thread-safe.
 final class FakeStore implements RegionHeartbeats.Listener, AutoCloseable {
   private static final long CAPACITY = 4L << 40;
+  private static final int BUSIEST_REGIONS = 16;
+  private static final int LATENCY_BUCKET = 4;
 
   /// An invalid heartbeat. PD responds to it, which shows that it has processed all earlier ones.
   private static final RegionHeartbeatRequest BARRIER =
       RegionHeartbeatRequest.newBuilder().setRegion(Region.newBuilder().setId(1)).build();
 
   private final long id;
+  private final long startNanos = System.nanoTime();
   private final FakeTopology topology;
   private final ClusterConnection cluster;
   private final Map<Integer, RegionHeartbeatRequest> cachedHeartbeats = new ConcurrentHashMap<>();
@@ -52,8 +59,22 @@ final class FakeStore implements RegionHeartbeats.Listener, AutoCloseable {
             .setCapacity(CAPACITY)
             .setAvailable(CAPACITY / 2)
             .setUsedSize(CAPACITY / 2)
-            .setRegionCount(3 * topology.regions() / topology.stores());
+            .setRegionCount(3 * topology.regions() / topology.stores())
+            .mergeUnknownFields(requestTotals().toFields());
+    ledRegions().limit(BUSIEST_REGIONS).mapToObj(topology::peerStat).forEach(stats::addPeerStats);
     var _ = cluster.pd().storeHeartbeat(stats.build());
+  }
+
+  /// One read and one write of 1 KiB per millisecond, each taking just under a millisecond.
+  private RequestTotals requestTotals() {
+    long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+    var requests = new ArrayList<>(Collections.nCopies(RequestTotals.BUCKETS, 0L));
+    requests.set(LATENCY_BUCKET, millis);
+    return new RequestTotals(millis, millis << 10, millis << 10, requests, requests);
+  }
+
+  private IntStream ledRegions() {
+    return IntStream.range(0, topology.regions()).filter(number -> topology.leader(number) == id);
   }
 
   /// Heartbeats are built once, to leave the CPU to a PD on the same machine.
@@ -80,9 +101,7 @@ final class FakeStore implements RegionHeartbeats.Listener, AutoCloseable {
 
   @Override
   public void opened() {
-    IntStream.range(0, topology.regions())
-        .filter(entry -> topology.leader(entry) == id)
-        .forEach(this::sendRegionHeartbeat);
+    ledRegions().forEach(this::sendRegionHeartbeat);
     if (!currentBarrier().isDone()) {
       send(BARRIER);
     }

@@ -6,6 +6,7 @@ import kvproto.metapb.Peer;
 import kvproto.metapb.Region;
 import kvproto.metapb.RegionEpoch;
 import kvproto.metapb.Store;
+import kvproto.pdpb.PeerStat;
 import kvproto.pdpb.RegionHeartbeatRequest;
 
 /// Simulated Regions and stores that exist only in PD. Each Region has three evenly spread
@@ -50,6 +51,18 @@ public record FakeTopology(int regions, int stores) {
 
   ByteString key(int number) {
     return ByteString.copyFromUtf8(String.format(Locale.ROOT, "r%09d", number));
+  }
+
+  /// The Region's traffic in the ten seconds of a store heartbeat, at the rate of [#heartbeat].
+  PeerStat peerStat(int number) {
+    var minute = heartbeat(number);
+    return PeerStat.newBuilder()
+        .setRegionId(minute.getRegion().getId())
+        .setWrittenBytes(minute.getBytesWritten() / 6)
+        .setWrittenKeys(minute.getKeysWritten() / 6)
+        .setReadBytes(minute.getBytesRead() / 6)
+        .setReadKeys(minute.getKeysRead() / 6)
+        .build();
   }
 
   /// The heartbeat that the Region's leader sends once a minute.
