@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /// Runs a third-party program in a temporary directory that is deleted on close.
@@ -25,8 +26,15 @@ public final class ExternalProgram implements AutoCloseable {
 
   /// Whether the program is on the `PATH`.
   public static boolean isInstalled(String program) {
+    return find(program).isPresent();
+  }
+
+  /// The program's file on the `PATH`.
+  public static Optional<Path> find(String program) {
     return Arrays.stream(System.getenv("PATH").split(File.pathSeparator, -1))
-        .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
+        .map(directory -> Path.of(directory, program))
+        .filter(Files::isExecutable)
+        .findFirst();
   }
 
   /// Creates a temporary directory for a program.

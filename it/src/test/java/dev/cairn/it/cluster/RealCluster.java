@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -100,10 +101,15 @@ public final class RealCluster implements AutoCloseable {
 
   /// A cluster with several PDs, not started yet.
   public static RealCluster withPds(int pdCount, int storeCount) {
+    return withPds(pdCount, Collections.nCopies(storeCount, List.of()));
+  }
+
+  /// A cluster with several PDs and one store for each list of extra arguments, not started yet.
+  public static RealCluster withPds(int pdCount, List<List<String>> storeArguments) {
     var cluster = new RealCluster(home -> Member.pds(home, pdCount));
-    for (int i = 1; i <= storeCount; i++) {
-      cluster.stores.add(
-          Member.store(cluster.home, "store-" + i, cluster.pdAddresses(), List.of()));
+    for (var arguments : storeArguments) {
+      var name = "store-" + (cluster.stores.size() + 1);
+      cluster.stores.add(Member.store(cluster.home, name, cluster.pdAddresses(), arguments));
     }
     return cluster;
   }

@@ -1,0 +1,324 @@
+package dev.cairn.it.dashboard;
+
+import static dev.cairn.it.cluster.RealCluster.awaiting;
+import static dev.cairn.it.cluster.RealCluster.retrying;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.it.cluster.ClusterExtension;
+import dev.cairn.it.cluster.Ctl;
+import dev.cairn.it.cluster.Member;
+import dev.cairn.it.cluster.RealCluster;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// Uses the dashboard of three PDs and three stores in Chromium. Every test fails on an error in
+/// the browser's console. Screenshots go to `target/dashboard`.
+///
+/// The store is killed first and PD last, so that the other tests see some history.
+@EnabledIf(
+    value = "dev.cairn.it.dashboard.Browser#isInstalled",
+    disabledReason = "Chromium is not installed: apt-get install chromium chromium-driver")
+@TestMethodOrder(OrderAnnotation.class)
+final class DashboardIT {
+  private static final List<String> PAGES =
+      List.of("overview", "topology", "regions", "keys", "events", "backup");
+  private static final Path SCREENSHOTS = Path.of("target", "dashboard");
+  private static final String MARKUP_KEY = "<img src=x onerror=alert(1)>";
+  private static final String MARKUP_LABEL = "<marquee>r1</marquee>";
+  private static final String WRITTEN_KEY = "orders/42";
+  private static final String READ_KEY = "catalog/7";
+  private static final List<String> SPLIT_KEYS =
+      List.of(MARKUP_KEY, "accounts/", "catalog/", "invoices/", "orders/", "payments/", "users/");
+
+  /// Finds the heat map's pixel that differs most from the page in brightness, and returns the
+  /// label of the key axis above it.
+  private static final String KEY_OF_HOTTEST_PIXEL =
+      """
+      const canvas = document.getElementById('heatmap');
+      const {data} = canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height);
+      const [r, g, b] = getComputedStyle(document.body).backgroundColor.match(/\\d+/g).map(Number);
+      const heat = i => data[i + 3] * Math.abs(data[i] + data[i + 1] + data[i + 2] - r - g - b);
+      let hottest = 0;
+      for (let i = 0; i < data.length; i += 4) if (heat(i) > heat(hottest)) hottest = i;
+      const percent = 100 * (Math.floor(hottest / 4 / canvas.width) + 1) / canvas.height;
+      return [...document.querySelectorAll('.key-axis > span')]
+          .findLast(label => parseFloat(label.style.top) <= percent).textContent;
+      """;
+
+  @RegisterExtension
+  static final ClusterExtension CLUSTER =
+      new ClusterExtension(() ->
+          RealCluster.withPds(
+              3,
+              List.of(
+                  store("zone=east,rack=" + MARKUP_LABEL + ",host=n1"),
+                  store("zone=east,rack=r2,host=n2"),
+                  store("zone=west,rack=r1,host=n3"))));
+
+  @AutoClose private static Browser browser;
+
+  @SuppressWarnings("UnusedVariable") // Runs until JUnit closes it.
+  @AutoClose
+  private static SkewedLoad load;
+
+  private final RealCluster cluster = CLUSTER.cluster();
+
+  private static List<String> store(String labels) {
+    return List.of("--labels", labels, "--set", "raftstore.pd-heartbeat-tick-interval=3s");
+  }
+
+  @BeforeAll
+  static void splitLoadAndStartTheBrowser() {
+    var cluster = CLUSTER.cluster();
+    var labels = Ctl.run(cluster, "config", "set", "location-labels", "zone,rack,host");
+    assertThat(labels.code()).as(labels.output()).isZero();
+    cluster.splitAndScatter(SPLIT_KEYS);
+    load = new SkewedLoad(cluster.pdAddresses(), WRITTEN_KEY, READ_KEY);
+    browser = new Browser();
+  }
+
+  @BeforeEach
+  void startWhatAnEarlierTestKilled() {
+    cluster.start();
+  }
+
+  @AfterEach
+  void theConsoleHasNoErrors(TestInfo test) {
+    browser.saveScreenshot(
+        SCREENSHOTS.resolve(test.getTestMethod().orElseThrow().getName() + ".png"));
+    browser.open("about:blank");
+    assertThat(browser.takeErrors()).isEmpty();
+  }
+
+  @Test
+  @Order(1)
+  void aKilledStoreTurnsUnhealthyAndRecovers() {
+    open(follower(), "topology");
+    browser.await("#verdict[data-verdict=healthy]");
+    var key = ByteString.copyFromUtf8(WRITTEN_KEY);
+    long regionId = retrying("the Region", () -> cluster.pdView().region(key)).getRegion().getId();
+    var store = cluster.awaitLeader(key);
+    var card = "[data-store-id='" + idOf(store) + "']";
+    browser.await(card + "[data-health=healthy]");
+
+    store.process().kill();
+    browser.await(card + "[data-health=unhealthy]");
+    browser.await("#verdict[data-verdict=degraded]");
+    browser.saveScreenshot(SCREENSHOTS.resolve("topology-degraded.png"));
+    goTo("events");
+    awaitText("[data-event-kind=store-failed]", Long.toString(idOf(store)));
+    awaitText("#recoveries tr[data-state=recovered]", Long.toString(regionId));
+
+    store.process().start();
+    browser.await("[data-event-kind=store-recovered]");
+    goTo("topology");
+    browser.await(card + "[data-health=healthy]");
+    browser.await("#verdict[data-verdict=healthy]");
+  }
+
+  @Test
+  void theHeatMapShowsTheWrittenAndTheReadRange() {
+    open(follower(), "keys");
+    assertHottest("writeBytes", "orders/", "payments/");
+    assertHottest("readBytes", "catalog/", "invoices/");
+  }
+
+  private void assertHottest(String metric, String start, String end) {
+    browser.click("#heatmap-metric option[value=" + metric + "]");
+    awaiting("the hottest range by " + metric)
+        .untilAsserted(() -> {
+          assertThat(browser.texts("#hottest-ranges tbody tr"))
+              .first()
+              .asString()
+              .containsSubsequence(start, end);
+          assertThat(browser.run(KEY_OF_HOTTEST_PIXEL).asText()).isEqualTo(start);
+        });
+  }
+
+  @Test
+  void markupInAKeyAndInALabelIsShownAsText() {
+    open(follower(), "topology");
+    awaitText("[data-store-id]", MARKUP_LABEL);
+    assertThat(browser.has("marquee")).isFalse();
+
+    goTo("regions");
+    awaitText("tr[data-region-id]", MARKUP_KEY);
+    assertThat(browser.has("[onerror]")).isFalse();
+  }
+
+  /// Also shows that the other tests would notice a violation.
+  @Test
+  void theContentSecurityPolicyBlocksAnInlineStyle() {
+    open(follower(), "overview");
+    browser.run("document.body.setAttribute('style', 'display: none')");
+    assertThat(browser.run("return getComputedStyle(document.body).display").asText())
+        .isNotEqualTo("none");
+    assertThat(browser.takeErrors()).singleElement().asString().contains("Content Security Policy");
+  }
+
+  @Test
+  void theKeyboardReachesEveryPageAndSearches() {
+    open(follower(), "overview");
+    for (var page : PAGES.reversed()) {
+      tabTo("nav a[href^='#/" + page + "']");
+      browser.press(Browser.ENTER);
+      awaitLoaded(page);
+    }
+
+    tabTo("nav a[href^='#/regions']");
+    browser.press(Browser.ENTER);
+    awaitLoaded("regions");
+    tabTo("#region-query");
+    browser.press(WRITTEN_KEY + Browser.ENTER);
+    awaiting("the Region of the key is first")
+        .untilAsserted(() ->
+            assertThat(browser.texts("tr[data-region-id]"))
+                .first()
+                .asString()
+                .containsSubsequence("orders/", "payments/"));
+  }
+
+  @Test
+  void theArrowKeysMoveThroughTheHeatMap() {
+    open(follower(), "keys");
+    awaitText("#hottest-ranges tbody tr:first-child", "orders/");
+    tabTo("#heatmap");
+    awaitText("#heatmap-readout", "from orders/ to payments/");
+    browser.press(Browser.ARROW_DOWN);
+    awaitText("#heatmap-readout", "from payments/ to users/");
+    browser.press(Browser.ENTER);
+    awaitLoaded("regions");
+    awaitText("tr[data-region-id]:first-child", "users/");
+  }
+
+  private void tabTo(String selector) {
+    for (int presses = 0; !browser.has(selector + ":focus-visible"); presses++) {
+      assertThat(presses).as("presses of Tab without reaching " + selector).isLessThan(100);
+      browser.press(Browser.TAB);
+    }
+  }
+
+  @Test
+  void everyPageLoadsInBothThemes() {
+    open(follower(), "overview");
+    for (var theme : List.of("dark", "light")) {
+      for (int clicks = 0; !browser.has("html[data-theme=" + theme + "]"); clicks++) {
+        assertThat(clicks).as("clicks without reaching the theme " + theme).isLessThan(3);
+        browser.click("#theme");
+      }
+      assertThat(brightness("backgroundColor") < brightness("color"))
+          .as("the background is darker than the text")
+          .isEqualTo(theme.equals("dark"));
+      for (var page : PAGES) {
+        goTo(page);
+        browser.saveScreenshot(SCREENSHOTS.resolve(page + "-" + theme + ".png"));
+      }
+    }
+  }
+
+  /// The sum of the channels of one of the body's colours.
+  private int brightness(String property) {
+    var script =
+        """
+        const [r, g, b] = getComputedStyle(document.body)[arguments[0]].match(/\\d+/g).map(Number);
+        return r + g + b;
+        """;
+    return browser.run(script, property).asInt();
+  }
+
+  @Test
+  @Order(Order.DEFAULT + 1)
+  void thePageContinuesWithItsHistoryWhenTheLeaderThatServedItDies() {
+    var leader = retrying("a PD leader", cluster::pdLeader);
+    open(leader, "events");
+    var failures = browser.texts("[data-event-kind=store-failed]");
+    assertThat(failures).as("the events of the first test").isNotEmpty();
+    int elections = browser.texts("[data-event-kind=pd-leader]").size();
+
+    leader.process().kill();
+    awaiting("the new leader's event")
+        .until(() -> browser.texts("[data-event-kind=pd-leader]").size() > elections);
+    browser.await("#freshness[data-stale=false]");
+    assertThat(browser.texts("[data-event-kind=store-failed]")).hasSameSizeAs(failures);
+    assertThat(browser.has("#recoveries tr[data-state=recovered]")).isTrue();
+    browser.saveScreenshot(SCREENSHOTS.resolve("events-after-failover.png"));
+
+    // The page's own server is gone, so this needs no further asset from it.
+    for (var page : PAGES) {
+      goTo(page);
+    }
+    browser.await("#verdict[data-verdict=degraded]");
+    assertOnlyRequestsFailed();
+  }
+
+  @Test
+  @Order(Order.DEFAULT + 2)
+  void thePageSaysThatItsDataIsStaleWhilePdHasNoQuorum() {
+    var survivor = follower();
+    open(survivor, "topology");
+    browser.await("#freshness[data-stale=false]");
+
+    var killed = cluster.pds().stream().filter(pd -> !pd.equals(survivor)).toList();
+    killed.forEach(pd -> pd.process().kill());
+    browser.await("#freshness[data-stale=true]");
+    assertThat(browser.texts("[data-store-id]")).hasSize(3);
+    browser.saveScreenshot(SCREENSHOTS.resolve("topology-stale.png"));
+
+    killed.getFirst().process().start();
+    browser.await("#freshness[data-stale=false]");
+    assertOnlyRequestsFailed();
+  }
+
+  /// Chromium logs every request that a dead or leaderless PD fails.
+  private void assertOnlyRequestsFailed() {
+    browser.open("about:blank");
+    assertThat(browser.takeErrors())
+        .allSatisfy(
+            error -> assertThat(error).contains("/dashboard/api/", "Failed to load resource"));
+  }
+
+  private void open(Member pd, String page) {
+    browser.open("http://" + pd.address() + "/dashboard#/" + page);
+    awaitLoaded(page);
+  }
+
+  private void goTo(String page) {
+    browser.click("nav a[href^='#/" + page + "']");
+    awaitLoaded(page);
+  }
+
+  private void awaitLoaded(String page) {
+    browser.await("main[data-page=" + page + "][data-loaded=true]");
+  }
+
+  private void awaitText(String selector, String text) {
+    awaiting(selector + " shows " + text)
+        .untilAsserted(
+            () -> assertThat(browser.texts(selector)).anyMatch(shown -> shown.contains(text)));
+  }
+
+  private Member follower() {
+    var leader = retrying("a PD leader", cluster::pdLeader);
+    return cluster.pds().stream().filter(pd -> !pd.equals(leader)).findFirst().orElseThrow();
+  }
+
+  private long idOf(Member store) {
+    return retrying("the stores", cluster.pdView()::stores).stream()
+        .filter(known -> known.getAddress().equals(store.address()))
+        .findFirst()
+        .orElseThrow()
+        .getId();
+  }
+}
