@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the history during one leader term. The heartbeat handlers only queue what they saw, and
@@ -30,7 +31,7 @@ public final class HistoryRecorder {
           + RecoveryRecorder.HEAP_BYTES_MAX
           + (long) SPLITS_MAX * HeatColumn.SPAN_BYTES_MAX;
 
-  /// A clock that goes back further than this restarts the rate recorders.
+  /// A larger step of the wall clock, in either direction, restarts the rate recorders.
   private static final long CLOCK_STEP_MILLIS = Duration.ofSeconds(2).toMillis();
 
   /// After a pause this long, the stores get as long to be heard from before they are checked.
@@ -46,6 +47,7 @@ public final class HistoryRecorder {
   private SeriesRecorder series;
   private HeatRecorder heat;
   private long lastTick;
+  private long lastTickNanos;
   private long checkStoresFrom;
 
   // Guarded by this object's lock.
@@ -68,6 +70,7 @@ public final class HistoryRecorder {
     this.driver = driver;
     this.clock = clock;
     this.lastTick = clock.wallMillis();
+    this.lastTickNanos = clock.monotonicNanos();
     this.moves = new LeaderMoveRecorder(history);
     this.recoveries = new RecoveryRecorder(history, driver);
     this.storeEvents = new StoreEventRecorder(history, driver, recoveries, lastTick);
@@ -156,15 +159,22 @@ public final class HistoryRecorder {
   /// Processes the queued reports, checks the stores and updates the history.
   void tick() {
     long now = clock.wallMillis();
-    if (now < lastTick - CLOCK_STEP_MILLIS) {
+    long nowNanos = clock.monotonicNanos();
+    long elapsedMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos - lastTickNanos);
+    var reports = takeQueued();
+    if (Math.abs(now - lastTick - elapsedMillis) > CLOCK_STEP_MILLIS) {
+      // A report from before the step would tie its store's requests to the old time.
+      reports.removeIf(StoreReport.class::isInstance);
       series = new SeriesRecorder(history);
       heat = newHeatRecorder(now);
       checkStoresFrom = now;
-    } else if (now - lastTick > PAUSE_MILLIS) {
+    }
+    if (now - lastTick > PAUSE_MILLIS) {
       checkStoresFrom = now + PAUSE_MILLIS;
     }
     lastTick = now;
-    for (var report : takeQueued()) {
+    lastTickNanos = nowNanos;
+    for (var report : reports) {
       switch (report) {
         case StoreReport store -> recordStore(store);
         case TrafficReport(var leader, var range, var flow, var interval) ->

@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class SeriesTest {
   private static final long START = 1_700_000_040_000L;
@@ -52,6 +55,23 @@ final class SeriesTest {
   void aSteadyLoadIsFlatAlthoughHeartbeatsAndStepsDoNotAlign() {
     run(120, elapsed -> List.of(1, 2, 3).forEach(store -> steady(store, elapsed)));
     assertFlat(3000);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {120_000, 3_600_000, -3_600_000})
+  void theNewestPointsAppearAfterAStepOfTheClock(long stepMillis) {
+    var cluster = new RecordedCluster();
+    for (long second = 1; second <= 90; second++) {
+      cluster.recorder.onStoreHeartbeat(1, totals(second * 1000, second * 1000, 4), Map.of());
+      if (second == 30) {
+        cluster.clock.jump(stepMillis);
+      }
+      cluster.run(1);
+    }
+    var recent = Series.of(cluster.history, cluster.clock.wallMillis(), Duration.ofSeconds(40));
+    assertThat(recent.points().subList(0, 5))
+        .allSatisfy(
+            point -> assertThat(point.reads().perSecond()).isCloseTo(1000, withinPercentage(2)));
   }
 
   @Test
