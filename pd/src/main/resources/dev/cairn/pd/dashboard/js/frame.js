@@ -50,7 +50,7 @@ function alertNotice(cluster, page) {
 
 function about(meta) {
   return [
-    ["Cairn ", text(meta.version)],
+    ["Compatible with TiKV ", text(meta.version)],
     ["Cluster ", text(meta.clusterId)],
     ["PD leader ", text(meta.leader)],
     ["Reading from ", text(currentOrigin())],

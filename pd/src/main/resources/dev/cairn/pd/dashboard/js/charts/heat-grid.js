@@ -11,6 +11,9 @@
  * @property {number} max the largest value
  */
 
+/** The newest columns are empty until every store has reported, which is not a gap. */
+const PENDING_COLUMNS_MAX = 2;
+
 /**
  * @param {object} heatmap an answer of the heat map API
  * @param {string} metric such as "writeBytes"
@@ -19,10 +22,12 @@
 export function heatGrid(heatmap, metric) {
   const first = heatmap[metric].findIndex((column) => column !== null);
   if (first < 0 || heatmap.keys.length < 2) return null;
-  const columns = heatmap[metric].slice(first);
+  const last = heatmap[metric].findLastIndex((column) => column !== null);
+  const end = Math.max(last + 1, heatmap[metric].length - PENDING_COLUMNS_MAX);
+  const columns = heatmap[metric].slice(first, end);
   const max = Math.max(...columns.map((column) => Math.max(0, ...(column ?? []))));
   return {
-    times: heatmap.times.slice(first),
+    times: heatmap.times.slice(first, end + 1),
     keys: heatmap.keys,
     columns,
     rows: heatmap.keys.length - 1,

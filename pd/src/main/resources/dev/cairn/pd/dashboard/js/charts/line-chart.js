@@ -17,7 +17,7 @@ import { timeTicks } from "./time-axis.js";
 
 // The margins of .timeline in charts.css equal these.
 const PLOT_LEFT = 84;
-const PLOT_RIGHT = 24;
+const PLOT_RIGHT = 32;
 const FONT = "11px system-ui, sans-serif";
 const BINARY_STEPS = Array.from({ length: 50 }, (_, power) => 2 ** power);
 

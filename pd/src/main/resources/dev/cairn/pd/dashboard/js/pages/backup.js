@@ -2,7 +2,7 @@
 
 import { get } from "../api.js";
 import { h, patch } from "../dom.js";
-import { UNKNOWN, capitalize, dateTime, duration } from "../format.js";
+import { capitalize, dateTime, duration } from "../format.js";
 import { table } from "../table.js";
 import { badge, card, empty, facts, iconLine, muted, notice, storeLink, text } from "../widgets.js";
 
@@ -107,7 +107,7 @@ function fullBackupsCard(backups) {
   ];
   return card(
     "Full backups",
-    "Running now",
+    "Running, or failed and resumable",
     table({ label: "Running full backups", columns, items: backups }),
   );
 }
@@ -119,7 +119,7 @@ function gcCard(gc, now) {
     ["Safe point", point(gc.safePointTime)],
     ["Transaction safe point", point(gc.txnSafePointTime)],
     ["Held back by", gc.heldBy ? h("b", {}, text(gc.heldBy)) : "Nothing"],
-    ["Advanced by", gc.owner ? text(gc.owner) : UNKNOWN],
+    ["Advanced by", gc.owner === "pd" ? "PD" : text(capitalize(gc.owner))],
     ["Life time", lifeTime(gc.lifeTimeMillis)],
   ]);
   const name = (barrier) => [

@@ -9,7 +9,7 @@ import { h, patch } from "../dom.js";
 import { UNKNOWN, bytes, count, moment, percent } from "../format.js";
 import { link } from "../route.js";
 import { VERDICTS } from "../verdict.js";
-import { card, icon, iconLine, meter, text, tile } from "../widgets.js";
+import { card, icon, iconLine, meter, muted, text, tile } from "../widgets.js";
 
 const CHARTS = [
   [THROUGHPUT, "Requests per second, all stores"],
@@ -59,7 +59,13 @@ function reasonItem({ severity, text: reason, page, filter }) {
   return h(
     "li",
     {},
-    iconLine(severity, h("span", { class: "unseen" }, `${severity}: `), text(reason), " ", details),
+    iconLine(
+      severity,
+      h("span", { class: "unseen" }, `${severity}: `),
+      text(reason),
+      details && muted(" · "),
+      details,
+    ),
   );
 }
 

@@ -56,7 +56,7 @@ export function regionsPage() {
 
 function refusalNotice(message, params) {
   const restart = params.from && h("a", { href: linkWith({ from: null }) }, "First page");
-  return h("div", { role: "alert" }, notice("warning", text(message), " ", restart));
+  return h("div", { role: "alert" }, notice("warning", text(message), restart && [" · ", restart]));
 }
 
 // The result of a search by id is open until the user closes it.

@@ -26,7 +26,12 @@ export function storeNode(store, view) {
     number("Slow score", count(store.slowScore)),
     number("Disk", store.capacity ? percent(1 - store.available / store.capacity) : UNKNOWN),
   );
-  const reasons = store.reasons.map((reason) => iconLine(HEALTH_TONES[store.health], text(reason)));
+  const reasons = store.reasons.map((reason) =>
+    iconLine(
+      store.state === "Tombstone" ? "neutral" : HEALTH_TONES[store.health],
+      text(capitalize(reason)),
+    ),
+  );
   const eviction = store.evicted && iconLine("warning", "Leaders evicted: ", text(store.evicted));
   return node(store, view, {
     attributes: { "data-key": `store ${store.id}`, "data-store-id": store.id },
@@ -50,7 +55,7 @@ export function storeNode(store, view) {
           : null,
       ],
       ["Status address", store.statusAddress && text(store.statusAddress)],
-      ["Version", store.version && text(store.version)],
+      ["TiKV version", store.version && text(store.version)],
     ],
   });
 }
@@ -85,9 +90,9 @@ function chip(...content) {
 }
 
 function node(member, view, { attributes, title, summary, details }) {
-  const health = healthOf(member);
+  const health = member.state === "Tombstone" ? "removed" : healthOf(member);
   const status =
-    member.state === "Tombstone"
+    health === "removed"
       ? badge("neutral", "Removed")
       : badge(HEALTH_TONES[health], capitalize(health));
   const chips = member.labels.map(({ key, value }) => chip(muted(text(key), "="), text(value)));
@@ -124,10 +129,13 @@ function readinessSummary(readiness) {
 
 function checks(readiness, now) {
   if (!readiness) return null;
-  const items = readiness.checks.map(({ name, status, detail }) =>
+  const failingFirst = readiness.checks.toSorted(
+    (a, b) => (a.status === "ok") - (b.status === "ok"),
+  );
+  const items = failingFirst.map(({ name, status, detail }) =>
     h(
       "li",
-      {},
+      { class: detail ? "whole-row" : null },
       iconLine(
         CHECK_TONES[status],
         text(name),
@@ -141,9 +149,9 @@ function checks(readiness, now) {
     "ul",
     { class: "checks", "aria-label": "Readiness checks" },
     items,
-    readiness.error && h("li", {}, iconLine("neutral", text(readiness.error))),
+    readiness.error && h("li", { class: "whole-row" }, iconLine("neutral", text(readiness.error))),
     readiness.checkedAt
-      ? h("li", { class: "muted" }, `Checked ${duration(now - readiness.checkedAt)} ago`)
+      ? h("li", { class: "whole-row muted" }, `Checked ${duration(now - readiness.checkedAt)} ago`)
       : null,
   );
 }
