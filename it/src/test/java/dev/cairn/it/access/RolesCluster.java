@@ -75,6 +75,7 @@ final class RolesCluster implements AutoCloseable {
   final StoreServer store;
   final String peerAddress = "127.0.0.1:" + FreePorts.next();
 
+  private final String secondPeerAddress = "127.0.0.1:" + FreePorts.next();
   private final Path home;
   private final Env env = SystemEnv.create();
   private final EventLoops eventLoops = EventLoops.open("test-client", 1);
@@ -89,7 +90,7 @@ final class RolesCluster implements AutoCloseable {
       openssl.issue(name, name);
     }
     Files.writeString(home.resolve("roles.toml"), ROLES);
-    var peers = List.of("https://" + peerAddress, "https://127.0.0.1:" + FreePorts.next());
+    var peers = List.of("https://" + peerAddress, "https://" + secondPeerAddress);
     for (int i = 0; i < peers.size(); i++) {
       var members = "pd0=" + peers.get(0) + ",pd1=" + peers.get(1);
       var config = pdConfig("pd" + i, new PdPeers(peers.get(i), "", members, ""));
@@ -191,6 +192,10 @@ final class RolesCluster implements AutoCloseable {
 
   PdServer follower() {
     return pds.get(1 - pds.indexOf(leader()));
+  }
+
+  String followerPeerAddress() {
+    return pds.indexOf(follower()) == 0 ? peerAddress : secondPeerAddress;
   }
 
   List<String> auditLines(PdServer pd) throws IOException {

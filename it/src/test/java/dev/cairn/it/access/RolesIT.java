@@ -224,6 +224,21 @@ final class RolesIT {
         });
   }
 
+  @Test
+  void aFollowerCopiesTheHistoryWhichOnlyAMemberMayRead() throws IOException, InterruptedException {
+    var peer = cluster.followerPeerAddress();
+    var route = "GET /pd/history?source=0&version=0&cluster=" + cluster.leader().clusterId();
+    var leader = dashboardView(cluster.leader().clientAddress(), "overview").at("/meta/leader");
+    await()
+        .atMost(RolesCluster.TIMEOUT)
+        .untilAsserted(() ->
+            assertThat(cluster.http("member", peer, route, "").body())
+                .contains("PD member " + leader.asText() + " became the leader"));
+    for (var name : List.of("admin", "reader", "stranger")) {
+      assertThat(cluster.http(name, peer, route, "").statusCode()).isEqualTo(403);
+    }
+  }
+
   private static JsonNode dashboardView(String pd, String view)
       throws IOException, InterruptedException {
     return new ObjectMapper()
