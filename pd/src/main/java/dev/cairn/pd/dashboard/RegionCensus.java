@@ -1,5 +1,6 @@
 package dev.cairn.pd.dashboard;
 
+import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.pd.cluster.RegionInfo;
 import java.util.EnumMap;
 import java.util.List;
@@ -22,13 +23,15 @@ final class RegionCensus {
 
   /// @param withoutQuorum the leaderless Regions that cannot elect a leader
   /// @param unreported the Regions that a new PD leader has not heard from yet
+  /// @param gaps the key ranges for which PD knows no Region
   record Counts(
       int total,
       int underReplicated,
       int leaderless,
       int withoutQuorum,
       int pendingPeer,
-      int unreported) {}
+      int unreported,
+      int gaps) {}
 
   List<RegionInfo> all() {
     return regions;
@@ -50,6 +53,18 @@ final class RegionCensus {
         leaderless.size(),
         (int) leaderless.stream().filter(info -> !diagnosis.hasQuorum(info)).count(),
         with(RegionProblem.PENDING).size(),
-        with(RegionProblem.UNREPORTED).size());
+        with(RegionProblem.UNREPORTED).size(),
+        gaps());
+  }
+
+  private int gaps() {
+    int gaps = 0;
+    var covered = KeyRange.ALL.start();
+    for (var info : regions) {
+      var range = info.region().range();
+      gaps += range.start().compareTo(covered) > 0 ? 1 : 0;
+      covered = range.end();
+    }
+    return covered.isEmpty() ? gaps : gaps + 1;
   }
 }

@@ -60,7 +60,7 @@ final class Verdict {
     if (has(WARNING)) {
       return "degraded";
     }
-    return regions.unreported() > 0 || awaitsStores ? "starting" : "healthy";
+    return regions.unreported() > 0 || regions.gaps() > 0 || awaitsStores ? "starting" : "healthy";
   }
 
   /// The reasons, most severe first.
@@ -118,6 +118,10 @@ final class Verdict {
           "The PD leader has not heard from "
               + Wording.count(regions.unreported(), "Region")
               + " yet");
+    }
+    if (regions.gaps() > 0) {
+      var ranges = Wording.count(regions.gaps(), "key range");
+      add(INFO, "regions", "PD knows no Region for " + ranges + "; requests for those keys wait");
     }
   }
 

@@ -60,6 +60,15 @@ final class VerdictTest {
   }
 
   @Test
+  void aClusterIsNotHealthyWhileSomeKeysHaveNoRegion() {
+    cluster.report(10, "b", "m", 1, 2, 3);
+    cluster.pass(Duration.ofSeconds(1));
+    assertThat(cluster.verdict())
+        .containsExactly(
+            "starting", "PD knows no Region for 2 key ranges; requests for those keys wait");
+  }
+
+  @Test
   void aLiveLeaderWithoutAMajorityDoesNotCount() {
     cluster.kill(2, 3);
     assertThat(cluster.verdict())

@@ -9,6 +9,10 @@ export const VERDICTS = {
     label: "Unavailable",
     headline: "Some or all data is unavailable",
   },
-  starting: { tone: "info", label: "Starting", headline: "The cluster is starting" },
+  starting: {
+    tone: "info",
+    label: "Waiting",
+    headline: "PD has not heard from the whole cluster yet",
+  },
   unknown: { tone: "neutral", label: "Unknown", headline: "The cluster's state is unknown" },
 };
