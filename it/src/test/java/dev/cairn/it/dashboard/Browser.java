@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// One tab of headless Chromium with a new profile. Elements are given as CSS selectors.
 final class Browser implements AutoCloseable {
@@ -20,6 +21,7 @@ final class Browser implements AutoCloseable {
 
   static final String ENTER = "\uE007";
   static final String ARROW_DOWN = "\uE015";
+  private static final String SHIFT = "\uE008";
 
   private static final List<String> FLAGS =
       List.of(
@@ -91,11 +93,26 @@ final class Browser implements AutoCloseable {
 
   /// Presses and releases one key for each character.
   void press(String keys) {
-    var actions = new ArrayList<Map<String, String>>();
-    for (var key : keys.chars().mapToObj(Character::toString).toList()) {
-      actions.add(Map.of("type", "keyDown", "value", key));
-      actions.add(Map.of("type", "keyUp", "value", key));
-    }
+    perform(
+        keys.chars()
+            .mapToObj(Character::toString)
+            .flatMap(key -> Stream.of(down(key), up(key)))
+            .toList());
+  }
+
+  void pressWithShift(String key) {
+    perform(List.of(down(SHIFT), down(key), up(key), up(SHIFT)));
+  }
+
+  private static Map<String, String> down(String key) {
+    return Map.of("type", "keyDown", "value", key);
+  }
+
+  private static Map<String, String> up(String key) {
+    return Map.of("type", "keyUp", "value", key);
+  }
+
+  private void perform(List<Map<String, String>> actions) {
     var keyboard = Map.of("type", "key", "id", "keyboard", "actions", actions);
     command("/actions", Map.of("actions", List.of(keyboard)));
   }

@@ -63,9 +63,9 @@ final class DashboardIT {
           RealCluster.withPds(
               3,
               List.of(
-                  store("zone=east,rack=" + MARKUP_LABEL + ",host=n1"),
-                  store("zone=east,rack=r2,host=n2"),
-                  store("zone=west,rack=r1,host=n3"))));
+                  List.of("--labels", "zone=east,rack=" + MARKUP_LABEL + ",host=n1"),
+                  List.of("--labels", "zone=east,rack=r2,host=n2"),
+                  List.of("--labels", "zone=west,rack=r1,host=n3"))));
 
   @AutoClose private static Browser browser;
 
@@ -74,10 +74,6 @@ final class DashboardIT {
   private static SkewedLoad load;
 
   private final RealCluster cluster = CLUSTER.cluster();
-
-  private static List<String> store(String labels) {
-    return List.of("--labels", labels, "--set", "raftstore.pd-heartbeat-tick-interval=3s");
-  }
 
   @BeforeAll
   static void splitLoadAndStartTheBrowser() {
@@ -118,8 +114,12 @@ final class DashboardIT {
     browser.await("#verdict[data-verdict=degraded]");
     browser.saveScreenshot(SCREENSHOTS.resolve("topology-degraded.png"));
     goTo("events");
-    awaitText("[data-event-kind=store-failed]", Long.toString(idOf(store)));
-    awaitText("#recoveries tr[data-state=recovered]", Long.toString(regionId));
+    awaitText("[data-event-kind=store-failed]", store.address());
+    awaiting("the Region has recovered")
+        .until(() ->
+            browser
+                .texts("#recoveries tr[data-state=recovered] td:nth-child(2)")
+                .contains(Long.toString(regionId)));
 
     store.process().start();
     browser.await("[data-event-kind=store-recovered]");
@@ -171,15 +171,10 @@ final class DashboardIT {
   @Test
   void theKeyboardReachesEveryPageAndSearches() {
     open(follower(), "overview");
-    for (var page : PAGES.reversed()) {
-      tabTo("nav a[href^='#/" + page + "']");
-      browser.press(Browser.ENTER);
-      awaitLoaded(page);
-    }
+    tabTo("#theme");
+    PAGES.reversed().forEach(this::goToByKeyboard);
 
-    tabTo("nav a[href^='#/regions']");
-    browser.press(Browser.ENTER);
-    awaitLoaded("regions");
+    goToByKeyboard("regions");
     tabTo("#region-query");
     browser.press(WRITTEN_KEY + Browser.ENTER);
     awaiting("the Region of the key is first")
@@ -203,10 +198,20 @@ final class DashboardIT {
     awaitText("tr[data-region-id]:first-child", "users/");
   }
 
+  private void goToByKeyboard(String page) {
+    moveFocusTo("nav a[href^='#/" + page + "']", () -> browser.pressWithShift(Browser.TAB));
+    browser.press(Browser.ENTER);
+    awaitLoaded(page);
+  }
+
   private void tabTo(String selector) {
+    moveFocusTo(selector, () -> browser.press(Browser.TAB));
+  }
+
+  private void moveFocusTo(String selector, Runnable step) {
     for (int presses = 0; !browser.has(selector + ":focus-visible"); presses++) {
-      assertThat(presses).as("presses of Tab without reaching " + selector).isLessThan(100);
-      browser.press(Browser.TAB);
+      assertThat(presses).as("presses of Tab without reaching " + selector).isLessThan(50);
+      step.run();
     }
   }
 
