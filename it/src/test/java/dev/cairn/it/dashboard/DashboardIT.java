@@ -265,7 +265,7 @@ final class DashboardIT {
       goTo(page);
     }
     browser.await("#verdict[data-verdict=degraded]");
-    assertOnlyRequestsFailed();
+    assertOnlyRequestsFailed("Failed to load resource");
   }
 
   @Test
@@ -283,15 +283,15 @@ final class DashboardIT {
 
     killed.getFirst().process().start();
     browser.await("#freshness[data-stale=false]");
-    assertOnlyRequestsFailed();
+    // A starting member allows no other origin until it has loaded the member list.
+    assertOnlyRequestsFailed("Failed to load resource", "blocked by CORS policy");
   }
 
   /// Chromium logs every request that a dead or leaderless PD fails.
-  private void assertOnlyRequestsFailed() {
+  private void assertOnlyRequestsFailed(String... reasons) {
     browser.open("about:blank");
     assertThat(browser.takeErrors())
-        .allSatisfy(
-            error -> assertThat(error).contains("/dashboard/api/", "Failed to load resource"));
+        .allSatisfy(error -> assertThat(error).contains("/dashboard/api/").containsAnyOf(reasons));
   }
 
   private void open(Member pd, String page) {
