@@ -68,7 +68,7 @@ export function pdNode(pd, view) {
     {
       attributes: { "data-key": `pd ${pd.id}`, "data-pd-name": pd.name },
       title: [
-        h("b", {}, "PD ", text(pd.name)),
+        h("b", {}, !/^pd/i.test(pd.name) && "PD ", text(pd.name)),
         pd.leader && chip("Leader"),
         pd.voter === false && chip("Joining"),
       ],
