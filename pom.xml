@@ -16,6 +16,7 @@
     <module>net</module>
     <module>multiraft</module>
     <module>mvcc</module>
+    <module>coprocessor</module>
     <module>client</module>
     <module>store</module>
     <module>pd</module>
@@ -127,6 +128,7 @@
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-net</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-multiraft</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-mvcc</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.cairn</groupId><artifactId>cairn-coprocessor</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-store</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.cairn</groupId><artifactId>cairn-pd</artifactId><version>${project.version}</version></dependency>

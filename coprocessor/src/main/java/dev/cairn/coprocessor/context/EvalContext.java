@@ -1,0 +1,106 @@
+package dev.cairn.coprocessor.context;
+
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The settings of one statement, and the warnings that it has raised. Not thread-safe.
+public final class EvalContext {
+  private static final int WARNINGS_MAX = 64;
+
+  private final long flags;
+  private final Settings settings;
+  private final MemoryBudget memory;
+  private final List<SqlException> warnings = new ArrayList<>();
+  private long warningCount;
+
+  /// What TiDB derives from the kind of statement and the SQL mode.
+  public enum Flag {
+    IGNORE_TRUNCATE(0),
+    TRUNCATE_AS_WARNING(1),
+    PAD_CHAR_TO_FULL_LENGTH(2),
+    IN_INSERT(3),
+    IN_UPDATE_OR_DELETE(4),
+    IN_SELECT(5),
+    OVERFLOW_AS_WARNING(6),
+    IGNORE_ZERO_IN_DATE(7),
+    DIVISION_BY_ZERO_AS_WARNING(8);
+
+    private final long mask;
+
+    Flag(int bit) {
+      this.mask = 1L << bit;
+    }
+
+    public long mask() {
+      return mask;
+    }
+  }
+
+  /// The session's variables.
+  ///
+  /// @param sqlMode MySQL's bits
+  /// @param maxAllowedPacket the longest string that a function may return, in bytes
+  public record Settings(
+      ZoneId zone, long sqlMode, int divPrecisionIncrement, long maxAllowedPacket) {
+    public static final Settings DEFAULT = new Settings(ZoneOffset.UTC, 0, 4, 64L << 20);
+  }
+
+  public EvalContext(long flags, Settings settings, MemoryBudget memory) {
+    this.flags = flags;
+    this.settings = settings;
+    this.memory = memory;
+  }
+
+  public boolean has(Flag flag) {
+    return (flags & flag.mask) != 0;
+  }
+
+  public Settings settings() {
+    return settings;
+  }
+
+  public ZoneId zone() {
+    return settings.zone();
+  }
+
+  public MemoryBudget memory() {
+    return memory;
+  }
+
+  public void warn(SqlException warning) {
+    warningCount++;
+    if (warnings.size() < WARNINGS_MAX) {
+      warnings.add(warning);
+    }
+  }
+
+  /// Ignores a truncation, records it as a warning or throws it, as the statement asks.
+  public void onTruncation(SqlException truncation) {
+    if (has(Flag.IGNORE_TRUNCATE)) {
+      return;
+    }
+    if (!has(Flag.TRUNCATE_AS_WARNING)) {
+      throw truncation;
+    }
+    warn(truncation);
+  }
+
+  /// Records a warning or throws, as the statement asks.
+  public void onDivisionByZero() {
+    if (!has(Flag.DIVISION_BY_ZERO_AS_WARNING)) {
+      throw SqlException.divisionByZero();
+    }
+    warn(SqlException.divisionByZero());
+  }
+
+  /// The first warnings.
+  public List<SqlException> warnings() {
+    return List.copyOf(warnings);
+  }
+
+  public long warningCount() {
+    return warningCount;
+  }
+}

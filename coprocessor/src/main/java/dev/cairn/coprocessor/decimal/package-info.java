@@ -1,0 +1,5 @@
+/// MySQL's DECIMAL.
+@NullMarked
+package dev.cairn.coprocessor.decimal;
+
+import org.jspecify.annotations.NullMarked;

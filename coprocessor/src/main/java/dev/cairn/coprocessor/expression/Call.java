@@ -1,0 +1,86 @@
+package dev.cairn.coprocessor.expression;
+
+import com.google.protobuf.ByteString;
+import dev.cairn.coprocessor.context.EvalContext;
+import dev.cairn.coprocessor.context.RequestException;
+import dev.cairn.coprocessor.type.EvalType;
+import dev.cairn.coprocessor.type.SqlType;
+import dev.cairn.coprocessor.type.TypeCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntFunction;
+import kvproto.tipb.ScalarFuncSig;
+
+/// One use of a scalar function in a plan.
+///
+/// @param type the result's type
+/// @param metadata further settings of some functions, such as casts
+public record Call(
+    ScalarFuncSig signature,
+    SqlType type,
+    List<Expression> arguments,
+    ByteString metadata,
+    EvalContext context) {
+  public Call {
+    arguments = List.copyOf(arguments);
+  }
+
+  public Expression argument(int index) {
+    return arguments.get(index);
+  }
+
+  public SqlType argumentType(int index) {
+    return arguments.get(index).type();
+  }
+
+  /// Checks that the result and the arguments have these types, and returns the call with its
+  /// arguments [converted][Coercion] to them.
+  public Call expect(EvalType result, EvalType... parameters) {
+    return expect(result, parameters.length, parameters.length, i -> parameters[i]);
+  }
+
+  /// The same for `min` to `max` arguments, with the type of each given by its position.
+  public Call expect(EvalType result, int min, int max, IntFunction<EvalType> parameter) {
+    if (arguments.size() < min || arguments.size() > max) {
+      throw RequestException.malformed(
+          "function %s cannot take %d arguments".formatted(signature, arguments.size()));
+    }
+    var converted = new ArrayList<Expression>(arguments.size());
+    for (int i = 0; i < arguments.size(); i++) {
+      var argument = Coercion.to(parameter.apply(i), arguments.get(i), context);
+      if (argument == null) {
+        throw RequestException.malformed(
+            "argument %d of function %s is %s, not %s"
+                .formatted(i + 1, signature, argumentType(i).code(), parameter.apply(i)));
+      }
+      converted.add(argument);
+    }
+    return new Call(signature, resultType(result), converted, metadata, context);
+  }
+
+  private SqlType resultType(EvalType result) {
+    if (type.evalType() == result) {
+      return type;
+    }
+    if (type.code() == TypeCode.NULL || type.isHybrid()) {
+      return Coercion.retype(type, result);
+    }
+    throw RequestException.malformed(
+        "function %s returns %s, not %s".formatted(signature, result, type.code()));
+  }
+
+  /// The result is NULL if an argument is; the arguments after that one are not evaluated.
+  public Expression strict(RowFunction function) {
+    return new RowExpression(this, RowExpression.NullHandling.STOP, function);
+  }
+
+  /// The result is NULL if an argument is, but every argument is evaluated and may raise an error.
+  public Expression eager(RowFunction function) {
+    return new RowExpression(this, RowExpression.NullHandling.PROPAGATE, function);
+  }
+
+  /// The function also gets the rows with NULL arguments.
+  public Expression withNulls(RowFunction function) {
+    return new RowExpression(this, RowExpression.NullHandling.PASS, function);
+  }
+}

@@ -1,0 +1,78 @@
+package dev.cairn.coprocessor.expression;
+
+import dev.cairn.coprocessor.column.Batch;
+import dev.cairn.coprocessor.column.Column;
+import dev.cairn.coprocessor.column.Rows;
+import dev.cairn.coprocessor.type.SqlType;
+
+/// Evaluates the arguments column by column, then applies a [RowFunction] to each row.
+final class RowExpression implements Expression {
+  private final Call call;
+  private final NullHandling nullHandling;
+  private final RowFunction function;
+  private final Column result;
+  private final Row row;
+  private final Rows remaining = new Rows();
+
+  /// What a NULL argument does.
+  enum NullHandling {
+    /// The result is NULL, and the later arguments are not evaluated.
+    STOP,
+    /// The result is NULL, but all arguments are evaluated.
+    PROPAGATE,
+    /// The function decides.
+    PASS
+  }
+
+  RowExpression(Call call, NullHandling nullHandling, RowFunction function) {
+    this.call = call;
+    this.nullHandling = nullHandling;
+    this.function = function;
+    this.result = new Column(call.type().evalType());
+    this.row = new Row(call.arguments().size(), result, call.context().memory());
+  }
+
+  @Override
+  public SqlType type() {
+    return call.type();
+  }
+
+  @Override
+  public Column evaluate(Batch batch, Rows rows) {
+    result.ensureCapacity(rows.end());
+    for (int i = 0; i < rows.size(); i++) {
+      result.setNull(rows.get(i));
+    }
+    var computed = evaluateArguments(batch, rows);
+    row.startBatch();
+    for (int i = 0; i < computed.size(); i++) {
+      row.number = computed.get(i);
+      function.apply(row);
+    }
+    return result;
+  }
+
+  /// Returns the rows to which the function applies.
+  private Rows evaluateArguments(Batch batch, Rows rows) {
+    var computed = rows;
+    for (int i = 0; i < row.count(); i++) {
+      var needed = nullHandling == NullHandling.STOP ? computed : rows;
+      var argument = call.argument(i).evaluate(batch, needed);
+      row.arguments[i] = argument;
+      if (nullHandling != NullHandling.PASS && hasNull(argument, computed)) {
+        remaining.setFiltered(computed, number -> !argument.isNull(number));
+        computed = remaining;
+      }
+    }
+    return computed;
+  }
+
+  private static boolean hasNull(Column column, Rows rows) {
+    for (int i = 0; i < rows.size(); i++) {
+      if (column.isNull(rows.get(i))) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

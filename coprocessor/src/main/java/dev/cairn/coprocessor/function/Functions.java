@@ -1,0 +1,15 @@
+package dev.cairn.coprocessor.function;
+
+import dev.cairn.coprocessor.expression.FunctionTable;
+
+/// The table of all scalar functions.
+public final class Functions {
+  public static final FunctionTable TABLE = table();
+
+  private Functions() {}
+
+  private static FunctionTable table() {
+    var table = new FunctionTable();
+    return table;
+  }
+}

@@ -1,0 +1,21 @@
+package dev.cairn.coprocessor.storage;
+
+/// Reads the pairs of one range. It may move between threads, but only one uses it at a time.
+public interface KvCursor extends AutoCloseable {
+  /// Moves to the next pair and returns false at the end. Throws an unchecked exception, which must
+  /// reach the caller of the request, if the key is locked.
+  ///
+  /// @param expected about how many more pairs the caller will read, to limit reading ahead
+  boolean next(int expected);
+
+  /// The caller may keep the array.
+  byte[] key();
+
+  /// The caller may keep the array, but must not change it.
+  byte[] value();
+
+  long commitTs();
+
+  @Override
+  void close();
+}

@@ -1,0 +1,84 @@
+package dev.cairn.coprocessor.type;
+
+import java.util.List;
+import kvproto.tipb.ColumnInfo;
+import kvproto.tipb.FieldType;
+
+/// The type of a column or an expression.
+///
+/// @param flags MySQL's column flags
+/// @param length the display length or precision, or [#UNSPECIFIED]
+/// @param decimals the scale or the fractional digits of seconds, or [#UNSPECIFIED]
+/// @param collation the collation's id as TiDB sends it: negated, unless the cluster compares all
+///   strings as bytes
+/// @param elements the members of an ENUM or SET
+public record SqlType(
+    TypeCode code, int flags, int length, int decimals, int collation, List<String> elements) {
+  public static final int UNSPECIFIED = -1;
+  public static final int NOT_NULL_FLAG = 1;
+  public static final int PRIMARY_KEY_FLAG = 1 << 1;
+  public static final int UNSIGNED_FLAG = 1 << 5;
+  public static final int ZEROFILL_FLAG = 1 << 6;
+  public static final int BINARY_FLAG = 1 << 7;
+  public static final int PARSE_TO_JSON_FLAG = 1 << 18;
+  public static final int BOOLEAN_FLAG = 1 << 19;
+  public static final int BINARY_COLLATION = -63;
+
+  public SqlType {
+    elements = List.copyOf(elements);
+  }
+
+  /// A type without flags, length or scale, with the binary collation.
+  public static SqlType of(TypeCode code) {
+    return new SqlType(code, 0, UNSPECIFIED, UNSPECIFIED, BINARY_COLLATION, List.of());
+  }
+
+  public static SqlType of(FieldType type) {
+    return new SqlType(
+        TypeCode.of(type.getTp()),
+        type.getFlag(),
+        type.getFlen(),
+        type.getDecimal(),
+        type.getCollate(),
+        type.getElemsList());
+  }
+
+  public static SqlType of(ColumnInfo column) {
+    return new SqlType(
+        TypeCode.of(column.getTp()),
+        column.getFlag(),
+        column.getColumnLen(),
+        column.getDecimal(),
+        column.getCollation(),
+        column.getElemsList());
+  }
+
+  public SqlType withFlags(int more) {
+    return new SqlType(code, flags | more, length, decimals, collation, elements);
+  }
+
+  public SqlType withSize(int newLength, int newDecimals) {
+    return new SqlType(code, flags, newLength, newDecimals, collation, elements);
+  }
+
+  public SqlType withCollation(int id) {
+    return new SqlType(code, flags, length, decimals, id, elements);
+  }
+
+  public EvalType evalType() {
+    return code.evalType();
+  }
+
+  public boolean has(int flag) {
+    return (flags & flag) != 0;
+  }
+
+  public boolean isUnsigned() {
+    return has(UNSIGNED_FLAG);
+  }
+
+  /// Whether values are held as numbers but can also be read as strings.
+  public boolean isHybrid() {
+    return code == TypeCode.BIT || code == TypeCode.ENUM || code == TypeCode.SET;
+  }
+}
