@@ -1,5 +1,7 @@
 package dev.cairn.coprocessor.context;
 
+import dev.cairn.base.env.Dice;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -11,7 +13,7 @@ public final class EvalContext {
 
   private final long flags;
   private final Settings settings;
-  private final MemoryBudget memory;
+  private final Resources resources;
   private final List<SqlException> warnings = new ArrayList<>();
   private long warningCount;
 
@@ -47,10 +49,10 @@ public final class EvalContext {
     public static final Settings DEFAULT = new Settings(ZoneOffset.UTC, 0, 4, 64L << 20);
   }
 
-  public EvalContext(long flags, Settings settings, MemoryBudget memory) {
+  public EvalContext(long flags, Settings settings, Resources resources) {
     this.flags = flags;
     this.settings = settings;
-    this.memory = memory;
+    this.resources = resources;
   }
 
   public boolean has(Flag flag) {
@@ -66,7 +68,15 @@ public final class EvalContext {
   }
 
   public MemoryBudget memory() {
-    return memory;
+    return resources.memory();
+  }
+
+  public Instant now() {
+    return Instant.ofEpochMilli(resources.clock().wallMillis());
+  }
+
+  public Dice dice() {
+    return resources.dice();
   }
 
   public void warn(SqlException warning) {

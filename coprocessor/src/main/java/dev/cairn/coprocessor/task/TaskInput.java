@@ -2,7 +2,7 @@ package dev.cairn.coprocessor.task;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.coprocessor.context.MemoryBudget;
+import dev.cairn.coprocessor.context.Resources;
 import dev.cairn.coprocessor.storage.KvSource;
 import java.util.List;
 
@@ -12,7 +12,7 @@ import java.util.List;
 /// @param ranges as TiDB sent them: ascending, or descending for a descending scan
 /// @param paging the limits after which a scan may stop early
 public record TaskInput(
-    ByteString plan, List<KeyRange> ranges, Paging paging, KvSource source, MemoryBudget memory) {
+    ByteString plan, List<KeyRange> ranges, Paging paging, KvSource source, Resources env) {
   public TaskInput {
     ranges = List.copyOf(ranges);
   }
