@@ -1,0 +1,117 @@
+package dev.cairn.coprocessor.json;
+
+import dev.cairn.coprocessor.time.Durations;
+import java.io.ByteArrayOutputStream;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.HexFormat;
+
+/// Prints a value as TiDB does.
+public final class JsonPrinter {
+  private static final int TIME_DIGITS = 6;
+  private static final double PLAIN_MIN = 1e-15;
+  private static final double PLAIN_LIMIT = 1e15;
+
+  private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+  private JsonPrinter() {}
+
+  /// The text in UTF-8.
+  public static byte[] print(JsonValue value) {
+    var printer = new JsonPrinter();
+    printer.value(value);
+    return printer.out.toByteArray();
+  }
+
+  private void value(JsonValue value) {
+    switch (value.type()) {
+      case OBJECT, ARRAY -> container(value);
+      case LITERAL -> ascii(value.isNull() ? "null" : String.valueOf(value.isTrue()));
+      case INTEGER -> ascii(Long.toString(value.longValue()));
+      case UNSIGNED -> ascii(Long.toUnsignedString(value.longValue()));
+      case DOUBLE -> ascii(number(value.doubleValue()));
+      case STRING -> string(value.content());
+      case OPAQUE ->
+          quoted(
+              "base64:type"
+                  + value.opaqueType()
+                  + ":"
+                  + Base64.getEncoder().encodeToString(value.content()));
+      case DATE, DATETIME, TIMESTAMP -> quoted(value.dateTime(TIME_DIGITS).toString());
+      case TIME -> quoted(Durations.format(value.longValue(), TIME_DIGITS));
+    }
+  }
+
+  private void container(JsonValue value) {
+    out.write(value.isObject() ? '{' : '[');
+    for (int i = 0; i < value.count(); i++) {
+      if (i > 0) {
+        ascii(", ");
+      }
+      if (value.isObject()) {
+        string(value.key(i));
+        ascii(": ");
+      }
+      value(value.child(i));
+    }
+    out.write(value.isObject() ? '}' : ']');
+  }
+
+  /// The fewest digits that identify `value`, always with a decimal point or an exponent.
+  private static String number(double value) {
+    double magnitude = Math.abs(value);
+    if (magnitude == 0) {
+      return Double.toString(value);
+    }
+    var digits = BigDecimal.valueOf(value);
+    // Java prints at least two digits, even if one identifies the number.
+    var oneDigit = digits.round(new MathContext(1));
+    digits = (oneDigit.doubleValue() == value ? oneDigit : digits).stripTrailingZeros();
+    if (magnitude >= PLAIN_MIN && magnitude < PLAIN_LIMIT) {
+      return digits.setScale(Math.max(1, digits.scale())).toPlainString();
+    }
+    int exponent = digits.precision() - digits.scale() - 1;
+    return digits.scaleByPowerOfTen(-exponent).toPlainString() + "e" + exponent;
+  }
+
+  private void string(byte[] text) {
+    out.write('"');
+    for (int i = 0; i < text.length; ) {
+      int character = Utf8.decode(text, i);
+      int length = character == Utf8.INVALID ? 1 : Utf8.length(character);
+      switch (character) {
+        case '"', '\\' -> ascii("\\" + (char) character);
+        case '\b' -> ascii("\\b");
+        case '\f' -> ascii("\\f");
+        case '\n' -> ascii("\\n");
+        case '\r' -> ascii("\\r");
+        case '\t' -> ascii("\\t");
+        case Utf8.INVALID -> escape(Utf8.REPLACEMENT);
+        case 0x2028, 0x2029 -> escape(character);
+        default -> {
+          if (character < ' ') {
+            escape(character);
+          } else {
+            out.write(text, i, length);
+          }
+        }
+      }
+      i += length;
+    }
+    out.write('"');
+  }
+
+  private void escape(int character) {
+    ascii("\\u" + HexFormat.of().toHexDigits((char) character));
+  }
+
+  private void quoted(String text) {
+    ascii('"' + text + '"');
+  }
+
+  private void ascii(String text) {
+    out.writeBytes(text.getBytes(StandardCharsets.US_ASCII));
+  }
+}
