@@ -88,13 +88,18 @@ public final class EvalContext {
 
   /// Ignores a truncation, records it as a warning or throws it, as the statement asks.
   public void onTruncation(SqlException truncation) {
+    onTruncation(truncation, truncation);
+  }
+
+  /// The same for a truncation that TiDB words differently as an error and as a warning.
+  public void onTruncation(SqlException error, SqlException warning) {
     if (has(Flag.IGNORE_TRUNCATE)) {
       return;
     }
     if (!has(Flag.TRUNCATE_AS_WARNING)) {
-      throw truncation;
+      throw error;
     }
-    warn(truncation);
+    warn(warning);
   }
 
   /// Records a warning or throws, as the statement asks.

@@ -20,6 +20,12 @@ public final class SqlException extends RuntimeException {
     return new SqlException(1292, "Truncated incorrect " + type + " value: '" + value + "'");
   }
 
+  /// Digits were lost. TiDB reports this error with its placeholders unfilled.
+  @SuppressWarnings("OrphanedFormatString")
+  public static SqlException dataTruncated() {
+    return new SqlException(1265, "Data truncated for column '%s' at row %d");
+  }
+
   public static SqlException divisionByZero() {
     return new SqlException(1365, "Division by 0");
   }
