@@ -253,6 +253,7 @@ final class PdLeaderServices implements LeadershipListener {
             gc,
             formats,
             dependencies.history().startRecording(driver, dependencies.self().name()),
+            etcd.store(),
             PdServer.VERSION);
     var service = new PdService(components, threads, jobLoop, dependencies.onFatal());
     var http = openHttpApi(membershipService, formats, driver, service);

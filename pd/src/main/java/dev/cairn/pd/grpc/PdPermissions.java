@@ -75,6 +75,12 @@ final class PdPermissions {
               "Lease/LeaseTimeToLive",
               "Lease/LeaseLeases")
           .with(Permission.INSPECT, "meta_storagepb.MetaStorage/", "Watch")
+          .with(Permission.INSPECT, PD, "LoadGlobalConfig", "WatchGlobalConfig")
+          .with(
+              Permission.INSPECT,
+              "resource_manager.ResourceManager/",
+              "ListResourceGroups",
+              "GetResourceGroup")
           .with(
               Permission.MEMBER,
               PD,

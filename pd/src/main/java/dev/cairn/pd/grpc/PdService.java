@@ -4,7 +4,9 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
 import dev.cairn.pd.driver.PlacementDriver;
+import dev.cairn.pd.etcd.EtcdStore;
 import dev.cairn.pd.format.FormatCoordinator;
+import dev.cairn.pd.grpc.etcd.GlobalConfigHandler;
 import dev.cairn.pd.history.HistoryRecorder;
 import dev.cairn.pd.member.Membership;
 import dev.cairn.pd.meta.IdAllocator;
@@ -61,6 +63,8 @@ import kvproto.pdpb.GetStoreRequest;
 import kvproto.pdpb.GetStoreResponse;
 import kvproto.pdpb.IsBootstrappedRequest;
 import kvproto.pdpb.IsBootstrappedResponse;
+import kvproto.pdpb.LoadGlobalConfigRequest;
+import kvproto.pdpb.LoadGlobalConfigResponse;
 import kvproto.pdpb.PDGrpc;
 import kvproto.pdpb.PutClusterConfigRequest;
 import kvproto.pdpb.PutClusterConfigResponse;
@@ -90,6 +94,8 @@ import kvproto.pdpb.SplitAndScatterRegionsRequest;
 import kvproto.pdpb.SplitAndScatterRegionsResponse;
 import kvproto.pdpb.SplitRegionsRequest;
 import kvproto.pdpb.SplitRegionsResponse;
+import kvproto.pdpb.StoreGlobalConfigRequest;
+import kvproto.pdpb.StoreGlobalConfigResponse;
 import kvproto.pdpb.StoreHeartbeatRequest;
 import kvproto.pdpb.StoreHeartbeatResponse;
 import kvproto.pdpb.TsoRequest;
@@ -102,6 +108,8 @@ import kvproto.pdpb.UpdateServiceGCSafePointRequest;
 import kvproto.pdpb.UpdateServiceGCSafePointResponse;
 import kvproto.pdpb.UpdateServiceSafePointV2Request;
 import kvproto.pdpb.UpdateServiceSafePointV2Response;
+import kvproto.pdpb.WatchGlobalConfigRequest;
+import kvproto.pdpb.WatchGlobalConfigResponse;
 
 /// The `pdpb.PD` service on the leader. Routes each RPC to its handler and thread pool; other RPCs
 /// return UNIMPLEMENTED. Thread-safe.
@@ -118,6 +126,7 @@ public final class PdService extends PDGrpc.PDImplBase {
   private final QueryRegionHandler queries;
   private final GcHandler gc;
   private final LegacyGcHandler legacyGc;
+  private final GlobalConfigHandler globalConfig;
   private final HeartbeatStreams heartbeats;
 
   /// The leader's components that the RPCs use.
@@ -133,6 +142,7 @@ public final class PdService extends PDGrpc.PDImplBase {
       GcStateManager safePoints,
       FormatCoordinator formats,
       HistoryRecorder history,
+      EtcdStore etcd,
       String version) {}
 
   /// The pools for RPCs that must not block an event loop.
@@ -166,6 +176,7 @@ public final class PdService extends PDGrpc.PDImplBase {
     this.queries = new QueryRegionHandler(dispatcher, components.driver, regions);
     this.gc = new GcHandler(dispatcher, components.safePoints);
     this.legacyGc = new LegacyGcHandler(dispatcher, components.safePoints);
+    this.globalConfig = new GlobalConfigHandler(components.etcd);
     this.heartbeats =
         new HeartbeatStreams(
             dispatcher, components.driver, components.history, components.clock, jobLoop);
@@ -470,5 +481,23 @@ public final class PdService extends PDGrpc.PDImplBase {
   public void getAllKeyspacesGCStates(
       GetAllKeyspacesGCStatesRequest request, StreamObserver<GetAllKeyspacesGCStatesResponse> out) {
     dispatcher.respondOnCommitPool(request.getHeader(), out, () -> gc.allStates(request));
+  }
+
+  @Override
+  public void storeGlobalConfig(
+      StoreGlobalConfigRequest request, StreamObserver<StoreGlobalConfigResponse> out) {
+    globalConfig.store(request, out);
+  }
+
+  @Override
+  public void loadGlobalConfig(
+      LoadGlobalConfigRequest request, StreamObserver<LoadGlobalConfigResponse> out) {
+    globalConfig.load(request, out);
+  }
+
+  @Override
+  public void watchGlobalConfig(
+      WatchGlobalConfigRequest request, StreamObserver<WatchGlobalConfigResponse> out) {
+    globalConfig.watch(request, out);
   }
 }

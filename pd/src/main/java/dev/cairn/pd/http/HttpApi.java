@@ -119,6 +119,24 @@ public final class HttpApi {
         .build((ctx, _) -> runOnPool(slowQueryPool, ctx, handler));
   }
 
+  /// Registers a read route whose request has a body.
+  void addReadRoute(
+      ServerBuilder server,
+      String path,
+      BiFunction<ServiceRequestContext, String, JsonResponse> handler) {
+    server
+        .route()
+        .path(route(path))
+        .methods(HttpMethod.GET)
+        .build((ctx, request) ->
+            HttpResponse.of(
+                request
+                    .aggregate()
+                    .thenApply(body ->
+                        runOnPool(
+                            slowQueryPool, ctx, _ -> handler.apply(ctx, body.contentUtf8())))));
+  }
+
   /// A path that ends in `*` matches by prefix.
   private static String route(String path) {
     return path.endsWith("*") ? "prefix:" + path.substring(0, path.length() - 1) : path;

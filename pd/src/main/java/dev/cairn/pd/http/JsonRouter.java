@@ -19,6 +19,11 @@ record JsonRouter(HttpApi api, ServerBuilder server, String root) {
     api.addReadRoute(server, root + path, handler);
   }
 
+  /// A GET with a JSON body.
+  void getWithBody(String path, Function<JsonNode, JsonResponse> handler) {
+    api.addReadRoute(server, root + path, (_, body) -> handler.apply(parse(body)));
+  }
+
   /// An empty body is passed to `handler` as JSON null.
   void post(String path, BiFunction<ServiceRequestContext, JsonNode, JsonResponse> handler) {
     api.addWriteRoute(

@@ -22,6 +22,7 @@ import java.util.function.Function;
 ///
 /// ```
 /// GET    /config/region-label/rules
+/// GET    /config/region-label/rules/ids  ["id", ...]
 /// PATCH  /config/region-label/rules      {"sets": [rule, ...], "deletes": ["id", ...]}
 /// POST   /config/region-label/rule       rule
 /// GET    /config/region-label/rule/{id}  an id may have slashes
@@ -43,6 +44,7 @@ final class RegionLabelRoutes {
 
   void register(JsonRouter router) {
     router.get(RULES, _ -> rules());
+    router.getWithBody(RULES + "/ids", this::rulesByIds);
     router.patch(RULES, (_, json) -> patch(json));
     router.post(
         RULE, (_, json) -> applyChanges(List.of(), List.of(json), "Update region label rule"));
@@ -66,6 +68,19 @@ final class RegionLabelRoutes {
   private JsonResponse rules() {
     var out = JsonNodeFactory.instance.arrayNode();
     withLabels(RegionLabeler::rules).forEach(rule -> out.add(LabelJson.toJson(rule)));
+    return HttpApi.ok(out);
+  }
+
+  /// Unknown ids are skipped.
+  private JsonResponse rulesByIds(JsonNode ids) {
+    if (!ids.isArray() && !ids.isNull()) {
+      throw new IllegalArgumentException("the body must be a JSON array of rule ids");
+    }
+    var out = JsonNodeFactory.instance.arrayNode();
+    for (var id : ids) {
+      withLabels(labels -> Optional.ofNullable(labels.rule(id.asText())))
+          .ifPresent(rule -> out.add(LabelJson.toJson(rule)));
+    }
     return HttpApi.ok(out);
   }
 

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import kvproto.etcdserverpb.ResponseHeader;
 import org.jspecify.annotations.Nullable;
 
-/// The etcd gRPC services that PD implements.
+/// The etcd gRPC services that PD implements, and the services that keep their data in etcd.
 public record EtcdServices(List<BindableService> all) {
   /// `currentStore` is read on every call and returns null unless this member is the leader; calls
   /// that need the store then fail with "no leader". Membership changes run on `commitPool`.
@@ -24,6 +24,7 @@ public record EtcdServices(List<BindableService> all) {
         List.of(
             new EtcdKvService(guard),
             new MetaStorageService(guard),
+            new ResourceManagerService(guard),
             new EtcdWatchService(guard),
             new EtcdLeaseService(guard),
             new EtcdClusterService(membership, membershipService, commitPool),

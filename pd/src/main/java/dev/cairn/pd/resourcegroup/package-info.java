@@ -1,0 +1,6 @@
+/// Resource groups, which TiDB consults for every request. Cairn enforces no quota, so it accepts
+/// only groups that set none; see [dev.cairn.pd.resourcegroup.ResourceGroups].
+@NullMarked
+package dev.cairn.pd.resourcegroup;
+
+import org.jspecify.annotations.NullMarked;
