@@ -10,6 +10,7 @@ import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.embedded.internal.ReadinessWaiter;
 import dev.cairn.tools.io.ErrorLine;
 import dev.cairn.tools.io.TempDirectory;
+import dev.cairn.tools.tidb.TidbProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `cairn playground`.
@@ -35,10 +37,12 @@ import picocli.CommandLine.Option;
       "  cairn playground                                three stores, temporary data",
       "  cairn playground --data-dir here                keep the data between runs",
       "  cairn playground --separate-processes           one process per server, to test failures",
+      "  cairn playground --db.binpath ./tidb-server     with TiDB, for SQL",
       "  cairn playground --pd-port 12379 --store-port 30160 --status-port 30180"
     })
 public final class PlaygroundCommand implements Callable<Integer> {
   private final Console console;
+  private final PlaygroundTidb tidb;
   private final long started = System.nanoTime();
 
   @Option(names = "--stores", paramLabel = "N", description = "Number of stores. Default: 3.")
@@ -80,6 +84,8 @@ public final class PlaygroundCommand implements Callable<Integer> {
       description = "TOML configuration file for PD.")
   private @Nullable Path pdConfig;
 
+  @Mixin private final TidbOptions tidbOptions = new TidbOptions();
+
   @Option(names = "--separate-processes", description = "Run PD and each store in its own process.")
   private boolean separateProcesses;
 
@@ -93,6 +99,7 @@ public final class PlaygroundCommand implements Callable<Integer> {
 
   PlaygroundCommand(Console console) {
     this.console = console;
+    this.tidb = new PlaygroundTidb(console);
   }
 
   @Override
@@ -102,6 +109,7 @@ public final class PlaygroundCommand implements Callable<Integer> {
     }
     var ports = new PlaygroundConfig.Ports(pdPort, storePort, statusPort);
     PortCheck.checkAllFree(ports, stores);
+    tidbOptions.check();
     var keptDir = dataDir;
     var dir =
         keptDir == null ? TempDirectory.create("cairn-playground-") : keptDir.toAbsolutePath();
@@ -110,6 +118,7 @@ public final class PlaygroundCommand implements Callable<Integer> {
     Runnable shutdown =
         () -> {
           if (stopped.compareAndSet(false, true)) {
+            tidb.stop();
             if (cluster.isDone()) {
               cluster.join().stop();
             }
@@ -151,11 +160,19 @@ public final class PlaygroundCommand implements Callable<Integer> {
       AotTrainingRun.run(config.pdAddress(), rehearse);
       return Exit.OK;
     }
-    printReady(config);
-    var cause =
-        (cluster.exitsOnFailure() ? cluster.failure() : new CompletableFuture<Throwable>()).join();
+    var tidbConfig = tidbOptions.toConfig(config);
+    printReady(config, tidbConfig == null ? null : tidb.start(tidbConfig));
+    var cause = awaitFailure(cluster);
     throw new CairnException(
         ErrorCode.REQUEST_FAILED, "the playground stopped: " + ErrorLine.of(cause), cause);
+  }
+
+  private Throwable awaitFailure(PlaygroundCluster cluster) {
+    if (cluster.exitsOnFailure()) {
+      return cluster.failure().applyToEither(tidb.failure(), cause -> cause).join();
+    }
+    console.note("cairn: " + tidb.failure().join().getMessage());
+    return new CompletableFuture<Throwable>().join();
   }
 
   private void awaitReady(PlaygroundConfig config, PlaygroundCluster cluster) {
@@ -168,7 +185,7 @@ public final class PlaygroundCommand implements Callable<Integer> {
     }
   }
 
-  private void printReady(PlaygroundConfig config) {
+  private void printReady(PlaygroundConfig config, @Nullable TidbProcess sql) {
     var took = Duration.ofNanos(System.nanoTime() - started);
     console.say("");
     console.say(
@@ -183,10 +200,16 @@ public final class PlaygroundCommand implements Callable<Integer> {
           "  store %-3d %s   http://%s/ready?verbose"
               .formatted(n + 1, server.addr(), server.statusAddr()));
     }
+    if (sql != null) {
+      console.say("  TiDB      " + TidbProcess.HOST + ":" + sql.config().port());
+    }
     console.say(
         "  data      " + config.dir() + (dataDir == null ? "   (removed on exit)" : "   (kept)"));
     console.say("");
     console.say("Try, in another terminal:");
+    if (sql != null) {
+      console.say("  " + sql.mysqlCommand());
+    }
     var pd = pdPort == 2379 ? "" : " --pd " + config.pdAddress();
     console.say("  ./cairn raw put" + pd + " greeting hello");
     console.say("  ./cairn raw get" + pd + " greeting");

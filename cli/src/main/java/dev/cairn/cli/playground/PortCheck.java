@@ -24,7 +24,7 @@ final class PortCheck {
     }
   }
 
-  private static void checkFree(int port, String owner, String flag, int given) {
+  static void checkFree(int port, String owner, String flag, int given) {
     if (port < 1 || port > 65_535) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID, flag + " " + given + " leaves no valid port for " + owner);

@@ -1,0 +1,82 @@
+package dev.cairn.cli.playground;
+
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
+import dev.cairn.tools.tidb.TidbProcess;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// The playground's options for TiDB.
+final class TidbOptions {
+  private static final int PORT_DEFAULT = 4000;
+  private static final int STATUS_PORT_DEFAULT = 10_080;
+
+  @Option(
+      names = "--db.binpath",
+      paramLabel = "PATH",
+      description = "Also run this tidb-server, for SQL.")
+  private @Nullable Path binary;
+
+  @Option(names = "--db.port", paramLabel = "PORT", description = "TiDB's SQL port. Default: 4000.")
+  private @Nullable Integer port;
+
+  @Option(
+      names = "--db.status-port",
+      paramLabel = "PORT",
+      description = "TiDB's status port. Default: 10080.")
+  private @Nullable Integer statusPort;
+
+  @Option(
+      names = "--db.config",
+      paramLabel = "FILE",
+      description = "TOML configuration file for TiDB.")
+  private @Nullable Path configFile;
+
+  /// Checks the options before any server starts.
+  void check() {
+    if (binary == null) {
+      if (port != null || statusPort != null || configFile != null) {
+        throw invalid("--db.port, --db.status-port and --db.config need --db.binpath");
+      }
+      return;
+    }
+    TidbProcess.checkBinary("--db.binpath", binary);
+    if (configFile != null && !Files.isRegularFile(configFile)) {
+      throw invalid("--db.config " + configFile + " is not a file");
+    }
+    PortCheck.checkFree(port(), "TiDB", "--db.port", port());
+    PortCheck.checkFree(
+        statusPort(), "the status server of TiDB", "--db.status-port", statusPort());
+  }
+
+  /// How to run TiDB in the playground, or null if it runs none.
+  TidbProcess.@Nullable Config toConfig(PlaygroundConfig playground) {
+    if (binary == null) {
+      return null;
+    }
+    var arguments = new ArrayList<>(TidbProcess.onCairn(List.of(playground.pdAddress())));
+    if (configFile != null) {
+      arguments.add("--config=" + configFile.toAbsolutePath());
+    }
+    var dir = playground.dir().resolve("tidb");
+    return new TidbProcess.Config(
+        binary, dir, playground.log("tidb"), port(), statusPort(), arguments);
+  }
+
+  private int port() {
+    return Objects.requireNonNullElse(port, PORT_DEFAULT);
+  }
+
+  private int statusPort() {
+    return Objects.requireNonNullElse(statusPort, STATUS_PORT_DEFAULT);
+  }
+
+  private static CairnException invalid(String message) {
+    return new CairnException(ErrorCode.CONFIG_INVALID, message);
+  }
+}
