@@ -34,4 +34,9 @@ public final class RequestException extends RuntimeException {
   public static RequestException limitExceeded(String reason) {
     return new RequestException(reason, null);
   }
+
+  /// This error, with the place where it was found.
+  public RequestException in(String place) {
+    return new RequestException(getMessage() + " (in " + place + ")", this);
+  }
 }

@@ -1,0 +1,58 @@
+package dev.cairn.coprocessor.scan;
+
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.coprocessor.codec.PairDecoder;
+import dev.cairn.coprocessor.column.Rows;
+import dev.cairn.coprocessor.context.MemoryBudget;
+import dev.cairn.coprocessor.storage.KvSource;
+import dev.cairn.coprocessor.type.SqlType;
+import java.util.List;
+
+/// What table and index scans share: they differ only in how pairs are decoded.
+abstract sealed class DecodingScan implements ScanExecutor
+    permits TableScanExecutor, IndexScanExecutor {
+  private final List<SqlType> types;
+  private final RangeScanner scanner;
+  private final LazyBatch batch;
+  private final Rows rows = new Rows();
+
+  DecodingScan(
+      PairDecoder decoder,
+      boolean isDescending,
+      List<KeyRange> ranges,
+      KvSource source,
+      MemoryBudget memory) {
+    var order = isDescending ? KvSource.Order.DESCENDING : KvSource.Order.ASCENDING;
+    this.types = decoder.types();
+    this.scanner = new RangeScanner(ranges, source, order, !decoder.needsValues(), memory);
+    this.batch = new LazyBatch(decoder);
+  }
+
+  @Override
+  public List<SqlType> types() {
+    return types;
+  }
+
+  @Override
+  public Output next(int expected) {
+    var pairs = scanner.next(expected);
+    batch.reset(pairs);
+    rows.setFirst(pairs.size());
+    return new Output(batch, rows, scanner.isFinished());
+  }
+
+  @Override
+  public KeyRange scannedRange() {
+    return scanner.scannedRange();
+  }
+
+  @Override
+  public long[] rowsPerRange() {
+    return scanner.rowsPerRange();
+  }
+
+  @Override
+  public void close() {
+    scanner.close();
+  }
+}

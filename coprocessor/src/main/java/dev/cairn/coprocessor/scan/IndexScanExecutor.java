@@ -1,0 +1,21 @@
+package dev.cairn.coprocessor.scan;
+
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.coprocessor.codec.IndexDecoder;
+import dev.cairn.coprocessor.context.EvalContext;
+import dev.cairn.coprocessor.storage.KvSource;
+import java.util.List;
+import kvproto.tipb.IndexScan;
+
+/// Reads the entries of an index.
+public final class IndexScanExecutor extends DecodingScan {
+  public IndexScanExecutor(
+      IndexScan scan, List<KeyRange> ranges, KvSource source, EvalContext context) {
+    super(
+        new IndexDecoder(scan.getColumnsList(), scan.getPrimaryColumnIdsCount(), context.zone()),
+        scan.getDesc(),
+        ranges,
+        source,
+        context.memory());
+  }
+}
