@@ -55,6 +55,20 @@ public final class DatumWriter {
     }
   }
 
+  /// Appends the form that a row in format 1 has. A TIMESTAMP must be in UTC.
+  public void writeStored(SqlType type, Column column, int row) {
+    if (column.isNull(row)) {
+      writeNull();
+      return;
+    }
+    switch (column.type()) {
+      case DATETIME -> writeVarint(column.getDateTime(row).toPacked(), true);
+      case DURATION -> writeVarint(column.getLong(row), false);
+      case DECIMAL -> writeKey(type, ZoneOffset.UTC, column, row);
+      case INT, REAL, STRING, JSON, VECTOR -> writeValue(type, ZoneOffset.UTC, column, row);
+    }
+  }
+
   public void writeNull() {
     put(DatumFlag.NULL);
   }
