@@ -1,17 +1,17 @@
 package dev.cairn.coprocessor.analyze;
 
-import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.WireFormat;
-import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.Queue;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
+import com.google.protobuf.WireFormat;
 import dev.cairn.base.env.Dice;
 import dev.cairn.coprocessor.context.MemoryBudget;
 import dev.cairn.coprocessor.context.RequestException;
+import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.PriorityQueue;
+import java.util.Queue;
 import kvproto.tipb.AnalyzeColumnsResp;
 import kvproto.tipb.RowSample;
 import kvproto.tipb.RowSampleCollector;

@@ -48,7 +48,9 @@ final class SampledRow {
       var collation = collations[offset];
       if (collation != null && !nulls[offset]) {
         var text =
-            type.isHybrid() ? HybridValues.toBytes(type, column.getLong(row)) : column.getBytes(row);
+            type.isHybrid()
+                ? HybridValues.toBytes(type, column.getLong(row))
+                : column.getBytes(row);
         writer.clear();
         writer.writeBytes(collation.sortKey(text));
         comparisonDatums[offset] = writer.toByteArray();
